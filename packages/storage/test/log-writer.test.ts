@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { asClient, batchOf, newLog, valuesFrom } from './world.js';
+import { openLog } from '../src/index.js';
+import { asClient, batchOf, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
 
 test('begins a large write in the thread pool at once, and keeps the order of the small batches around it', async () => {
   const log = await newLog();
@@ -11,6 +12,17 @@ test('begins a large write in the thread pool at once, and keeps the order of th
   await log.whenWritten(3);
   expect(pooled).toHaveBeenCalledOnce();
   expect(await valuesFrom(log, 0)).toEqual(values);
+});
+
+test('writes several logs of one turn side by side, except for small batches and the last log', async () => {
+  const environment = memoryEnvironment();
+  const values = ['x'.repeat(30_000), 'small', 'y'.repeat(30_000), 'z'.repeat(30_000)];
+  const logs = await Promise.all(values.map((_, at) => openLog(environment, logOptions({}, { directory: `/data/t-${at}` }))));
+  const pooled = logs.map((log) => vi.spyOn(log.segments.active.held.file, 'writev'));
+  for (const [at, log] of logs.entries()) log.append(batchOf([values[at]!]), asClient);
+  await Promise.all(logs.map((log) => log.whenWritten(1)));
+  expect(pooled.map(({ mock }) => mock.calls.length)).toEqual([1, 0, 1, 0]);
+  expect((await Promise.all(logs.map((log) => valuesFrom(log, 0)))).flat()).toEqual(values);
 });
 
 test('continues a write of several batches where the system has stopped it', async () => {

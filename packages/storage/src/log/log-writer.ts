@@ -17,6 +17,8 @@ export interface LogWriterEvents {
 const MAX_WRITE_BYTES = 2_097_152;
 /** This much is written at once in the thread pool, while the event loop checks the next batches. For less, the round trip costs too much. */
 const LARGE_WRITE_BYTES = 524_288;
+/** The same while other logs wait to be written: their files can be written on several cores at once. */
+const PARALLEL_WRITE_BYTES = 49_152;
 /** After a write that took longer, the next writes use the thread pool. The kernel pauses writers while the disk is far behind. */
 const SLOW_WRITE_MS = 20;
 const POOLED_WRITES_AFTER_SLOW = 64;
@@ -73,10 +75,10 @@ export class LogWriter {
     this.#turn.add(this);
   }
 
-  /** Called at the end of the turn. */
-  endTurn(): void {
+  /** Called at the end of the turn. @param othersWait whether further logs are written in it */
+  endTurn(othersWait: boolean): void {
     this.#isPlanned = false;
-    this.drain();
+    this.drain(othersWait ? PARALLEL_WRITE_BYTES : LARGE_WRITE_BYTES);
   }
 
   /** Removes segments that have nothing left to write after a truncation. */
@@ -88,7 +90,8 @@ export class LogWriter {
     this.#queue = [];
   }
 
-  drain(): void {
+  /** @param pooledBytes from this size on, a write uses the thread pool */
+  drain(pooledBytes: number = LARGE_WRITE_BYTES): void {
     if (this.#inFlight !== null) return;
     for (let segment = this.#queue[0]; segment !== undefined; segment = this.#queue[0]) {
       if (segment.pending.length === 0 || segment.isClosed) {
@@ -97,7 +100,7 @@ export class LogWriter {
       }
       // The flush that the roll started calls `drain` again.
       if (!segment.mayBeWritten) return;
-      if (segment.syncsInFlight > 0 || segment.pendingBytes >= LARGE_WRITE_BYTES || this.#pooledWritesLeft > 0) {
+      if (segment.syncsInFlight > 0 || segment.pendingBytes >= pooledBytes || this.#pooledWritesLeft > 0) {
         this.#inFlight = { segment, truncations: segment.truncations, ended: this.#writePooled(segment) };
         return;
       }

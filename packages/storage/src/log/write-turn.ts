@@ -8,7 +8,7 @@ import type { LogEnvironment } from './log-config.js';
 const ENOUGH_BATCHES = 8;
 
 interface Writer {
-  endTurn(): void;
+  endTurn(othersWait: boolean): void;
 }
 
 const turns = new WeakMap<LogEnvironment, WriteTurn>();
@@ -51,6 +51,6 @@ export class WriteTurn {
     const writers = this.#writers;
     this.#writers = [];
     this.#batches = this.#batchesBefore = 0;
-    for (const writer of writers) writer.endTurn();
+    for (const writer of writers) writer.endTurn(writer !== writers.at(-1));
   };
 }
