@@ -15,7 +15,7 @@ export class Countdown {
     this.#finish = finish;
   }
 
-  /** Call this after the waits were registered. Some may have reported already. */
+  /** Call this after the waits were registered. Some may have reported already. Without it there is no timeout. */
   start(timers: Timers, timeoutMs: number): void {
     if (this.#finished) return;
     if (this.#outstanding === 0) this.#end(false);

@@ -334,7 +334,8 @@ function whenDone(
       if (acksAll) partition.whenCommitted(requiredOffset, done);
       else partition.whenWritten(requiredOffset, done);
     }
-    countdown.start(node.platform.timers, request.timeoutMs);
+    // As in Kafka, the timeout is for replicas only. With acks=1 the response follows the write, however long that takes.
+    if (acksAll) countdown.start(node.platform.timers, request.timeoutMs);
   });
 }
 

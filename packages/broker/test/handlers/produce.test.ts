@@ -87,6 +87,14 @@ describe('Produce', () => {
     }),
   );
 
+  test('applies the timeout to acks=all only', () =>
+    withBroker({ 'log.flush.interval.messages': '1' }, async (story) => {
+      await story.createTopic('t');
+      story.host.disk.faults.syncMs = [1500, 1500];
+      expect(await story.produceTo('t', 0, batch(['a']), { acks: 1 })).toMatchObject(ok(0));
+      expect(await story.produceTo('t', 0, batch(['b']))).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT });
+    }));
+
   test('requires exactly one complete batch of format v2', () =>
     withBroker({}, async (story) => {
       await story.createTopic('t');
