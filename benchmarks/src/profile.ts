@@ -18,9 +18,19 @@ export const clusterLoads = [
 ] as const;
 export const MOVED_PARTITIONS = 100;
 
+export interface Producers {
+  connections: number;
+  /** One, or one for each connection. */
+  partitions: number;
+}
+
+const partitionEach: readonly Producers[] = connectionCounts.map((connections) => ({ connections, partitions: connections }));
+
 export interface Profile {
   rounds: number;
   ackModes: readonly number[];
+  /** Who writes where. */
+  producers: readonly Producers[];
   warmupMs: number;
   durationMs: number;
   /** Warm-up before anything counts, so that the code is compiled. */
@@ -45,6 +55,7 @@ export interface Profile {
 export const full: Profile = {
   rounds: 3,
   ackModes: [1, -1],
+  producers: partitionEach,
   warmupMs: 400,
   durationMs: 1200,
   brokerWarmupMs: 5000,
@@ -61,11 +72,24 @@ export const full: Profile = {
 };
 
 /** Two brokers side by side: more rounds, a warm-up that is long enough for a JVM, and no loads that say little about the difference. */
-export const compared: Profile = { ...full, rounds: 5, brokerWarmupMs: 30_000, ackModes: [1], rates: [], latencyMs: 3000 };
+export const compared: Profile = {
+  ...full,
+  rounds: 5,
+  brokerWarmupMs: 30_000,
+  ackModes: [1],
+  producers: [
+    { connections: 1, partitions: 1 },
+    { connections: 16, partitions: 1 },
+    { connections: 16, partitions: 16 },
+  ],
+  rates: [],
+  latencyMs: 3000,
+};
 
 export const quick: Profile = {
   rounds: 1,
   ackModes: [1, -1],
+  producers: partitionEach,
   warmupMs: 200,
   durationMs: 600,
   brokerWarmupMs: 1500,

@@ -50,7 +50,7 @@ export async function measureLimits(generator: LoadGenerator, directory: string,
     checksum: bySize(produceSizes, (size) => measureChecksum(size, limitMs)),
     bareNode: await measureBareNode(),
   };
-  const nullBroker = await NullBroker.start();
+  const nullBroker = await NullBroker.start(directory);
   try {
     return { ...local, ...(await overLoopback(generator, nullBroker, profile)) };
   } finally {

@@ -1,7 +1,10 @@
 /**
  * A broker that does nothing. It splits the stream into frames and sends a prepared response to each. The same load on it
- * shows the limit of the loopback and the load generator. A second port discards everything it receives.
+ * shows the limit of the loopback and the load generator. A second port discards everything it receives. A third one also appends
+ * what it receives to a file in the directory of its argument, unchecked, before it responds.
  */
+import { closeSync, openSync, rmSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
 import { nodePlatform, type Connection } from '@millrace/platform';
 import { decodeRequestHeader, encodeResponseFrame, Reader } from '@millrace/protocol';
 import { fetchRequest, fetchResponse } from '@millrace/protocol/messages/fetch';
@@ -13,6 +16,9 @@ import { LIMIT_TOPIC } from './limit-topic.js';
 const PRODUCE = 0;
 /** Only this part of a prepared response is copied, to insert the correlation ID. The rest is shared. */
 const COPIED_BYTES = 64;
+
+/** As `file.delete.delay.ms`. Writing into pages that were just freed can be three times as fast as a broker could. */
+const KEEP_FILE_MS = 60_000;
 
 const produceResponseFrame = madeProduceResponse();
 const fetchResponses = new Map<number, Uint8Array>();
@@ -45,7 +51,7 @@ function maxBytesOf(head: DataView, headBytes: number): number {
   return fetchRequest.decode(reader, FETCH_VERSION).topics[0]?.partitions[0]?.partitionMaxBytes ?? 0;
 }
 
-function serve(connection: Connection): void {
+function serve(connection: Connection, store?: (bytes: Uint8Array) => void, onClose: () => void = () => undefined): void {
   const responses: Uint8Array[] = [];
   const frames = new FrameCounter((head, headBytes) => {
     const isProduce = head.getInt16(4) === PRODUCE;
@@ -56,10 +62,23 @@ function serve(connection: Connection): void {
     if (whole.length > COPIED_BYTES) responses.push(whole.subarray(COPIED_BYTES));
   });
   const onBytes = (bytes: Uint8Array): void => {
+    store?.(bytes);
     frames.feed(bytes);
     if (responses.length > 0) connection.writeAll(responses.splice(0));
   };
-  connection.start({ onBytes, onDrain: () => undefined, onClose: () => undefined });
+  connection.start({ onBytes, onDrain: () => undefined, onClose });
+}
+
+/** Each connection has a file without a name. */
+function serveAndWrite(connection: Connection): void {
+  const path = join(process.argv[2]!, 'null-broker.log');
+  const file = openSync(path, 'w');
+  rmSync(path);
+  serve(
+    connection,
+    (bytes) => writeSync(file, bytes),
+    () => setTimeout(() => closeSync(file), KEEP_FILE_MS),
+  );
 }
 
 function swallow(connection: Connection): void {
@@ -67,7 +86,8 @@ function swallow(connection: Connection): void {
 }
 
 const { network } = nodePlatform();
-const frameListener = await network.listen({ host: '127.0.0.1', port: 0 }, serve);
+const frameListener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => serve(connection));
+const writingListener = await network.listen({ host: '127.0.0.1', port: 0 }, serveAndWrite);
 const sinkListener = await network.listen({ host: '127.0.0.1', port: 0 }, swallow);
-process.send?.({ framePort: frameListener.port, sinkPort: sinkListener.port });
+process.send?.({ framePort: frameListener.port, writingPort: writingListener.port, sinkPort: sinkListener.port });
 process.once('disconnect', () => process.exit(0));

@@ -4,6 +4,7 @@ import { ChildModule } from '../load/child-process.js';
 
 export interface NullBrokerPorts {
   framePort: number;
+  writingPort: number;
   sinkPort: number;
 }
 
@@ -16,8 +17,8 @@ export class NullBroker {
     this.ports = ports;
   }
 
-  static async start(): Promise<NullBroker> {
-    const child = new ChildModule(fileURLToPath(new URL('./null-broker-process.ts', import.meta.url)));
+  static async start(directory: string): Promise<NullBroker> {
+    const child = new ChildModule(fileURLToPath(new URL('./null-broker-process.ts', import.meta.url)), [directory]);
     return new NullBroker(child, (await child.request()) as NullBrokerPorts);
   }
 

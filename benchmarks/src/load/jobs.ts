@@ -36,7 +36,7 @@ export interface FetchJob extends Job {
   endOffset: number;
 }
 
-/** Open loop: sends requests when they are due, whether or not there were responses, over all connections in turn. */
+/** Open loop: sends requests when they are due, whether or not there were responses, over all connections in turn, to partition 0. */
 export interface RateJob extends Job {
   kind: 'rate';
   topic: string;

@@ -26,7 +26,7 @@ export async function rateLoad(job: RateJob): Promise<LoadResult> {
       dueTimes: new Float64Array(schedule.total),
     };
     const senders: Sender[] = [];
-    for (let i = 0; i < job.connections; i++) senders.push(await openSender(run, job, i, batch, timing));
+    for (let i = 0; i < job.connections; i++) senders.push(await openSender(run, job, batch, timing));
     timing.startedAt = performance.now();
     await run.until(sendOnTime(run, schedule, senders, timing), 'the end of the schedule');
     return summary(timing, job, batch.length);
@@ -45,8 +45,8 @@ interface Timing {
 
 type Sender = (dueMs: number) => void;
 
-async function openSender(run: LoadRun, job: RateJob, partition: number, batch: Uint8Array, timing: Timing): Promise<Sender> {
-  const target = { topic: job.topic, partition, acks: job.acks };
+async function openSender(run: LoadRun, job: RateJob, batch: Uint8Array, timing: Timing): Promise<Sender> {
+  const target = { topic: job.topic, partition: 0, acks: job.acks };
   const frames = Array.from({ length: TURNS }, (_, correlationId) => produceFrame(target, correlationId, batch));
   const responses = new ProduceResponses(job.topic, TURNS);
   const due: number[] = [];

@@ -11,6 +11,8 @@ export interface Bench {
   generator: LoadGenerator;
   limits: MachineLimits;
   profile: Profile;
+  /** For files, on the disk of the brokers. */
+  directory: string;
   /** Shows what is being measured. */
   progress(text: string): void;
 }

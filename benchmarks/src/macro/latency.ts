@@ -40,9 +40,11 @@ async function atHalfRate({ targets, generator, profile, progress }: Bench, conn
   progress(name);
   const { warmupMs, durationMs, latencyMs, rounds } = profile;
   const outcomes = await inTurns(targets, rounds, (target) =>
-    onNewTopic(target, connections, async (topic) => {
+    onNewTopic(target, 1, async (topic) => {
       const load = { ...target.address, topic, connections, requestBytes: LATENCY_REQUEST_BYTES, acks: 1, warmupMs };
-      const highest = ratesOf(await generator.run({ ...load, kind: 'produce', inFlight: IN_FLIGHT, durationMs }))['requests']!;
+      const highest = ratesOf(await generator.run({ ...load, kind: 'produce', partitions: 1, inFlight: IN_FLIGHT, durationMs }))[
+        'requests'
+      ]!;
       const { latency } = await generator.run({ ...load, kind: 'rate', ratePerSecond: Math.ceil(highest / 2), durationMs: latencyMs });
       return { ...latency };
     }),

@@ -71,8 +71,9 @@ function comparedTarget({ compare, comparePid }: BenchOptions): Target[] {
   return compare === null ? [] : [{ name: `${compare.host}:${compare.port}`, address: compare, pid: comparePid }];
 }
 
-async function underLoad({ parts, profile, limits, generator, progress }: BrokersRun, targets: readonly Target[]): Promise<Row[]> {
-  const bench: Bench = { targets, generator, limits, profile, progress };
+async function underLoad(run: BrokersRun, targets: readonly Target[]): Promise<Row[]> {
+  const { parts } = run;
+  const bench: Bench = { ...run, targets };
   const rows: Row[] = [];
   if (parts.includes('memory')) rows.push(idleMemory(bench));
   await warmUp(bench);

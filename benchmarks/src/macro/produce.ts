@@ -1,35 +1,52 @@
 /** Produce in a closed loop, for all combinations of size, acks and number of connections. */
+import { LIMIT_TOPIC } from '../limits/limit-topic.js';
 import { loadKey } from '../limits/measure-limits.js';
-import { connectionCounts, IN_FLIGHT, KIB, produceSizes, sizeName } from '../profile.js';
+import { NullBroker } from '../limits/null-broker.js';
+import { IN_FLIGHT, KIB, type Producers, produceSizes, sizeName } from '../profile.js';
 import { lowestLimit, row, type Limit, type Row } from '../rows.js';
 import { type Bench, connectionsName, onNewTopic, ratesOf } from './bench.js';
-import { inTurns } from './target.js';
+import { inTurns, type Target } from './target.js';
 
 const MEGABYTE = 1e6;
 
+/** In a comparison a broker that only writes takes turns with the others: what the page cache accepts changes from second to second. */
 export async function measureProduce(bench: Bench): Promise<Row[]> {
-  const { targets, generator, profile } = bench;
-  const { warmupMs, durationMs, rounds, ackModes } = profile;
+  const nullBroker = bench.targets.length > 1 ? await NullBroker.start(bench.directory) : null;
+  const writer = nullBroker && { name: 'only writing', address: { host: '127.0.0.1', port: nullBroker.ports.writingPort }, pid: null };
   const rows: Row[] = [];
-  for (const connections of connectionCounts) {
-    for (const requestBytes of produceSizes) {
-      for (const acks of ackModes) {
-        const name = `produce ${sizeName(requestBytes)}, acks ${acks === -1 ? 'all' : acks}, ${connectionsName(connections)}`;
-        bench.progress(name);
-        const load = { kind: 'produce', connections, requestBytes, acks, inFlight: IN_FLIGHT, warmupMs, durationMs } as const;
-        const outcomes = await inTurns(targets, rounds, (target) =>
-          onNewTopic(target, connections, async (topic) => ratesOf(await generator.run({ ...load, ...target.address, topic }))),
-        );
-        const limit = produceLimit(bench, requestBytes, connections);
-        rows.push(row('produce', name, 'MB/s', limit, outcomes, 'megabytes'));
-        if (requestBytes === KIB) {
-          const perSecond = { name: limit.name, value: (limit.value * MEGABYTE) / requestBytes };
-          rows.push(row('produce', name, 'req/s', perSecond, outcomes, 'requests'));
-        }
+  try {
+    for (const producers of bench.profile.producers) {
+      for (const requestBytes of produceSizes) {
+        for (const acks of bench.profile.ackModes) rows.push(...(await measureLoad(bench, { ...producers, requestBytes, acks }, writer)));
       }
     }
+  } finally {
+    await nullBroker?.stop();
   }
   return rows;
+}
+
+async function measureLoad(bench: Bench, load: Producers & { requestBytes: number; acks: number }, writer: Target | null): Promise<Row[]> {
+  const { targets, generator, profile } = bench;
+  const { warmupMs, durationMs, rounds } = profile;
+  const { connections, partitions, requestBytes, acks } = load;
+  const where = `${connectionsName(connections)}${partitions > 1 ? `, ${partitions} partitions` : ''}`;
+  const name = `produce ${sizeName(requestBytes)}, acks ${acks === -1 ? 'all' : acks}, ${where}`;
+  bench.progress(name);
+  const job = { kind: 'produce', connections, requestBytes, acks, inFlight: IN_FLIGHT, warmupMs, durationMs } as const;
+  const measure = async ({ address }: Target, topic: string): Promise<Record<string, number>> =>
+    ratesOf(await generator.run({ ...job, ...(partitions === 1 && { partitions }), ...address, topic }));
+  const outcomes = await inTurns(writer === null ? targets : [...targets, writer], rounds, (target) =>
+    target === writer ? measure(target, LIMIT_TOPIC) : onNewTopic(target, partitions, (topic) => measure(target, topic)),
+  );
+  const [written] = outcomes.splice(targets.length);
+  const limit =
+    written !== undefined && 'values' in written
+      ? { name: writer!.name, value: written.values['megabytes']!.median }
+      : produceLimit(bench, requestBytes, connections);
+  const rows = [row('produce', name, 'MB/s', limit, outcomes, 'megabytes')];
+  if (requestBytes !== KIB) return rows;
+  return [...rows, row('produce', name, 'req/s', { ...limit, value: (limit.value * MEGABYTE) / requestBytes }, outcomes, 'requests')];
 }
 
 /** Every byte crosses the loopback, is checked and is written. The slowest of the three is the limit. */
