@@ -41,6 +41,8 @@ export async function bundleProgram(entryPoints, outdir) {
       'prom-client',
     ],
     banner: { js: "import { createRequire as bundleRequire } from 'node:module'; const require = bundleRequire(import.meta.url);" },
+    // Puts constants where they are used. A bundle has them as variables, which the compiler of V8 must read each time.
+    minifySyntax: true,
     sourcemap: 'linked',
     logLevel: 'warning',
   });
