@@ -91,6 +91,7 @@ export class BrokerConnection {
     this.#frames = new FrameReader(settings.maxResponseBytes, (frame, borrowed) => this.#receive(frame, borrowed));
     socket.start({
       onBytes: (view) => this.#onBytes(view),
+      nextMemory: () => this.#frames.unfilled,
       onDrain: () => this.#drain(),
       onClose: (error) => this.#end(error ?? new NetworkError('ECONNRESET', `${this.where} closed the connection`)),
     });

@@ -20,6 +20,11 @@ export class FrameReader {
     this.#onFrame = onFrame;
   }
 
+  /** The rest of the frame that is being assembled, or null. Bytes that were read into it are not copied by `push`. */
+  get unfilled(): Uint8Array | null {
+    return this.#frame?.subarray(this.#filled) ?? null;
+  }
+
   /** @throws RangeError for a frame with a negative size or above the limit */
   push(view: Uint8Array): void {
     let at = 0;
@@ -55,7 +60,7 @@ export class FrameReader {
 
   #fill(frame: Uint8Array, view: Uint8Array, at: number): number {
     const count = Math.min(frame.length - this.#filled, view.length - at);
-    frame.set(view.subarray(at, at + count), this.#filled);
+    if (view.buffer !== frame.buffer) frame.set(view.subarray(at, at + count), this.#filled);
     this.#filled += count;
     if (this.#filled === frame.length) {
       this.#frame = null;

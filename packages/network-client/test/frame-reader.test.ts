@@ -26,6 +26,20 @@ test('borrows a frame that is complete in the read buffer, and copies one that c
   expect(borrowed).toEqual([true, false]);
 });
 
+test('assembles a frame from bytes that were read into it and bytes that were not', () => {
+  const frames: number[][] = [];
+  const reader = new FrameReader(100, (frame) => frames.push([...frame]));
+  expect(reader.unfilled).toBeNull();
+  reader.push(Uint8Array.of(0, 0, 0, 5, 1));
+  const memory = reader.unfilled!;
+  expect(memory).toHaveLength(4);
+  memory.set([2, 3]);
+  reader.push(memory.subarray(0, 2));
+  reader.push(Uint8Array.of(4, 5));
+  expect(frames).toEqual([[1, 2, 3, 4, 5]]);
+  expect(reader.unfilled).toBeNull();
+});
+
 test('refuses a frame above the limit before it allocates memory', () => {
   const reader = new FrameReader(1000, () => {});
   expect(() => reader.push(Uint8Array.of(0x7f, 0xff, 0xff, 0xff))).toThrow('the frame has 2147483647 bytes, but the limit is 1000');

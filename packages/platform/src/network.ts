@@ -57,6 +57,11 @@ export interface Listener {
 export interface ConnectionHandler {
   /** `view` is valid only until this function returns. */
   onBytes(view: Uint8Array): void;
+  /**
+   * Returns the memory that the next bytes belong in, or null for any. It must not be empty. A connection may read into it, and then passes
+   * a view of its start to `onBytes`, which saves a copy.
+   */
+  nextMemory?(): Uint8Array | null;
   /** Called after `write` returned false, when the buffer has room again. */
   onDrain(): void;
   /** The last call, made exactly once. `error` is null after an orderly close. */

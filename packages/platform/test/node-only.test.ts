@@ -79,6 +79,39 @@ test('many connections share the read buffer without mixing their bytes', async 
   await listener.close();
 });
 
+test('reads into the memory that the handler names, and into its own before and after', async () => {
+  const network = nodeNetwork(nodeTimers());
+  const sent = Buffer.alloc(1_000_000, 'abcdefg');
+  const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
+    listenOn(connection);
+    connection.write(sent);
+    connection.end();
+  });
+  const connection = await network.connect({ host: '127.0.0.1', port: listener.port });
+  const received = Buffer.alloc(sent.length);
+  const [first, end] = [1, 900_000];
+  let length = 0;
+  let copied = 0;
+  await new Promise((resolve) =>
+    connection.start({
+      nextMemory: () => (length >= first && length < end ? received.subarray(length, end) : null),
+      onBytes: (view) => {
+        if (view.buffer !== received.buffer) {
+          received.set(view, length);
+          copied += view.length;
+        }
+        length += view.length;
+      },
+      onDrain: () => {},
+      onClose: resolve,
+    }),
+  );
+  expect(received.equals(sent)).toBe(true);
+  expect(copied).toBeGreaterThan(sent.length - end);
+  expect(copied).toBeLessThan(sent.length / 2);
+  await listener.close();
+});
+
 test('the logger writes text lines and JSON lines', () => {
   const clock = { now: () => 1_700_000_000_123, monotonic: () => 0 };
   let text = '';

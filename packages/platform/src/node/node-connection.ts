@@ -16,6 +16,8 @@ export interface Wire {
   /** If false, bytes arrive in 'data' events. */
   reusesBuffer: boolean;
   deliver: (view: Uint8Array) => void;
+  /** Can name the memory for the next read. */
+  handler?: ConnectionHandler;
   /** See `Connection`. */
   peerCertificate?: Uint8Array;
   /** The likely reason if the peer closes the connection before it has sent anything. */
@@ -70,6 +72,7 @@ export class NodeConnection implements Connection {
     socket.on('drain', () => handler.onDrain());
     socket.on('end', () => handler.onEnd?.());
     this.#wire.deliver = (view) => handler.onBytes(view);
+    this.#wire.handler = handler;
     if (!this.#wire.reusesBuffer) socket.on('data', (bytes: Uint8Array) => handler.onBytes(bytes));
     socket.resume();
   }

@@ -33,12 +33,13 @@ export interface NodeNetworkOptions {
   reuseBuffer?: boolean;
 }
 
-function socketOptions(wire: Omit<Wire, 'socket'>): net.SocketConstructorOpts {
-  readBuffer ??= new Uint8Array(new ArrayBuffer(READ_BUFFER_BYTES));
+function socketOptions(wire: Omit<Wire, 'socket'>, isClient: boolean): net.SocketConstructorOpts {
+  const shared = (readBuffer ??= new Uint8Array(new ArrayBuffer(READ_BUFFER_BYTES)));
   const options = {
     writableHighWaterMark: WRITE_HIGH_WATER_BYTES,
     onread: {
-      buffer: readBuffer,
+      // Node.js calls this after each read.
+      buffer: isClient ? (): Uint8Array => wire.handler?.nextMemory?.() ?? shared : shared,
       callback: (count: number, buffer: Uint8Array): boolean => {
         wire.deliver(buffer.subarray(0, count));
         return true;
@@ -64,7 +65,7 @@ function rewrap(accepted: net.Socket, reuseBuffer: boolean): Wire {
   accepted.on('error', () => {});
   accepted.destroy();
   const wire: Omit<Wire, 'socket'> = { reusesBuffer: true, deliver: notStarted };
-  const socket = new net.Socket({ ...socketOptions(wire), handle, pauseOnCreate: true } as net.SocketConstructorOpts);
+  const socket = new net.Socket({ ...socketOptions(wire, false), handle, pauseOnCreate: true } as net.SocketConstructorOpts);
   return Object.assign(wire, { socket });
 }
 
@@ -113,7 +114,7 @@ function closeServer(server: net.Server): Promise<void> {
 function connect(timers: Timers, reuseBuffer: boolean, options: ConnectOptions): Promise<Connection> {
   const { host, port } = options;
   const wire: Omit<Wire, 'socket'> = { reusesBuffer: reuseBuffer, deliver: notStarted };
-  const socket = new net.Socket(socketOptions(wire));
+  const socket = new net.Socket(socketOptions(wire, true));
   socket.pause();
   socket.connect({ host, port });
   return connected(timers, options, socket, 'connect', () => Object.assign(wire, { socket }));
