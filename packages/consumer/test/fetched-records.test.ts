@@ -1,5 +1,6 @@
 import { buildEndTransactionMarker, RecordBatchBuilder } from '@millrace/protocol';
 import { expect, test } from 'vitest';
+import { PolledRecords } from '../src/consumer-record.js';
 import { FetchedRecords } from '../src/fetched-records.js';
 
 const text = new TextEncoder();
@@ -40,6 +41,24 @@ test('moves the position past a batch whose last records were compacted away', (
 test('leaves a batch that is cut off at the end to the next fetch', () => {
   const [whole, cut] = [batch(0, ['a']), batch(1, ['b']).subarray(0, 40)];
   expect(read([whole, cut], 0)).toEqual({ values: ['0=a'], nextOffset: 1 });
+});
+
+test('finds keys and values after lengths and timestamps of every width', () => {
+  const sizes = [null, 0, 57, 58, 63, 64, 8184, 8185, 8191, 8192, 2 ** 20 - 1, 2 ** 20];
+  const written = sizes.flatMap((size, index) => {
+    const filled = size === null ? null : String.fromCodePoint(97 + index).repeat(size);
+    return [
+      { keyText: filled, valueText: 'v' },
+      { keyText: null, valueText: filled },
+    ];
+  });
+  const bytesOf = (data: string | null): Uint8Array | null => (data === null ? null : text.encode(data));
+  const builder = new RecordBatchBuilder();
+  for (const [index, { keyText, valueText }] of written.entries()) builder.append(4 ** index, bytesOf(keyText), bytesOf(valueText));
+  const fetched = new FetchedRecords('t', 0, builder.build(), 0, true, null);
+  const records = new PolledRecords();
+  records.add(fetched.take(Infinity)!);
+  expect([...records].map(({ keyText, valueText }) => ({ keyText, valueText }))).toEqual(written);
 });
 
 test('never returns control records', () => {

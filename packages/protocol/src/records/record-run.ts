@@ -39,7 +39,12 @@ export class RecordRun {
 
   /** Returns the position after a record, where the next one begins. */
   after(at: number): number {
-    return afterVarint(this.#buffer, at) + varintAt(this.#buffer, at);
+    const buffer = this.#buffer;
+    const first = buffer[at]!;
+    if (first < 0x80) return at + 1 + (first >> 1);
+    const second = buffer[at + 1]!;
+    if (second < 0x80) return at + 2 + ((first & 0x7f) >> 1) + (second << 6);
+    return afterVarint(buffer, at) + varintAt(buffer, at);
   }
 
   offsetAt(at: number): number {
@@ -54,11 +59,32 @@ export class RecordRun {
   }
 
   keyAt(at: number): Uint8Array | null {
-    return this.#bytesAt(afterVarint(this.#buffer, this.#offsetDeltaAt(at)));
+    return this.#fieldAt(at, 0);
   }
 
   valueAt(at: number): Uint8Array | null {
-    return this.#bytesAt(this.#valueLengthAt(at));
+    return this.#fieldAt(at, 1);
+  }
+
+  /** Field 0 is the key, and 1 the value. Varints are read in place as in `walkRecords`, because calls are slow until V8 has compiled them. */
+  #fieldAt(start: number, field: 0 | 1): Uint8Array | null {
+    const buffer = this.#buffer;
+    let at = start;
+    // Skip length, attributes, timestamp delta and offset delta.
+    while (buffer[at++]! > 0x7f);
+    at++;
+    while (buffer[at++]! > 0x7f);
+    while (buffer[at++]! > 0x7f);
+    for (let left: number = field; ; left--) {
+      let length = buffer[at++]!;
+      for (let shift = 7, byte = length; byte > 0x7f; shift += 7) {
+        byte = buffer[at++]!;
+        length ^= (byte ^ 1) << shift;
+      }
+      const isNull = (length & 1) !== 0;
+      if (left === 0) return isNull ? null : new Uint8Array(this.#memory, this.#memoryOffset + at, length >>> 1);
+      if (!isNull) at += length >>> 1;
+    }
   }
 
   headersAt(at: number): RecordHeader[] {
