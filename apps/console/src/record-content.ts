@@ -14,13 +14,15 @@ import {
 import { fetchReferences } from '@millrace/serde/registry';
 import type { Content, RecordRow } from './api.js';
 
+export type ShownRecord = Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers'>;
+
 type HeaderList = ConsumerRecord['headers'];
 
 /** Content whose text is complete, except for binary data. */
 export type Decoded = Omit<Content, 'isCut'>;
 
 export interface DecodedRecord {
-  readonly record: ConsumerRecord;
+  readonly record: ShownRecord;
   readonly key: Decoded;
   readonly value: Decoded;
   readonly headers: readonly (readonly [string, Decoded])[];
@@ -49,7 +51,7 @@ export class RecordDecoder {
     this.#clock = clock;
   }
 
-  async decode(record: ConsumerRecord): Promise<DecodedRecord> {
+  async decode(record: ShownRecord): Promise<DecodedRecord> {
     const { topic, key, value, headers } = record;
     return {
       record,

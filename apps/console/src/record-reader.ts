@@ -3,6 +3,7 @@ import { Consumer, type Admin, type ClientOptions, type ConsumerRecord, type Top
 import { ConsoleError } from './errors.js';
 import type { DecodedRecord, RecordDecoder } from './record-content.js';
 import type { RecordFilter } from './record-filter.js';
+import { recordWithoutSecrets } from './secrets.js';
 
 export interface RecordQuery {
   readonly topic: string;
@@ -16,6 +17,7 @@ export interface RecordQuery {
   /** Continues with new records. */
   readonly isLive: boolean;
   readonly filter: RecordFilter | null;
+  readonly hidesSecrets: boolean;
 }
 
 export interface RecordBatch {
@@ -64,7 +66,7 @@ export async function* readRecords(
       for await (const records of readRanges(consumer, step, signal)) {
         // The consumer would wait forever for the rest of a topic that was deleted.
         if (records.length === 0) await describeTopic(admin, query.topic);
-        const rows = await matchingRows(decoder, records, query.filter);
+        const rows = await matchingRows(decoder, records, query);
         // Going back, a step is read as a whole: its last records are the newest.
         const wanted = query.from === 'newest' ? rows : rows.slice(0, query.limit - matched);
         matched += wanted.length;
@@ -79,7 +81,7 @@ export async function* readRecords(
     for (const range of ranges) consumer.seek(range, range.end);
     while (!signal.aborted) {
       const records = (await consumer.poll({ timeoutMs: 1_000 })).records;
-      const rows = await matchingRows(decoder, records, query.filter);
+      const rows = await matchingRows(decoder, records, query);
       let skipped = 0;
       for (const range of query.filter === null ? ranges : []) {
         const behind = consumer.lag(range) ?? 0;
@@ -188,11 +190,11 @@ async function* readRanges(consumer: Consumer, ranges: readonly Range[], signal:
 async function matchingRows(
   decoder: RecordDecoder,
   records: readonly ConsumerRecord[],
-  filter: RecordFilter | null,
+  { filter, hidesSecrets }: RecordQuery,
 ): Promise<DecodedRecord[]> {
   const rows: DecodedRecord[] = [];
   for (const record of records) {
-    const decoded = await decoder.decode(record);
+    const decoded = await decoder.decode(hidesSecrets ? recordWithoutSecrets(record) : record);
     if (filter === null || filter(decoded)) rows.push(decoded);
   }
   return rows;

@@ -277,6 +277,44 @@ describe('protection', () => {
     expect(response.status).toBe(415);
   });
 
+  test('hides the secrets of Connect and the registry from a viewer, whatever their topic is called', async () => {
+    const secrets = [
+      ['connector-shop', '{"properties":{"database.password":"hunter2"}}'],
+      ['task-shop-0', '{"properties":{"database.password":"hunter2"}}'],
+      ['session-key', '{"key":"hunter2","algorithm":"HmacSHA256"}'],
+      ['millrace:{"keytype":"MILLRACE_EXPORTER","name":"away","magic":0}', '{"config":{"basic.auth.user.info":"ada:hunter2"}}'],
+      ['millrace:{"keytype":"MILLRACE_KEK","name":"main","magic":0}', '{"kmsProps":{"secret":"hunter2"}}'],
+      ['{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}', '{"metadata":{"properties":{"a":"hunter2"},"sensitive":["a"]}}'],
+      ['{"keytype":"CONFIG","magic":0}', '{"defaultRuleSet":{"domainRules":[{"params":{"secret":"hunter2"}}]}}'],
+    ];
+    const harmless = [
+      ['task-17', '{"title":"water the plants"}'],
+      ['{"keytype":"SCHEMA","subject":"b","version":1,"magic":1}', '{"schema":"\\"plants\\""}'],
+    ];
+    const producer = kafka.producer();
+    await producer.sendBatch(
+      'old.configs',
+      [...secrets, ...harmless].map(([key, value]) => ({ key: key!, value: value! })),
+    );
+    await producer.send({ topic: '_dek_registry_keys', value: 'hunter2' });
+    await producer.close();
+    const { url } = await another({ users: 'vera: pw, viewer\nedith: pw, editor' });
+    const read = async (user: string, path: string): Promise<string> => {
+      const response = await fetch(`${url}/api/topics/${path}`, { headers: { authorization: `Basic ${btoa(`${user}:pw`)}` } });
+      return response.text();
+    };
+    const paths = ['records', 'export', 'records/0/0', 'records/0/0/value'];
+    for (const path of [...paths.map((one) => `old.configs/${one}`), '_dek_registry_keys/export']) {
+      expect(await read('edith', path)).toContain('hunter2');
+      const shown = await read('vera', path);
+      expect(shown).toContain('It needs the role editor');
+      expect(shown).not.toContain('hunter2');
+    }
+    expect((await read('vera', 'old.configs/export')).match(/plants/g)).toHaveLength(2);
+    expect(await read('edith', 'old.configs/export?text=hunter')).toContain('connector-shop');
+    expect(await read('vera', 'old.configs/export?text=hunter')).toBe('');
+  });
+
   test('changes nothing in read-only mode', async () => {
     const careful = await another({ isReadOnly: true });
     expect(await call('DELETE', '/api/topics/orders', undefined, careful)).toMatchObject({ status: 403, body: { code: 'READ_ONLY' } });

@@ -3,6 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import type { ConnectorDetails, ConnectorPlugin, ConnectorRow, ConnectorSetting } from '../api.js';
 import type { ConnectWorker } from '../connect-worker.js';
 import { ConsoleError } from '../errors.js';
+import { settingWithoutSecrets } from '../secrets.js';
 import type { Services } from '../start-console.js';
 
 type Config = Readonly<Record<string, string>>;
@@ -42,12 +43,6 @@ interface Validation {
   }[];
 }
 
-const HIDDEN = '••••••';
-const secret =
-  /pass(?:word|phrase)|secret|token|credential|private|jaas|api[._-]?key|keystore\.key|authorization$|user\.info|headers\.additional/i;
-/** The login of a URL, and its parameters, which often have a password or the key of an API. */
-const urlSecrets = /(?<=:\/\/)[^/]*(?=@)|(?<=[?;])[^]+/g;
-
 export function addConnectorRoutes(server: FastifyInstance, services: Services): void {
   server.get('/api/connectors', (): Promise<ConnectorRow[]> => connectorRows(worker()));
 
@@ -61,7 +56,10 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
         .call<Record<string, { topics: string[] }>>('GET', `${at}/topics`)
         .catch(() => ({}) as Record<string, { topics: string[] }>),
     ]);
-    const shown = Object.entries(config).map(([name, value]) => [name, user.role === 'viewer' ? withoutSecrets(name, value) : value]);
+    const shown = Object.entries(config).map(([name, value]) => [
+      name,
+      user.role === 'viewer' ? settingWithoutSecrets(name, value) : value,
+    ]);
     return {
       ...rowOf(connector, config, status),
       config: Object.fromEntries(shown) as Config,
@@ -132,11 +130,6 @@ export async function connectorRows(worker: ConnectWorker): Promise<ConnectorRow
   return Object.entries(all)
     .map(([name, { status, info }]) => rowOf(name, info.config, status))
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
-}
-
-function withoutSecrets(name: string, value: string | null): string | null {
-  if (secret.test(name)) return HIDDEN;
-  return value?.includes('://') === true ? value.replaceAll(urlSecrets, HIDDEN) : value;
 }
 
 function rowOf(name: string, config: Config, { connector, tasks, type }: Status): ConnectorRow {

@@ -2,13 +2,14 @@
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import type { ConsumerRecord } from '@millrace/client';
 import type { FastifyInstance } from 'fastify';
 import type { NewRecord, RecordEvents, RecordRow } from '../api.js';
 import { apiError, ConsoleError } from '../errors.js';
-import { exportedLine, recordRow } from '../record-content.js';
+import type { ConsoleUser } from '../login.js';
+import { exportedLine, recordRow, type ShownRecord } from '../record-content.js';
 import { recordFilter } from '../record-filter.js';
 import { describeTopic, readRecord, readRecords, type RecordQuery } from '../record-reader.js';
+import { recordWithoutSecrets } from '../secrets.js';
 import type { Services } from '../start-console.js';
 
 interface OfTopic {
@@ -43,7 +44,7 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
     const total = { scanned: 0, matched: 0, skipped: 0 };
     // An EventSource does not see the body of an error response, so failures are events too.
     try {
-      const reading = readRecords(admin, client, decoder, queryOf(request.params.topic, request.query), closed.signal);
+      const reading = readRecords(admin, client, decoder, queryOf(request.params.topic, request.query, request.user), closed.signal);
       for (;;) {
         const step = await reading.next();
         if (step.done === true) {
@@ -73,7 +74,7 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
   /** All records that match, as a file with a line of JSON for each. It is read as fast as the client takes it. */
   server.get<OfTopic & { Querystring: Record<string, string | undefined> }>('/api/topics/:topic/export', async (request, reply) => {
     const { topic } = request.params;
-    const wanted = queryOf(topic, request.query);
+    const wanted = queryOf(topic, request.query, request.user);
     const query: RecordQuery = { ...wanted, from: wanted.from === 'newest' ? 'oldest' : wanted.from, limit: Infinity, isLive: false };
     const { partitions } = await describeTopic(admin, topic);
     const offline = partitions.find(({ leader, partition }) => leader === null && partition === (query.partition ?? partition));
@@ -93,13 +94,13 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
       .send(Readable.from(lines(), { objectMode: false }));
   });
 
-  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset', async ({ params }): Promise<RecordRow> => {
-    return recordRow(await decoder.decode(await existing(params)), MAX_SHOWN_CHARS);
+  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset', async ({ params, user }): Promise<RecordRow> => {
+    return recordRow(await decoder.decode(await existing(params, user)), MAX_SHOWN_CHARS);
   });
 
   /** The bytes of the value as a file. */
-  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset/value', async ({ params }, reply) => {
-    const { value } = await existing(params);
+  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset/value', async ({ params, user }, reply) => {
+    const { value } = await existing(params, user);
     const name = `${params.topic}-${params.partition}-${params.offset}.bin`;
     return reply
       .header('content-disposition', `attachment; filename="${name.replaceAll(/[^\w.-]/g, '_')}"`)
@@ -121,20 +122,23 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
   });
 
   /** Writes a record again, byte for byte, to the same topic or to another. */
-  server.post<OfRecord & { Body: { topic: string } }>('/api/topics/:topic/records/:partition/:offset/copies', async ({ params, body }) => {
-    const { key, value, headers } = await existing(params);
-    const written = await producer.send({ topic: await existingTopic(body.topic), key, value, headers });
-    cluster.refresh();
-    return { partition: written.partition, offset: written.offset };
-  });
+  server.post<OfRecord & { Body: { topic: string } }>(
+    '/api/topics/:topic/records/:partition/:offset/copies',
+    async ({ params, body, user }) => {
+      const { key, value, headers } = await existing(params, user);
+      const written = await producer.send({ topic: await existingTopic(body.topic), key, value, headers });
+      cluster.refresh();
+      return { partition: written.partition, offset: written.offset };
+    },
+  );
 
-  async function existing({ topic, partition, offset }: OfRecord['Params']): Promise<ConsumerRecord> {
+  async function existing({ topic, partition, offset }: OfRecord['Params'], { role }: ConsoleUser): Promise<ShownRecord> {
     const record = await readRecord(admin, client, {
       topic,
       partition: wholeNumber('partition', partition) ?? 0,
       offset: wholeNumber('offset', offset) ?? 0,
     });
-    if (record !== null) return record;
+    if (record !== null) return role === 'viewer' ? recordWithoutSecrets(record) : record;
     throw new ConsoleError(404, 'NO_RECORD', `There is no record at offset ${offset} of ${topic}-${partition}. It may have been deleted.`);
   }
 
@@ -146,7 +150,7 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
 }
 
 /** @throws ConsoleError or FilterError that names what is wrong */
-function queryOf(topic: string, query: Readonly<Record<string, string | undefined>>): RecordQuery {
+function queryOf(topic: string, query: Readonly<Record<string, string | undefined>>, { role }: ConsoleUser): RecordQuery {
   const from = (['newest', 'oldest', 'offset', 'time'] as const).find((name) => name === (query['from'] ?? 'newest'));
   if (from === undefined) throw new ConsoleError(400, 'WRONG_REQUEST', `from=${query['from']}: expected newest, oldest, offset or time`);
   return {
@@ -157,6 +161,7 @@ function queryOf(topic: string, query: Readonly<Record<string, string | undefine
     limit: Math.min(MAX_ROWS, wholeNumber('limit', query['limit']) ?? 200),
     isLive: query['live'] === 'true',
     filter: recordFilter(query),
+    hidesSecrets: role === 'viewer',
   };
 }
 

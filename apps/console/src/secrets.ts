@@ -1,0 +1,46 @@
+/**
+ * What a viewer must not see: the secrets of Connect and of the schema registry. Their topics can have any name, and mirrors and restored
+ * backups have copies of them, so records are recognized by their keys.
+ */
+import type { ConsumerRecord } from '@millrace/client';
+import type { ShownRecord } from './record-content.js';
+
+const HIDDEN = '••••••';
+const secretName =
+  /pass(?:word|phrase)|secret|token|credential|private|jaas|api[._-]?key|keystore\.key|authorization$|user\.info|headers\.additional/i;
+/** The login of a URL, and its parameters, which often have a password or the key of an API. */
+const urlSecrets = /(?<=:\/\/)[^/]*(?=@)|(?<=[?;])[^]+/g;
+
+/** The patterns for the value keep records of applications visible that happen to have such a key. */
+const secretRecords: readonly { readonly key: RegExp; readonly value: RegExp }[] = [
+  // The settings of connectors and tasks, and the key that signs requests between workers.
+  { key: /^(?:connector|task)-/, value: /^\s*\{\s*"properties"\s*:/ },
+  { key: /^session-key$/, value: /"algorithm"\s*:/ },
+  // Exporters with their logins, and encryption keys.
+  { key: /^millrace:\{"keytype":/, value: /^/ },
+  // Sensitive metadata, and the parameters of rules.
+  { key: /^\{.*"keytype":"(?:SCHEMA|CONFIG)"/, value: /"sensitive":\[\s*"|"params":\{\s*"/ },
+];
+/** Topics of Confluent's products. All their records are secret. */
+const secretTopics = /(?:_dek_registry_keys|_schema_encoders|_exporter_configs|_confluent-secrets|_confluent-command)$/;
+
+const replacement = new TextEncoder().encode(`${HIDDEN} This value can contain secrets. It needs the role editor.`);
+
+/** The value of a setting of a connector. */
+export function settingWithoutSecrets(name: string, value: string | null): string | null {
+  if (secretName.test(name)) return HIDDEN;
+  return value?.includes('://') === true ? value.replaceAll(urlSecrets, HIDDEN) : value;
+}
+
+/** Call it before a filter sees the record. Otherwise searches reveal a secret letter by letter. */
+export function recordWithoutSecrets(record: ConsumerRecord): ShownRecord {
+  if (record.value === null || !hasSecrets(record)) return record;
+  const { topic, partition, offset, timestamp, key, headers } = record;
+  return { topic, partition, offset, timestamp, key, headers, value: replacement };
+}
+
+function hasSecrets(record: ConsumerRecord): boolean {
+  if (secretTopics.test(record.topic)) return true;
+  const keyText = record.keyText ?? '';
+  return secretRecords.some(({ key, value }) => key.test(keyText) && value.test(record.valueText ?? ''));
+}
