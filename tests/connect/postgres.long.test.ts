@@ -92,6 +92,27 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     ]);
   });
 
+  test('gives each connector its own slot, keeps the tables of both published, and refuses a slot that is taken', async () => {
+    await client.query('CREATE TABLE lefts (id int PRIMARY KEY); CREATE TABLE rights (id int PRIMARY KEY)');
+    await client.query('INSERT INTO lefts VALUES (1); INSERT INTO rights VALUES (1)');
+    const capture = (name: string, table: string, more: Record<string, string> = {}): Promise<void> =>
+      configure(name, { 'connector.class': 'PostgresCdcSource', 'topic.prefix': 'two', 'table.include.list': `public.${table}`, ...more });
+    await Promise.all([capture('a-side', 'lefts'), capture('A.side', 'rights')]);
+    await Promise.all([read('two.public.lefts', 1), read('two.public.rights', 1)]);
+    await client.query('INSERT INTO lefts VALUES (2); INSERT INTO rights VALUES (2)');
+    for (const table of ['lefts', 'rights'])
+      expect((await read(`two.public.${table}`, 2)).map(([, value]) => value?.op)).toEqual(['r', 'c']);
+
+    const { rows } = await client.query<{ name: string }>(
+      "SELECT slot_name AS name FROM pg_replication_slots WHERE slot_name ~ '^millrace_a_side_[0-9a-f]{8}$'",
+    );
+    expect(rows).toHaveLength(2);
+    await capture('intruder', 'lefts', { 'slot.name': rows[0]!.name });
+    const status = async (): Promise<string> => (await fetch(`${worker.url}/connectors/intruder/status`)).text();
+    await expect.poll(status).toContain(`the slot is in use by '${rows[0]!.name}'`);
+    await expect(capture('wrong', 'lefts', { 'slot.name': 'My-Slot' })).rejects.toThrow('small letters, digits and underscores');
+  });
+
   /** Starts connectors that copy one table to the database `copy`. */
   async function replicate(table: string, more: Record<string, string> = {}): Promise<Client> {
     const { rowCount } = await client.query("SELECT FROM pg_database WHERE datname = 'copy'");

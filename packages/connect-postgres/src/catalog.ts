@@ -39,20 +39,46 @@ export async function findKeyColumns(client: Client, oid: string): Promise<strin
   return rows.map(({ name }) => name);
 }
 
-/** Creates the publication, or adds tables that it does not have yet. */
+export interface Slot {
+  /** Null for the slot of a standby. */
+  readonly database: string | null;
+  /** The `application_name` of the connection that reads the slot now. */
+  readonly reader: string | null;
+}
+
+export async function findSlot(client: Client, name: string): Promise<Slot | null> {
+  const { rows } = await client.query<Slot>(
+    `SELECT s.database, a.application_name AS reader FROM pg_replication_slots s LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
+     WHERE s.slot_name = $1`,
+    [name],
+  );
+  return rows[0] ?? null;
+}
+
+/** Creates the publication, or adds tables that it does not have yet. It never removes one, because other connectors may use it too. */
 export async function preparePublication(client: Client, name: string, tables: readonly Table[]): Promise<void> {
+  await client.query('BEGIN');
+  // Connectors that start together would both create the publication, and one would fail.
+  await client.query('SELECT pg_advisory_xact_lock(hashtext($1))', [`millrace publication ${name}`]);
   const { rows } = await client.query<{ all: string }>('SELECT puballtables AS all FROM pg_publication WHERE pubname = $1', [name]);
-  const list = tables.map(({ schema, table }) => quoted(schema, table)).join(', ');
-  if (rows.length === 0) {
-    await client.query(`CREATE PUBLICATION ${quoted(name)} FOR TABLE ${list} WITH (publish_via_partition_root = true)`);
-    return;
-  }
-  if (rows[0]?.all === 't') return;
   const published = await client.query<TableName>(
     'SELECT schemaname AS schema, tablename AS "table" FROM pg_publication_tables WHERE pubname = $1',
     [name],
   );
   const isPublished = new Set(published.rows.map(({ schema, table }) => quoted(schema, table)));
-  if (tables.some(({ schema, table }) => !isPublished.has(quoted(schema, table))))
-    await client.query(`ALTER PUBLICATION ${quoted(name)} SET TABLE ${list}`);
+  // Without publish_via_partition_root, the view above has the partitions of a table in its place.
+  const named = await client.query<{ oid: string }>(
+    'SELECT prrelid AS oid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE p.pubname = $1',
+    [name],
+  );
+  const isNamed = new Set(named.rows.map(({ oid }) => oid));
+  const missing = tables
+    .filter(({ oid }) => !isNamed.has(oid))
+    .map(({ schema, table }) => quoted(schema, table))
+    .filter((table) => !isPublished.has(table))
+    .join(', ');
+  if (rows.length === 0)
+    await client.query(`CREATE PUBLICATION ${quoted(name)} FOR TABLE ${missing} WITH (publish_via_partition_root = true)`);
+  else if (rows[0]?.all !== 't' && missing !== '') await client.query(`ALTER PUBLICATION ${quoted(name)} ADD TABLE ${missing}`);
+  await client.query('COMMIT');
 }

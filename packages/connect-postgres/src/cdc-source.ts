@@ -2,11 +2,12 @@
  * Change data capture: the rows of tables, and then every insert, update and delete in the order of their transactions. PostgreSQL keeps the
  * changes in a replication slot until the offsets of the worker say that they are in Kafka.
  */
+import { createHash } from 'node:crypto';
 import { defineSource, type SourceContext, type SourceConnector, type SourcePosition, type SourceRecord } from '@millrace/connect';
 import { quoted, tableFilter, type TableFilter, type TableName } from '@millrace/connect-sql';
 import type { Client } from 'pg';
 import type { Pgoutput } from 'pg-logical-replication';
-import { findColumns, findKeyColumns, findTables, preparePublication, type Table } from './catalog.js';
+import { findColumns, findKeyColumns, findSlot, findTables, preparePublication, type Table } from './catalog.js';
 import { CapturedTable, type Change, type Row } from './change-events.js';
 import { connect, connectionOptions, isTemporary, literal } from './connection.js';
 import { lsnText, parseLsn, ReplicationStream, type Received } from './replication-stream.js';
@@ -29,9 +30,10 @@ const options = {
   'table.exclude.list': { type: 'LIST', default: '', doc: 'Patterns for tables to leave out.' },
   'slot.name': {
     type: 'STRING',
-    default: 'millrace',
-    check: 'non-empty string',
-    doc: 'The replication slot, created if it is missing. Each connector needs its own.',
+    default: null,
+    validate: (value: unknown): string | null =>
+      value === null || /^[a-z0-9_]{1,63}$/.test(value as string) ? null : 'expected up to 63 small letters, digits and underscores',
+    doc: 'The replication slot, created if it is missing. Each connector needs its own. Default: `millrace_<name of the connector>_<hash>`.',
   },
   'publication.name': { type: 'STRING', default: 'millrace', check: 'non-empty string', doc: 'The publication, created if it is missing.' },
   'publication.autocreate.mode': {
@@ -82,6 +84,9 @@ export const postgresCdcSource: SourceConnector = defineSource({
 class Capture {
   readonly #context: Context;
   readonly #filter: TableFilter;
+  readonly #slot: string;
+  /** The `application_name` of the connection that reads the slot. Other connectors see by it that the slot is taken. */
+  readonly #reader: string;
   readonly #sourcePartition: SourcePosition;
   /** What has been given to the worker. */
   #position: Position | null;
@@ -95,6 +100,8 @@ class Capture {
     this.#context = context;
     const { options: given } = context;
     this.#filter = tableFilter(given['table.include.list'], given['table.exclude.list']);
+    this.#reader = uniqueName(context.config['name'] ?? '', given['database.dbname']);
+    this.#slot = given['slot.name'] ?? this.#reader;
     this.#sourcePartition = { server: given['topic.prefix'] };
     this.#position = positionOf(context.offsetOf(this.#sourcePartition));
   }
@@ -117,14 +124,13 @@ class Capture {
 
   async *#capture(): AsyncGenerator<readonly SourceRecord[]> {
     const { options: given } = this.#context;
-    const slot = given['slot.name'];
+    const slot = this.#slot;
     const client = await connect(given);
     try {
       const tables = await findTables(client, this.#filter);
       if (tables.length === 0) throw new Error(`table.include.list=${given['table.include.list'].join(',')} matches no table`);
+      const isNew = !(await this.#hasSlot(client));
       if (given['publication.autocreate.mode'] === 'filtered') await preparePublication(client, given['publication.name'], tables);
-      const { rowCount } = await client.query('SELECT FROM pg_replication_slots WHERE slot_name = $1', [slot]);
-      const isNew = rowCount === 0;
       if (this.#position === null) {
         const isSnapshot = given['snapshot.mode'] === 'initial';
         // A snapshot that was not finished starts again, with a new slot.
@@ -140,14 +146,28 @@ class Capture {
     }
   }
 
+  /** @throws if the slot is of somebody else. Waiting for it would take it away, with its changes, at the next restart of its reader. */
+  async #hasSlot(client: Client): Promise<boolean> {
+    const slot = await findSlot(client, this.#slot);
+    if (slot === null) return false;
+    const advice = 'Each connector needs its own slot: choose another name, or remove the setting.';
+    if (slot.database !== this.#context.options['database.dbname'])
+      throw new Error(
+        `slot.name=${this.#slot}: the slot belongs to ${slot.database === null ? 'a standby' : `the database ${slot.database}`}. ${advice}`,
+      );
+    if (slot.reader !== null && slot.reader !== this.#reader)
+      throw new Error(`slot.name=${this.#slot}: the slot is in use by '${slot.reader}'. ${advice}`);
+    return true;
+  }
+
   /** Creates the slot, and reads all rows as they were at that moment. */
   async *#start(client: Client, tables: readonly Table[], isSnapshot: boolean): AsyncGenerator<readonly SourceRecord[]> {
     const { options: given, logger, platform } = this.#context;
-    const replication = await connect(given, { replication: 'database' });
+    const replication = await connect(given, { replication: 'database', application_name: this.#reader });
     let start: Position;
     try {
       const { rows } = await replication.query<{ consistent_point: string; snapshot_name: string }>(
-        `CREATE_REPLICATION_SLOT ${quoted(given['slot.name'])} LOGICAL pgoutput EXPORT_SNAPSHOT`,
+        `CREATE_REPLICATION_SLOT ${quoted(this.#slot)} LOGICAL pgoutput EXPORT_SNAPSHOT`,
       );
       start = { lsn: parseLsn(rows[0]!.consistent_point), event: 0 };
       if (!isSnapshot) return;
@@ -188,7 +208,8 @@ class Capture {
   async *#stream(client: Client): AsyncGenerator<readonly SourceRecord[]> {
     const { options: given, signal, platform } = this.#context;
     const stream = await ReplicationStream.start(given, {
-      slot: given['slot.name'],
+      slot: this.#slot,
+      reader: this.#reader,
       publication: given['publication.name'],
       platform,
       signal,
@@ -323,6 +344,13 @@ class Transactions {
         return [];
     }
   }
+}
+
+/** The names of slots are shared by all databases of a server. The hash separates connectors whose names differ only in what a slot cannot have. */
+function uniqueName(connector: string, database: string): string {
+  const readable = connector.toLowerCase().replaceAll(/[^a-z0-9]/g, '_');
+  const hash = createHash('sha256').update(JSON.stringify([connector, database]));
+  return `millrace_${readable.slice(0, 45)}_${hash.digest('hex').slice(0, 8)}`;
 }
 
 /** The old row where the database logged only its key: the other columns are null. */

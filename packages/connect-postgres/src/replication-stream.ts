@@ -33,6 +33,8 @@ const MS_FROM1970_TO2000 = 946_684_800_000;
 
 interface StreamOptions {
   readonly slot: string;
+  /** The `application_name` of the connection. */
+  readonly reader: string;
   readonly publication: string;
   readonly platform: Platform;
   readonly signal: AbortSignal;
@@ -58,7 +60,7 @@ export class ReplicationStream {
     // A bundle of this CommonJS module has no other export.
     const { default: replication } = await import('pg-logical-replication');
     const parser = new replication.PgoutputPlugin({ protoVersion: 1, publicationNames: [stream.publication] });
-    const client = await connect(options, { replication: 'database' });
+    const client = await connect(options, { replication: 'database', application_name: stream.reader });
     return new ReplicationStream(client, (data) => parser.parse(data), stream);
   }
 
