@@ -8,6 +8,7 @@ import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import { nodePlatform } from '@millrace/platform';
 import { memoryLogger } from '@millrace/platform/memory';
 import { Producer } from '@millrace/producer';
+import { SerdeError } from '@millrace/serde';
 import {
   json,
   KafkaStreams,
@@ -376,6 +377,28 @@ test('names what is wrong with the topics', async () => {
     .to('out');
   const uneven = application(builder.build(), { applicationId: 'uneven' });
   await expect(uneven.start()).rejects.toThrow('do not have the same number of partitions: [{three=3, two=2}]');
+});
+
+const refuses = (reason: 'VALUE' | 'REGISTRY', status: number) => () =>
+  Promise.reject(new SerdeError(reason, 'refused', { topic: 'out' }, { status }));
+test.each([
+  ['large', () => new Uint8Array(2_000_000), 'exceeds maxRequestSize'],
+  ['invalid', refuses('VALUE', 0), 'refused'],
+  ['incompatible', refuses('REGISTRY', 409), 'refused'],
+])('stops instead of repeating a transaction with a result that is %s', async (name, serialize, message) => {
+  await createTopics(`${name}-in`, `${name}-out`);
+  const builder = new StreamsBuilder();
+  builder.stream(`${name}-in`).to(`${name}-out`, { value: { serializer: { serialize }, deserializer: json().deserializer } });
+  const errors: Error[] = [];
+  const app = application(builder.build(), {
+    applicationId: name,
+    processingGuarantee: 'exactly_once_v2',
+    onError: (error) => errors.push(error),
+  });
+  await app.start();
+  await order(`${name}-in`, 1);
+  await expect.poll(() => errors[0]?.message).toContain(message);
+  await app.close();
 });
 
 test('stops at a record that it cannot process, and says where it is', async () => {

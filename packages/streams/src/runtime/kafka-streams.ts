@@ -5,6 +5,7 @@ import { clientSettings, ErrorCode, isRetriableFailure, KafkaError, pause, type 
 import type { Platform } from '@millrace/platform';
 import { TransactionError } from '@millrace/producer';
 import { partitionForKey } from '@millrace/protocol';
+import { SerdeError } from '@millrace/serialization';
 import { defaultSerdes, now } from '../serdes.js';
 import { deleteState, StateDirectory } from '../state/disk-state.js';
 import type { ReadOnlyKeyValueStore } from '../state/key-value-store.js';
@@ -17,6 +18,7 @@ import type { Subtopology, Topology } from '../topology/topology.js';
 import { GlobalStores } from './global-stores.js';
 import { findTopics, prepareTopics } from './internal-topics.js';
 import { prepareSerdes } from './prepare-serdes.js';
+import { recordCodes } from './record-failures.js';
 import { keyValueView, sessionView, storeKind, versionedView, windowView, type StoreKind, type ViewedStore } from './store-views.js';
 import { StreamsMetrics, type WorkerMetrics } from './streams-metrics.js';
 import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings } from './streams-options.js';
@@ -54,8 +56,18 @@ const groupCodes: ReadonlySet<number> = new Set([
 
 /** Whether a new worker can succeed. */
 function isTransient(error: unknown): boolean {
-  if (error instanceof TransactionError || error instanceof TasksLost || isRetriableFailure(error)) return true;
+  if (error instanceof TransactionError) return !isPermanent(error.cause);
+  if (error instanceof TasksLost || isRetriableFailure(error)) return true;
   return error instanceof KafkaError && groupCodes.has(error.code);
+}
+
+/** Whether each new transaction would fail for the same reason. */
+function isPermanent(cause: unknown): boolean {
+  if (cause instanceof KafkaError) return recordCodes.has(cause.code) || cause.name.endsWith('_AUTHORIZATION_FAILED');
+  if (!(cause instanceof SerdeError)) return false;
+  // The registry refuses an incompatible schema with 409, and an invalid one with 422.
+  const status = (cause.cause as { readonly status?: unknown } | undefined)?.status;
+  return !cause.retriable || status === 409 || status === 422;
 }
 
 export class KafkaStreams {

@@ -8,7 +8,7 @@ import type { OutputRecord } from '../task/stream-task.js';
 import type { StreamsSettings } from './streams-options.js';
 
 /** Errors that a record always gets. */
-const recordCodes: ReadonlySet<number> = new Set([
+export const recordCodes: ReadonlySet<number> = new Set([
   ErrorCode.MESSAGE_TOO_LARGE,
   ErrorCode.RECORD_LIST_TOO_LARGE,
   ErrorCode.INVALID_RECORD,
