@@ -37,6 +37,7 @@ interface Target<T> {
 }
 
 export class RegistrySerializer<T> implements Serializer<T> {
+  readonly part: 'key' | 'value' | undefined;
   readonly #options: SerializerOptions;
   readonly #settings: SerdeSettings;
   readonly #format: SchemaFormat<T>;
@@ -49,6 +50,7 @@ export class RegistrySerializer<T> implements Serializer<T> {
   constructor(options: SerializerOptions, format: SchemaFormat<T>, own: OwnSchemas<T>) {
     this.#options = options;
     this.#settings = serdeSettings(options);
+    this.part = options.subjectName === undefined ? this.#settings.part : undefined;
     this.#format = format;
     this.#own = own;
     this.#isInHeader = options.idIn === 'header';

@@ -100,8 +100,8 @@ export function defineTopic<K, V>(
   const caller = `defineTopic('${name}')`;
   checkOptionNames(caller, serdes, { key: {}, value: {} }, '{ value: json() }');
   const { key, value } = serdes;
-  if (key !== undefined) checkSerde(`${caller}: key`, key);
-  checkSerde(`${caller}: value`, value);
+  if (key !== undefined) checkSerde(caller, 'key', key);
+  checkSerde(caller, 'value', value);
   return key === undefined ? new Topic(name, { key: text(), value }) : new Topic(name, { key, value });
 }
 
@@ -110,7 +110,8 @@ function originOf({ headers }: RecordToDecode): string {
   return new TextDecoder().decode(headerOf(headers, '__consumer.errors.topic'));
 }
 
-function checkSerde(place: string, serde: unknown): void {
+function checkSerde(caller: string, part: Part, serde: unknown): void {
+  const place = `${caller}: ${part}`;
   const { serializer, deserializer } = (serde ?? {}) as { readonly [Name in keyof Serde<unknown>]?: Partial<Serde<unknown>[Name]> | null };
   if (serializer === undefined || deserializer === undefined)
     throw new TypeError(`${place}: expected json(), text(), bytes() or { serializer, deserializer }, got ${valueText(serde)}`);
@@ -118,6 +119,8 @@ function checkSerde(place: string, serde: unknown): void {
     throw new TypeError(`${place}.serializer: expected a serializer such as avroSerializer({ … }), got ${valueText(serializer)}`);
   if (typeof deserializer?.deserialize !== 'function')
     throw new TypeError(`${place}.deserializer: expected a deserializer such as avroDeserializer({ … }), got ${valueText(deserializer)}`);
+  const { part: own = part } = serializer as Serde<unknown>['serializer'];
+  if (own !== part) throw new TypeError(`${place}: the serializer would use the subject of the ${own}s. Create it with part: '${part}'`);
 }
 
 /** Adds the part to errors of serdes that do not know it. */

@@ -137,6 +137,11 @@ describe('the definition of a topic', () => {
       { value: { serializer, deserializer: serializer } },
       "defineTopic('x'): value.deserializer: expected a deserializer such as avroDeserializer({ … }), got a RegistrySerializer",
     ],
+    [
+      'a serializer of values for its keys',
+      { key: { serializer, deserializer }, value: json() },
+      "defineTopic('x'): key: the serializer would use the subject of the values. Create it with part: 'key'",
+    ],
   ])('is refused with %s', (_case, serdes, message) => {
     expect(() => defineTopic('x', serdes as { value: Serde<unknown> })).toThrow(message);
   });

@@ -13,6 +13,8 @@ export type HeadersToRead =
   | Readonly<Record<string, unknown>>;
 
 export interface Serializer<T> {
+  /** Set if it works only for keys or only for values, because the subject of its schema is named after that. */
+  readonly part?: 'key' | 'value' | undefined;
   /**
    * Returns a Buffer, which kafkajs requires; in a browser a plain Uint8Array. Null stays null: in a compacted topic it deletes the key.
    *

@@ -105,7 +105,9 @@ function asDefault({ serializer, deserializer }: Serde<unknown>, part: 'key' | '
         return convert(topic, data);
       } catch (error) {
         if (!(error instanceof SerdeError)) throw error;
-        throw new SerdeError(error.reason, `${error.detail}. ${advice}`, { topic, part }, error.cause);
+        const hasSchemaId = data instanceof Uint8Array && data.length >= 5 && data[0] === 0 && error.reason === 'DATA';
+        const detail = hasSchemaId ? `${data.length} bytes begin with 0, as those with a schema in a registry do` : error.detail;
+        throw new SerdeError(error.reason, `${detail}. ${advice}`, { topic, part }, error.cause);
       }
     };
   return {
@@ -118,12 +120,20 @@ function asDefault({ serializer, deserializer }: Serde<unknown>, part: 'key' | '
 export function checkSerdes(place: string, serdes: { readonly key?: unknown; readonly value?: unknown }): void {
   for (const part of ['key', 'value'] as const) {
     const serde = serdes[part] as Partial<Serde<unknown>> | null | undefined;
+    const own = serde?.serializer?.part ?? part;
+    if (own !== part)
+      throw new TypeError(`${place}: ${part}: the serializer would use the subject of the ${own}s. Create it with part: '${part}'`);
     if (
       serde === undefined ||
       (typeof serde?.serializer?.serialize === 'function' && typeof serde.deserializer?.deserialize === 'function')
     )
       continue;
-    throw new TypeError(`${place}: ${part}: expected a serde, such as json(), text() or { serializer, deserializer }`);
+    const isHalf = ['serializer', 'deserializer', 'serialize', 'deserialize'].some((name) => name in Object(serde));
+    throw new TypeError(
+      isHalf
+        ? `${place}: ${part}: expected a serde with both a serializer and a deserializer, because Streams may write and read these records again: { serializer: avroSerializer({ registry, schema }), deserializer: avroDeserializer({ registry }) }`
+        : `${place}: ${part}: expected a serde, such as json(), text() or { serializer, deserializer }`,
+    );
   }
 }
 

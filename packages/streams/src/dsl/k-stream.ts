@@ -16,6 +16,7 @@ import { GlobalKTable } from './global-k-table.js';
 import { KGroupedStream } from './k-grouped-stream.js';
 import { KTable } from './k-table.js';
 import {
+  checkOperatorOptions,
   tableStore,
   tableStoreOptions,
   type Grouped,
@@ -176,7 +177,9 @@ export class KStream<K, V> {
   }
 
   /** Writes the records to a topic and reads them again, so that equal keys are in the same partition. */
-  repartition({ name, key, value, partitions, partitioner }: Repartitioned<K, V> = {}): KStream<K, V> {
+  repartition(given: Repartitioned<K, V> = {}): KStream<K, V> {
+    checkOperatorOptions('repartition()', given);
+    const { name, key, value, partitions, partitioner } = given;
     const { graph, node } = this.flow;
     const serdes = { key: key ?? this.flow.key, value: value ?? this.flow.value };
     const options = {
@@ -190,7 +193,9 @@ export class KStream<K, V> {
   }
 
   /** Writes the records to a topic, or to the one that the function returns for each record. */
-  to(topic: string | TopicNameExtractor<K, V>, { name, key, value, partitioner }: Produced<K, V> = {}): void {
+  to(topic: string | TopicNameExtractor<K, V>, given: Produced<K, V> = {}): void {
+    checkOperatorOptions('to()', given);
+    const { name, key, value, partitioner } = given;
     const { graph, node, key: keySerde, value: valueSerde } = this.flow;
     const sink = graph.nameOr(name, 'KSTREAM-SINK-');
     const serdes = { key: key ?? keySerde, value: value ?? valueSerde };
@@ -221,6 +226,7 @@ export class KStream<K, V> {
 
   /** Groups the records by a new key. */
   groupBy<KOut>(mapper: (key: K, value: V) => KOut, options: Grouped<KOut, V> = {}): KGroupedStream<KOut, V> {
+    checkOperatorOptions('groupBy()', options);
     const { graph, sources } = this.flow;
     const name = graph.nameOr(options.name, 'KSTREAM-KEY-SELECT-');
     const node = addProcessor(this.flow, name, keySelector(mapper), { changesKey: true });
@@ -229,6 +235,7 @@ export class KStream<K, V> {
   }
 
   groupByKey(options: Grouped<K, V> = {}): KGroupedStream<K, V> {
+    checkOperatorOptions('groupByKey()', options);
     const flow = { ...this.flow, key: options.key ?? this.flow.key, value: options.value ?? this.flow.value };
     return new KGroupedStream(flow, { needsRepartition: this.#needsRepartition, repartitionName: options.name });
   }
@@ -368,6 +375,7 @@ export class KStream<K, V> {
     options: Joined<K, V>,
     isLeft: boolean,
   ): KStream<K, VOut> {
+    checkOperatorOptions('the options of a join', options);
     if (this.#needsRepartition)
       return this.#repartitionForJoin(options.name ?? this.flow.name, options).#joinTable(table, joiner, options, isLeft);
     const { graph } = this.flow;
@@ -399,6 +407,7 @@ export class KStream<K, V> {
     options: StreamJoined<K, V, VOther>,
     isOuter: { left: boolean; right: boolean },
   ): KStream<K, VOut> {
+    checkOperatorOptions('the options of a join', options);
     const { name, key, value, otherValue } = options;
     const left = this.#needsRepartition
       ? this.#repartitionForJoin(name === undefined ? this.flow.name : `${name}-left`, { key, value })

@@ -9,7 +9,16 @@ import { milliseconds } from '../windows.js';
 import { joinByForeignKey } from './foreign-key-join.js';
 import { KGroupedTable } from './k-grouped-table.js';
 import { addProcessor, copartition, KStream, type Flow } from './k-stream.js';
-import { isMaterialized, tableStore, tableStoreOptions, type Grouped, type Materialized, type Named, type TableJoined } from './options.js';
+import {
+  checkOperatorOptions,
+  isMaterialized,
+  tableStore,
+  tableStoreOptions,
+  type Grouped,
+  type Materialized,
+  type Named,
+  type TableJoined,
+} from './options.js';
 import { GraphNode } from './topology-graph.js';
 
 export class KTable<K, V> {
@@ -97,6 +106,7 @@ export class KTable<K, V> {
 
   /** Groups the table by a new key, to aggregate it. */
   groupBy<KOut, VOut>(selector: (key: K, value: V) => readonly [KOut, VOut], options: Grouped<KOut, VOut> = {}): KGroupedTable<KOut, VOut> {
+    checkOperatorOptions('groupBy()', options);
     const { graph, sources } = this.flow;
     const name = graph.nameOr(options.name, 'KTABLE-SELECT-');
     const node = addProcessor(this.flow, name, tableRepartition(selector));
@@ -174,6 +184,7 @@ export class KTable<K, V> {
     options: Materialized<K, VOut>,
     { isFilter, stores }: { isFilter: boolean; stores: readonly string[] },
   ): KTable<K, VOut> {
+    checkOperatorOptions('the options of a table', options);
     const { graph, sources } = this.flow;
     const name = graph.nameOr(options.name, prefix);
     const key = options.key ?? this.flow.key;

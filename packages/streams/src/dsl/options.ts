@@ -1,4 +1,5 @@
 /** The options of the operators. All are optional. */
+import { checkOptionNames } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
 import { defaultSerdes } from '../serdes.js';
 import { timestampedKeyValueStore } from '../state/key-value-store.js';
@@ -69,6 +70,32 @@ export interface StreamJoined<K, V, VOther> extends StoreOptions, Named {
   store?: string | undefined;
 }
 
+/** The options of all operators, with Java's names for suggestions. Operators pass their options on to each other, so they share one list. */
+const optionNames = {
+  name: {},
+  key: { kafka: 'keySerde' },
+  value: { kafka: 'valueSerde' },
+  otherValue: { kafka: 'otherValueSerde' },
+  store: { kafka: 'storeName' },
+  stores: {},
+  timestampExtractor: {},
+  offsetReset: { kafka: 'autoOffsetReset' },
+  partitioner: {},
+  otherPartitioner: {},
+  partitions: { kafka: 'numberOfPartitions' },
+  retention: {},
+  historyRetention: {},
+  gracePeriod: {},
+  logging: {},
+  logConfig: {},
+  caching: {},
+};
+
+/** A misspelt option would silently give a topic another format, or a store another name. @throws TypeError */
+export function checkOperatorOptions(operator: string, options: unknown): void {
+  checkOptionNames<typeof optionNames>(operator, options, optionNames, '{ key, value }');
+}
+
 /** Whether the caller wants a store. `name` alone only names the operator. */
 export function isMaterialized<K, V>({ name: _name, ...options }: Materialized<K, V>): boolean {
   return Object.values(options).some((option) => option !== undefined);
@@ -85,9 +112,11 @@ export interface TableStoreOptions<K, V> extends StoreOptions {
 export function tableStoreOptions<K, V>(
   graph: TopologyGraph,
   prefix: string,
-  { store, key, value, historyRetention, logging, logConfig, caching = true }: Materialized<K, V>,
+  options: Materialized<K, V>,
   inherited: { key?: Serde<K> | undefined; value?: Serde<V> | undefined },
 ): TableStoreOptions<K, V> {
+  checkOperatorOptions('the options of a table', options);
+  const { store, key, value, historyRetention, logging, logConfig, caching = true } = options;
   return {
     name: store ?? graph.storeName(prefix),
     key: key ?? inherited.key ?? (defaultSerdes.key as Serde<K>),

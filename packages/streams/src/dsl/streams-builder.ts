@@ -7,7 +7,7 @@ import type { TopicPattern, Topology } from '../topology/topology.js';
 import { GlobalKTable } from './global-k-table.js';
 import { KStream } from './k-stream.js';
 import { KTable } from './k-table.js';
-import { tableStore, tableStoreOptions, type Consumed, type Materialized } from './options.js';
+import { checkOperatorOptions, tableStore, tableStoreOptions, type Consumed, type Materialized } from './options.js';
 import { repartition } from './repartition.js';
 import { GraphNode, TopologyGraph, type BuildOptions } from './topology-graph.js';
 
@@ -16,6 +16,7 @@ export class StreamsBuilder {
 
   /** Reads topics. Without serdes, keys are text and values JSON. */
   stream<K = string, V = unknown>(topics: string | readonly string[] | TopicPattern, options: Consumed<K, V> = {}): KStream<K, V> {
+    checkOperatorOptions('stream()', options);
     const graph = this.#graph;
     const read = typeof topics === 'string' ? [topics] : 'pattern' in topics ? topics : [...topics];
     const streamOf = 'pattern' in read ? [String(read.pattern)] : read;
