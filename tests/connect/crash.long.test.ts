@@ -2,8 +2,10 @@
  * Each test copies 100,000 records from a system to a topic and back. The worker and a server get kill -9 on the way, and nothing is lost.
  * The webhook gets 4,000 requests, or `MILLRACE_WEBHOOK_REQUESTS`.
  */
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
@@ -150,4 +152,21 @@ test.skipIf(missingRedis !== null)(titled('the Redis connectors lose no entry', 
   await crashOnTheWay([worker, server], progress);
   await expect.poll(progress, { interval: 200 }).toBe(1);
   expect(forEach(`if cjson.decode(redis.call('GET', 'copied:' .. n .. '-0')).body[field] ~= tostring(n) then return n end`)).toBe('all');
+});
+
+test('SIGTERM ends a worker that waits for its cluster', async () => {
+  const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
+  onTestFinished(() => void silent.close());
+  await once(silent, 'listening');
+  const properties = workerProperties(`127.0.0.1:${(silent.address() as AddressInfo).port}`);
+  const file = join(directory, 'worker.properties');
+  writeFileSync(
+    file,
+    Object.entries(properties).reduce((text, [name, value]) => `${text}${name}=${value}\n`, ''),
+  );
+  const worker = spawn(process.execPath, [programs[0].path, file], { stdio: 'ignore' });
+  onTestFinished(() => void worker.kill('SIGKILL'));
+  await once(silent, 'connection');
+  worker.kill('SIGTERM');
+  expect(await once(worker, 'exit')).toEqual([0, null]);
 });

@@ -1,5 +1,6 @@
 /** `millrace-connect`: connect-distributed.sh, connect-standalone.sh and connect-mirror-maker.sh in one. The first file says which. */
 import { readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { propertiesRecord } from '@millrace/config';
 import { startWorker } from '@millrace/connect';
 import { datagenSource } from '@millrace/connect-datagen';
@@ -23,6 +24,8 @@ const usage = [
   'A file with clusters starts MirrorMaker. --clusters limits it to copies into these clusters.',
 ].join('\n');
 
+const MAX_START_AFTER_STOP_MS = 3_000;
+
 const stopRequested = new Promise<void>((resolve) => {
   process.on('SIGINT', () => resolve()).on('SIGTERM', () => resolve());
 });
@@ -40,7 +43,11 @@ async function run([file, ...more]: readonly string[]): Promise<number> {
   try {
     const text = readFileSync(file, 'utf8');
     await serveWorkerMetrics(propertiesRecord(text));
-    const running = 'clusters' in propertiesRecord(text) ? await mirror(text, more) : await connect(text, file, more);
+    const starting = 'clusters' in propertiesRecord(text) ? mirror(text, more) : connect(text, file, more);
+    // A start waits a minute for a cluster that is away. One that is about to succeed may finish, so that it stops cleanly.
+    const abandoned = stopRequested.then(() => setTimeout(MAX_START_AFTER_STOP_MS, null, { ref: false }));
+    const running = await Promise.race([starting, abandoned]);
+    if (running === null) process.exit(0);
     await stopRequested;
     await running.stop();
     return 0;
