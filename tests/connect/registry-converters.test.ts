@@ -13,9 +13,10 @@ import {
 } from '@millrace/connect';
 import { avroConverter } from '@millrace/connect-schema-registry';
 import { Consumer } from '@millrace/consumer';
+import { Producer } from '@millrace/producer';
 import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
 import { avroDeserializer, SchemaRegistryClient } from '@millrace/serde';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { workerProperties } from './worker-properties.js';
 
 let broker: RunningBroker;
@@ -125,4 +126,21 @@ test('records keep their schemas and values', async () => {
     from: { city: 'Zürich', zip: 8000 },
   });
   await worker.stop();
+});
+
+test('a failed task names the converter and the record', async () => {
+  await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
+  await producer.send({ topic: 'plain', key: 'ada', value: null });
+  const sink = defineSink({ name: 'test.Nowhere', version: '1', options: {}, open: () => ({ put: () => {} }) });
+  const converter = { 'key.converter': avroConverter.name, 'key.converter.schema.registry.url': registry.url };
+  const worker = await startWorker({
+    properties: { ...workerProperties(broker.bootstrapServers), ...converter },
+    connectors: [sink],
+    converters: [avroConverter],
+    start: [{ name: 'plain', 'connector.class': sink.name, topics: 'plain' }],
+  });
+  onTestFinished(() => worker.stop());
+  await expect
+    .poll(async () => (await fetch(`${worker.url}/connectors/plain/status`)).text())
+    .toContain(`for its format (key.converter=${avroConverter.name}, topic plain, partition 0, offset 0)`);
 });

@@ -9,6 +9,7 @@ import { isTemporary, reasonOf, Server, type Outcome } from './server.js';
 export const elasticsearchSink: SinkConnector = defineSink({
   name: 'io.confluent.connect.elasticsearch.ElasticsearchSinkConnector',
   version: '0.1.0',
+  otherSettings: /^elastic\.https\./,
   options,
   open,
 });
@@ -19,6 +20,7 @@ const { 'write.method': writeMethod, ...commonOptions } = options;
 export const openSearchSink: SinkConnector = defineSink({
   name: 'io.aiven.kafka.connect.opensearch.OpensearchSinkConnector',
   version: '0.1.0',
+  otherSettings: /^elastic\.https\./,
   options: {
     ...commonOptions,
     'index.write.method': writeMethod,

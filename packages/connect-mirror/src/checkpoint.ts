@@ -47,6 +47,8 @@ const POLL_TIMEOUT_MS = 200;
 export const mirrorCheckpoint: SourceConnector = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorCheckpointConnector',
   version: '4.4.0',
+  // MirrorMaker gives its whole file to each of its connectors.
+  otherSettings: /^/,
   options,
   async *read(context) {
     const clients = new Clients(context);

@@ -7,6 +7,8 @@ import { HEARTBEATS_TOPIC } from './replication-policy.js';
 export const mirrorHeartbeat: SourceConnector = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorHeartbeatConnector',
   version: '4.4.0',
+  // MirrorMaker gives its whole file to each of its connectors.
+  otherSettings: /^/,
   options: {
     ...clusterOptions,
     'emit.heartbeats.interval.seconds': {

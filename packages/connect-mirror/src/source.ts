@@ -51,6 +51,8 @@ const RETRY_MS = 1_000;
 export const mirrorSource: SourceConnector = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorSourceConnector',
   version: '4.4.0',
+  // MirrorMaker gives its whole file to each of its connectors.
+  otherSettings: /^/,
   options,
   // Otherwise aborted records of the source would become committed ones.
   isExactlyOnce: (config) => clientProperties(config, 'source', 'consumer')['isolation.level']?.trim() === 'read_committed',

@@ -157,7 +157,8 @@ class RegistryConverter implements Converter {
 
   fromBytes(bytes: Uint8Array | null, topic: string): SchemaAndValue {
     if (bytes === null) return { schema: null, value: null };
-    if (bytes.length < PREFIX_LENGTH || bytes[0] !== 0) throw new DataError('Unknown magic byte!');
+    if (bytes.length < PREFIX_LENGTH || bytes[0] !== 0)
+      throw new DataError('Unknown magic byte! The data was not written with a schema registry: choose the converter for its format');
     const id = new DataView(bytes.buffer, bytes.byteOffset).getInt32(1);
     const read = this.#loaded<Read>(() => this.#readers.get(id) ?? this.#load(id));
     const value = this.#loaded(() => read(topic, bytes));

@@ -80,6 +80,8 @@ interface ConnectorBase<Table extends OptionTable> {
   readonly name: string;
   readonly version: string;
   readonly options: Table;
+  /** Settings that it reads from `config` although `options` does not list them. The worker warns of all others. */
+  readonly otherSettings?: RegExp;
   /**
    * Divides the work: returns the settings that each task gets besides those of the connector. Default: one task for a source, and `maxTasks`
    * for a sink, where Kafka divides the partitions.

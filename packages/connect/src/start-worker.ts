@@ -24,9 +24,8 @@ import { loggerRoutes } from './http/logger-routes.js';
 import { apiRoutes, createServer, type ApiContext, type Route } from './http/server.js';
 import { isExpired, newSessionKey, signatureOf } from './http/session-key.js';
 import { LogLevels } from './log-levels.js';
-import type { ConfigProviders } from './options/config-providers.js';
 import { configWithPrefix, type Config } from './options/option.js';
-import { requireValid, validateConnector } from './options/validate-connector.js';
+import { acceptConnector } from './options/validate-connector.js';
 import { Plugins } from './plugins.js';
 import { readWorkerSettings, type WorkerSettings } from './settings/worker-settings.js';
 import { MemoryLog, type ConnectLog } from './store/connect-log.js';
@@ -163,7 +162,10 @@ async function runWorker(options: StartWorkerOptions, hasApi: boolean): Promise<
     address.port = settings.intOrNull('rest.advertised.port') ?? portOf(listener, servers);
     await offsets.start();
     await herder.start();
-    for (const config of options.start ?? []) await startConnector(config, herder, plugins, providers, worker.config);
+    for (const config of options.start ?? []) {
+      acceptConnector(plugins, providers.resolve(config), worker.config, platform.logger);
+      await startConnector(config, herder);
+    }
   } catch (error) {
     await stopAll();
     throw error;
@@ -319,8 +321,7 @@ async function callLeader(
   if (status >= 300) throw new Error(`the leader ${leaderUrl} refused ${method} ${path}: ${text}`);
 }
 
-async function startConnector(config: Config, herder: Herder, plugins: Plugins, providers: ConfigProviders, worker: Config): Promise<void> {
-  requireValid(validateConnector(plugins, providers.resolve(config), worker));
+async function startConnector(config: Config, herder: Herder): Promise<void> {
   const existing = herder.configs.find(config['name'] ?? '')?.config;
   const isSame = existing !== undefined && Object.keys({ ...existing, ...config }).every((name) => existing[name] === config[name]);
   if (isSame) return;

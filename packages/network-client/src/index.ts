@@ -54,6 +54,7 @@ export {
   type OptionRow,
   optionsMarkdown,
   type OptionTable,
+  similarOption,
   valueText,
 } from './options.js';
 export { decodeMetrics, encodeMetrics, type MetricPoint } from './otlp.js';

@@ -116,7 +116,8 @@ function dotted(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `.${letter.toLowerCase()}`);
 }
 
-function similarOption(name: string, table: Readonly<Record<string, { readonly kafka?: string }>>): string | undefined {
+/** The name in the table that `name` is probably a misspelling of. */
+export function similarOption(name: string, table: Readonly<Record<string, { readonly kafka?: string }>>): string | undefined {
   const given = plain(name);
   let best: { option: string; distance: number } | undefined;
   for (const [option, { kafka = option }] of Object.entries(table)) {

@@ -12,7 +12,7 @@ import {
 } from '../herder/config-state.js';
 import type { Status } from '../herder/status-state.js';
 import type { Config } from '../options/option.js';
-import { requireValid, validateConnector } from '../options/validate-connector.js';
+import { acceptConnector } from '../options/validate-connector.js';
 import type { Plugins } from '../plugins.js';
 import type { ApiContext, Call, Reply, Route } from './server.js';
 import { requireSignature } from './session-key.js';
@@ -254,8 +254,8 @@ function withName(name: string, config: Config): Config {
   return { ...config, name };
 }
 
-function validate(config: Config, { plugins, providers, config: worker }: ApiContext): void {
-  requireValid(validateConnector(plugins, providers.resolve(config), worker));
+function validate(config: Config, { plugins, providers, config: worker, platform }: ApiContext): void {
+  acceptConnector(plugins, providers.resolve(config), worker, platform.logger);
 }
 
 /** A JSON object whose values are text. Numbers and booleans are accepted as text, null removes a setting in a patch. */

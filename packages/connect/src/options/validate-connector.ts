@@ -3,6 +3,8 @@
  * wrong at once. The result is the response of `PUT /connector-plugins/{class}/config/validate`.
  */
 import { adminTable, consumerTable, producerTable, type SettingsTable } from '@millrace/config';
+import { similarOption } from '@millrace/network-client';
+import type { Logger } from '@millrace/platform';
 import { RE2JS } from 're2js';
 import type { Connector, SourceConnector } from '../connector.js';
 import { RequestError } from '../errors.js';
@@ -91,16 +93,54 @@ export function findConnector(plugins: Plugins, className: string): Connector {
   const connector = plugins.connectors.find(className);
   if (connector !== null) return connector;
   const available = plugins.connectors.all.map(({ name }) => name).join(', ');
+  const simple = (name: string): string => name.slice(name.lastIndexOf('.') + 1).replace(/Connector$/, '');
+  const similar = similarOption(simple(className), Object.fromEntries(plugins.connectors.all.map(({ name }) => [simple(name), {}])));
+  const advice = /jdbc/i.test(className)
+    ? '. Each SQL database has its own connectors here, which take the options of the JDBC connector'
+    : similar === undefined
+      ? ''
+      : `. Did you mean ${similar}?`;
   throw new RequestError(
     400,
-    `Failed to find any class that implements Connector and which name matches ${className}, available connectors are: ${available}`,
+    `Failed to find any class that implements Connector and which name matches ${className}, available connectors are: ${available}${advice}`,
   );
 }
 
-/** The settings of a connector are valid. @throws RequestError with all errors */
+/**
+ * Checks the settings of a connector that is about to be stored. Kafka accepts unknown settings and variables without a value, so these
+ * are only logged, except for variables in passwords. @throws RequestError with all errors
+ */
+export function acceptConnector(plugins: Plugins, resolved: Config, worker: Config, logger: Logger): void {
+  const result = validateConnector(plugins, resolved, worker);
+  requireValid(result);
+  const known = Object.fromEntries(result.configs.map(({ value }) => [value.name, {}]));
+  const { otherSettings } = findConnector(plugins, result.name);
+  const fields = { connector: resolved['name'] };
+  for (const [name, value] of Object.entries(resolved)) {
+    const provider = /\$\{(\w+):[^}]*\}/.exec(value)?.[1];
+    if (provider !== undefined) {
+      const problem = `${name} has a variable that is not replaced: config.providers of the worker lacks '${provider}', or that provider has no such value`;
+      // The text of the variable would be the password, for example that of a webhook.
+      if (result.configs.some(({ definition }) => definition?.name === name && definition.type === 'PASSWORD'))
+        throw new RequestError(400, problem);
+      logger.warn(problem, fields);
+    }
+    if (Object.hasOwn(known, name) || openPrefixes.test(name) || otherSettings?.test(name) === true) continue;
+    const similar = similarOption(name, known);
+    logger.warn(`the setting ${name} is unknown and has no effect${similar === undefined ? '' : `. Did you mean ${similar}?`}`, fields);
+  }
+}
+
+/** Validation does not list all settings below these. */
+const openPrefixes = /^(?:(?:key|value|header)\.converter|topic\.creation|(?:producer|consumer|admin)\.override)\./;
+
+/** @throws RequestError with all errors */
 export function requireValid(result: ValidationResult): void {
   if (result.error_count === 0) return;
-  const messages = result.configs.flatMap(({ value }) => value.errors);
+  // As in Kafka, the errors of a converter name its option without the prefix that the user has to write.
+  const placed = (name: string, error: string): string =>
+    /^\w+\.converter\./.test(name) && !error.includes(name) ? `${error} (${name})` : error;
+  const messages = result.configs.flatMap(({ value }) => value.errors.map((error) => placed(value.name, error)));
   throw new RequestError(
     400,
     [

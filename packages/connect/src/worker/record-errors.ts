@@ -92,7 +92,14 @@ export class RecordErrors<Original> {
       this.#counts['deadletterqueue-produce-failures']++;
       throw failure;
     });
-    if (!this.#settings.isTolerant) throw new Error(`Tolerance exceeded in error handler: ${error.message}`, { cause: error });
+    if (!this.#settings.isTolerant) {
+      // The state of the task is all that users of the REST API see.
+      const place = Object.entries(this.#originOf(original)).flatMap(([name, value]) =>
+        value === undefined ? [] : [`, ${name} ${value}`],
+      );
+      const step = `${stage.endsWith('_CONVERTER') ? `${stage.toLowerCase().replace('_', '.')}=` : ''}${className}`;
+      throw new Error(`Tolerance exceeded in error handler: ${error.message} (${step}${place.join('')})`, { cause: error });
+    }
     this.#counts['total-records-skipped']++;
   }
 

@@ -1,0 +1,51 @@
+import { nodePlatform } from '@millrace/platform';
+import { expect, test } from 'vitest';
+import { defineSource } from '../src/connector.js';
+import type { Config } from '../src/options/option.js';
+import { acceptConnector } from '../src/options/validate-connector.js';
+import { Plugins } from '../src/plugins.js';
+
+const plugins = new Plugins([
+  defineSource({
+    name: 'shop.OrdersSourceConnector',
+    version: '1',
+    options: { 'topic.prefix': { type: 'STRING', default: '', doc: '' }, secret: { type: 'PASSWORD', default: '', doc: '' } },
+    otherSettings: /^driver\./,
+    async *read() {},
+  }),
+]);
+
+/** Returns the warnings. */
+function accept(config: Config): string[] {
+  const lines: string[] = [];
+  const { logger } = nodePlatform({ log: { level: 'warn', write: (line) => void lines.push(line) } });
+  acceptConnector(plugins, { name: 'orders', 'connector.class': 'OrdersSource', ...config }, {}, logger);
+  return lines;
+}
+
+test('warns of unknown settings only', () => {
+  const transform = { transforms: 'a', 'transforms.a.type': 'InsertField$Value', 'transforms.a.topic.field': 'from' };
+  const others = { 'driver.x': '1', 'value.converter.schemas.enable': 'false', 'topic.creation.default.partitions': '1', 'tasks.max': '2' };
+  expect(accept({ ...transform, ...others, 'topic.prefix': '${topic}' })).toEqual([]);
+  expect(accept({ 'topics.prefix': 'a' })).toEqual([
+    expect.stringContaining('topics.prefix is unknown and has no effect. Did you mean topic.prefix?'),
+  ]);
+});
+
+test('refuses a variable that is not replaced in a password, and warns of others', () => {
+  expect(() => accept({ secret: '${env:SECRET}' })).toThrow(
+    "secret has a variable that is not replaced: config.providers of the worker lacks 'env'",
+  );
+  expect(accept({ 'topic.prefix': '${env:PREFIX}' })).toEqual([expect.stringContaining('topic.prefix has a variable')]);
+});
+
+test('suggests a class', () => {
+  expect(() => accept({ 'connector.class': 'ordersource' })).toThrow('Did you mean OrdersSource?');
+  expect(() => accept({ 'connector.class': 'io.confluent.connect.jdbc.JdbcSourceConnector' })).toThrow('Each SQL database has its own');
+});
+
+test('names the whole setting of a converter', () => {
+  expect(() => accept({ 'value.converter': 'JsonConverter', 'value.converter.schemas.enable': 'no' })).toThrow(
+    '(value.converter.schemas.enable)',
+  );
+});
