@@ -133,6 +133,31 @@ test('every text of the page is what the code prints', async () => {
 
   seen.push(await failure(() => startBroker({ port: broker.port })));
 
+  const secured = await startBroker({
+    logLevel: 'silent',
+    properties: {
+      'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+      'listener.name.plaintext.plain.sasl.jaas.config':
+        'org.apache.kafka.common.security.plain.PlainLoginModule required username="broker" password="b" user_broker="b" user_alice="a";',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:broker;User:ANONYMOUS',
+    },
+  });
+  const anonymous = new Kafka({ bootstrapServers: secured.bootstrapServers, logger: log }).admin();
+  const refused = failure(() => anonymous.listTopics());
+  seen.push(await log.line('closes each connection'));
+  await anonymous.close();
+  await refused;
+  const alice = new Kafka({
+    bootstrapServers: secured.bootstrapServers,
+    sasl: { mechanism: 'PLAIN', username: 'alice', password: 'a' },
+  }).admin();
+  seen.push(await failure(() => alice.listConsumerGroupOffsets('billing')));
+  await alice.close();
+  await secured.stop();
+
   const explained = (text: string): RegExp =>
     new RegExp(
       text
@@ -141,6 +166,7 @@ test('every text of the page is what the code prints', async () => {
         .join('.*'),
     );
   const elsewhere = [...notOurs, '…: another broker is using this directory', '…: belongs to node …, not to node …']; // fresh-clone.long.test.ts
+  elsewhere.push('this node has not loaded the ACLs yet, and … is not in super.users'); // node-authorizer.test.ts
   const unseen = texts.filter((text) => !elsewhere.includes(text) && !seen.some((line) => explained(text).test(line)));
   expect({ unseen, seen: unseen.length === 0 ? [] : seen }).toEqual({ unseen: [], seen: [] });
   await producer.close();

@@ -26,7 +26,7 @@ const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
   // A listener with TLS closes connections in clear text.
   ECONNRESET:
-    'the connection was closed without a response: if the listener uses TLS, set security.protocol=SSL in the file of --command-config',
+    'the connection was closed without a response: if the listener uses TLS, set security.protocol=SSL or SASL_SSL in the file of --command-config',
   ETIMEDOUT: 'no response',
   ENOTFOUND: 'host not found',
   EAI_AGAIN: 'host not found',
@@ -37,6 +37,9 @@ const reasons: Readonly<Record<string, string>> = {
 /** Node.js sends no alert if it does not trust the certificate of a client. */
 const CLOSED_WITH_TLS =
   'the connection was closed without a response: the listener does not use TLS, or does not trust the certificate of this client';
+
+/** A part of the client's warning. The broker responds to ApiVersions without a login, so it counts as reached. */
+const MISSING_LOGIN = 'If its listener needs a login';
 
 /** Watches the network of this machine. Warnings of the client go to standard error. */
 export function watchConnections(options: WatchOptions): ConnectionWatch {
@@ -171,7 +174,12 @@ export class ConnectionWatch {
     const { warn, error } = logger;
     return {
       ...logger,
-      warn: (message, fields) => this.#isReached && warn(message, fields),
+      warn: (message, fields) => {
+        // Later, a broker that restarts could be the reason, and the tool must go on.
+        if (!this.#isOverdue && message.includes(MISSING_LOGIN))
+          this.#reject(new ToolError(`${message}, with sasl.mechanism and sasl.jaas.config in the file of --command-config.`));
+        else if (this.#isReached) warn(message, fields);
+      },
       error: (message, fields) => this.#isReached && error(message, fields),
     };
   }

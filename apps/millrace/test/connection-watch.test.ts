@@ -30,6 +30,7 @@ function world(connect: () => Error | null) {
   return {
     warnings,
     handlers,
+    logger: watch.platform.logger,
     /** The message of the failure so far, if any. */
     failure: async () => (await Promise.resolve(), outcome.error?.message ?? null),
     passLimit: () => due.splice(0).forEach((run) => run()),
@@ -74,6 +75,15 @@ describe('the watch over first connections', () => {
     expect(await failure()).toBeNull();
     handlers[0]?.onClose(null);
     expect(await failure()).toContain('(the connection was closed without a response: if the listener uses TLS,');
+  });
+
+  test('fails at the start if the listener needs a login, but not later', async () => {
+    const warning = 'a:1 closes each connection at the first request. If its listener needs a login, use SASL_SSL';
+    const [early, late] = [world(() => null), world(() => null)];
+    await late.connect();
+    late.passLimit();
+    for (const { logger } of [early, late]) logger.warn(warning);
+    expect([await early.failure(), await late.failure()]).toEqual([expect.stringContaining('sasl.jaas.config in the file'), null]);
   });
 
   test('does not advise TLS to a client that uses it', async () => {

@@ -135,7 +135,10 @@ export class NodeAuthorizer {
 
   #aclClient({ user, host }: AccessClient): { principal: string; host: string } {
     const principal = `User:${user}`;
-    if (!this.#isReady && !this.#superUsers.has(principal)) throw new CloseConnection('this node has not loaded the ACLs yet');
+    if (!this.#isReady && !this.#superUsers.has(principal))
+      throw new CloseConnection(
+        `this node has not loaded the ACLs yet, and ${principal} is not in super.users. If that is the user of a node, add it: the cluster cannot start without it`,
+      );
     return { principal, host: hostAddress(host) };
   }
 }

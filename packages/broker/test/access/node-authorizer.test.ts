@@ -87,3 +87,10 @@ test('warns if the ACLs could keep the nodes from working together', () => {
   expect(authorizerWith({ 'super.users': 'User:admin', ...ssl }).lines).toEqual([expect.stringContaining('on listener PLAINTEXT')]);
   expect(authorizerWith({ 'super.users': 'User:admin;User:ANONYMOUS' }).lines).toEqual([]);
 });
+
+test('names the user that it refuses before it has loaded the ACLs', () => {
+  const { authorizer } = authorizerWith({ 'super.users': 'User:ANONYMOUS' });
+  expect(() =>
+    authorizer.allowsOnAny({ user: 'CN=kafka-2', host: '10.0.0.2', api: 'Vote' }, AclOperation.READ, AclResourceType.TOPIC),
+  ).toThrow('User:CN=kafka-2 is not in super.users');
+});
