@@ -48,6 +48,7 @@ export interface AclsOptions extends CommonOptions {
   consumer?: true;
   idempotent?: true;
   force?: true;
+  file?: string;
 }
 
 /** The operations that exist for each type of resource, besides `all`. */
@@ -59,6 +60,7 @@ const operations: Readonly<Record<ResourceType, readonly Operation[]>> = {
   'delegation-token': ['describe'],
   user: ['create-tokens', 'describe-tokens'],
 };
+const knownOperations: ReadonlySet<Operation> = new Set(['all', ...Object.values(operations).flat()]);
 /** What producers and consumers need. */
 const ofProducers: Partial<Record<ResourceType, readonly Operation[]>> = {
   topic: ['write', 'describe', 'create'],
@@ -97,6 +99,7 @@ function aclsCommand(io: ToolIo): Command {
     .option('--idempotent', 'with --producer: also writing idempotently, which brokers before 3.0 require')
     .option('--consumer', 'everything that a consumer needs for the topics and groups')
     .addOption(repeated('--principal <type:name>', 'with --list: only the ACLs of this principal'))
+    .option('--file <path>', 'with --add: the ACLs that --list --json has printed, or those of a backup')
     .option('--force', 'remove without asking');
 }
 
@@ -110,9 +113,8 @@ function patternType(text: string): PatternType {
 /** Accepts `DescribeConfigs`, as Kafka's tool does, and `describe-configs`. */
 function operationOf(text: string): Operation {
   const plain = (name: string): string => name.replaceAll(/[-_\s]/g, '').toLowerCase();
-  const known = new Set<Operation>(['all', ...Object.values(operations).flat()]);
-  const found = [...known].find((name) => plain(name) === plain(text));
-  if (found === undefined) throw new ToolError(`Unknown operation ${text}. Expected one of ${[...known].join(', ')}`);
+  const found = [...knownOperations].find((name) => plain(name) === plain(text));
+  if (found === undefined) throw new ToolError(`Unknown operation ${text}. Expected one of ${[...knownOperations].join(', ')}`);
   return found;
 }
 
@@ -121,6 +123,12 @@ export function aclsOptions(args: readonly string[], io: ToolIo): AclsOptions {
   const { operation, ...rest } = given;
   const options: AclsOptions = { ...rest, ...(operation !== undefined && { operation: operation.map(operationOf) }) };
   const action = requireOneAction({ ...options }, { list: '--list', add: '--add', remove: '--remove' });
+  if (options.file !== undefined) {
+    if (action !== 'add') throw new ToolError('The --file option is only available if --add is set');
+    const { allowPrincipal, denyPrincipal } = options;
+    if (resourcesOf(options).length > 0 || (allowPrincipal ?? denyPrincipal ?? operation) !== undefined)
+      throw new ToolError('With --file, the file names all resources, principals and operations');
+  }
   const denials = { denyPrincipal: '--deny-principal', denyHost: '--deny-host' };
   if (action === 'list') {
     const flags = {
@@ -149,13 +157,16 @@ export function aclsOptions(args: readonly string[], io: ToolIo): AclsOptions {
 
 export async function runAcls(options: AclsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
   if (options.list) return listAcls(options, admin, io);
-  const wanted = wantedAcls(options);
+  const wanted = options.file === undefined ? wantedAcls(options) : aclsOfFile(options.file, io);
   return options.add ? addAcls(wanted, admin, io) : removeAcls(wanted, options, admin, io);
 }
 
 async function addAcls(wanted: readonly Wanted[], admin: AdminPort, io: ToolIo): Promise<void> {
   if (wanted.some(({ entries }) => entries.length === 0))
     throw new ToolError('You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.');
+  for (const principal of new Set(wanted.flatMap(({ entries }) => entries.map((entry) => entry.principal))))
+    if (/^user:/i.test(principal) && !principal.startsWith('User:'))
+      io.err(`Warning: ${principal} matches nobody, because capitals count. Write User:${principal.slice('User:'.length)}.`);
   for (const { resource, entries } of wanted) {
     const existing = new Set((await admin.describeAcls(resource)).map(entryText));
     for (const entry of entries.filter((one) => existing.has(entryText(one))))
@@ -237,6 +248,38 @@ function wantedAcls(options: AclsOptions): Wanted[] {
       );
     return needed.length === 0 ? [] : [{ resource, entries: entriesOf(options, needed) }];
   });
+}
+
+/** Checks all ACLs before the first is added. Denials come first, so that an interruption never allows more than the file does. */
+function aclsOfFile(path: string, io: ToolIo): Wanted[] {
+  let acls: unknown;
+  try {
+    acls = JSON.parse(io.readText(path));
+  } catch (error) {
+    throw new ToolError(`Cannot read ${path}: ${(error as Error).message}`);
+  }
+  if (!Array.isArray(acls)) throw new ToolError(`${path}: expected a list of ACLs, as --list --json prints it`);
+  const members: Readonly<Record<keyof Acl, readonly string[] | null>> = {
+    resourceType: Object.keys(operations),
+    resourceName: null,
+    patternType: ['literal', 'prefixed'],
+    principal: null,
+    host: null,
+    operation: [...knownOperations],
+    permission: ['allow', 'deny'],
+  };
+  for (const [index, acl] of (acls as (Record<string, unknown> | null)[]).entries())
+    for (const [name, values] of Object.entries(members)) {
+      const value = acl?.[name];
+      if (typeof value !== 'string' || values?.includes(value) === false)
+        throw new ToolError(`${path}: $[${index}].${name}=${JSON.stringify(value)}: expected ${values?.join(', ') ?? 'a string'}`);
+    }
+  return (acls as Acl[])
+    .toSorted((left, right) => Number(right.permission === 'deny') - Number(left.permission === 'deny'))
+    .map(({ resourceType, resourceName, patternType: type, principal, host, operation, permission }) => ({
+      resource: { resourceType, resourceName, patternType: type },
+      entries: [{ principal, host, operation, permission }],
+    }));
 }
 
 function resourcesOf(options: AclsOptions): Resource[] {

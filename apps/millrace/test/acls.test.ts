@@ -14,12 +14,12 @@ const acl: Acl = {
   permission: 'allow',
 };
 
-async function acls(args: string, { existing = [] as Acl[], input = [] as string[] } = {}) {
-  const io = fakeIo({ input });
+async function acls(args: string, { existing = [] as Acl[], input = [] as string[], file = '' } = {}) {
+  const io = { ...fakeIo({ input }), readText: () => file };
   const admin = fakeAdmin({ responses: { describeAcls: existing } });
   await runAcls(aclsOptions(args.split(' '), io), admin, io);
   const changes = admin.calls.filter(([name]) => name !== 'describeAcls').map(([name, list]) => [name, ...(list as Acl[]).map(short)]);
-  return { printed: io.printed(), changes };
+  return { printed: io.printed(), complaints: io.complaints, changes };
 }
 
 const short = ({ resourceType, resourceName, principal, host, operation, permission }: Partial<Acl>): string =>
@@ -37,6 +37,27 @@ describe('kafka-acls', () => {
         `Adding ACLs for resource \`${pattern}\`: \n \t${entry('DESCRIBE_CONFIGS')}\n\n`,
     );
     expect(changes).toEqual([['createAcls', 'topic t User:alice * describe-configs allow']]);
+  });
+
+  test('adds the ACLs that it has listed, the denials first', async () => {
+    const existing: Acl[] = [acl, { ...acl, resourceType: 'group', permission: 'deny' }];
+    const { printed: file } = await acls('--list --json', { existing });
+    expect((await acls('--add --file acls.json', { file })).changes).toEqual([
+      ['createAcls', 'group t User:alice * read deny'],
+      ['createAcls', 'topic t User:alice * read allow'],
+    ]);
+  });
+
+  test.each([
+    ['--add --file a', 'Current ACLs', 'Cannot read a'],
+    ['--add --file a', '{}', 'expected a list of ACLs'],
+    ['--add --file a', JSON.stringify([acl, { ...acl, permission: 'Deny' }]), '$[1].permission="Deny": expected allow, deny'],
+    ['--add --file a --topic t', '[]', 'the file names all resources'],
+    ['--remove --file a', '[]', 'only available if --add'],
+  ])('refuses %s with %s', (args, file, message) => expect(acls(args, { file })).rejects.toThrow(message));
+
+  test('warns of a principal that matches nobody', async () => {
+    expect((await acls('--add --topic t --allow-principal user:alice')).complaints.join()).toContain('Write User:alice');
   });
 
   test('knows what producers and consumers need', async () => {

@@ -5,7 +5,7 @@ import { Admin } from '@millrace/admin';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runTool } from '../src/run-tool.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
 
@@ -199,4 +199,33 @@ test('names a damaged file, and restores nothing from it', async () => {
   rmSync(manifest);
   expect(await run('backup', 'damaged')).toMatch(/^1 .*contains damaged-0, but no backup/);
   expect(await run('restore', 'absent')).toMatch(/^1 .*is not a backup/);
+});
+
+test('saves the ACLs, and says what a user without the permission for them misses', async () => {
+  const secured = await startBroker({
+    logLevel: 'silent',
+    properties: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': 'true',
+    },
+  });
+  onTestFinished(() => secured.stop());
+  const tool = async (name: string, ...flags: string[]): Promise<string> => {
+    const io = { ...fakeIo(), readText: (path: string) => readFileSync(path, 'utf8') };
+    return `${await runTool([name, '--bootstrap-server', secured.bootstrapServers, ...flags], io)} ${io.complaints.join()}${io.printed()}`;
+  };
+  const directory = ['--directory', join(root, 'acls')];
+  await tool('topics', '--create', '--topic', 'orders');
+  await tool('acls', '--add', '--group', 'billing', '--allow-principal', 'User:alice');
+  await expect.poll(() => tool('acls', '--list')).toContain('User:alice');
+  expect(await tool('backup', ...directory, '--include', 'ord*')).toContain('a regular expression for the whole name');
+  expect(await tool('backup', ...directory)).toMatch(/^0 .*The backup/s);
+  await tool('acls', '--remove', '--group', 'billing', '--force');
+  await expect.poll(() => tool('acls', '--list')).toBe('0 ');
+  const [, file] = /millrace acls --add --file (.*?\.json)/.exec(await tool('restore', ...directory)) ?? [];
+  await tool('acls', '--add', '--file', file!);
+  await expect.poll(() => tool('acls', '--list')).toContain('User:alice');
+
+  await tool('acls', '--add', '--cluster', '--operation', 'describe', '--deny-principal', 'User:*');
+  await expect.poll(() => tool('backup', ...directory)).toMatch(/^0 .*This user may not describe the cluster/s);
 });

@@ -1,14 +1,23 @@
 /** Saves what topics contain when the run begins. A later run continues at the offsets in the manifest, also after a crash. */
 import { join } from 'node:path';
 import { nodeFiles, type Files } from '@millrace/platform';
+import { ErrorCode } from '@millrace/protocol';
 import type { ToolIo } from '../io.js';
 import { ToolError } from '../tool.js';
 import { topicPattern } from '../topic-filter.js';
 import { codecs, type BackupFlags } from './backup-tools.js';
 import { consistentCut } from './consistent-cut.js';
-import { emptyPartition, readCompleteManifest, readManifest, writeManifest, type Manifest, type SavedTopic } from './manifest.js';
+import {
+  ACLS_FILE,
+  emptyPartition,
+  readCompleteManifest,
+  readManifest,
+  writeManifest,
+  type Manifest,
+  type SavedTopic,
+} from './manifest.js';
 import { checkFile, partitionFiles, PartitionWriter, type PartitionFile } from './partition-file.js';
-import { offsetsAt, ownSettings, progressOf, readRange, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
+import { offsetsAt, ownSettings, PATTERN_ADVICE, progressOf, readRange, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
 const LOCK_FILE = 'backup.lock';
 
@@ -41,11 +50,25 @@ async function saveLocked(transfer: Transfer, flags: BackupFlags): Promise<void>
     store();
     await saveRecords(transfer, partitions, ends, codecs.indexOf(flags.compression), store);
     manifest.positions = [...manifest.positions.filter(({ topic }) => !names.has(topic)), ...positions];
+    await saveAcls(transfer, directory);
     manifest.completeAsOf = began;
     store();
     for (const doubt of doubts) transfer.io.err(doubt);
   } finally {
     lock.release();
+  }
+}
+
+/** Needs the same permission as a complete list of the groups, which a cluster shortens without an error. */
+async function saveAcls({ admin, io, platform }: Transfer, directory: string): Promise<void> {
+  try {
+    platform.files.replace(join(directory, ACLS_FILE), Buffer.from(`${JSON.stringify(await admin.describeAcls({}), null, 2)}\n`));
+  } catch (error) {
+    const { code } = error as { readonly code?: unknown };
+    if (code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+      io.err('This user may not describe the cluster. So the ACLs are not saved, and neither are groups that the user may not describe.');
+    // Some managed services do not have the request.
+    else if (code !== ErrorCode.SECURITY_DISABLED) io.err(`The ACLs are not saved: ${(error as Error).message}`);
   }
 }
 
@@ -58,8 +81,10 @@ function newManifest(files: Files, directory: string): Manifest {
 
 /** Adds new topics and partitions to the manifest. Returns the entries of the topics that this run saves. */
 async function updateTopics({ admin }: Transfer, manifest: Manifest, include: string): Promise<SavedTopic[]> {
-  const names = (await admin.listTopics()).map(({ topic }) => topic).filter(topicPattern(include));
-  if (names.length === 0) throw new ToolError(`No topic matches ${include}`);
+  const all = (await admin.listTopics()).map(({ topic }) => topic);
+  const names = all.filter(topicPattern(include));
+  if (all.length === 0) throw new ToolError(`No topic matches ${include}: the cluster has none that this user may describe.`);
+  if (names.length === 0) throw new ToolError(`No topic matches ${include}: ${PATTERN_ADVICE}`);
   const described = requireAll(await admin.describeTopics(names), ({ topic }) => `describe ${topic}`);
   const settings = await admin.describeConfigs(names.map((name) => ({ type: 'topic', name })));
   const configs = new Map(requireAll(settings, ({ name }) => `read the settings of ${name}`).map((one) => [one.name, one.configs]));

@@ -48,6 +48,8 @@ export const emptyPartition: Readonly<SavedPartition> = {
   checksum: '',
 };
 
+/** In the format of `millrace acls --list --json`. Missing if the cluster has no authorizer. */
+export const ACLS_FILE = 'backup.acls.json';
 const FILE_NAME = 'backup.json';
 const example: Manifest = {
   format: 1,

@@ -1,4 +1,5 @@
 /** Writes a backup to a cluster. It checks the files and the existing records before it writes the first record. */
+import { join } from 'node:path';
 import { partitionKey } from '@millrace/network-client';
 import { nodeFiles } from '@millrace/platform';
 import { keyValues } from '../command.js';
@@ -6,11 +7,11 @@ import type { ToolIo } from '../io.js';
 import { ToolError } from '../tool.js';
 import { topicPattern } from '../topic-filter.js';
 import type { RestoreFlags } from './backup-tools.js';
-import { readCompleteManifest, type Position, type SavedTopic } from './manifest.js';
+import { ACLS_FILE, readCompleteManifest, type Position, type SavedTopic } from './manifest.js';
 import { checkFile, partitionFiles, savedBatches, type PartitionFile } from './partition-file.js';
 import { comparePartition, foreignRecord, translateOffsets, writePartition, type Target } from './restore-partition.js';
 import { applyLateSettings, checkSettings, createTopics } from './restore-topics.js';
-import { copyingProducer, offsetsAt, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
+import { copyingProducer, offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
 export async function restore(flags: RestoreFlags, io: ToolIo): Promise<void> {
   const { directory, include = '.*', prefix = '' } = flags;
@@ -18,7 +19,7 @@ export async function restore(flags: RestoreFlags, io: ToolIo): Promise<void> {
   const manifest = readCompleteManifest(files, directory);
   const [isTopic, isGroup] = [topicPattern(include), topicPattern(flags.groups)];
   const chosen = manifest.topics.filter(({ topic }) => isTopic(topic));
-  if (chosen.length === 0) throw new ToolError(`No topic of the backup matches ${include}`);
+  if (chosen.length === 0) throw new ToolError(`No topic of the backup matches ${include}: ${PATTERN_ADVICE}`);
   const topics = chosen.map((saved) => ({
     ...saved,
     topic: prefix + saved.topic,
@@ -49,6 +50,9 @@ export async function restore(flags: RestoreFlags, io: ToolIo): Promise<void> {
         : `Records of these topics have new offsets, and the positions of groups follow them: ${[...new Set(moved.map(({ topic }) => topic))].join(', ')}`,
     );
   });
+  // Old ACLs could allow what somebody has forbidden since, so the user decides.
+  const acls = join(directory, ACLS_FILE);
+  if (files.exists(acls)) io.err(`The ACLs are not restored. To add them: millrace acls --add --file ${acls}`);
 }
 
 function targetOf(file: PartitionFile, { topic, configs }: SavedTopic, { keepOffsets, offsetHeader }: RestoreFlags): Target {

@@ -141,3 +141,5 @@ export function requireAll<Result extends { readonly error: Error | null }>(resu
   if (failed !== undefined) throw new ToolError(`Cannot ${what(failed)}: ${failed.error?.message}`);
   return results;
 }
+
+export const PATTERN_ADVICE = "it is a regular expression for the whole name, such as 'orders.*'.";
