@@ -146,7 +146,7 @@ describe('a damaged checkpoint file', () => {
     ['a textual', '0\n1\norders 0 many\n'],
   ];
   test.each(names.flatMap((name) => contents.map(([kind, content]) => [kind, name, content] as const)))(
-    '%s %s is ignored with a warning',
+    '%s %s is ignored, with a warning unless it is empty',
     (_, name, content) =>
       onTwoDisks(async ({ node, open }) => {
         const manager = await open();
@@ -156,7 +156,7 @@ describe('a damaged checkpoint file', () => {
         const again = await open();
         expect(again.directories.map(({ error }) => error)).toEqual([null, null]);
         expect(await valuesFrom(again.get('orders', 0)!, 0)).toEqual(['a', 'b']);
-        expect(node.logger.lines.filter((line) => line.includes(name))).toHaveLength(1);
+        expect(node.logger.lines.filter((line) => line.includes(name))).toHaveLength(content === '' ? 0 : 1);
         await again.shutdown(2);
       }),
   );

@@ -36,7 +36,9 @@ export class OffsetCheckpoint {
     const offsets = new Map<string, number>();
     if (!this.#files.exists(this.path)) return offsets;
     try {
-      for (const [topic, partition, offset] of parseCheckpoint(this.#files.readAll(this.path), this.path, 3)) {
+      const bytes = this.#files.readAll(this.path);
+      // Apache Kafka creates the file empty, and it stays so until there is an offset.
+      for (const [topic, partition, offset] of bytes.length === 0 ? [] : parseCheckpoint(bytes, this.path, 3)) {
         offsets.set(`${topic!}-${checkpointNumber(partition!, this.path)}`, checkpointNumber(offset!, this.path));
       }
     } catch (error) {
