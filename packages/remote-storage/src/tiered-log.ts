@@ -26,6 +26,8 @@ export interface TieringContext {
   currentSegments(partition: TopicIdPartition): Promise<RemoteSegments>;
   /** Resolves when the event is committed and replayed. After a rejection it may be recorded or not. */
   record(event: SegmentEvent): Promise<void>;
+  /** Resolves if the controller says that this broker leads the partition in the epoch that it knows. Rejects otherwise. */
+  confirmLeader(partition: TopicIdPartition): Promise<void>;
   /** Runs a copy or a deletion within the limits of the broker, and counts it. */
   run(work: 'copy' | 'delete', topic: string, job: () => Promise<void>): Promise<void>;
   /** Resolves when the quota allows to copy these bytes. */
@@ -66,11 +68,11 @@ export class TieredLog {
     const isFlushed = log.flushedOffset >= log.segments.active.baseOffset && log.segments.all.slice(0, -1).every((one) => one.isDurable);
     if (!isFlushed) await log.flush();
     const segments = await this.#context.currentSegments(log);
-    if (log.config.tiering === null) return this.#delete(segments.all(), () => log.config.tiering === null);
+    if (log.config.tiering === null) return this.#delete(segments.all(), () => this.#isStillOff());
     log.copiedOffset = segments.copiedUpTo(log.localLogStartOffset, log);
     if (!this.#isLeader()) return false;
     log.deleteRecordsBefore(Math.min(this.#retainedFrom(segments), log.highWatermark));
-    const hasMoreToDelete = await this.#delete(this.#surplus(segments), () => true);
+    const hasMoreToDelete = await this.#delete(this.#surplus(segments), () => Promise.resolve(true));
     return (await this.#copyAll(segments)) || hasMoreToDelete;
   }
 
@@ -134,11 +136,17 @@ export class TieredLog {
       );
   }
 
-  async #delete(surplus: readonly RemoteSegment[], isStillWanted: () => boolean): Promise<boolean> {
+  /** With old metadata, this broker would delete the copies of a new leader for which tiering is on again. */
+  async #isStillOff(): Promise<boolean> {
+    await this.#context.confirmLeader(this.log);
+    return this.log.config.tiering === null;
+  }
+
+  async #delete(surplus: readonly RemoteSegment[], isStillWanted: () => Promise<boolean>): Promise<boolean> {
     for (const segment of surplus.slice(0, DELETIONS_PER_ROUND)) {
       if (!this.#isLeader()) return false;
       await this.#context.run('delete', segment.topic, async () => {
-        if (this.#isLeader() && isStillWanted()) await deleteSegment(this.#context, segment);
+        if (this.#isLeader() && (await isStillWanted())) await deleteSegment(this.#context, segment);
       });
     }
     return surplus.length > DELETIONS_PER_ROUND;

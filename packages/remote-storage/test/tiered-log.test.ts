@@ -36,6 +36,7 @@ async function leader() {
     platform,
     store: fileSystemStore(platform.files, new StoreSettings(new Map([['storage.root', '/data']]), '')),
     currentSegments: () => Promise.resolve(segments),
+    confirmLeader: () => Promise.resolve(),
     record: (event) => Promise.resolve(segments.replay(event)),
     run: (_work, _topic, job) => job(),
     copying: () => Promise.resolve(),

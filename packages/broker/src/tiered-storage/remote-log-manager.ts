@@ -6,6 +6,7 @@ import type { BrokerConfig } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
 import { Backoff, pause } from '@millrace/network-client';
 import type { Files, Platform, Timer } from '@millrace/platform';
+import { ErrorCode, KafkaError } from '@millrace/protocol';
 import {
   deleteSegment,
   Limiter,
@@ -17,6 +18,7 @@ import {
   type TieringProgress,
 } from '@millrace/remote-storage';
 import type { Log } from '@millrace/storage';
+import { alterPartition } from '../metadata/controller-requests.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { ReplicationQuota } from '../quotas/replication-throttles.js';
 import type { Partition } from '../replication/partition.js';
@@ -218,6 +220,7 @@ export class RemoteLogManager {
       store,
       currentSegments: (partition) => this.#metadata.current(partition),
       record: (event) => this.#metadata.record(event),
+      confirmLeader: ({ topicId, partition }) => this.#confirmLeader(topicId, partition),
       run: (work, topic, job) =>
         (work === 'copy' ? copiers : deleters).run(() => this.#metrics.count(work === 'copy' ? 'RemoteCopy' : 'RemoteDelete', topic, job)),
       copying: async (topic, bytes) => {
@@ -226,6 +229,23 @@ export class RemoteLogManager {
         this.#metrics.mark('RemoteCopyBytes', topic, bytes);
       },
     };
+  }
+
+  /** An AlterPartition request that changes nothing. The controller refuses it if another broker leads. */
+  async #confirmLeader(topicId: string, partitionIndex: number): Promise<void> {
+    const { controller, image, nodeId, partitions } = this.#node;
+    const partition = partitions.get(topicId, partitionIndex);
+    if (partition === undefined || partition.replicas === null) throw new KafkaError(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    const { leaderEpoch, replicas } = partition;
+    const newIsrWithEpochs = replicas.isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
+    const topics = [{ topicId, partitions: [{ partitionIndex, leaderEpoch, newIsrWithEpochs, partitionEpoch: replicas.partitionEpoch }] }];
+    const response = await controller.send(alterPartition, {
+      brokerId: nodeId,
+      brokerEpoch: image.brokers.get(nodeId)?.epoch ?? -1,
+      topics,
+    });
+    const errorCode = response.topics[0]?.partitions[0]?.errorCode ?? response.errorCode;
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode);
   }
 
   #quota(kind: 'copy' | 'fetch'): ReplicationQuota {

@@ -1,7 +1,7 @@
 /** Tiered storage over the network: reads from remote segments, retention, and changes of the leader. */
 import { ErrorCode } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { alterReplicaLogDirs, deleteRecords, deleteTopics } from '../apis.js';
+import { alterReplicaLogDirs, deleteRecords, deleteTopics, electLeaders } from '../apis.js';
 import { batch } from '../story.js';
 import { range, tellTiered } from './tiered-story.js';
 
@@ -270,6 +270,29 @@ describe('replicas', () => {
       for (const id of story.runningIds) expect(await story.values(id)).toEqual(range(0, 20));
       expect(story.remote.paths('.log')).toHaveLength(6);
       expect(await story.offsetAt(LATEST_TIERED)).toMatchObject({ offset: 17, leaderEpoch: story.registration.leaderEpoch });
+    }));
+
+  test('a former leader that still sees tiering off does not delete the copies of the new leader', () =>
+    tellTiered(3, { 'replica.lag.time.max.ms': '1000' }, async (story) => {
+      const { cluster } = story;
+      await story.create();
+      await story.produce(7);
+      await story.untilTiered(1, 2, 3);
+      await story.configure({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
+      await cluster.until(() => story.remote.paths().length === 0);
+      const [former, next, third] = story.registration.replicas as [number, number, number];
+      await story.reassign([next, third, former]);
+      // From here on no metadata reach the replica of the former leader.
+      cluster.replica(former, 't').update = () => false;
+      story.log(former).updateConfig = () => {};
+      await cluster.ask(next, electLeaders, { electionType: 0, topicPartitions: [{ topic: 't', partitions: [0] }], timeoutMs: 5_000 });
+      await story.configure({ 'remote.storage.enable': 'true' });
+      await cluster.until(() => cluster.replica(next, 't').isLeader && story.log(next).config.tiering !== null);
+      for (const value of range(7, 17)) await cluster.produceTo(next, 't', batch([{ value: String(value), timestamp: story.nowMs }]));
+      await cluster.wait(5_000);
+      expect(cluster.replica(former, 't').isLeader).toBe(true);
+      expect(story.log(next).localLogStartOffset).toBeGreaterThan(6);
+      expect(await story.values(next, 6)).toEqual(range(6, 17));
     }));
 
   test('a new replica takes the leader epochs and the producers from remote storage, and then leads', () =>
