@@ -34,9 +34,12 @@ export function logConfig(topic: Settings, broker: BrokerConfig): LogConfig {
   };
 }
 
-/** For the logs that a start finds, until their topics are known. Any of them may be tiered, and must then keep its start and its records. */
+/**
+ * For the logs that a start finds, until their topics are known. That can take long, and the defaults of the broker must not delete or compact
+ * their records meanwhile. Any of them may be tiered, and must then keep its start.
+ */
 export function loadedLogConfig(broker: BrokerConfig): LogConfig {
-  const config = logConfig(topicConfig({}, broker), broker);
+  const config = { ...logConfig(topicConfig({}, broker), broker), cleanupDelete: false, cleanupCompact: false };
   if (!broker.boolean('remote.log.storage.system.enable')) return config;
   return { ...config, tiering: { localRetentionMs: -1, localRetentionBytes: -1, isCopyDisabled: true, copyLagMs: 0, copyLagBytes: 0 } };
 }

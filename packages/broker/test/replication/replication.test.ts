@@ -70,3 +70,15 @@ test('a follower that stopped cleanly takes over when the last in-sync replica h
     await story.until(() => story.node(leader).node.image.topicByName('t')!.partitions[0]!.isr.length === 3);
     expect(valuesIn((await story.fetchFrom(await story.leaderOf('t'), 't')).records)).toEqual(['0:a', '1:b']);
   }));
+
+test('a broker that waits for its cluster deletes no records before it knows the settings of their topics', () =>
+  tellCluster(3, { 'log.retention.ms': '1000', 'log.retention.check.interval.ms': '1000' }, async (story) => {
+    await story.createTopic('t', 1, 3, { 'retention.ms': '-1' });
+    await story.produceTo(await story.leaderOf('t'), 't', batch(['a']));
+    await story.wait(6_000);
+    for (const id of [1, 2, 3]) story.crash(id, { powerLost: false });
+    const starting = story.restart(1);
+    await story.wait(3_000);
+    await Promise.all([starting, story.restart(2), story.restart(3)]);
+    expect(story.replica(1, 't').log.logStartOffset).toBe(0);
+  }));
