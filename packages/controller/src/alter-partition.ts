@@ -57,7 +57,7 @@ function alterOne(
   if (record?.type !== 'PartitionChangeRecord') return described(partitionIndex, partition);
   records.push(record);
   const { leader } = record.record;
-  // The leader was removed from the replicas, so it must not go on with the state that it requested.
+  // The leader was removed from the replicas or has left the in-sync set, so it must not go on with the state that it requested.
   if (leader !== brokerId && leader !== NO_LEADER_CHANGE) return failed(partitionIndex, ErrorCode.NEW_LEADER_ELECTED);
   return described(partitionIndex, changedPartition(partition, record.record));
 }
@@ -82,7 +82,9 @@ function refuse(
   if (partitionEpoch < partition.partitionEpoch) return ErrorCode.INVALID_UPDATE_VERSION;
   const isr = inSync(request);
   const isSubset = isr.every((id) => partition.replicas.includes(id)) && new Set(isr).size === isr.length;
-  if (!isSubset || !isr.includes(partition.leader)) return ErrorCode.INVALID_REQUEST;
+  // Unlike in Kafka, a leader may leave the set to the other members. A broker does that if its disk is full.
+  const isHandOver = isr.length > 0 && isr.length === partition.isr.length - 1 && isr.every((id) => partition.isr.includes(id));
+  if (!isSubset || !(isr.includes(partition.leader) || isHandOver)) return ErrorCode.INVALID_REQUEST;
   const recovering = (request.leaderRecoveryState ?? RECOVERED) === RECOVERING;
   if (recovering && (isr.length > 1 || partition.leaderRecoveryState === RECOVERED)) return ErrorCode.INVALID_REQUEST;
   return isr.every((id) => isActive(state.image, id) && epochMatches(state, id, request)) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;

@@ -45,6 +45,13 @@ test('a smaller in-sync set keeps the leader epoch and increments the partition 
   expect(alter(one, { partitionEpoch: 1 }).records).toEqual([]);
 });
 
+test('a leader that leaves the in-sync set to the other members gets a successor', () => {
+  const one = cluster();
+  const { response } = one.apply(alter(one, { isr: [2, 3] }));
+  expect(response.topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NEW_LEADER_ELECTED);
+  expect(one.controller.image.topicByName('orders')?.partitions[0]).toMatchObject({ leader: 2, leaderEpoch: 1, isr: [2, 3] });
+});
+
 test.each<[Change, number]>([
   [{ leaderEpoch: 1 }, ErrorCode.NOT_CONTROLLER],
   [{ partitionEpoch: 1 }, ErrorCode.NOT_CONTROLLER],

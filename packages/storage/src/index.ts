@@ -1,6 +1,7 @@
 /** The log of a partition on disk, in Kafka's own format, and all logs of a broker. */
 export { defaultLogCleanerSettings, type LogCleaner, type LogCleanerSettings } from './cleaner/log-cleaner.js';
 export { isTooLongToMove, METADATA_TOPIC } from './directory/directory-names.js';
+export { DiskSpace } from './directory/disk-space.js';
 export { makeDurableDirectory } from './directory/durable-directory.js';
 export type { LogDirectory } from './directory/log-directory.js';
 export {
@@ -27,4 +28,4 @@ export { LogSlice } from './log/log-slice.js';
 export type { TimestampOffset } from './log/timestamp-lookup.js';
 export { OffsetWaiters } from './log/offset-waiters.js';
 export { openLog, type OpenLogOptions } from './recovery/load-log.js';
-export { StorageError, type StorageErrorKind } from './storage-error.js';
+export { isDiskFull, StorageError, type StorageErrorKind } from './storage-error.js';

@@ -1,3 +1,5 @@
+import { FileError } from '@millrace/platform';
+
 /**
  * 'io': a file call failed. 'locked': another broker uses the directory. 'not-formatted': it has no meta.properties.
  * 'inconsistent': it belongs to another cluster or node, or holds something twice. 'corrupt': a file has invalid content.
@@ -22,4 +24,18 @@ export function asStorageError(error: unknown, path: string): StorageError {
   if (error instanceof StorageError) return error;
   if (error instanceof Error && error.name === 'FileError') return new StorageError('io', path, error.message, error);
   throw error;
+}
+
+const writingCalls: ReadonlySet<string> = new Set(['open', 'write', 'makeDirectory', 'rename']);
+
+/**
+ * Whether a call found no room on the disk or in the quota, and may be repeated. A sync never counts: nobody knows which bytes it has lost,
+ * and the next one may succeed without them.
+ */
+export function isDiskFull(error: unknown): boolean {
+  const cause = error instanceof StorageError ? error.cause : error;
+  if (!(cause instanceof FileError) || (cause.code !== 'ENOSPC' && cause.code !== 'EDQUOT')) return false;
+  // `Files.replace` makes several calls. The error of Node.js names the one that failed.
+  const call = cause.operation === 'replace' ? (cause.cause as { syscall?: string } | undefined)?.syscall : cause.operation;
+  return writingCalls.has(call ?? '');
 }

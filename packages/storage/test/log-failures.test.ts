@@ -63,8 +63,8 @@ describe('a failed file call', () => {
       let endAfterRevert = -1;
       log.onTakenBack = () => (endAfterRevert = log.logEndOffset);
       log.append(batchOf(['c']), asClient);
-      node.disk.failNext('write', 'ENOSPC', '.log');
-      await expect(log.whenWritten(3)).rejects.toThrow('ENOSPC');
+      node.disk.failNext('write', 'EIO', '.log');
+      await expect(log.whenWritten(3)).rejects.toThrow('EIO');
       expect(endAfterRevert).toBe(2);
       expect(manager.directories[0]!.error).toBe(log.failure);
     }));

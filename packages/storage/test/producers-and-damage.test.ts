@@ -216,7 +216,7 @@ describe('removing records', () => {
   });
 });
 
-test('a full disk removes unwritten records and fails later appends', async () => {
+test('a log that cannot wait for room removes unwritten records and fails later appends', async () => {
   const environment = environmentOver(memoryFiles({ capacityBytes: 3000 }));
   const log = await newLog(environment);
   log.append(batchOf(['a']), asClient);

@@ -225,7 +225,9 @@ export class CoordinatorRuntime<Core extends CoordinatorCore<Record, Event, Effe
     }
     const appended = this.#partition.append(batch, 'coordinator', now);
     if (appended.errorCode !== ErrorCode.NONE) {
-      this.#platform.logger.error(`cannot append to ${this.#partition.name}: error ${appended.errorCode}`, {
+      // A full disk is reported once, by its log directory.
+      const level = this.#partition.log.space?.isFull === true ? 'debug' : 'error';
+      this.#platform.logger[level](`cannot append to ${this.#partition.name}: error ${appended.errorCode}`, {
         reason: appended.errorMessage,
       });
       return appended.errorCode;

@@ -134,7 +134,7 @@ export class ControllerChannel {
       timeoutMs,
       () => !this.#closed,
       async (remainingMs) => {
-        if (this.#local?.isActive === true) return this.decide(of, request, of.request.maxVersion, null);
+        if (this.#local?.isActive === true) return this.#unlessFull(this.decide(of, request, of.request.maxVersion, null), remainingMs);
         const connection = await this.#connection(of.name);
         const response = await connection.send(of, request as Versioned<Request>, { timeoutMs: remainingMs, maxVersion });
         const { errorCode } = response as { errorCode?: number };
@@ -162,7 +162,8 @@ export class ControllerChannel {
       async (remainingMs) => {
         const { apiVersion } = client;
         if (this.#local?.isActive === true) {
-          return this.decide(api(codecs.request, codecs.response), request as unknown as Request, apiVersion, client);
+          const response = this.decide(api(codecs.request, codecs.response), request as unknown as Request, apiVersion, client);
+          return this.#unlessFull(response, this.clientTimeoutMs);
         }
         const connection = await this.#connection(envelope.name).catch((error: unknown) => {
           // The client may repeat a request that no controller got. It would not do that after REQUEST_TIMED_OUT.
@@ -220,6 +221,19 @@ export class ControllerChannel {
     );
     const throttleTimeMs = quota?.throttleTimeMs() ?? 0;
     return (throttleTimeMs > 0 ? { ...(response as object), throttleTimeMs } : response) as Response;
+  }
+
+  /** A request to the controller of this node has no time-out, unless the metadata log waits for room. The node could not even stop then. */
+  #unlessFull<Response>(response: Promise<Response>, timeoutMs: number): Promise<Response> {
+    const { timers } = this.#platform;
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        if (this.#quorum.isWaitingForRoom) reject(new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'The disk of the metadata log is full.'));
+        else if (!this.#closed) timer = timers.schedule(timeoutMs, check);
+      };
+      let timer = timers.schedule(timeoutMs, check);
+      void response.then(resolve, reject).then(() => timer.cancel());
+    });
   }
 
   async #changeVoters(request: VoterChangeMessage): Promise<{ throttleTimeMs: number; errorCode: number; errorMessage: string | null }> {

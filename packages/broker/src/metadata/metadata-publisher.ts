@@ -12,7 +12,7 @@ import {
 } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
 import { ensureCodec } from '@millrace/protocol';
-import { type Log, type LogConfig, type LogManager, StorageError } from '@millrace/storage';
+import { isDiskFull, type Log, type LogConfig, type LogManager, StorageError } from '@millrace/storage';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
 import type { ShareCoordinators } from '../coordinators/share-coordinators.js';
 import type { TransactionCoordinators } from '../coordinators/transaction-coordinators.js';
@@ -46,11 +46,15 @@ export class MetadataPublisher {
   readonly #options: MetadataPublisherOptions;
   #waiting: { readonly steps: Steps; readonly needsZstd: boolean }[] = [];
   #working: Promise<void> | null = null;
-  #isStarted = false;
+  /** The image of the last update; null before the start. */
+  #image: MetadataImage | null = null;
+  /** Whether a log could not be created because its disk was full. */
+  #lacksLogs = false;
   #isStopped = false;
 
   constructor(options: MetadataPublisherOptions) {
     this.#options = options;
+    options.logs.onRoom = () => this.#createMissingLogs();
   }
 
   /**
@@ -61,7 +65,7 @@ export class MetadataPublisher {
     this.#updateBrokerConfig(image);
     this.#setStraysAside(image);
     // Updates that come from now on wait for this one.
-    this.#isStarted = true;
+    this.#image = image;
     this.#waiting.push({ steps: this.#openAll(image), needsZstd: [...image.parts.configs.values()].some(hasZstd) });
     await (this.#working ??= this.#work());
   }
@@ -71,7 +75,8 @@ export class MetadataPublisher {
    * the metadata log gives, because `start` carries out their result.
    */
   publish(update: MetadataUpdate): Promise<void> | null {
-    if (!this.#isStarted) return null;
+    if (this.#image === null) return null;
+    this.#image = update.image;
     const steps = this.#stepsOf(update);
     const needsZstd = update.changes.configs.some(({ type, name }) => hasZstd({ values: update.image.configValues(type, name) }));
     if (this.#working === null && !needsZstd) {
@@ -98,6 +103,15 @@ export class MetadataPublisher {
 
   *#openAll(image: MetadataImage): Steps {
     for (const topic of image.topics.byId.values()) yield* this.#updateTopic(image, topic, topic.partitions.length);
+  }
+
+  #createMissingLogs(): void {
+    if (!this.#lacksLogs || this.#image === null) return;
+    this.#lacksLogs = false;
+    this.#waiting.push({ steps: this.#openAll(this.#image), needsZstd: false });
+    (this.#working ??= this.#work()).catch((error: unknown) => {
+      this.#options.platform.logger.error('cannot create the logs that had found no room', { error: String(error) });
+    });
   }
 
   /** The next start carries out the rest of the updates. */
@@ -176,8 +190,9 @@ export class MetadataPublisher {
           if (log !== null) this.#addReplica(image, log, registration);
         }
       } catch (error) {
-        // The log directory is offline then. Go on with the other partitions.
+        // The log directory is offline or full then. Go on with the other partitions.
         if (!(error instanceof StorageError)) throw error;
+        this.#lacksLogs ||= isDiskFull(error);
         this.#logOffline(topic, index, error);
       }
       yield;

@@ -188,6 +188,11 @@ export class MetadataQuorum {
     return this.#log.logEndOffset;
   }
 
+  /** Whether the disk of the log is full. This node commits nothing meanwhile. */
+  get isWaitingForRoom(): boolean {
+    return this.#log.isWaitingForRoom;
+  }
+
   get kraftVersion(): number {
     return this.#raft?.kraftVersion ?? this.#voterHistory.at(-1)!.kraftVersion;
   }

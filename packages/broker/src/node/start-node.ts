@@ -12,7 +12,7 @@ import {
 } from '@millrace/metadata';
 import type { Files, Platform } from '@millrace/platform';
 import { ensureCodec, ZERO_UUID } from '@millrace/protocol';
-import { type LogDirectory, LogManager, readMetaProperties } from '@millrace/storage';
+import { DiskSpace, type Log, type LogDirectory, LogManager, readMetaProperties } from '@millrace/storage';
 import { nodeAuthorizer, type NodeAuthorizer } from '../access/node-authorizer.js';
 import { GroupSettings, groupTopics } from '../coordinators/group-environment.js';
 import { GroupCoordinators } from '../coordinators/group-coordinators.js';
@@ -181,6 +181,7 @@ class NodeAssembly {
   readonly #health: NodeHealth;
   readonly #dynamicConfig: DynamicConfig;
   #logs: LogManager | null = null;
+  #metadataLog: Log | null = null;
   #quorum: MetadataQuorum | null = null;
   #controller: ActiveController | null = null;
   #channel: ControllerChannel | null = null;
@@ -278,6 +279,10 @@ class NodeAssembly {
     }
     if (this.#broker !== null) await Promise.race([this.#joinAsBroker(this.#broker, logs, quorum, listeners), this.#cancelled()]);
     if (this.#options.preloadHandlers === 'soon') this.#preloadSoon(listeners);
+    // Only from here on does the metadata log wait for room. A start fails instead, and says why.
+    const { metadataLogDir } = config;
+    const shared = logs.directories.find(({ path }) => path === metadataLogDir)?.space;
+    this.#metadataLog!.space = shared ?? new DiskSpace(this.#platform, metadataLogDir);
     this.#isReady = true;
     let stopping: Promise<void> | null = null;
     const stop = (): Promise<void> => (stopping ??= this.stop(true));
@@ -353,6 +358,7 @@ class NodeAssembly {
     await broker?.publisher.stop();
     this.#controller?.deactivate();
     this.#channel?.close();
+    this.#metadataLog?.space?.close();
     // Close the metadata log first: if that fails, its directory must not get a clean-shutdown marker.
     const isClosed = await this.#quorum?.stop().then(
       () => true,
@@ -408,7 +414,7 @@ class NodeAssembly {
     const platform = this.#platform;
     const config = this.#config;
     const directory = logs.directories.find((candidate) => candidate.path === config.metadataLogDir);
-    const log = await openMetadataLog(platform, config, directory?.wasClosed ?? false);
+    const log = (this.#metadataLog = await openMetadataLog(platform, config, directory?.wasClosed ?? false));
     log.onFailed = (_log, error) => void directory?.fail(error);
     const store = new MetadataStore(platform.files, config.metadataLogDir, `${config.metadataLogDir}/${CLUSTER_METADATA_TOPIC}-0`);
     const options = {

@@ -52,6 +52,8 @@ function findIn(node: BrokerServices, topic: TopicImage | undefined, index: numb
 function whyNotHere({ nodeId, logs }: BrokerServices, topic: TopicImage, index: number): ErrorCode {
   const registration = topic.partitions[index];
   if (registration === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-  const isOffline = registration.replicas.includes(nodeId) && logs.find(topic.name, index, topic.id).state === 'offline';
-  return isOffline ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  if (!registration.replicas.includes(nodeId)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  const { state } = logs.find(topic.name, index, topic.id);
+  const lacksRoom = state === 'absent' && logs.directories.some(({ space }) => space.isFull);
+  return state === 'offline' || lacksRoom ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }

@@ -118,6 +118,9 @@ export class IsrChanges {
     this.#platform.logger.debug(`${partition.name}: the controller did not change the in-sync replicas`, { reason: errorName(errorCode) });
     // The follower may join later, when the controller knows that its broker is active.
     if (errorCode === ErrorCode.INELIGIBLE_REPLICA) partition.isrRefused(change);
+    // A controller of Apache Kafka does not let a leader leave the in-sync set.
+    const isLeaving = !change.isr.some(({ brokerId }) => brokerId === this.#controller.nodeId);
+    if (errorCode === ErrorCode.INVALID_REQUEST && isLeaving) partition.isrRefused(change);
     return errorCode === ErrorCode.INELIGIBLE_REPLICA || outdated.has(errorCode);
   }
 }

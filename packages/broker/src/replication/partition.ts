@@ -6,6 +6,7 @@ import type { PartitionRegistration } from '@millrace/metadata';
 import type { Clock } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { type AppendOptions, type AppendResult, type CheckedBatch, type Log, OffsetWaiters } from '@millrace/storage';
+import { isInternalTopic } from '../metadata/internal-topics.js';
 import { InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
 import type { IsrChange } from './isr-changes.js';
 
@@ -54,6 +55,8 @@ export class Partition {
   /** The first offset of this leader's epoch. A follower must have reached it to join the in-sync set. */
   #epochStartOffset = 0;
   #addingReplicas: readonly number[] = [];
+  /** When this node last asked for another leader. */
+  #handedOverMs = -Infinity;
   #isClosed = false;
   #log: Log;
 
@@ -84,11 +87,13 @@ export class Partition {
   #watchLog(): void {
     this.#log.onWritten = () => this.#written();
     this.#log.onTakenBack = () => this.#onLogFailed();
+    this.#log.onDiskFull = () => this.#onDiskFull();
   }
 
   #unwatchLog(): void {
     this.#log.onWritten = null;
     this.#log.onTakenBack = null;
+    this.#log.onDiskFull = null;
   }
 
   get name(): string {
@@ -164,7 +169,7 @@ export class Partition {
     return this.log.checkAhead(batch, { leaderEpoch: this.#leaderEpoch, origin: 'client', now });
   }
 
-  /** Appends a batch as the leader. Returns KAFKA_STORAGE_ERROR if the log directory failed. */
+  /** Appends a batch as the leader. Returns KAFKA_STORAGE_ERROR if the log directory failed or is full. */
   append(
     batch: Uint8Array,
     origin: AppendOptions['origin'],
@@ -172,7 +177,15 @@ export class Partition {
     more?: Pick<AppendOptions, 'checked' | 'onStored'>,
   ): AppendResult {
     if (this.isOffline) return failedLog;
-    return this.log.append(batch, { leaderEpoch: this.#leaderEpoch, origin, now, checked: more?.checked, onStored: more?.onStored });
+    const result = this.log.append(batch, {
+      leaderEpoch: this.#leaderEpoch,
+      origin,
+      now,
+      checked: more?.checked,
+      onStored: more?.onStored,
+    });
+    if (result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && !this.isOffline) this.#handOver();
+    return result;
   }
 
   /** Calls `run` when the high watermark reaches `offset`, now if it already has; with an error code if it never will while this node leads. */
@@ -277,10 +290,11 @@ export class Partition {
     if (this.isOffline) return ErrorCode.KAFKA_STORAGE_ERROR;
     if (this.isLeader) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const errorCode = records.length === 0 ? ErrorCode.NONE : log.appendAsFollower(records, this.#leaderEpoch).errorCode;
-    if (errorCode !== ErrorCode.NONE) return errorCode;
+    // A follower with a full disk must still follow the start of the leader's log, because that frees room.
+    if (errorCode !== ErrorCode.NONE && (errorCode !== ErrorCode.KAFKA_STORAGE_ERROR || this.isOffline)) return errorCode;
     if (log.updateHighWatermark(Math.min(leaderHighWatermark, log.logEndOffset))) this.notifyData();
     if (leaderLogStartOffset > log.logStartOffset) log.deleteRecordsBefore(Math.min(leaderLogStartOffset, log.highWatermark));
-    return ErrorCode.NONE;
+    return errorCode;
   }
 
   /** Resolves when this replica would keep its records after a restart. Only then may its leader count on them. */
@@ -351,6 +365,20 @@ export class Partition {
     this.notifyData();
   }
 
+  /**
+   * A leader whose disk is full leaves the in-sync set, so that the controller elects another one. It does so only if the others have all
+   * acknowledged records and are enough for acks=all. The pause keeps brokers that are all full from passing the leadership around.
+   */
+  #handOver(): void {
+    const replicas = this.#replicas;
+    const { clock, maxLagMs, nodeId } = this.#node;
+    if (replicas === null || replicas.hasPendingChange || replicas.isr.length <= this.#minIsr(replicas)) return;
+    if (this.log.highWatermark < this.#ownOffset || clock.monotonic() - this.#handedOverMs < maxLagMs) return;
+    this.#handedOverMs = clock.monotonic();
+    const others = replicas.isr.filter((id) => id !== nodeId);
+    this.#requestIsr(replicas, others);
+  }
+
   #requestIsr(replicas: InSyncReplicas, isr: readonly number[]): void {
     replicas.request(isr);
     this.#node.requestIsr({
@@ -376,6 +404,13 @@ export class Partition {
     this.advanceHighWatermark();
     // Followers read up to the end of the log, not only what is committed.
     if (this.#replicas.all.length > 1) this.notifyData();
+  }
+
+  /** Producers get the error at once. Coordinators wait for room: an error would close them, and their requests have a time-out. */
+  #onDiskFull(): void {
+    if (isInternalTopic(this.topic)) return;
+    this.#committedWaiters.fail(this.#ownOffset, ErrorCode.KAFKA_STORAGE_ERROR);
+    this.#writtenWaiters.fail(this.#ownOffset, ErrorCode.KAFKA_STORAGE_ERROR);
   }
 
   /** The high watermark of a failed log does not move any more, also not over records that were written but never flushed. */

@@ -217,7 +217,9 @@ class ReplicaFetcher {
   }
 
   add(partition: Partition): void {
-    const followed: Followed = { partition, notBeforeMs: 0, failures: 0, lag: -1 };
+    // A leader that left the in-sync set because its disk is full must not join it again before the new leader has the refused records.
+    const notBeforeMs = partition.log.space?.isFull === true ? this.#platform.clock.monotonic() + this.#settings.backoffMs : 0;
+    const followed: Followed = { partition, notBeforeMs, failures: 0, lag: -1 };
     this.#followed.set(keyOf(partition.topicId, partition.index), followed);
     this.#cluster.metrics.follow(partition, this.#leaderId, () => Math.max(0, followed.lag));
     this.#storing.push(partition.whenStored().catch(() => {}));
@@ -285,7 +287,8 @@ class ReplicaFetcher {
     for (const [key, followed] of this.#followed) {
       const { partition, notBeforeMs, lag } = followed;
       if (notBeforeMs > now || partition.log.failure !== null) continue;
-      if (isThrottled && partition.throttled.asFollower && lag !== 0) {
+      // The fetch offset would tell the leader that records are safe here which have found no room on the disk.
+      if (partition.log.isWaitingForRoom || (isThrottled && partition.throttled.asFollower && lag !== 0)) {
         followed.notBeforeMs = now + THROTTLE_CHECK_MS;
         continue;
       }
@@ -344,7 +347,7 @@ class ReplicaFetcher {
         stored.push(followed.partition.whenStored().catch(() => {}));
       }
     }
-    // The offsets of the next request tell the leader what is safe here. A log that failed is left out of it.
+    // The offsets of the next request tell the leader what is safe here. A log that failed or waits for room is left out of it.
     await Promise.all(stored);
   }
 

@@ -169,7 +169,8 @@ export class ReplicaMoves {
       } catch (error) {
         // The current log can be truncated while it is read.
         if (this.#isOver(move)) return false;
-        const level = failures++ === 0 ? 'debug' : 'warn';
+        // A full disk is reported once, by its log directory.
+        const level = failures++ === 0 || future.space?.isFull === true ? 'debug' : 'warn';
         this.#platform.logger[level](`copying ${partition.name} to another log directory failed; trying again`, { error: String(error) });
         await pause(this.#platform.timers, this.#options.backoffMs);
       }

@@ -254,3 +254,17 @@ test('gives a producer a new ID after its last epoch, also on a broker that has 
     await story.wait(100);
     expect(await committedValues(story)).toContain('0:last epoch');
   }));
+
+test('commits a transaction whose marker found no room on the disk', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    const producer = await begin(story);
+    expect(await send(story, producer, 'a', newVersions.produce)).toBe(ErrorCode.NONE);
+    for (let count = 0; count < 10; count++) story.host.disk.failNext('write', 'ENOSPC', '/data/t-0/');
+    const next = await end(story, producer, true, newVersions.end);
+    await story.wait(2_000);
+    expect(await committedValues(story)).toEqual([]);
+    await story.wait(10_000);
+    expect(await send(story, next, 'b', newVersions.produce)).toBe(ErrorCode.NONE);
+    expect(await committedValues(story)).toEqual(['0:a', expect.stringMatching(/^1:/)]);
+  }));

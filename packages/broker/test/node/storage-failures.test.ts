@@ -22,10 +22,10 @@ describe('a failed disk', () => {
 
   test('stops a node whose metadata log cannot be written', () =>
     withBroker({}, async (story) => {
-      story.host.disk.failNext('write', 'ENOSPC', '__cluster_metadata-0');
+      story.host.disk.failNext('write', 'EIO', '__cluster_metadata-0');
       await expect(story.createTopic('t')).rejects.toThrow();
       const reason = await story.node.failed;
-      expect(reason.message).toMatch(/\/data \(ENOSPC\)/);
+      expect(reason.message).toMatch(/\/data \(EIO\)/);
     }));
 
   test('takes only the partitions of that directory offline', () =>

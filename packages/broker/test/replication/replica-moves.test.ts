@@ -122,6 +122,44 @@ describe('AlterReplicaLogDirs', () => {
     }));
 });
 
+describe('a move to a directory that fails', () => {
+  test('leaves the replica where it is', () =>
+    withBroker(directories, async (story) => {
+      await story.createTopic('t');
+      await story.produceTo('t', 0, batch(['a']));
+      story.host.disk.failNext('write', 'EIO', '-future/0');
+      expect(await move(story, '/more')).toBe(ErrorCode.NONE);
+      await until(story, () => story.node.node.logs.directories[1]!.error !== null);
+      expect(await story.produceTo('t', 0, batch(['b']))).toMatchObject({ errorCode: 0, baseOffset: 1 });
+      expect(await move(story, '/more')).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+      await story.restart();
+      await until(story, () => pathOf(story) === '/more');
+      expect(valuesIn((await story.fetchFrom('t', 0, 0)).records)).toEqual(['0:a', '1:b']);
+    }));
+
+  test.each(['EIO', 'ENOSPC'])('keeps the old log if the last records cannot be written to the new one (%s)', (code) =>
+    withBroker(directories, async (story) => {
+      await story.createTopic('t');
+      await story.produceTo('t', 0, batch(['a']));
+      const { logs, moves } = story.node.node;
+      // Hold back the last step until the old log has a record that the copy lacks.
+      const { onTargetChanged } = moves;
+      moves.onTargetChanged = null;
+      await move(story, '/more');
+      await until(story, () => moves.targetOf(story.partition('t', 0)!) !== null);
+      expect(await story.produceTo('t', 0, batch(['b']))).toMatchObject({ errorCode: 0 });
+      for (let count = 0; count < 100; count++) story.host.disk.failNext('write', code, '-future/0');
+      onTargetChanged!(story.partition('t', 0)!);
+      await until(story, () => logs.futureLogs().length === 0);
+      await story.stop();
+      story.host.disk.forgetFailures();
+      await story.start();
+      await until(story, () => story.partition('t', 0)!.log.highWatermark > 0);
+      expect(valuesIn((await story.fetchFrom('t', 0, 0)).records)).toEqual(['0:a', '1:b']);
+    }),
+  );
+});
+
 describe('a crash during a move', () => {
   // Each round crashes at a later file call, until the move ends before the crash.
   test.each([{ powerLost: false }, { powerLost: true }])('loses no record ($powerLost)', async (options) => {

@@ -223,8 +223,8 @@ function* filterChunk(filter: BatchFilter, { buffer, length }: BatchChunks): Ste
   return kept;
 }
 
-/** Whether the disk is full. That is no reason to give up on a log, because the old segments are still complete. */
-export function isDiskFull(error: unknown): boolean {
+/** Whether the disk is full. Even if a sync says so, that is no reason to give up on a log, because the old segments are still complete. */
+export function lacksRoom(error: unknown): boolean {
   const cause = error instanceof StorageError ? error.cause : error;
   return cause instanceof FileError && (cause.code === 'ENOSPC' || cause.code === 'EDQUOT');
 }

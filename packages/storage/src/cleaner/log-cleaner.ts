@@ -7,7 +7,7 @@ import type { LogDirectory } from '../directory/log-directory.js';
 import type { LogEnvironment } from '../log/log-config.js';
 import type { Log } from '../log/log.js';
 import { type CleanableRange, cleanableRange } from './cleanable-range.js';
-import { CleaningAborted, type CleaningResult, cleanLog, isDiskFull } from './clean-log.js';
+import { CleaningAborted, type CleaningResult, cleanLog, lacksRoom } from './clean-log.js';
 
 export interface LogCleanerSettings {
   /** log.cleaner.enable */
@@ -183,7 +183,7 @@ export class LogCleaner {
     try {
       // Recovery must not scan a cleaned segment: where its leader epochs began can no longer be seen in it.
       await log.flush();
-      await directory.checkpointRecoveryPoints();
+      if (!(await directory.checkpointRecoveryPoints())) return false;
       const result = await this.#run(log, range);
       log.cleanedOffset = result.cleanedOffset;
       await directory.checkpointCleanedOffsets();
@@ -193,7 +193,7 @@ export class LogCleaner {
       return true;
     } catch (error) {
       if (error instanceof CleaningAborted) logger.debug('stopped cleaning a log', { topic, partition, reason: error.message });
-      else if (isDiskFull(error)) logger.warn('cannot clean a log because the disk is full; will try again', { topic, partition, error });
+      else if (lacksRoom(error)) logger.warn('cannot clean a log because the disk is full; will try again', { topic, partition, error });
       else if (error instanceof FileError) log.fail(error);
       else if (log.failure === null && !log.isClosed) {
         this.#uncleanable.add(log);

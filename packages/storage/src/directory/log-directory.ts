@@ -3,9 +3,10 @@ import type { FileLock } from '@millrace/platform';
 import type { Log } from '../log/log.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { loadSteps, type OpenLogOptions } from '../recovery/load-log.js';
-import { asStorageError, StorageError } from '../storage-error.js';
+import { asStorageError, isDiskFull, StorageError } from '../storage-error.js';
 import { takeCleanShutdown, writeCleanShutdown } from './clean-shutdown.js';
 import { futureName, logDirectoryName, METADATA_TOPIC, outgoingName, parseDirectoryName } from './directory-names.js';
+import { DiskSpace } from './disk-space.js';
 import { checkOwner, readMetaProperties } from './meta-properties.js';
 import { OffsetCheckpoint } from './offset-checkpoint.js';
 import { readTopicId, syncTopicId, writeTopicId } from './partition-metadata.js';
@@ -23,6 +24,7 @@ export class LogDirectory {
   /** The broker epoch at the last clean shutdown; -1 after a crash. */
   readonly previousBrokerEpoch: number;
   readonly wasClosed: boolean;
+  readonly space: DiskSpace;
   /** Why the directory is offline; null while it is online. */
   error: StorageError | null = null;
   onFailed: ((directory: LogDirectory, error: StorageError) => void) | null = null;
@@ -36,6 +38,8 @@ export class LogDirectory {
   readonly #outgoing: string[] = [];
   /** Logs that were replaced, by the path of their outgoing directory. They stay open for readers until their files are removed. */
   readonly #replaced: Map<string, Log> = new Map();
+  /** The paths of new logs that found no room. What they left has no topic ID, and the next attempt may use it. */
+  readonly #unfinished: Set<string> = new Set();
   /** Whether a log was created since the directory was synced. */
   #hasNewNames = false;
   /** Names of partitions that are in the directory but not loaded; null while not even the names are known. */
@@ -47,6 +51,7 @@ export class LogDirectory {
     this.path = path;
     this.#lock = lock;
     this.directoryId = directoryId;
+    this.space = new DiskSpace(environment, path, () => this.#allLogs().reduce((sum, log) => sum + log.segments.active.pendingBytes, 0));
     this.#recoveryPoints = this.#checkpoint('recovery-point-offset-checkpoint', (log) => log.recoveryPoint);
     this.#highWatermarks = this.#checkpoint('replication-offset-checkpoint', (log) => log.highWatermark);
     // Only the starts that the name of the first segment does not give.
@@ -166,7 +171,8 @@ export class LogDirectory {
 
   /**
    * Creates the log of a new partition. Its first flush makes it durable: a sync for each of 10,000 new partitions would take minutes.
-   * After a power failure before that, the partition is created again. Throws a `StorageError` if the partition exists.
+   * After a power failure before that, the partition is created again. Throws a `StorageError` if the partition exists or a file call
+   * fails. If the disk is full (`isDiskFull`), the directory stays online.
    */
   create(topic: string, partition: number, topicId: string, config: LogConfig): Log {
     return this.#create(this.logs, logDirectoryName(topic, partition), topic, partition, topicId, config);
@@ -185,14 +191,16 @@ export class LogDirectory {
     const { files } = this.#environment;
     if (parseDirectoryName(name).kind !== 'log')
       throw new StorageError('inconsistent', directory, `${JSON.stringify(name)} cannot be the name of a partition directory`);
-    if (this.logs.has(name) || this.futureLogs.has(name) || this.#exists(directory))
+    if (this.logs.has(name) || this.futureLogs.has(name) || (!this.#unfinished.delete(directory) && this.#exists(directory)))
       throw new StorageError('inconsistent', directory, 'the partition already exists');
+    let hasTopicId = false;
     try {
       // An earlier topic of this name may have left offsets in the checkpoints. A crash must not apply them to this log.
       for (const checkpoint of [this.#recoveryPoints, this.#highWatermarks, this.#logStartOffsets, this.#cleanedOffsets])
         checkpoint.forget(name);
       files.makeDirectory(directory);
       writeTopicId(files, directory, topicId);
+      hasTopicId = true;
       this.#hasNewNames = true;
       const log = loadAtOnce(this.#environment, {
         directory,
@@ -208,10 +216,21 @@ export class LogDirectory {
       this.#syncCreationLater(log);
       return this.#add(logs, name, log);
     } catch (error) {
+      if (!hasTopicId && this.#noteIfFull(error)) {
+        this.#unfinished.add(directory);
+        throw asStorageError(error, directory);
+      }
       // The next start may find what was created so far. Until then the partition must not be created in another directory.
       if (logs === this.logs) this.#unloaded?.add(name);
       throw this.fail(asStorageError(error, directory));
     }
+  }
+
+  /** Returns true if the error only says that the disk is full, and the call can be repeated later. */
+  #noteIfFull(error: unknown): boolean {
+    if (!isDiskFull(error) || this.space.isClosed) return false;
+    this.space.noteFull(asStorageError(error, this.path).message);
+    return true;
   }
 
   #exists(path: string): boolean {
@@ -238,6 +257,7 @@ export class LogDirectory {
 
   #add(logs: Map<string, Log>, name: string, log: Log): Log {
     logs.set(name, log);
+    log.space = this.space;
     log.onFailed = (_log, error) => void this.fail(error);
     // After a crash the old offset would make new records count as cleaned.
     log.onCleanedOffsetLowered = () => this.#cleanedOffsets.forget(name);
@@ -334,33 +354,37 @@ export class LogDirectory {
     await this.checkpointCleanedOffsets();
   }
 
-  checkpointRecoveryPoints(): Promise<void> {
+  /** Resolves with false if the file was not written, because the disk is full or the directory is offline. So do the other checkpoints. */
+  checkpointRecoveryPoints(): Promise<boolean> {
     return this.#writeCheckpoint(this.#recoveryPoints);
   }
 
-  checkpointHighWatermarks(): Promise<void> {
+  checkpointHighWatermarks(): Promise<boolean> {
     return this.#writeCheckpoint(this.#highWatermarks);
   }
 
-  checkpointLogStartOffsets(): Promise<void> {
+  checkpointLogStartOffsets(): Promise<boolean> {
     return this.#writeCheckpoint(this.#logStartOffsets);
   }
 
-  checkpointCleanedOffsets(): Promise<void> {
+  checkpointCleanedOffsets(): Promise<boolean> {
     return this.#writeCheckpoint(this.#cleanedOffsets);
   }
 
-  async #writeCheckpoint(checkpoint: OffsetCheckpoint): Promise<void> {
-    if (this.error !== null) return;
+  async #writeCheckpoint(checkpoint: OffsetCheckpoint): Promise<boolean> {
+    if (this.error !== null) return false;
     try {
       await checkpoint.write();
+      return true;
     } catch (error) {
-      this.fail(asStorageError(error, checkpoint.path));
+      if (!this.#noteIfFull(error)) this.fail(asStorageError(error, checkpoint.path));
+      return false;
     }
   }
 
   /** Unlocks the directory after a start that failed for another reason. Restores the clean-shutdown marker if no log was loaded. */
   abandon(): void {
+    this.space.close();
     try {
       if (this.wasClosed && this.#allLogs().length === 0) writeCleanShutdown(this.#environment.files, this.path, this.previousBrokerEpoch);
     } catch (error) {

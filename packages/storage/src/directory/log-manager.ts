@@ -97,6 +97,8 @@ export class LogManager {
   readonly cleaner: LogCleaner;
   /** Called once for each log directory that goes offline. */
   onDirectoryFailed: ((directory: LogDirectory, error: StorageError) => void) | null = null;
+  /** Called when a log directory that was full has room again. */
+  onRoom: (() => void) | null = null;
   readonly #environment: LogEnvironment;
   readonly #settings: LogManagerSettings;
   readonly #logs: Map<string, Log> = new Map();
@@ -106,6 +108,8 @@ export class LogManager {
    */
   #duplicates: Log[] = [];
   readonly #timers: Set<Timer> = new Set();
+  /** The full directories in which retention is running. */
+  readonly #makingRoom: Set<LogDirectory> = new Set();
   #isStopped = false;
 
   private constructor(environment: LogEnvironment, directories: LogDirectory[], settings: LogManagerSettings) {
@@ -113,7 +117,10 @@ export class LogManager {
     this.directories = directories;
     this.#settings = settings;
     this.cleaner = new LogCleaner(environment, directories, settings.cleaner);
-    for (const directory of directories) directory.onFailed = (failed, error) => this.onDirectoryFailed?.(failed, error);
+    for (const directory of directories) {
+      directory.onFailed = (failed, error) => this.onDirectoryFailed?.(failed, error);
+      directory.space.onChecked = () => (directory.space.isFull ? this.#makeRoom(directory) : this.onRoom?.());
+    }
   }
 
   /**
@@ -214,7 +221,7 @@ export class LogManager {
 
   /**
    * Creates the log of a new partition. Logs of an earlier topic with this name are set aside as strays.
-   * Throws a `StorageError` if the partition exists or if no log directory is online.
+   * Throws a `StorageError` if the partition exists, if no log directory is online, or if the disk is full (`isDiskFull`).
    */
   create({ topic, partition, topicId, config, directory, avoid = new Set() }: NewLog): Log {
     const name = logDirectoryName(topic, partition);
@@ -256,11 +263,11 @@ export class LogManager {
   async #removeReplaced(from: LogDirectory, current: Log, future: Log): Promise<void> {
     const isDurable = await future.flush().then(
       () => true,
-      () => future.isClosed,
+      () => future.failure === null,
     );
-    // Without the new log, the old one would look complete at the next start.
     if (isDurable) this.#removeLater(from, from.putReplacedAside(current));
-    else from.putAside(current, '-stray');
+    // Without the new log, the old one would look complete at the next start. If it is complete, it stays: the new one may lack its end.
+    else if (future.logEndOffset > current.logEndOffset) from.putAside(current, '-stray');
     for (const directory of this.directories) await directory.checkpointAll();
   }
 
@@ -279,7 +286,8 @@ export class LogManager {
   #directoryFor(given: LogDirectory | undefined, avoid: ReadonlySet<string>): LogDirectory {
     if (given?.error === null) return given;
     const online = this.directories.filter((directory) => directory.error === null);
-    const rank = ({ path, logs }: LogDirectory): number => (avoid.has(path) ? 2 ** 32 : 0) + logs.size;
+    const rank = ({ path, logs, space }: LogDirectory): number =>
+      (avoid.has(path) ? 2 ** 33 : 0) + (space.isFull ? 2 ** 32 : 0) + logs.size;
     const first = online.toSorted((left, right) => rank(left) - rank(right))[0];
     if (first === undefined)
       throw new StorageError('io', this.directories[0]?.path ?? '', 'no log directory is online for a new partition');
@@ -317,11 +325,31 @@ export class LogManager {
   }
 
   #removeLater(directory: LogDirectory, path: string): void {
-    this.#after(this.#settings.fileDeleteDelayMs, () => {
-      directory
-        .removeOutgoing(path)
-        .catch((error: unknown) => this.#environment.logger.warn('cannot remove a deleted partition', { path, error }));
-    });
+    this.#after(this.#settings.fileDeleteDelayMs, () => this.#removeNow(directory, path));
+  }
+
+  #removeNow(directory: LogDirectory, path: string): void {
+    directory
+      .removeOutgoing(path)
+      .catch((error: unknown) => this.#environment.logger.warn('cannot remove a deleted partition', { path, error }));
+  }
+
+  /** A full disk waits neither for log.retention.check.interval.ms nor for the delays before files are removed. */
+  #makeRoom(directory: LogDirectory): void {
+    if (!this.#makingRoom.has(directory) && directory.error === null) this.#stepped(this.#makeRoomSteps(directory));
+  }
+
+  *#makeRoomSteps(directory: LogDirectory): Generator<void, void, void> {
+    this.#makingRoom.add(directory);
+    try {
+      const logs = [...directory.logs.values()];
+      yield* this.retentionSteps(this.#environment.clock.now(), logs);
+      if (this.#isStopped) return;
+      for (const log of logs) log.removals.removeNow();
+      for (const path of directory.outgoing.slice()) this.#removeNow(directory, path);
+    } finally {
+      this.#makingRoom.delete(directory);
+    }
   }
 
   /** The content of a DescribeLogDirs response. */
@@ -354,9 +382,9 @@ export class LogManager {
   }
 
   /** Deletes the segments that retention allows, a few per step. Returns their number. */
-  *retentionSteps(now: number): Generator<void, number, void> {
+  *retentionSteps(now: number, logs: readonly Log[] = [...this.#logs.values()]): Generator<void, number, void> {
     let deleted = 0;
-    for (const log of [...this.#logs.values()]) {
+    for (const log of logs) {
       for (;;) {
         // The log may have been deleted since the last step.
         if (this.#isStopped || this.#logs.get(logDirectoryName(log.topic, log.partition)) !== log) break;
@@ -405,6 +433,7 @@ export class LogManager {
     this.#isStopped = true;
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();
+    for (const { space } of this.directories) space.close();
     await this.cleaner.stop();
     for (const directory of this.directories) await directory.shutdown(brokerEpoch, isOrderly);
   }

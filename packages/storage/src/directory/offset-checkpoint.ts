@@ -94,9 +94,9 @@ export class OffsetCheckpoint {
   /** Returns once no crash can bring back an offset that the file had for this name. Writes only if the file may have one. */
   forget(name: string): void {
     if (!this.#names.has(name)) return;
-    this.#replacements++;
     const offsets = this.#currentOffsets().filter((offset) => nameOf(offset) !== name);
     this.#files.replace(this.path, formatOffsets(offsets));
+    this.#replacements++;
     this.#names = new Set(offsets.map(nameOf));
   }
 }

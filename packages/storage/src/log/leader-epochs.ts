@@ -112,7 +112,7 @@ export class LeaderEpochs {
   /** Resolves when the file has the current entries. The caller must sync the directory. */
   async flush(): Promise<void> {
     while (this.isDirty) {
-      this.#writing ??= this.#write();
+      this.#writing ??= this.#write().finally(() => (this.#writing = null));
       await this.#writing;
     }
   }
@@ -132,8 +132,6 @@ export class LeaderEpochs {
     } catch (error) {
       this.#isDirty = true;
       throw error;
-    } finally {
-      this.#writing = null;
     }
   }
 

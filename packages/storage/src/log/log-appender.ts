@@ -9,6 +9,7 @@ import {
   setBaseOffset,
   setPartitionLeaderEpoch,
 } from '@millrace/protocol';
+import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { numberOfRaw } from '../raw-int64.js';
 import { firstOffsetOf, hasProducerId, lastOffsetOf, leaderEpochOf, maxTimestampOf } from '../segment/batch-fields.js';
 import { appended, refused, type AppendOptions, type AppendResult } from './append-result.js';
@@ -19,6 +20,7 @@ import type { Log } from './log.js';
 export function appendAsLeader(log: Log, batch: Uint8Array, options: AppendOptions): AppendResult {
   const failure = log.failure;
   if (failure !== null) return refused(ErrorCode.KAFKA_STORAGE_ERROR, failure.message);
+  if (!hasRoom(log, batch.length, options.origin !== 'client')) return refusedForRoom(log);
   const checked = options.checked?.config === log.config ? options.checked : null;
   const refusal = (checked === null ? checkBatch(batch, log.config, options) : checked.refusal) ?? checkProducerOf(log, batch, options);
   if (refusal !== null) return refusal;
@@ -30,6 +32,16 @@ export function appendAsLeader(log: Log, batch: Uint8Array, options: AppendOptio
   setPartitionLeaderEpoch(bytes, 0, options.leaderEpoch);
   appendBatch(log, bytes, options.now, options.onStored);
   return appended(baseOffset, log.logEndOffset - 1, log.config.messageTimestampType === 'LogAppendTime' ? options.now : -1, false);
+}
+
+/** The metadata log is never refused, because the quorum cannot take an append back. Its records wait in memory instead. */
+function hasRoom({ space, topic, isWaitingForRoom }: Log, bytes: number, isFromBroker: boolean): boolean {
+  if (space === null) return true;
+  return topic === METADATA_TOPIC || (!isWaitingForRoom && space.take(bytes, isFromBroker || topic.startsWith('__')));
+}
+
+function refusedForRoom(log: Log): AppendResult {
+  return refused(ErrorCode.KAFKA_STORAGE_ERROR, `The disk of ${log.space!.path} is full.`);
 }
 
 /** Returns an error, the result for a duplicate, or null if the batch may be appended. */
@@ -50,6 +62,7 @@ function checkProducerOf(log: Log, batch: Uint8Array, options: AppendOptions): A
 export function appendAsFollower(log: Log, records: Uint8Array, leaderEpoch: number, now: number): AppendResult {
   const failure = log.failure;
   if (failure !== null) return refused(ErrorCode.KAFKA_STORAGE_ERROR, failure.message);
+  if (!hasRoom(log, records.length, false)) return refusedForRoom(log);
   const scanned = checkFollowed(log, records, leaderEpoch);
   if (typeof scanned !== 'number') return scanned;
   if (scanned === 0) return appended(log.logEndOffset, log.logEndOffset - 1, -1, false);

@@ -1,6 +1,7 @@
 /** Makes written records durable. Many callers share one round of syncs (group commit). */
 import type { File } from '@millrace/platform';
 import type { LogSegment } from '../segment/log-segment.js';
+import { isDiskFull, StorageError } from '../storage-error.js';
 import type { Log } from './log.js';
 
 const FLUSH_METRIC = 'kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs';
@@ -50,7 +51,8 @@ export class LogFlusher {
       await log.files.syncDirectoryAsync(log.directory);
       segment.markedTruncations = 0;
     } catch (error) {
-      throw log.fail(error);
+      // The segment is safe without a mark. The next write tries again.
+      if (!isDiskFull(error)) throw log.fail(error);
     }
     log.writer.drain();
   }
@@ -92,10 +94,14 @@ export class LogFlusher {
   async #written(offset: number): Promise<void> {
     const log = this.#log;
     const truncations = log.truncations;
-    try {
-      await log.whenWritten(Math.min(offset, log.logEndOffset));
-    } catch (error) {
-      if (log.failure !== null || log.truncations === truncations) throw error;
+    for (;;) {
+      try {
+        return await log.whenWritten(Math.min(offset, log.logEndOffset));
+      } catch (error) {
+        if (log.failure === null && log.truncations !== truncations) return;
+        // If the disk is full, the log tries the write again.
+        if (log.failure !== null || log.isClosed || !isDiskFull(error)) throw error;
+      }
     }
   }
 
@@ -116,42 +122,75 @@ export class LogFlusher {
 
   async #sync(segments: readonly LogSegment[]): Promise<void> {
     const log = this.#log;
-    try {
-      if (log.leaderEpochs.isDirty) log.hasNewNames = true;
-      const syncs: Promise<void>[] = [log.leaderEpochs.flush()];
-      if (log.syncCreation !== null) syncs.push(log.syncCreation());
-      for (const file of log.producerState.snapshots.takeUnsynced()) {
-        log.hasNewNames = true;
-        syncs.push(syncAndClose(file));
+    for (;;) {
+      try {
+        return await this.#syncOnce(segments);
+      } catch (error) {
+        // Nobody knows which bytes a failed sync has lost, and the next sync may succeed without them. So the log must stop here.
+        if (!log.waitForRoom(error)) throw log.fail(error);
       }
-      await log.writer.withoutTruncatedWrite();
-      const ready = segments.filter((segment) => !segment.isClosed && (segment.isDirty || segment.hasNewName) && segment.mayBeWritten);
-      const truncations = ready.map((segment) => segment.truncations);
-      const { clock, metrics } = log.environment;
-      const begunMs = clock.monotonic();
-      for (const segment of ready) syncs.push(syncSegment(segment));
-      await Promise.all(syncs);
-      if (ready.length > 0) metrics?.timer(FLUSH_METRIC, 'calls').record(clock.monotonic() - begunMs);
+      log.hasNewNames = true;
+      await new Promise<void>((resolve) => log.space!.retryLater(resolve));
       if (log.failure !== null) throw log.failure;
-      log.syncCreation = null;
-      // Without its mark, recovery may not scan the segment. So the names of its indexes must be durable first.
-      if (segments.some(hasSpentMark)) await log.files.syncDirectoryAsync(log.directory);
-      const marked = ready.filter((segment, index) => this.#needsMark(segment) && segment.truncations === truncations[index]);
-      for (const segment of marked) segment.mark();
-      const finished = segments.filter(hasSpentMark);
-      for (const segment of finished) segment.unmark();
-      if (marked.length + finished.length > 0) log.hasNewNames = true;
-      if (!log.hasNewNames && !ready.some((segment) => segment.hasNewName || segment.isSealed)) return;
-      // Names that change from now on need another sync.
-      log.hasNewNames = false;
-      await log.files.syncDirectoryAsync(log.directory);
-      if (log.failure !== null) throw log.failure;
-      for (const segment of ready) segment.hasNewName = false;
-      for (const segment of marked) segment.markedTruncations = truncations[ready.indexOf(segment)]!;
-    } catch (error) {
-      // Nobody knows which bytes a failed sync has lost, and the next sync may succeed without them. So the log must stop here.
-      throw log.fail(error);
+      if (log.isClosed) throw new StorageError('io', log.directory, 'the log is closed');
     }
+  }
+
+  async #syncOnce(segments: readonly LogSegment[]): Promise<void> {
+    const log = this.#log;
+    log.producerState.snapshots.finishWrites();
+    if (log.leaderEpochs.isDirty) log.hasNewNames = true;
+    const syncs = new Syncs();
+    syncs.add(log.leaderEpochs.flush());
+    if (log.syncCreation !== null) syncs.add(log.syncCreation());
+    for (const file of log.producerState.snapshots.takeUnsynced()) {
+      log.hasNewNames = true;
+      syncs.add(syncAndClose(file));
+    }
+    await log.writer.withoutTruncatedWrite();
+    const ready = segments.filter((segment) => !segment.isClosed && (segment.isDirty || segment.hasNewName) && segment.mayBeWritten);
+    const truncations = ready.map((segment) => segment.truncations);
+    const { clock, metrics } = log.environment;
+    const begunMs = clock.monotonic();
+    for (const segment of ready) syncs.add(syncSegment(segment));
+    await syncs.all();
+    if (ready.length > 0) metrics?.timer(FLUSH_METRIC, 'calls').record(clock.monotonic() - begunMs);
+    if (log.failure !== null) throw log.failure;
+    log.syncCreation = null;
+    // Without its mark, recovery may not scan the segment. So the names of its indexes must be durable first.
+    if (segments.some(hasSpentMark)) await log.files.syncDirectoryAsync(log.directory);
+    const marked = ready.filter((segment, index) => this.#needsMark(segment) && segment.truncations === truncations[index]);
+    for (const segment of marked) segment.mark();
+    const finished = segments.filter(hasSpentMark);
+    for (const segment of finished) segment.unmark();
+    if (marked.length + finished.length > 0) log.hasNewNames = true;
+    if (!log.hasNewNames && !ready.some((segment) => segment.hasNewName || segment.isSealed)) return;
+    // Names that change from now on need another sync.
+    log.hasNewNames = false;
+    await log.files.syncDirectoryAsync(log.directory);
+    if (log.failure !== null) throw log.failure;
+    for (const segment of ready) segment.hasNewName = false;
+    for (const segment of marked) segment.markedTruncations = truncations[ready.indexOf(segment)]!;
+  }
+}
+
+/** Calls that run at the same time. A full disk is reported only after all have ended, because it must not hide a failed sync. */
+class Syncs {
+  readonly #running: Promise<void>[] = [];
+  #diskFull: Error | null = null;
+
+  add(sync: Promise<void>): void {
+    this.#running.push(
+      sync.catch((error: Error) => {
+        if (!isDiskFull(error)) throw error;
+        this.#diskFull = error;
+      }),
+    );
+  }
+
+  async all(): Promise<void> {
+    await Promise.all(this.#running);
+    if (this.#diskFull !== null) throw this.#diskFull;
   }
 }
 
@@ -162,10 +201,15 @@ function hasSpentMark(segment: LogSegment): boolean {
 /** The indexes of the active segment are not written: after a crash they are built again. */
 export async function syncSegment(segment: LogSegment): Promise<void> {
   segment.isDirty = false;
-  const syncs: Promise<void>[] = [syncLogFile(segment)];
-  if (segment.isSealed)
-    for (const index of [segment.offsetIndex, segment.timeIndex, segment.transactionIndex]) syncs.push(syncIndex(index));
-  await Promise.all(syncs);
+  const syncs = new Syncs();
+  syncs.add(syncLogFile(segment));
+  if (segment.isSealed) for (const index of [segment.offsetIndex, segment.timeIndex, segment.transactionIndex]) syncs.add(syncIndex(index));
+  try {
+    await syncs.all();
+  } catch (error) {
+    segment.isDirty = true;
+    throw error;
+  }
 }
 
 // `async`, so that a synchronous failure becomes a rejection that `Promise.all` handles with the others.

@@ -1,5 +1,6 @@
 /** Deletes segments by age, by size of the log, or because they are before its start. Oldest first, never beyond the high watermark. */
 import type { LogSegment } from '../segment/log-segment.js';
+import { isDiskFull } from '../storage-error.js';
 import type { TieringConfig } from './log-tiering.js';
 import type { Log } from './log.js';
 
@@ -57,7 +58,7 @@ function deleteWhile(log: Log, maxSegments: number, mayDelete: MayDelete): numbe
   if (count === log.segments.all.length) log.roll();
   // The name of the first remaining segment may be all that says where the log ends, so it must be durable before the others are removed.
   const first = log.segments.at(count)!;
-  if (first.hasNewName) first.makeNameDurable();
+  if (first.hasNewName && !tryToMakeNameDurable(first)) return 0;
   const start = first.baseOffset;
   for (const segment of log.segments.removeFirst(count)) {
     log.removals.remove(segment, log.config.fileDeleteDelayMs);
@@ -66,6 +67,17 @@ function deleteWhile(log: Log, maxSegments: number, mayDelete: MayDelete): numbe
   if (start > log.logStartOffset && log.config.tiering === null) log.logStartOffset = start;
   log.leaderEpochs.truncateFromStart(log.logStartOffset);
   return count;
+}
+
+/** Returns false if the disk has no room even for an empty file. */
+function tryToMakeNameDurable(segment: LogSegment): boolean {
+  try {
+    segment.makeNameDurable();
+    return true;
+  } catch (error) {
+    if (isDiskFull(error)) return false;
+    throw error;
+  }
 }
 
 function countDeletable(log: Log, maxSegments: number, mayDelete: MayDelete): number {

@@ -82,6 +82,7 @@ export function restartAfterRemote(log: Log, { offset, logStartOffset, leaderEpo
     log.leaderEpochs.truncateFromStart(logStartOffset);
     writeEpochsNow(log);
     producerState.snapshots.write(offset, producerSnapshot);
+    producerState.snapshots.finishWrites();
     for (const file of producerState.snapshots.takeUnsynced()) {
       file.syncSync();
       file.close();

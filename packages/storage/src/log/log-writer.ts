@@ -9,7 +9,7 @@ import { WriteTurn } from './write-turn.js';
 export interface LogWriterEvents {
   /** Everything before this offset is in the files. */
   onWritten(endOffset: number): void;
-  /** Nothing more is written after this. */
+  /** The batches stay in the queue. The next `drain` tries them again. */
   onWriteFailed(error: unknown): void;
 }
 
@@ -140,7 +140,8 @@ export class LogWriter {
       await writeAll(segment, buffers, total);
     } catch (error) {
       this.#inFlight = null;
-      if (!segment.isClosed) this.#events.onWriteFailed(error);
+      if (segment.isClosed) this.drain();
+      else this.#events.onWriteFailed(error);
       return;
     } finally {
       segment.held.release();

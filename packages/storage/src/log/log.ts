@@ -4,11 +4,12 @@
  */
 import { ensureCodec, ErrorCode } from '@millrace/protocol';
 import type { Files, Steps } from '@millrace/platform';
+import type { DiskSpace } from '../directory/disk-space.js';
 import { activeProducersOf, type ActiveProducer } from '../producer-state/active-producers.js';
 import type { ProducerState } from '../producer-state/producer-state.js';
 import { LogSegment, type RollLimits } from '../segment/log-segment.js';
 import { RecentBatches } from '../segment/recent-batches.js';
-import { asStorageError, StorageError } from '../storage-error.js';
+import { asStorageError, isDiskFull, StorageError } from '../storage-error.js';
 import { refused, type AppendOptions, type AppendResult } from './append-result.js';
 import { checkAhead, type CheckedBatch } from './batch-checks.js';
 import type { LeaderEpochs } from './leader-epochs.js';
@@ -71,7 +72,13 @@ export class Log {
   onFailed: ((log: Log, error: StorageError) => void) | null = null;
   /** Called before `onFailed`, after the records that were not written yet were removed from the log. */
   onTakenBack: (() => void) | null = null;
+  /** Called each time that a write finds no room. The records stay in the log, and are written when there is room. */
+  onDiskFull: (() => void) | null = null;
   failure: StorageError | null = null;
+  /** The disk of the log. Without it, a full disk fails the log like any other error. */
+  space: DiskSpace | null = null;
+  /** Whether a write found no room, and the files do not have everything yet. The log refuses appends meanwhile. */
+  isWaitingForRoom = false;
   lastFlushMs: number;
 
   // The rest is public only for the other files of this folder.
@@ -123,7 +130,7 @@ export class Log {
     this.readPace = ReadPace.of(loaded.environment);
     this.writer = new LogWriter(loaded.environment, {
       onWritten: (endOffset) => this.#noteWritten(endOffset),
-      onWriteFailed: (error) => void this.fail(error),
+      onWriteFailed: (error) => this.#noteWriteFailed(error),
     });
     this.updateConfig(loaded.config);
   }
@@ -215,7 +222,7 @@ export class Log {
     this.leaderEpochs.assign(epoch, startOffset);
   }
 
-  /** Resolves when everything before `offset` is in the file. Rejects with a `StorageError` if it cannot be written. */
+  /** Resolves when everything before `offset` is in the file. Rejects with a `StorageError` if the log fails or the disk is full. */
   whenWritten(offset: number): Promise<void> {
     if (this.writtenOffset >= offset) return Promise.resolve();
     return this.failure === null ? reached(this.#writtenWaiters, offset) : Promise.reject(this.failure);
@@ -230,7 +237,7 @@ export class Log {
     return flushed;
   }
 
-  /** Syncs everything that was appended so far. */
+  /** Syncs everything that was appended so far. Waits while the disk is full. */
   async flush(): Promise<void> {
     if (this.failure !== null) throw this.failure;
     await this.#flusher.flush();
@@ -247,6 +254,41 @@ export class Log {
     if (endOffset - this.flushedOffset >= this.config.flushMessages || !this.#flusher.tryToMark(this.segments.active))
       this.#flushInBackground();
     this.onWritten?.(this);
+  }
+
+  #noteWriteFailed(error: unknown): void {
+    if (!this.waitForRoom(error)) return void this.fail(error);
+    try {
+      // The write may have left a part of a batch. After a truncation of the log, no later write would replace those bytes.
+      for (const { held, isDirty, pending, writtenSize } of this.segments.all)
+        if (held.isOpen && (isDirty || pending.length > 0) && held.file.size() > writtenSize) held.file.truncate(writtenSize);
+    } catch (cause) {
+      this.fail(cause);
+    }
+  }
+
+  /**
+   * Returns false unless the disk is full and the log can wait for room. The unwritten records must stay in the log: followers may have
+   * them already, and the producer state and the coordinators count on them.
+   */
+  waitForRoom(cause: unknown): boolean {
+    const { space } = this;
+    if (space === null || space.isClosed || this.failure !== null || this.#isClosed || !isDiskFull(cause)) return false;
+    const error = asStorageError(cause, this.#directory);
+    space.noteFull(error.message);
+    if (!this.isWaitingForRoom) space.retryLater(() => this.#writeAgain(space));
+    this.isWaitingForRoom = true;
+    this.#writtenWaiters.fail(this.writtenOffset, error);
+    this.#flushedWaiters.fail(this.flushedOffset, error);
+    this.onDiskFull?.();
+    return true;
+  }
+
+  #writeAgain(space: DiskSpace): void {
+    this.isWaitingForRoom = this.failure === null && !this.#isClosed && (!this.writer.isIdle || this.#flusher.isRunning);
+    if (!this.isWaitingForRoom) return;
+    space.retryLater(() => this.#writeAgain(space));
+    this.writer.drain();
   }
 
   /** Called by the flusher: everything before this offset is synced. */

@@ -6,7 +6,7 @@ import type { LogSegment } from '../segment/log-segment.js';
 
 export class RemovalQueue {
   readonly #environment: LogEnvironment;
-  readonly #timers: Set<Timer> = new Set();
+  readonly #timers: Map<LogSegment, Timer> = new Map();
 
   constructor(environment: LogEnvironment) {
     this.#environment = environment;
@@ -16,19 +16,25 @@ export class RemovalQueue {
   remove(segment: LogSegment, delayMs: number): void {
     segment.renameWithSuffix(DELETED_SUFFIX);
     segment.close();
-    const timer = this.#environment.timers.schedule(
-      delayMs,
-      () => {
-        this.#timers.delete(timer);
-        segment.removeFiles().catch((error: unknown) => this.#environment.logger.warn('cannot remove a deleted segment', { error }));
-      },
-      { keepAlive: false },
-    );
-    this.#timers.add(timer);
+    const timer = this.#environment.timers.schedule(delayMs, () => this.#removeFiles(segment), { keepAlive: false });
+    this.#timers.set(segment, timer);
+  }
+
+  /** Removes the files without the delay. Reads that are under way keep theirs open. */
+  removeNow(): void {
+    for (const [segment, timer] of this.#timers) {
+      timer.cancel();
+      this.#removeFiles(segment);
+    }
+  }
+
+  #removeFiles(segment: LogSegment): void {
+    this.#timers.delete(segment);
+    segment.removeFiles().catch((error: unknown) => this.#environment.logger.warn('cannot remove a deleted segment', { error }));
   }
 
   cancel(): void {
-    for (const timer of this.#timers) timer.cancel();
+    for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
   }
 }

@@ -2,6 +2,7 @@
 import type { File, Files } from '@millrace/platform';
 import { offsetFileName, offsetOfFileName, SNAPSHOT_SUFFIX } from '../segment/file-names.js';
 import { writeFully } from '../segment/held-file.js';
+import { isDiskFull } from '../storage-error.js';
 
 export class SnapshotFiles {
   readonly #files: Files;
@@ -10,6 +11,8 @@ export class SnapshotFiles {
   #offsets: number[] = [];
   /** Files that were written but not synced yet. */
   #unsynced: File[] = [];
+  /** The snapshots that found no room on the disk, by offset. */
+  readonly #unwritten: Map<number, Uint8Array> = new Map();
 
   /** @param names of the files in the directory */
   constructor(files: Files, directory: string, names: readonly string[]) {
@@ -39,16 +42,35 @@ export class SnapshotFiles {
   }
 
   read(offset: number): Uint8Array {
-    return this.#files.readAll(this.pathOf(offset));
+    return this.#unwritten.get(offset) ?? this.#files.readAll(this.pathOf(offset));
   }
 
+  /** If the disk is full, the snapshot stays in memory until `finishWrites`. So rolling a segment needs no room. */
   write(offset: number, bytes: Uint8Array): void {
-    const file = this.#files.open(this.pathOf(offset), 'truncate');
-    this.#unsynced.push(file);
-    writeFully(file, bytes, bytes.length, 0);
+    this.#unwritten.set(offset, bytes);
+    try {
+      this.finishWrites();
+    } catch (error) {
+      if (!isDiskFull(error)) throw error;
+    }
     if (!this.#offsets.includes(offset)) {
       this.#offsets.push(offset);
       this.#offsets.sort((left, right) => left - right);
+    }
+  }
+
+  /** Writes the snapshots that are only in memory. Throws a `FileError`, also if the disk is full. */
+  finishWrites(): void {
+    for (const [offset, bytes] of this.#unwritten) {
+      const file = this.#files.open(this.pathOf(offset), 'truncate');
+      try {
+        writeFully(file, bytes, bytes.length, 0);
+      } catch (error) {
+        file.close();
+        throw error;
+      }
+      this.#unsynced.push(file);
+      this.#unwritten.delete(offset);
     }
   }
 
@@ -61,6 +83,7 @@ export class SnapshotFiles {
 
   remove(offset: number): void {
     this.#offsets = this.#offsets.filter((candidate) => candidate !== offset);
+    this.#unwritten.delete(offset);
     this.#files.removeSync(this.pathOf(offset));
   }
 
