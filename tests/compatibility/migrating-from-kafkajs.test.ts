@@ -1,18 +1,16 @@
 /** docs/migrating-from-kafkajs.md: everything of kafkajs has a row, every row names what exists here, and the samples run. */
-import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { clientEventNames } from '@millrace/network-client';
 import * as kafkajs from 'kafkajs';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const page = read('docs/migrating-from-kafkajs.md');
-const rows = [...page.matchAll(/^\| (.*?) +\| (.*?) +\| (.*?) +\|$/gm)]
+const rows = [...page.slice(page.indexOf('\n## Kafka\n')).matchAll(/^\| (.*?) +\| (.*?) +\| (.*?) +\|$/gm)]
   .map((match) => ({ theirs: match[1]!, ours: match[2]! }))
   .filter(({ theirs }) => theirs !== 'kafkajs' && !/^-+$/.test(theirs));
 const codeIn = (cell: string): string[] => [...cell.matchAll(/`([^`]+)`/g)].map((match) => match[1]!);
@@ -77,22 +75,50 @@ test('names only calls, options, events and exports that exist here', () => {
   expect(named.filter((code) => !exists(code))).toEqual([]);
 });
 
+test('has no dash for a call that exists here under the same name', () => {
+  const kafka = new Kafka({ brokers: 'localhost:1' });
+  const clients: Record<string, object> = { producer: kafka.producer(), consumer: kafka.consumer(), admin: kafka.admin() };
+  const missing = rows.filter(({ ours }) => ours === '–').flatMap(({ theirs }) => codeIn(theirs));
+  const exists = ([client = '', call = '']: string[]): boolean => call in (clients[client] ?? {});
+  expect(missing.filter((code) => exists(code.split(/[.(]/)))).toEqual([]);
+});
+
 test('has samples that run as they are', async () => {
   const samples = [...page.matchAll(/```ts\n([^]*?)```/g)].map((match) => match[1]!);
-  expect(samples).toHaveLength(1);
+  expect(samples).toHaveLength(3);
   // Inside the repository, where the packages are found.
   mkdirSync(join(root, 'tests/.cache'), { recursive: true });
   const scratch = mkdtempSync(join(root, 'tests/.cache/migrating-'));
   const broker = await startBroker({ logLevel: 'silent' });
+  const admin = new Kafka({ brokers: broker.bootstrapServers }).admin();
+  const printed: string[] = [];
+  const log = vi.spyOn(console, 'log').mockImplementation((...values) => void printed.push(values.join(' ')));
+  const run = async (index: number): Promise<void> => {
+    const file = join(scratch, `sample-${index}.ts`);
+    writeFileSync(file, samples[index]!.replaceAll('localhost:9092', broker.bootstrapServers));
+    await import(/* @vite-ignore */ file);
+  };
   try {
-    const file = join(scratch, 'sample.ts');
-    writeFileSync(file, samples[0]!.replaceAll('localhost:9092', broker.bootstrapServers));
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--conditions=@millrace/source', '--import', 'tsx', file], {
-      cwd: root,
-    });
-    expect(stderr).toBe('');
-    expect(stdout.trim().split('\n').toSorted()).toEqual(['orders customer-7 two books', 'orders customer-8 a lamp']);
+    await run(0);
+    expect(printed.splice(0).toSorted()).toEqual(['orders customer-7 two books', 'orders customer-8 a lamp']);
+
+    const before = process.listeners('SIGTERM');
+    const service = run(1);
+    await Promise.race([service, expect.poll(() => printed.length).toBe(2)]);
+    for (const listener of process.listeners('SIGTERM')) if (!before.includes(listener)) listener('SIGTERM');
+    await service;
+    expect(printed.splice(0).toSorted()).toEqual(['invoice for a lamp', 'invoice for two books']);
+    const committed = async (): Promise<number> =>
+      (await admin.listConsumerGroupOffsets('invoices')).reduce((sum, { offset }) => sum + offset, 0);
+    await expect.poll(committed).toBe(2);
+
+    await run(2);
+    const partitionMetadata = [0, 1, 2].map((partitionId) => ({ partitionId, leader: 1 }));
+    const record = { topic: 'orders', partitionMetadata, message: { key: 'customer-7' } } as kafkajs.PartitionerArgs;
+    expect(printed).toEqual([String(kafkajs.Partitioners.LegacyPartitioner()(record))]);
   } finally {
+    log.mockRestore();
+    await admin.close();
     await broker.stop();
     rmSync(scratch, { recursive: true, force: true });
   }

@@ -1,9 +1,9 @@
 /** One place for the options that all clients of an application share. */
 import { Admin, type AdminOptions } from '@millrace/admin';
 import { Consumer, ShareConsumer, type ConsumerOptions, type ShareConsumerOptions } from '@millrace/consumer';
-import { checkOptions, clientOptionTable, clientSettings, type ClientOptions } from '@millrace/network-client';
+import { checkOptions, clientOptionTable, clientSettings, refuseKafkajsOptions, type ClientOptions } from '@millrace/network-client';
 import { Producer, type Data, type ProducerOptions } from '@millrace/producer';
-import { refuseKafkajsOptions } from './kafkajs-options.js';
+import { kafkajsOptions } from './kafkajs-options.js';
 
 /** The options that say where the cluster is. `Kafka` has them already. */
 type Address = 'bootstrapServers' | 'brokers';
@@ -14,7 +14,7 @@ export class Kafka {
 
   /** Opens no connection. @throws TypeError or RangeError naming the option that is wrong */
   constructor(options: ClientOptions) {
-    refuseKafkajsOptions('new Kafka()', options);
+    refuseKafkajsOptions('new Kafka()', options, kafkajsOptions);
     checkOptions('new Kafka()', options, clientOptionTable);
     clientSettings(options, 'millrace');
     this.#options = options;
@@ -22,25 +22,25 @@ export class Kafka {
 
   /** Makes a producer. Its own options replace those of this object. @throws TypeError or RangeError naming the option that is wrong */
   producer<K = Data, V = Data>(options: Omit<ProducerOptions<K, V>, Address> = {}): Producer<K, V> {
-    refuseKafkajsOptions('producer()', options);
+    refuseKafkajsOptions('producer()', options, kafkajsOptions);
     return new Producer<K, V>({ ...this.#options, ...options });
   }
 
   /** Makes a consumer, with `groupId` as a member of that group. Its own options replace those of this object. @throws TypeError or RangeError */
   consumer(options: Omit<ConsumerOptions, Address> = {}): Consumer {
-    refuseKafkajsOptions('consumer()', options);
+    refuseKafkajsOptions('consumer()', options, kafkajsOptions);
     return new Consumer({ ...this.#options, ...options });
   }
 
   /** Makes a member of a share group. Its own options replace those of this object. @throws TypeError or RangeError */
   shareConsumer(options: Omit<ShareConsumerOptions, Address>): ShareConsumer {
-    refuseKafkajsOptions('shareConsumer()', options);
+    refuseKafkajsOptions('shareConsumer()', options, kafkajsOptions);
     return new ShareConsumer({ ...this.#options, ...options });
   }
 
   /** Makes an admin client. Its own options replace those of this object. @throws TypeError or RangeError naming the option that is wrong */
   admin(options: Omit<AdminOptions, Address | 'bootstrapControllers'> = {}): Admin {
-    refuseKafkajsOptions('admin()', options);
+    refuseKafkajsOptions('admin()', options, kafkajsOptions);
     return new Admin({ ...this.#options, ...options });
   }
 }

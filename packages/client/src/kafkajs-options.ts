@@ -22,13 +22,3 @@ export const kafkajsOptions: Readonly<Record<string, string>> = {
   readUncommitted: 'isolationLevel',
   rackId: 'clientRack',
 };
-
-/** @throws TypeError that names the option of this client */
-export function refuseKafkajsOptions(caller: string, options: unknown): void {
-  if (typeof options !== 'object' || options === null) return;
-  for (const name of Object.keys(options))
-    if (Object.hasOwn(kafkajsOptions, name))
-      throw new TypeError(
-        `${caller}: unknown option '${name}'. Coming from kafkajs, use ${kafkajsOptions[name]}; see docs/migrating-from-kafkajs.md`,
-      );
-}

@@ -48,8 +48,32 @@ test.each<[(kafka: Kafka) => unknown, string]>([
     "consumer(): unknown option 'sessionTimeout'. Coming from kafkajs, use sessionTimeoutMs",
   ],
   [(kafka) => kafka.admin({ retry: {} } as object), "admin(): unknown option 'retry'. Coming from kafkajs, use retryBackoffMs"],
+  [() => new Kafka({ brokers: () => [] } as object), "bootstrapServers: expected an address such as 'localhost:9092', but got a function"],
+  [
+    () => new Kafka({ brokers: [undefined] } as object),
+    "bootstrapServers: expected an address such as 'localhost:9092', but got undefined",
+  ],
+  [
+    (kafka) => kafka.admin({ securityProtocol: 'SSL', ssl: { ca: ['text'] } } as object),
+    "ssl: unknown option 'ca'. Coming from kafkajs, use truststoreCertificates",
+  ],
+  [
+    (kafka) => kafka.consumer({ groupId: 'g' }).subscribe({ topics: ['orders'], fromBeginning: true } as never),
+    'subscribe: { topics, fromBeginning } is not a topic, a list of topics or { pattern }. Coming from kafkajs, pass all names in one list',
+  ],
+  [(kafka) => kafka.consumer({ groupId: 'g' }).subscribe(/orders.*/ as never), 'use { pattern: /orders.*/ }'],
+  [(kafka) => kafka.consumer().seek({ topic: 'orders', partition: 0 }, '7' as never), "seek: offset='7': expected a whole number"],
 ])('refuses wrong options by name: %s', (make, message) => {
   expect(() => make(new Kafka({ brokers: 'broker:9092' }))).toThrow(message);
+});
+
+test('takes ssl: true, and several addresses in one item of a list', () => {
+  expect(() => new Kafka({ brokers: ['a:9092,b:9092'], securityProtocol: 'SSL', ssl: true } as object)).not.toThrow();
+});
+
+test('names the replacement of an option that run has in kafkajs', async () => {
+  const consumer = new Kafka({ brokers: 'broker:9092' }).consumer({ groupId: 'g' });
+  await expect(consumer.run({ autoCommit: false } as object)).rejects.toThrow('Coming from kafkajs, use enableAutoCommit of the consumer');
 });
 
 test('an error of any client is a KafkaError', () => {

@@ -331,7 +331,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   /** The next `poll` begins at this offset. */
   seek(partition: TopicPartition, offset: number): void {
-    if (!Number.isSafeInteger(offset) || offset < 0) throw new RangeError(`seek: offset=${offset}: expected a whole number of at least 0`);
+    checkedNumber('seek: offset', offset, 0);
     this.#sought(partition, 'seek').seek(offset);
     this.#changed.raise();
   }

@@ -34,10 +34,21 @@ export function ensureTopics(what: string, topics: unknown): void {
     return;
   }
   if (typeof topics !== 'object' || topics === null || !('pattern' in topics))
-    throw new TypeError(`${what}: ${String(topics)} is not a topic, a list of topics or { pattern }`);
+    throw new TypeError(`${what}: ${valueText(topics)} is not a topic, a list of topics or { pattern }${hintFor(topics)}`);
   const { pattern } = topics;
-  if (!(pattern instanceof RegExp) && (typeof pattern !== 'string' || pattern === ''))
+  if (!isRegExp(pattern) && (typeof pattern !== 'string' || pattern === ''))
     throw new TypeError(`${what}: pattern: ${pattern === '' ? "''" : String(pattern)} is not a RegExp, nor a pattern for the broker`);
+}
+
+function hintFor(topics: unknown): string {
+  if (isRegExp(topics)) return `; use { pattern: ${String(topics)} }, which must match the whole name`;
+  if (typeof topics !== 'object' || topics === null || !('topic' in topics || 'topics' in topics)) return '';
+  return ". Coming from kafkajs, pass all names in one list, and replace fromBeginning by the consumer's option autoOffsetReset: 'earliest'";
+}
+
+/** Jest runs tests with a RegExp class of their own, so `instanceof` would fail. */
+function isRegExp(value: unknown): value is RegExp {
+  return Object.prototype.toString.call(value) === '[object RegExp]';
 }
 
 /** @throws TypeError */

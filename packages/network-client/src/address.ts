@@ -1,4 +1,5 @@
 /** Addresses of brokers: `host:port` lists from settings, and nodes from metadata. */
+import { valueText } from './options.js';
 
 export interface BrokerAddress {
   readonly host: string;
@@ -28,7 +29,14 @@ function parseAddress(text: string): BrokerAddress {
 
 /** Parses `'a:9092,b:9092'` or a list of addresses, without duplicates. @throws TypeError naming the wrong address */
 export function parseBootstrapServers(servers: string | readonly string[]): BrokerAddress[] {
-  const parts = (typeof servers === 'string' ? servers.split(',') : [...servers]).map((part) => part.trim()).filter((part) => part !== '');
+  const given: readonly unknown[] = Array.isArray(servers) ? servers : [servers];
+  const parts = given
+    .flatMap((text) => {
+      if (typeof text === 'string') return text.split(',');
+      throw new TypeError(`bootstrapServers: expected an address such as 'localhost:9092', but got ${valueText(text)}`);
+    })
+    .map((part) => part.trim())
+    .filter((part) => part !== '');
   if (parts.length === 0) throw new TypeError("bootstrapServers: expected at least one address, such as 'localhost:9092'");
   return [...new Set(parts)].map(parseAddress);
 }

@@ -232,8 +232,10 @@ function secured(platform: Platform, options: ClientOptions): Platform {
     if (isOff(ssl)) return platform;
     throw new TypeError("ssl needs securityProtocol: 'SSL' or 'SASL_SSL'");
   }
-  if (ssl !== undefined) checkSslOptions(ssl);
-  return withTls(platform, ssl ?? {});
+  // Other clients take true for TLS with the authorities that Node.js trusts.
+  if (ssl === undefined || (ssl as unknown) === true) return withTls(platform, {});
+  checkSslOptions(ssl);
+  return withTls(platform, ssl);
 }
 
 /** Other clients take false for a connection without TLS or a login. */

@@ -55,6 +55,7 @@ export {
   optionsMarkdown,
   type OptionTable,
   similarOption,
+  refuseKafkajsOptions,
   valueText,
 } from './options.js';
 export { decodeMetrics, encodeMetrics, type MetricPoint } from './otlp.js';

@@ -60,6 +60,16 @@ export function checkOptionNames<Options>(caller: string, options: unknown, know
     if (value !== undefined && !Object.hasOwn(known, name)) throw unknownOption(caller, name, known);
 }
 
+/** Refuses the options of kafkajs that are keys of `replacements`. @throws TypeError that says what to use instead */
+export function refuseKafkajsOptions(caller: string, options: unknown, replacements: Readonly<Record<string, string>>): void {
+  if (typeof options !== 'object' || options === null) return;
+  for (const name of Object.keys(options))
+    if (Object.hasOwn(replacements, name))
+      throw new TypeError(
+        `${caller}: unknown option '${name}'. Coming from kafkajs, use ${replacements[name]}; see docs/migrating-from-kafkajs.md`,
+      );
+}
+
 /** The part of `checkOptions` that needs no table. @throws TypeError */
 export function checkSupported(caller: string, options: unknown): void {
   checkIsObject(caller, options, "{ bootstrapServers: 'localhost:9092' }");

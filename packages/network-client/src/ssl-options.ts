@@ -1,7 +1,7 @@
 /** TLS of a client: Kafka's `ssl.*` settings as options, and connections that use them. */
 import { NetworkError, TLS_FAILED, type Network, type Platform, type Tls } from '@millrace/platform';
 import { runtime } from '#runtime';
-import { checkOptionNames, valueText } from './options.js';
+import { checkOptionNames, refuseKafkajsOptions, valueText } from './options.js';
 
 /** Named as Kafka's settings: `truststoreLocation` is `ssl.truststore.location`. See docs/security.md. */
 export interface SslOptions {
@@ -43,6 +43,17 @@ const names: { readonly [Name in keyof SslOptions]-?: { readonly kafka: string }
   endpointIdentificationAlgorithm: { kafka: 'ssl.endpoint.identification.algorithm' },
 };
 
+/** kafkajs takes the options of `node:tls`. */
+const kafkajsOptions = {
+  ca: 'truststoreCertificates (PEM text) or truststoreLocation',
+  cert: 'keystoreCertificateChain (PEM text)',
+  key: 'keystoreKey (PEM text)',
+  pfx: 'keystoreLocation',
+  passphrase: 'keyPassword or keystorePassword',
+  rejectUnauthorized: "truststoreCertificates with the broker's certificate, because certificates are always checked",
+  checkServerIdentity: "endpointIdentificationAlgorithm: '' to accept any host name",
+};
+
 /** Options from Kafka's settings. `textOf` returns null for a setting that is not given. */
 export function sslOptionsOf(textOf: (setting: string) => string | null): SslOptions {
   return Object.fromEntries(Object.entries(names).flatMap(([name, { kafka }]) => (textOf(kafka) === null ? [] : [[name, textOf(kafka)]])));
@@ -50,6 +61,7 @@ export function sslOptionsOf(textOf: (setting: string) => string | null): SslOpt
 
 /** @throws TypeError naming the option */
 export function checkSslOptions(ssl: unknown): void {
+  refuseKafkajsOptions('ssl', ssl, kafkajsOptions);
   checkOptionNames('ssl', ssl, names, "{ truststoreLocation: 'ca.pem' }");
   for (const [name, value] of Object.entries(ssl as object)) {
     const isText = typeof value === 'string' || (Array.isArray(value) && value.every((entry) => typeof entry === 'string'));

@@ -38,7 +38,7 @@ test.each([
   [{ ssl: true }, "ssl needs securityProtocol: 'SSL'"],
   [{ ssl: { truststoreLocation: 'ca.pem' } }, "ssl needs securityProtocol: 'SSL'"],
   [{ ssl: {}, securityProtocol: 'PLAINTEXT' }, "ssl needs securityProtocol: 'SSL'"],
-  [{ ssl: true, securityProtocol: 'SSL' }, "ssl: expected an object of options such as { truststoreLocation: 'ca.pem' }, got true"],
+  [{ ssl: 'on', securityProtocol: 'SSL' }, "ssl: expected an object of options such as { truststoreLocation: 'ca.pem' }, got 'on'"],
   [{ ssl: { ca: 'x' }, securityProtocol: 'SSL' }, "ssl: unknown option 'ca'"],
   [{ ssl: { 'ssl.truststore.location': 'x' }, securityProtocol: 'SSL' }, "Did you mean 'truststoreLocation'?"],
   [

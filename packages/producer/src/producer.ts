@@ -411,7 +411,7 @@ export class Producer<K = Data, V = Data> {
     const queue = partition < topic.partitionCount ? topic.queues[partition] : undefined;
     if (queue === undefined) {
       throw new RangeError(
-        `partitioner: it returned ${String(partition)} for topic '${topic.name}', expected a whole number from 0 to ${topic.partitionCount - 1}`,
+        `partitioner: it returned ${valueText(partition)} for topic '${topic.name}', expected a whole number from 0 to ${topic.partitionCount - 1}`,
       );
     }
     const batches = queue.waiting.length;

@@ -73,7 +73,7 @@ export class Transaction<K = Data, V = Data> {
   }
 
   async #sendOffsets(consumer: OffsetSource | ConsumerGroupMetadata, given?: readonly OffsetToCommit[]): Promise<void> {
-    if (typeof consumer !== 'object' || consumer === null)
+    if (typeof consumer !== 'object' || consumer === null || 'consumerGroupId' in consumer)
       throw new TypeError(`sendOffsets: expected a consumer or { groupId, memberId, generation }, but got ${valueText(consumer)}`);
     const isConsumer = 'groupMetadata' in consumer;
     const { groupId, ...member } = isConsumer ? consumer.groupMetadata() : consumer;

@@ -1,5 +1,13 @@
 /** Options of `consumer.run`. */
-import { checkedNumber, checkOptionNames, checkOptions, numberOption, valueText, type OptionTable } from '@millrace/network-client';
+import {
+  checkedNumber,
+  checkOptionNames,
+  checkOptions,
+  numberOption,
+  refuseKafkajsOptions,
+  valueText,
+  type OptionTable,
+} from '@millrace/network-client';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { ensureTopic } from '../subscription.js';
 import type { DeadLetterOptions, RecordOrigin, RetryTopic } from './dead-letter.js';
@@ -87,6 +95,14 @@ export const runOptionTable: OptionTable<RunOptions> = {
   },
 };
 
+const kafkajsOptions = {
+  partitionsConsumedConcurrently: 'partitionsConcurrentlyProcessed',
+  autoCommit: 'enableAutoCommit of the consumer',
+  autoCommitInterval: 'autoCommitIntervalMs of the consumer',
+  autoCommitThreshold: 'autoCommitIntervalMs of the consumer, or call commit',
+  eachBatchAutoResolve: 'resolveOffset, and throw to leave the rest of a batch unprocessed',
+};
+
 export interface RunSettings {
   eachMessage: RunOptions['eachMessage'];
   eachBatch: RunOptions['eachBatch'];
@@ -103,6 +119,7 @@ export interface RunSettings {
 export function runSettings(options: RunOptions): RunSettings {
   if (typeof options !== 'object' || options === null)
     throw new TypeError(`run: expected { eachMessage } or { eachBatch }, got ${valueText(options)}`);
+  refuseKafkajsOptions('run', options, kafkajsOptions);
   checkOptions('run', options, runOptionTable);
   const { eachMessage, eachBatch, deadLetter } = options;
   if ((eachMessage === undefined) === (eachBatch === undefined)) throw new TypeError('run: expected either eachMessage or eachBatch');
