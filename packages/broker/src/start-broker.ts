@@ -8,7 +8,8 @@ import {
   settingTexts,
   type SettingValues,
 } from '@millrace/config';
-import { type LogLevel, nodeFiles, nodePlatform, type Platform } from '@millrace/platform';
+import type { ProviderSources } from '@millrace/config/config-providers';
+import { type Files, type LogLevel, nodeFiles, nodePlatform, type Platform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { format, unformattedDirectories } from './node/format.js';
 import type { RecordValidator } from './record-validation/record-validator.js';
@@ -78,6 +79,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
     defaults: embeddedDefaults(options),
     properties: textsOf(options.properties ?? {}),
     overrides: options.overrides ?? [],
+    providers: providerSources(options.platform?.files),
   });
   if (loaded.errors.length > 0) throw new StartError(problemsText(loaded.errors));
   const { config } = loaded;
@@ -124,6 +126,11 @@ function hintFor(name: string, known: readonly string[]): string {
   const setting = name.replace(/[A-Z]/g, (letter) => `.${letter.toLowerCase()}`);
   if (brokerTable.has(setting)) return `It is a setting of Kafka: use properties: { '${setting}': … }`;
   return `Known options: ${known.join(', ')}`;
+}
+
+/** `config.providers` read real files, also if the data is in memory. */
+export function providerSources(files: Files = nodeFiles()): ProviderSources {
+  return { readText: (path) => new TextDecoder().decode(files.readAll(path)), environment: process.env };
 }
 
 /** The settings as text. @throws StartError */

@@ -9,7 +9,7 @@ import { refuseEndpoint } from './node/node-listeners.js';
 import { logOptions } from './node/node-settings.js';
 import { StartError } from './node/start-error.js';
 import { type RunningNode, startNode } from './node/start-node.js';
-import { checkOptions, type OptionTypes, problemsText, textsOf } from './start-broker.js';
+import { checkOptions, type OptionTypes, problemsText, providerSources, textsOf } from './start-broker.js';
 
 export interface StartClusterOptions {
   /** The number of brokers. Their IDs start at 1. Default 3. */
@@ -204,7 +204,7 @@ class MemoryNode implements ClusterNode {
   }
 
   async #start(): Promise<void> {
-    const { config, errors } = loadBrokerConfig({ properties: this.#properties, overrides: [] });
+    const { config, errors } = loadBrokerConfig({ properties: this.#properties, providers: providerSources() });
     if (errors.length > 0) throw new StartError(problemsText(errors));
     const process = new NodeProcess(nodePlatform({ log: logOptions(config) }), this.#files, this.#held);
     this.#held = [];

@@ -26,6 +26,17 @@ afterEach(async () => {
 });
 
 describe('startBroker', () => {
+  test('takes settings from config providers, also if its data is in memory', async () => {
+    const file = join(directory(), 'values.properties');
+    writeFileSync(file, 'id=7');
+    const providers = {
+      'config.providers': 'file',
+      'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
+    };
+    expect(await start({ properties: { ...providers, 'node.id': `\${file:${file}:id}` } })).toMatchObject({ nodeId: 7, directories: [] });
+    await expect(start({ properties: { ...providers, 'node.id': `\${file:${file}:other}` } })).rejects.toThrow(':other} has no value');
+  });
+
   test('serves in memory on a free port until it is stopped', async () => {
     const broker = await start();
     expect(broker.port).toBeGreaterThan(0);

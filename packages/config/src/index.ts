@@ -26,7 +26,7 @@ export {
   type Voter,
 } from './listeners.js';
 export { JaasError, parseJaasConfig, type JaasConfig } from './jaas.js';
-export { loadBrokerConfig, type BrokerConfigSources, type LoadedBrokerConfig } from './load-broker-config.js';
+export { loadBrokerConfig, replaceVariables, type BrokerConfigSources, type LoadedBrokerConfig } from './load-broker-config.js';
 export { settingsMarkdown } from './markdown.js';
 export { tlsListeners, type NodeListeners } from './node-listeners.js';
 export { doubleOf, doubleText } from './double-text.js';

@@ -90,15 +90,18 @@ function gather(sources: BrokerConfigSources, errors: ConfigProblem[]): Map<stri
   return given;
 }
 
-/** Changes `given`. A variable that stayed in a secret would be a password that everybody can guess, so it is a problem. */
-function replaceVariables(given: Map<string, Given>, sources: ProviderSources | undefined): ConfigProblem[] {
+/**
+ * Replaces the variables of `config.providers` in `given` (KIP-421), and returns the problems. A variable that stayed in a secret would be
+ * a password that everybody can guess, so it is one of them.
+ */
+export function replaceVariables(given: Map<string, Given>, sources: ProviderSources | undefined): ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   const texts = Object.fromEntries([...given].map(([name, { text }]) => [name, text]));
   for (const [name, { text, origin }] of given) {
     if (!hasVariable(text)) continue;
     try {
       const replaced = sources === undefined ? text : configProviders(texts, sources, 'throw')(text);
-      const advice = sources === undefined ? 'only millrace-broker has config providers' : 'add its provider to config.providers';
+      const advice = sources === undefined ? 'this program has no config providers' : 'add its provider to config.providers';
       if (isSecretSetting(name) && hasVariable(replaced)) throw new Error(`a variable was not replaced: ${advice}`);
       given.set(name, { text: replaced, origin });
     } catch (error) {

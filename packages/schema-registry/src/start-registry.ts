@@ -84,7 +84,7 @@ const ELECTION_TIMEOUT_MS = 10_000;
  */
 export async function startRegistry(options: StartRegistryOptions): Promise<RunningRegistry> {
   checkOptionNames('startRegistry()', options, optionNames, "{ bootstrapServers: 'localhost:9092' }");
-  const { settings, topicConfigs, warnings, errors } = loadSettings(withBrokers(options));
+  const { settings, topicConfigs, warnings, errors } = loadSettings(withBrokers(options), options.platform?.files);
   if (errors.length > 0) throw new RegistryStartError(errors.map((problem) => problemText(problem)).join('\n'));
   const platform = options.platform ?? nodePlatform({ log: { level: settings.string('millrace.log.level') as LogLevel } });
   for (const warning of warnings) platform.logger.warn(warning);

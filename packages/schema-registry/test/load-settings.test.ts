@@ -5,6 +5,23 @@ import { startRegistry } from '../src/start-registry.js';
 const bootstrap = { 'kafkastore.bootstrap.servers': '127.0.0.1:1' };
 
 describe('settings', () => {
+  test('take values from config providers, and refuse a secret whose variable stays', () => {
+    const properties = {
+      ...bootstrap,
+      'config.providers': 'env',
+      'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+      'password.encoder.secret': '${env:ENCODER}',
+    };
+    const { settings, warnings, errors } = loadSettings({ properties, environment: { ENCODER: 'weir' } });
+    expect([settings.string('password.encoder.secret'), warnings, errors]).toEqual(['weir', [], []]);
+    expect(loadSettings({ properties, environment: {} }).errors).toMatchObject([
+      { reason: 'password.encoder.secret: ${env:ENCODER} has no value' },
+    ]);
+    expect(loadSettings({ properties: { ...properties, 'config.providers': '' } }).errors).toMatchObject([
+      { reason: 'password.encoder.secret: a variable was not replaced: add its provider to config.providers' },
+    ]);
+  });
+
   test('come from file, environment and command line; later sources win', () => {
     const { settings, topicConfigs, warnings, errors } = loadSettings({
       text: 'kafkastore.bootstrap.servers=PLAINTEXT://one:9092\nkafkastore.topic=a\navro.compatibility.level=full\nkafkastore.topic.config.min.insync.replicas=2\nmaster.eligibility=false\nstrange=1\n',

@@ -66,7 +66,7 @@ export async function startLocalCluster(flags: ClusterFlags, io: ToolIo, interru
     members.push({ id, host, brokerPort, controllerPort });
   }
   const withPorts = await freePorts(platform, members);
-  const settings = await settingsOf(platform, withPorts, paths, clusterId, flags.override ?? []);
+  const settings = await settingsOf(platform, withPorts, paths, clusterId, flags.override ?? [], io);
   const processes = withPorts.map(
     ({ id }, index) =>
       new NodeProcess({
@@ -117,12 +117,13 @@ async function settingsOf(
   paths: readonly string[],
   clusterId: string | null,
   overrides: readonly string[],
+  io: ToolIo,
 ) {
   const { format, memberProperties } = await import('@millrace/broker');
   const { loadBrokerConfig, problemText } = await import('@millrace/config');
   const nodes = members.map((member, index) => {
     const properties = { ...memberProperties(member, members), 'controller.quorum.bootstrap.servers': '' };
-    const { config, errors } = loadBrokerConfig({ properties: { ...properties, 'log.dirs': paths[index]! }, overrides });
+    const { config, errors } = loadBrokerConfig({ properties: { ...properties, 'log.dirs': paths[index]! }, overrides, providers: io });
     if (errors.length > 0) throw new ToolError(errors.map((problem) => problemText(problem)).join('\n'));
     return { properties, config };
   });

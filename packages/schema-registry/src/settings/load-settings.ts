@@ -3,6 +3,7 @@ import {
   parseProperties,
   PropertiesError,
   readSettings,
+  replaceVariables,
   schemaRegistryTable,
   settingTexts,
   type ConfigProblem,
@@ -10,6 +11,7 @@ import {
   type Settings,
   type SettingValues,
 } from '@millrace/config';
+import { nodeFiles, type Files } from '@millrace/platform';
 
 export interface SettingsSources {
   /** The text of a properties file. */
@@ -18,7 +20,7 @@ export interface SettingsSources {
   readonly file?: string;
   /** Settings by their names, such as `'kafkastore.timeout.ms': 500`. */
   readonly properties?: SettingValues;
-  /** The process environment. Only names that start with SCHEMA_REGISTRY_ are used. */
+  /** The process environment. Names that start with SCHEMA_REGISTRY_ are settings. `config.providers` read it too, or else `process.env`. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** `key=value` each. */
   readonly overrides?: readonly string[];
@@ -44,9 +46,12 @@ const olderNames: Readonly<Record<string, string>> = {
 };
 
 /** @throws TypeError for a value in `properties` that is not text, a number or a boolean */
-export function loadSettings(sources: SettingsSources): LoadedSettings {
+export function loadSettings(sources: SettingsSources, files: Files = nodeFiles()): LoadedSettings {
   const errors: ConfigProblem[] = [];
   const given = gather(sources, errors);
+  const readText = (path: string): string => new TextDecoder().decode(files.readAll(path));
+  errors.push(...replaceVariables(given, { readText, environment: sources.environment ?? process.env }));
+  for (const name of given.keys()) if (/^config\.providers($|\.)/.test(name)) given.delete(name);
   const topicConfigs: Record<string, string> = {};
   for (const [name, { text }] of given) {
     if (!name.startsWith(TOPIC_CONFIG_PREFIX)) continue;
