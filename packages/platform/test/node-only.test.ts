@@ -43,9 +43,10 @@ test('creates no directory in a parent that takes none', () => {
 test('the process ends if only timers without keepAlive are left', () => {
   const source = path.join(here, '../src/node/node-timers.ts');
   const run = (keepAlive: boolean): string => {
+    // A short timer without keepAlive can fire while the loader of tsx still keeps the process alive.
     const script = `import { nodeTimers } from ${JSON.stringify(source)};
       const timers = nodeTimers();
-      timers.schedule(20, () => console.log('held'), { keepAlive: ${keepAlive} });
+      timers.schedule(${keepAlive ? 20 : 500_000}, () => console.log('held'), { keepAlive: ${keepAlive} });
       timers.schedule(1e9, () => {}).cancel();
       timers.schedule(1e9, () => {}, { keepAlive: false });`;
     const { stdout, stderr, status } = spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script], {
