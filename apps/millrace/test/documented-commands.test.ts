@@ -1,0 +1,54 @@
+/** Many commands in the docs cannot run in a test, because they name other machines. Their tools, actions, flags and scripts must exist. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { tools } from '../src/tools.js';
+import { fakeIo } from './fake-io.js';
+
+const root = join(import.meta.dirname, '../../..');
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+const pages = execFileSync('git', ['ls-files', '*.md', ':!.changeset', ':!*CHANGELOG.md', ':!*/template/*'], {
+  cwd: root,
+  encoding: 'utf8',
+})
+  .trim()
+  .split('\n');
+
+/** The lines of the code blocks of a page and its inline code, without comments and quoted text. */
+function codeOf(text: string): string[] {
+  return [...text.matchAll(/^```(\w*)\n([^]*?)^```$|`([^`]+)`/gm)]
+    .flatMap(([, language = '', block = '', inline]) => {
+      if (inline !== undefined) return [inline.replaceAll('\n', ' ')];
+      return ['', 'sh', 'shell'].includes(language) ? block.replaceAll('\\\n', ' ').split('\n') : [];
+    })
+    .map((line) => line.replaceAll(/'[^']*'|"[^"]*"/g, 'text').replace(/(^|\s)#.*/, ''));
+}
+
+async function mistakesIn(line: string): Promise<string[]> {
+  const command = line.replace(/^npm start -- |millrace cluster (?=--nodes)/, 'millrace start ');
+  const [, name, rest = ''] = /(?:^|[|&] |npx )millrace ([a-z][\w-]*)([^|&>]*)/.exec(command) ?? [];
+  if (name === undefined) return [];
+  if (!Object.hasOwn(tools, name)) return [`no tool ${name}`];
+  const commands = (await tools[name]!.load()).commands(fakeIo());
+  const words = rest.trim().split(/\s+/);
+  const action = words.find((word) => word !== '' && Object.hasOwn(commands, word));
+  const flags = words.filter((word) => /^--?[a-z]/.test(word) && word !== '--help').map((word) => word.replace(/=.*/, ''));
+  const known = commands[action ?? '']!.options.flatMap(({ long, short }) => [long, short]);
+  return flags.filter((flag) => !known.includes(flag)).map((flag) => `no flag ${flag}`);
+}
+
+test('the docs name only tools and flags that exist', async () => {
+  expect(await mistakesIn(codeOf('```shell\nnpx millrace topics --list \\\n --lost # --last\n```')[0]!)).toEqual(['no flag --lost']);
+  const mistakes: string[] = [];
+  for (const page of pages)
+    for (const line of codeOf(read(page))) mistakes.push(...(await mistakesIn(line)).map((mistake) => `${page}: ${line}: ${mistake}`));
+  expect(mistakes).toEqual([]);
+});
+
+test('the docs name only scripts that exist', () => {
+  const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
+  const named = pages.flatMap((page) => codeOf(read(page)).flatMap((line) => /npm run (?:-s )?([\w:]+)(?!.* -w )/.exec(line)?.[1] ?? []));
+  expect(named).toContain('pack');
+  expect(named.filter((name) => !(name in scripts))).toEqual([]);
+});
