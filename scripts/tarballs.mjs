@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { replaceLinks } from './markdown-links.mjs';
 import { root } from './prepare.mjs';
 
@@ -51,7 +51,8 @@ function stage({ path, manifest }, target, repository) {
   const filter = (file) => file !== join(source, 'node_modules') && file !== join(source, 'test') && !file.endsWith('.tsbuildinfo');
   cpSync(source, target, { recursive: true, filter });
   cpSync(join(root, 'LICENSE'), join(target, 'LICENSE'));
-  writeFileSync(join(target, 'package.json'), `${JSON.stringify(publishedManifest(manifest, path, repository), null, 2)}\n`);
+  const published = { ...publishedManifest(manifest, path, repository), ...addCommonJs(manifest, target) };
+  writeFileSync(join(target, 'package.json'), `${JSON.stringify(published, null, 2)}\n`);
   if (repository === null) return;
   const readme = replaceLinks(`${path}/README.md`, readFileSync(join(source, 'README.md'), 'utf8'), (link) =>
     link.isImage
@@ -75,4 +76,36 @@ function publishedManifest({ scripts: _scripts, devDependencies: _devDependencie
     }),
     publishConfig: { access: 'public' },
   };
+}
+
+/** Writes an entry for `require` next to each export of a library. Returns the parts of the manifest that lead CommonJS projects to them. */
+function addCommonJs({ name, exports = {} }, target) {
+  const entries = Object.entries(exports).filter(([, { types }]) => types !== undefined);
+  if (entries.length === 0) return {};
+  // With `"module": "commonjs"`, TypeScript 5 ignores `exports`.
+  const typesOfSubpaths = entries.filter(([subpath]) => subpath !== '.').map(([subpath, { types }]) => [subpath.slice(2), [types]]);
+  const typesVersions = typesOfSubpaths.length === 0 ? undefined : { '*': Object.fromEntries(typesOfSubpaths) };
+  // Connect recognizes dates and maps with `instanceof`, so it must run inside the sandbox of Jest.
+  if (name.startsWith('@millrace/connect')) return { typesVersions };
+  const changed = entries
+    .filter(([subpath]) => !subpath.includes('*'))
+    .map(([subpath, { types, default: file, ...conditions }]) => {
+      const required = { types: file.replace(/\.js$/, '.d.cts'), default: file.replace(/\.js$/, '.cjs') };
+      writeFileSync(join(target, required.types), `export * from './${basename(file)}';\n`);
+      writeFileSync(join(target, required.default), commonJsEntry(`./${basename(file)}`));
+      return [subpath, { ...conditions, node: { require: required, types, default: file }, types, default: file }];
+    });
+  return { typesVersions, exports: { ...exports, ...Object.fromEntries(changed) } };
+}
+
+function commonJsEntry(file) {
+  return `'use strict';
+try {
+  module.exports = require('${file}');
+} catch {
+  // Jest replaces require by one that cannot load ES modules. That of Node.js can, and throws any other error again.
+  const { Module } = require('node:module');
+  module.exports = { __esModule: true, ...new Module(__filename).require(require.resolve('${file}')) };
+}
+`;
 }

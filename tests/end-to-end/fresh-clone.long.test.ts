@@ -7,6 +7,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkS
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
+import { publint } from 'publint';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
@@ -24,6 +26,9 @@ afterAll(async () => {
 
 const REPOSITORY = 'https://git.example.com/owner/millrace';
 const environment = { ...process.env, NO_COLOR: '1', CI: '', MILLRACE_REPOSITORY: REPOSITORY };
+
+/** The names of packages in imports, without those of Node.js. */
+const importedPackages = /(?:^(?:import|export)\b[^;'"]* from |^import |\bimport\()['"]((?:@[\w-]+\/)?\w[\w.-]*)[/'"]/gm;
 
 interface Started {
   child: ChildProcess;
@@ -319,23 +324,70 @@ describe('the packages', () => {
     expect(read('README.md')).toContain(`(${REPOSITORY}/blob/main/packages/producer/README.md)`);
   });
 
-  test('pass publint and attw', () => {
+  test('import only what they depend on, so that each installs alone', () => {
+    const undeclared = readdirSync(join(installed, 'node_modules/@millrace')).flatMap((name) => {
+      const directory = join(installed, 'node_modules/@millrace', name);
+      const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as Record<string, object | undefined>;
+      // Programs are bundles, in which imports cannot be told from text.
+      if (manifest['exports'] === undefined) return [];
+      const declared = { ...manifest['dependencies'], ...manifest['peerDependencies'], [`@millrace/${name}`]: '' };
+      return readdirSync(join(directory, 'dist'), { recursive: true, encoding: 'utf8' })
+        .filter((file) => /\.(js|d\.ts)$/.test(file))
+        .flatMap((file) => [...readFileSync(join(directory, 'dist', file), 'utf8').matchAll(importedPackages)])
+        .flatMap(([, imported = '']) => (imported in declared ? [] : [`${name} imports ${imported}`]));
+    });
+    expect([...new Set(undeclared)]).toEqual([]);
+  });
+
+  test('pass publint and attw', async () => {
     for (const name of readdirSync(join(home, 'packed'))) {
-      const archive = join(home, 'packed', name);
-      execFileSync(process.execPath, [join(clone, 'node_modules/publint/src/cli.js'), archive, '--strict'], {
-        env: environment,
-        stdio: 'pipe',
-      });
-      // The other packages are executables, which nobody imports, or connectors with the same layout as that for SQLite.
-      if (/^millrace-(?!.*cli|connect-(?!sqlite)[a-z])[a-z]/.test(name))
-        execFileSync(
-          process.execPath,
-          [join(clone, 'node_modules/@arethetypeswrong/cli/dist/index.js'), archive, '--profile', 'esm-only'],
-          {
-            env: environment,
-            stdio: 'pipe',
-          },
-        );
+      const archive = new Uint8Array(readFileSync(join(home, 'packed', name)));
+      const { messages } = await publint({ pack: { tarball: archive.buffer }, level: 'warning' });
+      expect(messages, name).toEqual([]);
+      // Nobody imports a program.
+      if (!/^millrace-(?!.*cli)[a-z]/.test(name)) continue;
+      const analysis = await checkPackage(createPackageFromTarballData(archive));
+      if (analysis.types === false) throw new Error(`${name} has no types`);
+      // As the profile esm-only of attw: it does not know that Node.js can require ES modules.
+      const problems = analysis.problems.filter(
+        (problem) => !/node10|node16-cjs/.test(String(Reflect.get(problem, 'resolutionKind') ?? Reflect.get(problem, 'resolutionOption'))),
+      );
+      expect(problems, name).toEqual([]);
     }
+  });
+
+  test('load in Jest, and take its patterns, promises and dates', async () => {
+    const prefix = join(home, 'jest');
+    mkdirSync(prefix);
+    execFileSync('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--prefix', prefix, 'jest@29.7.0'], {
+      cwd: installed,
+      stdio: 'pipe',
+    });
+    const [, sample = ''] = /```cjs\n([^]*?)```/.exec(readFileSync(join(root, 'docs/testing.md'), 'utf8')) ?? [];
+    const more = `
+      test('values of the sandbox', async () => {
+        const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
+        const producer = kafka.producer({ valueSerializer: { serialize: async (_topic, value) => Buffer.from(value) } });
+        await producer.send({ topic: 'late', value: 'lamp' });
+        await producer.close();
+        const consumer = kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest' });
+        consumer.subscribe({ pattern: /la.*/ });
+        for await (const record of consumer) if (record.valueText === 'lamp') break;
+        await consumer.close();
+
+        const registry = await require('@millrace/schema-registry').startRegistry({
+          bootstrapServers: [broker.bootstrapServers],
+          properties: { 'kafkastore.timeout.ms': 30000 },
+        });
+        const { avroSerializer, SchemaRegistryClient } = require('@millrace/serde');
+        const client = new SchemaRegistryClient({ urls: registry.url });
+        const schema = JSON.stringify({ type: 'long', logicalType: 'timestamp-millis' });
+        expect([...(await avroSerializer({ registry: client, schema }).serialize('times', new Date(1)))]).toEqual([0, 0, 0, 0, 1, 2]);
+        await registry.stop();
+      });`;
+    writeFileSync(join(installed, 'orders.test.cjs'), sample + more);
+    const jest = join(prefix, 'node_modules/jest/bin/jest.js');
+    const ended = await run(process.execPath, [jest, '--no-cache', '--testTimeout=500000', '--testRegex=test.cjs$'], installed);
+    expect(ended).toMatchObject({ code: 0, err: expect.stringContaining('2 passed, 2 total') as string });
   });
 });

@@ -1,5 +1,5 @@
 /** What a consumer reads: topics by name, topics by pattern, or chosen partitions. */
-import { valueText } from '@millrace/network-client';
+import { isRegExp, valueText } from '@millrace/network-client';
 
 export interface TopicPattern {
   /**
@@ -44,11 +44,6 @@ function hintFor(topics: unknown): string {
   if (isRegExp(topics)) return `; use { pattern: ${String(topics)} }, which must match the whole name`;
   if (typeof topics !== 'object' || topics === null || !('topic' in topics || 'topics' in topics)) return '';
   return ". Coming from kafkajs, pass all names in one list, and replace fromBeginning by the consumer's option autoOffsetReset: 'earliest'";
-}
-
-/** Jest runs tests with a RegExp class of their own, so `instanceof` would fail. */
-function isRegExp(value: unknown): value is RegExp {
-  return Object.prototype.toString.call(value) === '[object RegExp]';
 }
 
 /** @throws TypeError */

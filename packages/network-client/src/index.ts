@@ -50,6 +50,8 @@ export {
   checkedNumber,
   checkOptionNames,
   checkOptions,
+  isPromise,
+  isRegExp,
   numberOption,
   type OptionRow,
   optionsMarkdown,

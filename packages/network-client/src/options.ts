@@ -170,3 +170,17 @@ export function valueText(value: unknown): string {
   const members = Object.keys(value);
   return members.length === 0 ? '{}' : `{ ${members.slice(0, 5).join(', ')}${members.length > 5 ? ', …' : ''} }`;
 }
+
+// Jest runs tests with classes of their own, so `instanceof` fails for the values that they pass.
+
+export function isPromise(value: unknown): value is Promise<unknown> {
+  return typeof value === 'object' && typeof (value as Promise<unknown> | null)?.then === 'function';
+}
+
+export function isDate(value: unknown): value is Date {
+  return typeof value === 'object' && typeof (value as Date | null)?.getTime === 'function';
+}
+
+export function isRegExp(value: unknown): value is RegExp {
+  return Object.prototype.toString.call(value) === '[object RegExp]';
+}

@@ -1,4 +1,5 @@
 /** Turns the keys and values of records into bytes, with the serializers that the producer was given. */
+import { isPromise } from '@millrace/network-client';
 import type { Serde, Serializer } from '@millrace/serialization';
 import { ensureData, headerEntries, type Data, type ProducerRecord } from './producer-record.js';
 
@@ -23,7 +24,7 @@ export class RecordSerializer {
     const keyBytes = this.#key === null ? key : this.#key.serialize(topic, key, headers);
     const valueBytes = this.#value === null ? value : this.#value.serialize(topic, value, headers);
     const written = { ...record, topic, headers };
-    if (!(keyBytes instanceof Promise) && !(valueBytes instanceof Promise)) return checked(written, keyBytes, valueBytes);
+    if (!isPromise(keyBytes) && !isPromise(valueBytes)) return checked(written, keyBytes, valueBytes);
     return Promise.all([keyBytes, valueBytes]).then(([awaitedKey, awaitedValue]) => checked(written, awaitedKey, awaitedValue));
   }
 }

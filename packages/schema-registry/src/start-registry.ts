@@ -30,7 +30,7 @@ export interface StartRegistryOptions extends SettingsSources {
    * The brokers, as `host:port`, for tests and development: the registry listens on a free port of 127.0.0.1, keeps one replica
    * of its topic, and logs warnings only. `properties` can change that.
    */
-  readonly bootstrapServers?: string;
+  readonly bootstrapServers?: string | readonly string[];
   /** Clock, network, files and logging. Default: the real ones. */
   readonly platform?: Platform;
   /** Cancels a start that still waits for brokers. */
@@ -64,7 +64,7 @@ export class RegistryStartError extends Error {
 function withBrokers({ bootstrapServers, properties, ...sources }: StartRegistryOptions): SettingsSources {
   if (bootstrapServers === undefined) return { ...sources, ...(properties !== undefined && { properties }) };
   const embedded = {
-    'kafkastore.bootstrap.servers': bootstrapServers,
+    'kafkastore.bootstrap.servers': [bootstrapServers].flat().join(),
     'kafkastore.topic.replication.factor': '1',
     listeners: 'http://127.0.0.1:0',
     'millrace.log.level': 'warn',

@@ -1,4 +1,5 @@
 /** Serdes of Kafka Streams, beside those of `@millrace/serialization`, and their use inside a task. */
+import { isPromise } from '@millrace/network-client/options';
 import { partitionForKey } from '@millrace/protocol';
 import { json, SerdeError, text, type Serde } from '@millrace/serialization';
 import { StreamsError } from './streams-error.js';
@@ -139,7 +140,7 @@ export function checkSerdes(place: string, serdes: { readonly key?: unknown; rea
 
 /** The result of a serde that must not wait. */
 export function now<T>(result: T | Promise<T>): T {
-  if (result instanceof Promise) {
+  if (isPromise(result)) {
     result.catch(() => {}); // the error below says what to do
     throw new StreamsError(
       'the serde returned a promise, but state stores, windowed keys and TopologyTestDriver need a serde that works at once, such as json(). On a cluster, serdes of a registry do if their subjects are named after the topic and their schemas have no rules',

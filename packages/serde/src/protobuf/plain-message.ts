@@ -2,6 +2,7 @@
  * Turns a plain object into a message. `create` of @bufbuild/protobuf reads the members that it knows and drops all others, so a
  * member with the name from the `.proto` file, or a misspelt one, would be lost without an error.
  */
+import { isDate } from '@millrace/network-client/options';
 import { create, isMessage, type DescField, type DescMessage, type DescOneof, type Message } from '@bufbuild/protobuf';
 import { timestampFromDate } from '@bufbuild/protobuf/wkt';
 import { mismatch, ValueError } from '../serde-error.js';
@@ -83,7 +84,7 @@ function messageInit(desc: DescMessage, given: unknown): unknown {
   // A Struct is the object that it stands for; a wrapper may be given as its bare value.
   if (typeof given !== 'object' || given === null || isMessage(given) || desc.typeName === 'google.protobuf.Struct') return given;
   if (given instanceof Uint8Array || Array.isArray(given)) return given;
-  if (!(given instanceof Date)) return initOf(desc, given);
+  if (!isDate(given)) return initOf(desc, given);
   if (desc.typeName !== 'google.protobuf.Timestamp') throw mismatch(desc.typeName, given);
   return timestampFromDate(given);
 }

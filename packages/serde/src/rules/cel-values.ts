@@ -1,4 +1,5 @@
 /** Converts plain data to CEL values. */
+import { isDate } from '@millrace/network-client/options';
 import { isMessage } from '@bufbuild/protobuf';
 import { timestampFromDate } from '@bufbuild/protobuf/wkt';
 
@@ -7,7 +8,7 @@ export function plainToCel(value: unknown, wholeAreInts: boolean = true): unknow
   if (typeof value === 'number') return wholeAreInts && Number.isSafeInteger(value) ? BigInt(value) : value;
   if (value === undefined) return null;
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array || isMessage(value)) return value;
-  if (value instanceof Date) return timestampFromDate(value);
+  if (isDate(value)) return timestampFromDate(value);
   if (Array.isArray(value)) return value.map((item) => plainToCel(item, wholeAreInts));
   return new Map(Object.entries(value).map(([key, member]) => [key, plainToCel(member, wholeAreInts)]));
 }

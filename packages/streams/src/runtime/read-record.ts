@@ -1,4 +1,5 @@
 import type { ConsumerRecord } from '@millrace/consumer';
+import { isPromise } from '@millrace/network-client';
 import type { InputRecord } from '../task/record-queues.js';
 import type { SourceNode } from '../topology/topology.js';
 
@@ -9,6 +10,6 @@ export function readRecord(source: SourceNode, record: ConsumerRecord, keepsByte
   const value = source.value.deserializer.deserialize(topic, record.value, headers);
   const raw = keepsBytes ? { key: record.key, value: record.value } : null;
   const read = { topic, partition, offset, timestamp, headers, raw, key, value };
-  if (!(key instanceof Promise) && !(value instanceof Promise)) return read;
+  if (!isPromise(key) && !isPromise(value)) return read;
   return Promise.all([key, value]).then(([awaitedKey, awaitedValue]) => ({ ...read, key: awaitedKey, value: awaitedValue }));
 }

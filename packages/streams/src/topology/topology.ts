@@ -3,7 +3,7 @@
  * makes one from the DSL; with the Processor API, add the nodes here.
  */
 import type { AutoOffsetReset } from '@millrace/consumer';
-import { valueText } from '@millrace/network-client';
+import { isRegExp, valueText } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';
 import { checkSerdes, defaultSerdes } from '../serdes.js';
@@ -107,7 +107,7 @@ export class Topology {
 
   addSource<K, V>(name: string, topics: string | readonly string[] | TopicPattern, options: SourceOptions<K, V> = {}): this {
     const pattern = typeof topics === 'object' && 'pattern' in topics ? topics.pattern : null;
-    if (pattern !== null && !(pattern instanceof RegExp))
+    if (pattern !== null && !isRegExp(pattern))
       throw new TypeError(`source ${name}: pattern=${valueText(pattern)}: expected a regular expression, such as /orders-.*/`);
     const names = typeof topics === 'string' ? [topics] : 'pattern' in topics ? [] : topics;
     if (names.length === 0 && pattern === null) throw new TopologyError('You must provide at least one topic');

@@ -10,6 +10,7 @@
  *   local-timestamp-millis, -micros, -nanos    '2026-08-22T10:11:12.123'
  *   duration                                   { months, days, milliseconds }
  */
+import { isDate } from '@millrace/network-client/options';
 import { asBuffer } from '../../wire/as-buffer.js';
 import { AvroInput, AvroOutput } from '../avro-bytes.js';
 import { dayText, epochDayOf, localText, localUnitsOf, timeText, timeUnitsOf } from './calendar.js';
@@ -114,7 +115,7 @@ const timestampMillis: AvroLogicalType = {
     return instant;
   },
   toAvro: (value) => {
-    if (!(value instanceof Date)) throw new TypeError('expected a Date');
+    if (!isDate(value)) throw new TypeError('expected a Date');
     if (Number.isNaN(value.getTime())) throw new RangeError('the Date is invalid');
     return value.getTime();
   },
