@@ -11,7 +11,7 @@ import {
   type TopicImage,
 } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { ensureCodec } from '@millrace/protocol';
+import { ensureCodec, ZSTD } from '@millrace/protocol';
 import { isDiskFull, type Log, type LogConfig, type LogManager, StorageError } from '@millrace/storage';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
 import type { ShareCoordinators } from '../coordinators/share-coordinators.js';
@@ -28,7 +28,6 @@ type Steps = Generator<void, void, void>;
 
 /** Steps that `publish` takes at once, so that an update of one partition needs no turn of the event loop. */
 const STEPS_AT_ONCE = 2;
-const ZSTD = 4;
 
 export interface MetadataPublisherOptions {
   readonly nodeId: number;

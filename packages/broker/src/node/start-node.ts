@@ -11,7 +11,7 @@ import {
   supportsCordonedLogDirs,
 } from '@millrace/metadata';
 import type { Files, Platform } from '@millrace/platform';
-import { ensureCodec, ZERO_UUID } from '@millrace/protocol';
+import { ensureCodec, ZERO_UUID, ZSTD } from '@millrace/protocol';
 import { DiskSpace, type Log, type LogDirectory, LogManager, readMetaProperties } from '@millrace/storage';
 import { nodeAuthorizer, type NodeAuthorizer } from '../access/node-authorizer.js';
 import { GroupSettings, groupTopics } from '../coordinators/group-environment.js';
@@ -73,7 +73,6 @@ import {
 } from './part-options.js';
 import { StartCancelledError, StartError } from './start-error.js';
 
-const ZSTD = 4;
 const NO_EPOCH = -1;
 
 export interface RunningNode {

@@ -1,6 +1,9 @@
 /** The codec in bits 0-2 of a batch's attributes: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. */
 export type CodecId = 0 | 1 | 2 | 3 | 4;
 
+/** The ID of zstd. It needs `ensureCodec` before the first compression, and old versions of Produce and Fetch do not allow it. */
+export const ZSTD = 4;
+
 /** The names that `compression.type` uses. */
 export type CodecName = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 

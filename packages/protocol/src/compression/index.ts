@@ -1,2 +1,2 @@
-export type { Codec, CodecId, CodecName } from './codec.js';
+export { type Codec, type CodecId, type CodecName, ZSTD } from './codec.js';
 export { codecById, codecByName, ensureCodec, registerCodec } from './registry.js';

@@ -1,3 +1,4 @@
+import { ZSTD } from '../compression/codec.js';
 import { ErrorCode } from '../error-code.js';
 import { ProtocolError } from '../protocol-error.js';
 import {
@@ -30,7 +31,6 @@ import { RecordWalk, walkRecords } from './walk-records.js';
 const sharedCursor: RecordCursor = new RecordCursor();
 const walk: RecordWalk = new RecordWalk();
 const noBytes: Uint8Array = new Uint8Array(0);
-const ZSTD = 4;
 const NO_TIMESTAMP = -1;
 
 /**

@@ -1,8 +1,6 @@
 /** Reads a segment in chunks of whole batches, in the thread pool. A damaged batch throws a `ProtocolError` or a `StorageError`. */
-import { BATCH_LOG_OVERHEAD, batchCodec, batchMagic, batchSizeInBytes, ensureCodec, nextBatchSize } from '@millrace/protocol';
+import { BATCH_LOG_OVERHEAD, batchCodec, batchMagic, batchSizeInBytes, ensureCodec, nextBatchSize, ZSTD } from '@millrace/protocol';
 import type { LogSegment } from '../segment/log-segment.js';
-
-const ZSTD = 4;
 
 export class BatchChunks {
   buffer: Uint8Array;

@@ -17,14 +17,13 @@ import {
   updateCrc,
   validateBatch,
   validateProduceRecords,
+  ZSTD,
 } from '@millrace/protocol';
 import { batchWorkerScript } from '../batch-worker-script.js';
 import { refused, type AppendOptions, type AppendResult } from './append-result.js';
 import type { LogConfig } from './log-config.js';
 import type { Log } from './log.js';
 import { needsRecompression, recompress, withRecords } from './recompress.js';
-
-const ZSTD = 4;
 
 // One for all calls: appending is synchronous.
 const validation: BatchValidation = new BatchValidation();
