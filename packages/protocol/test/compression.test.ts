@@ -115,3 +115,11 @@ test('registerCodec replaces a codec, and codecById refuses an unknown one', () 
   expect(codecByName('brotli')).toBeUndefined();
   expect(errorOf(() => codecById(5))).toBeInstanceOf(ProtocolError);
 });
+
+test.each([1, 8, 17])('lz4 at level %i restores repetitive, random and short inputs', (level) => {
+  const lz4 = codecByName('lz4')!;
+  const inputs = [0, 12, 13, 300, 65_536, 70_000].flatMap((length) =>
+    [1, 3, 256].map((symbols) => Uint8Array.from({ length }, (_, index) => (Math.imul(index * index + 1, 0x9e3779b1) >>> 13) % symbols)),
+  );
+  for (const input of inputs) expect(Buffer.from(lz4.decompress(lz4.compress(input, level), input.length)).equals(input)).toBe(true);
+});

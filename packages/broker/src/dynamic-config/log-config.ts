@@ -19,11 +19,11 @@ export function logConfig(topic: Settings, broker: BrokerConfig): LogConfig {
     flushMessages: topic.long('flush.messages'),
     flushMs: topic.long('flush.ms'),
     fileDeleteDelayMs: topic.long('file.delete.delay.ms'),
-    preallocate: topic.boolean('preallocate'),
     messageTimestampType: topic.string('message.timestamp.type') === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',
     messageTimestampBeforeMaxMs: topic.long('message.timestamp.before.max.ms'),
     messageTimestampAfterMaxMs: topic.long('message.timestamp.after.max.ms'),
     compressionType: compressionType(topic.string('compression.type')),
+    compressionLevel: compressionLevel(topic),
     minInSyncReplicas: topic.int('min.insync.replicas'),
     minCompactionLagMs: topic.long('min.compaction.lag.ms'),
     maxCompactionLagMs: topic.long('max.compaction.lag.ms'),
@@ -71,6 +71,11 @@ export function logCleanerSettings(config: BrokerConfig): LogCleanerSettings {
 }
 
 const compressionTypes = ['producer', 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
+
+function compressionLevel(topic: Settings): number | null {
+  const codec = topic.string('compression.type');
+  return ['gzip', 'lz4', 'zstd'].includes(codec) ? topic.int(`compression.${codec}.level`) : null;
+}
 
 function compressionType(text: string): LogConfig['compressionType'] {
   return compressionTypes.find((type) => type === text) ?? 'producer';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '@millrace/protocol';
 import { alterConfigs, describeConfigs, incrementalAlterConfigs, listConfigResources } from '../apis.js';
-import { batch, withBroker, type Story } from '../story.js';
+import { batch, valuesIn, withBroker, type Story } from '../story.js';
 
 const TOPIC = 2;
 const BROKER = 4;
@@ -177,3 +177,24 @@ describe('ListConfigResources', () => {
       expect(await ask([99])).toEqual([ErrorCode.UNSUPPORTED_VERSION, []]);
     }));
 });
+
+test.each([
+  ['gzip', '1', '9'],
+  ['lz4', '9', '17'],
+  ['lz4', '1', '12'],
+  ['zstd', '-50', '9'],
+])('a topic with compression.type=%s is larger at level %s than at %s', (codec, fast, small) =>
+  withBroker({ 'compression.type': codec, [`compression.${codec}.level`]: fast }, async (story) => {
+    await story.createTopic('fast');
+    await story.createTopic('small', { [`compression.${codec}.level`]: small });
+    const values = Array.from({ length: 2000 }, (_, index) => `{"user":"u${(index * index) % 97}","page":"/p/${(index * 7) % 31}"}`);
+    const sizes = [];
+    for (const topic of ['fast', 'small']) {
+      await story.produceTo(topic, 0, batch(values));
+      const { records } = await story.fetchFrom(topic, 0, 0);
+      expect(valuesIn(records)).toEqual(values.map((value, offset) => `${offset}:${value}`));
+      sizes.push(records!.length);
+    }
+    expect(sizes[1]).toBeLessThan(sizes[0]!);
+  }),
+);

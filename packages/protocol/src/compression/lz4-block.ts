@@ -34,14 +34,53 @@ export function compressLz4Block(input: Uint8Array, start: number, end: number, 
     while (position + match < matchLimit && input[candidate + match] === input[position + match]) match++;
     if (out + (position - literal) + (position - literal) / 255 + match / 255 + 8 > limit) return -1;
     out = emitLiterals(input, literal, position, Math.min(match - LEAST_MATCH, 15), output, out);
-    output[out++] = position - candidate;
-    output[out++] = (position - candidate) >>> 8;
-    if (match - LEAST_MATCH >= 15) out = emitLength(match - LEAST_MATCH - 15, output, out);
+    out = emitMatch(position - candidate, match, output, out);
     position += match;
     literal = position;
   }
   if (out + (end - literal) + (end - literal) / 255 + 2 > limit) return -1;
   return emitLiterals(input, literal, end, 0, output, out);
+}
+
+/** Returns a function like `compressLz4Block` that takes the longest match among up to `attempts` earlier positions. */
+export function searchingLz4Compressor(attempts: number): typeof compressLz4Block {
+  return (input, start, end, output, at, limit) => {
+    // For each position, the one before it with the same hash.
+    const chain = new Int32Array(end - start);
+    hashes.fill(start - 1);
+    let out = at;
+    let literal = start;
+    for (let position = start; position < end - MATCH_START_MARGIN; position++) {
+      const hash = Math.imul(word32(input, position), 0x9e3779b1) >>> (32 - HASH_BITS);
+      let candidate = (chain[position - start] = hashes[hash]!);
+      hashes[hash] = position;
+      if (position < literal) continue;
+      const longest = end - LAST_LITERALS - position;
+      let match = 0;
+      let distance = 0;
+      for (let left = attempts; left > 0 && candidate >= start && match < longest; left--, candidate = chain[candidate - start]!) {
+        if (input[candidate + match] !== input[position + match]) continue;
+        let length = 0;
+        while (length < longest && input[candidate + length] === input[position + length]) length++;
+        if (length <= match) continue;
+        match = length;
+        distance = position - candidate;
+      }
+      if (match < LEAST_MATCH) continue;
+      if (out + (position - literal) + (position - literal) / 255 + match / 255 + 8 > limit) return -1;
+      out = emitLiterals(input, literal, position, Math.min(match - LEAST_MATCH, 15), output, out);
+      out = emitMatch(distance, match, output, out);
+      literal = position + match;
+    }
+    if (out + (end - literal) + (end - literal) / 255 + 2 > limit) return -1;
+    return emitLiterals(input, literal, end, 0, output, out);
+  };
+}
+
+function emitMatch(distance: number, match: number, output: Uint8Array, at: number): number {
+  output[at] = distance;
+  output[at + 1] = distance >>> 8;
+  return match - LEAST_MATCH >= 15 ? emitLength(match - LEAST_MATCH - 15, output, at + 2) : at + 2;
 }
 
 function emitLiterals(input: Uint8Array, start: number, end: number, matchBits: number, output: Uint8Array, at: number): number {

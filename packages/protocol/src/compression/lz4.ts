@@ -1,6 +1,6 @@
 import { ProtocolError } from '../protocol-error.js';
 import type { Codec } from './codec.js';
-import { compressLz4Block, decompressLz4Block } from './lz4-block.js';
+import { compressLz4Block, decompressLz4Block, searchingLz4Compressor } from './lz4-block.js';
 import { OutputBuffer } from './output-buffer.js';
 import { xxhash32 } from './xxhash32.js';
 
@@ -12,12 +12,16 @@ import { xxhash32 } from './xxhash32.js';
 const MAGIC = 0x184d2204;
 const BLOCK_BYTES = 65_536;
 const STORED = 0x8000_0000;
+const DEFAULT_LEVEL = 9;
+const MAX_LEVEL = 17;
 
-/** LZ4 frames. There is only one compression level, so the level is ignored. */
+/** LZ4 frames. As in Kafka, the default level 9 is the fast compressor. The others, from 1 to 17, search longer the higher they are. */
 export const lz4: Codec = {
   id: 3,
   name: 'lz4',
-  compress(bytes) {
+  compress(bytes, level = DEFAULT_LEVEL) {
+    const searches = level !== DEFAULT_LEVEL && level >= 1 && level <= MAX_LEVEL;
+    const compressBlock = searches ? searchingLz4Compressor(2 ** (level / 2)) : compressLz4Block;
     const blocks = Math.ceil(bytes.length / BLOCK_BYTES);
     const output = new Uint8Array(7 + bytes.length + blocks * 4 + 4);
     output.set([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40]);
@@ -25,7 +29,7 @@ export const lz4: Codec = {
     let out = 7;
     for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
       const end = Math.min(bytes.length, at + BLOCK_BYTES);
-      const compressedEnd = compressLz4Block(bytes, at, end, output, out + 4, out + 4 + (end - at) - 1);
+      const compressedEnd = compressBlock(bytes, at, end, output, out + 4, out + 4 + (end - at) - 1);
       if (compressedEnd < 0) output.set(bytes.subarray(at, end), out + 4);
       const length = compressedEnd < 0 ? end - at : compressedEnd - out - 4;
       setWord32(output, out, compressedEnd < 0 ? length | STORED : length);

@@ -61,7 +61,7 @@ export const checkBatchTask: Task<UncheckedBatch, TaskResult> = {
     const refusal = checkBatch(batch, config, options);
     const { maxTimestamp, recordBytes } = validation;
     const recompresses = refusal === null && needsRecompression(batch, config.compressionType);
-    return { refusal, maxTimestamp, recordBytes, recompressed: recompresses ? recompress(batch, config.compressionType) : null };
+    return { refusal, maxTimestamp, recordBytes, recompressed: recompresses ? recompress(batch, config) : null };
   },
 };
 
@@ -182,7 +182,7 @@ function refusal(result: BatchValidation): AppendResult {
  */
 export function conformBatch(batch: Uint8Array, config: LogConfig, options: AppendOptions, checked: CheckedBatch | null): Uint8Array {
   if (options.origin !== 'client') return batch;
-  const conformed = checked?.recompressed ?? recompress(batch, config.compressionType);
+  const conformed = checked?.recompressed ?? recompress(batch, config);
   const stampsAppendTime = config.messageTimestampType === 'LogAppendTime';
   const maxTimestamp = stampsAppendTime ? options.now : (checked ?? validation).maxTimestamp;
   if (timestampType(conformed, 0) !== config.messageTimestampType || batchMaxTimestamp(conformed, 0) !== maxTimestamp) {

@@ -27,12 +27,12 @@ export interface LogConfig {
   flushMessages: number;
   flushMs: number;
   fileDeleteDelayMs: number;
-  /** Accepted without effect. */
-  preallocate: boolean;
   messageTimestampType: 'CreateTime' | 'LogAppendTime';
   messageTimestampBeforeMaxMs: number;
   messageTimestampAfterMaxMs: number;
   compressionType: 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
+  /** The level for `compressionType`, if the log compresses a batch. Null for the default of the codec. */
+  compressionLevel: number | null;
   /** Fewest in-sync replicas with which acks=all is accepted. */
   minInSyncReplicas: number;
   minCompactionLagMs: number;
@@ -60,11 +60,11 @@ export const defaultLogConfig: Readonly<LogConfig> = {
   flushMessages: 2 ** 63,
   flushMs: 2 ** 63,
   fileDeleteDelayMs: 60_000,
-  preallocate: false,
   messageTimestampType: 'CreateTime',
   messageTimestampBeforeMaxMs: 2 ** 63,
   messageTimestampAfterMaxMs: 3_600_000,
   compressionType: 'producer',
+  compressionLevel: null,
   minInSyncReplicas: 1,
   minCompactionLagMs: 0,
   maxCompactionLagMs: 2 ** 63,

@@ -20,11 +20,11 @@ export function needsRecompression(batch: Uint8Array, compressionType: LogConfig
 }
 
 /** Returns the same batch if it already has the codec, or if the codec is not loaded yet. */
-export function recompress(batch: Uint8Array, compressionType: LogConfig['compressionType']): Uint8Array {
+export function recompress(batch: Uint8Array, { compressionType, compressionLevel }: LogConfig): Uint8Array {
   if (compressionType === 'producer' || !needsRecompression(batch, compressionType)) return batch;
   const target = codecOf(compressionType);
   const records = decompressBatch(batch, 0);
-  const payload = compressed(records, target.id);
+  const payload = compressed(records, target.id, compressionLevel);
   if (payload === null) return batch;
   const changed = withRecords(batch, target.id, payload);
   updateCrc(changed, 0);
@@ -45,9 +45,9 @@ function codecOf(compressionType: Exclude<LogConfig['compressionType'], 'produce
   return codecByName(compressionType === 'uncompressed' ? 'none' : compressionType)!;
 }
 
-function compressed(records: Uint8Array, codec: number): Uint8Array | null {
+function compressed(records: Uint8Array, codec: number, level: number | null): Uint8Array | null {
   try {
-    return codecById(codec).compress(records);
+    return codecById(codec).compress(records, level ?? undefined);
   } catch (error) {
     if (error instanceof ProtocolError) return null;
     throw error;
