@@ -38,5 +38,6 @@ export function lineLogger(clock: Clock, level: LogLevel, writeLine: (line: stri
     warn: at('warn'),
     error: at('error'),
     child: (fields) => lineLogger(clock, level, writeLine, { ...inherited, ...fields }),
+    withLevel: (other) => lineLogger(clock, other, writeLine, inherited),
   };
 }

@@ -11,6 +11,8 @@ export interface Logger {
   error(message: string, fields?: LogFields): void;
   /** Returns a logger that adds these fields to every message. */
   child(fields: LogFields): Logger;
+  /** Returns a logger with the same output and another level. Without this method, messages below `level` can never be shown. */
+  withLevel?(level: LogLevel): Logger;
 }
 
 /** Higher is more severe. */

@@ -169,3 +169,11 @@ test('a listener without a host accepts IPv4 and IPv6 and shows IPv4 addresses i
   expect(accepted).toEqual(hosts);
   await listener.close();
 });
+
+test.each(['line', 'json'] as const)('a logger with the format %s can show messages below its first level', (format) => {
+  let text = '';
+  const logger = nodeLogger(nodeClock(), { format, level: 'silent', write: (line) => (text += line) });
+  logger.withLevel!('debug').debug('shown');
+  logger.error('hidden');
+  expect([text.includes('shown'), text.includes('hidden')]).toEqual([true, false]);
+});

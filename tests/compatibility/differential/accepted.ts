@@ -18,7 +18,6 @@ const THROWN = 'Kafka fails with an exception that it does not expect there';
 export const accepted: readonly Accepted[] = [
   // What we do not serve.
   { api: 'ApiVersions', path: /^apiKeys(\.length|\[\d+\])$/, reason: 'APIs that are not served are not announced' },
-  { api: 'IncrementalAlterConfigs', about: /^a logger$/, path: /error/, reason: 'there are no loggers by name' },
   {
     api: 'IncrementalAlterConfigs',
     about: /too much at once/,

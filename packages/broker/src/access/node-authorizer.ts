@@ -10,6 +10,7 @@ import {
 } from '@millrace/metadata/authorizer';
 import type { Logger } from '@millrace/platform';
 import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol';
+import { AUTHORIZER_LOGGER } from '../dynamic-config/log-levels.js';
 import { ANONYMOUS } from '../network/client-connection.js';
 import { CloseConnection } from '../handlers/handler.js';
 import { StartError } from '../node/start-error.js';
@@ -30,8 +31,7 @@ const operations: Readonly<Record<number, readonly number[]>> = {
   [AclResourceType.CLUSTER]: [5, 7, 8, 9, 10, 11, 12],
 };
 const OPERATIONS_NOT_REQUESTED = -2147483648;
-/** The name of Kafka's audit log. */
-const auditLog = { logger: 'kafka.authorizer.logger' };
+const auditLog = { logger: AUTHORIZER_LOGGER };
 const once = (): number => 1;
 
 /** What the client of one request may do. Everything, if the node has no authorizer. */

@@ -21,6 +21,7 @@ import {
   type DescribeConfigsResponseDescribeConfigsResourceResult,
   type DescribeConfigsResponseDescribeConfigsResult,
 } from '@millrace/protocol/messages/describe-configs';
+import { loggerNames } from '../dynamic-config/log-levels.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { type AnyHandler, handler } from './handler.js';
 
@@ -71,6 +72,8 @@ function settingsOf(node: BrokerServices, { resourceType, resourceName }: Resour
         errorCode: ErrorCode.INVALID_REQUEST,
         errorMessage: `Unexpected broker id, expected ${node.nodeId} or empty string, but received ${resourceName}`,
       };
+    case ConfigResourceType.BROKER_LOGGER:
+      return loggers(node, resourceName);
     case ConfigResourceType.GROUP:
       if (resourceName === '') return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'Group name must not be empty' };
       return { settings: describeGroup(Object.fromEntries(node.image.configValues(ConfigResourceType.GROUP, resourceName)), broker) };
@@ -86,6 +89,22 @@ function settingsOf(node: BrokerServices, { resourceType, resourceName }: Resour
 /** Kafka parses IDs as integers, so `01` is valid. */
 function isInteger(text: string): boolean {
   return /^[+-]?\d{1,10}$/.test(text);
+}
+
+function loggers({ nodeId, logLevels }: BrokerServices, id: string): Found {
+  const errorCode = ErrorCode.INVALID_REQUEST;
+  if (id === '') return { errorCode, errorMessage: 'Broker id must not be empty' };
+  if (!isInteger(id)) return { errorCode, errorMessage: `Broker id must be an integer, but it is: ${id}` };
+  if (Number(id) !== nodeId) return { errorCode, errorMessage: `Unexpected broker id, expected ${nodeId} but received ${id}` };
+  const common = {
+    source: 'DYNAMIC_BROKER_LOGGER_CONFIG',
+    readOnly: false,
+    isSensitive: false,
+    synonyms: [],
+    typeCode: 0,
+    doc: null,
+  } as const;
+  return { settings: loggerNames.map((name) => ({ ...common, name, value: logLevels.levelOf(name) })) };
 }
 
 function clientMetrics(node: BrokerServices, name: string): ConfigDescription[] {

@@ -4,6 +4,7 @@ import type { MetadataImage } from '@millrace/metadata';
 import type { LogManager } from '@millrace/storage';
 import type { NodeAuthorizer } from '../access/node-authorizer.js';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
+import type { LogLevels } from '../dynamic-config/log-levels.js';
 import type { FetchSessionCache } from '../replication/fetch-session-cache.js';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
 import type { MetadataQuorum } from '../metadata/metadata-quorum.js';
@@ -57,6 +58,7 @@ export interface BrokerServices {
   readonly producerIds: ProducerIds;
   readonly fetchSessions: FetchSessionCache;
   readonly dynamicConfig: DynamicConfig;
+  readonly logLevels: LogLevels;
   /** Null without a schema registry. Topics that require validation then refuse records. */
   readonly recordValidator: RecordValidator | null;
   readonly trafficMetrics: TrafficMetrics;

@@ -42,6 +42,7 @@ export class NodeProcess {
       warn: log('warn'),
       error: log('error'),
       child: (fields) => this.#quietAfterKill(logger.child(fields)),
+      withLevel: (level) => this.#quietAfterKill(logger.withLevel?.(level) ?? logger),
     };
   }
 }

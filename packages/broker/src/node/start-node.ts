@@ -24,6 +24,7 @@ import { Verifications } from '../coordinators/transaction-partitions.js';
 import { configKnowledge } from '../dynamic-config/config-knowledge.js';
 import { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import { loadedLogConfig } from '../dynamic-config/log-config.js';
+import { AUTHORIZER_LOGGER, LogLevels, ROOT_LOGGER } from '../dynamic-config/log-levels.js';
 import { ActiveController } from '../metadata/active-controller.js';
 import { BrokerPeers } from '../metadata/broker-peers.js';
 import { ControllerChannel } from '../metadata/controller-channel.js';
@@ -179,6 +180,7 @@ class NodeAssembly {
   readonly #options: StartNodeOptions;
   readonly #health: NodeHealth;
   readonly #dynamicConfig: DynamicConfig;
+  readonly #logLevels: LogLevels;
   #logs: LogManager | null = null;
   #metadataLog: Log | null = null;
   #quorum: MetadataQuorum | null = null;
@@ -198,13 +200,15 @@ class NodeAssembly {
   #stopping = false;
 
   constructor(platform: Platform, config: BrokerConfig, clusterId: string, options: StartNodeOptions) {
-    this.#platform = platform;
+    this.#logLevels = new LogLevels(platform.logger);
+    const logger = this.#logLevels.logger(ROOT_LOGGER);
+    this.#platform = { ...platform, logger };
     this.#config = config;
     this.#clusterId = clusterId;
     this.#options = options;
-    this.#health = new NodeHealth(platform.logger, config.metadataLogDir);
-    this.#dynamicConfig = new DynamicConfig(config, platform.logger);
-    this.#authorizer = nodeAuthorizer(config, platform.logger);
+    this.#health = new NodeHealth(logger, config.metadataLogDir);
+    this.#dynamicConfig = new DynamicConfig(config, logger);
+    this.#authorizer = nodeAuthorizer(config, this.#logLevels.logger(AUTHORIZER_LOGGER));
   }
 
   /** @throws also if the node's disk fails during the start. Otherwise the start would wait for the metadata log for ever. */
@@ -530,6 +534,7 @@ class NodeAssembly {
       producerIds,
       fetchSessions: new FetchSessionCache(config.int('max.incremental.fetch.session.cache.slots'), platform.random),
       dynamicConfig: this.#dynamicConfig,
+      logLevels: this.#logLevels,
       recordValidator: this.#options.recordValidator ?? null,
       trafficMetrics: new TrafficMetrics(platform.metrics),
       replicationMetrics: replication.metrics,

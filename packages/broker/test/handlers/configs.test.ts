@@ -6,6 +6,7 @@ import { batch, valuesIn, withBroker, type Story } from '../story.js';
 
 const TOPIC = 2;
 const BROKER = 4;
+const BROKER_LOGGER = 8;
 const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3] as const;
 const { INVALID_CONFIG, INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
@@ -198,3 +199,50 @@ test.each([
     expect(sizes[1]).toBeLessThan(sizes[0]!);
   }),
 );
+
+describe('log levels', () => {
+  const AUDIT = 'kafka.authorizer.logger';
+  const levelOf = async (story: Story, name: string) => (await see(story, BROKER_LOGGER, '1', name))?.value;
+
+  test('change what the node logs until it stops', () =>
+    withBroker({}, async (story) => {
+      const isLogged = (level: 'debug' | 'warn', name: string): boolean => {
+        const text = `probe ${story.host.logger.lines.length}`;
+        story.node.node.logLevels.logger(name)[level](text);
+        return story.host.logger.lines.some((line) => line.includes(text));
+      };
+      const atStart = await levelOf(story, 'root');
+      expect(await change(story, BROKER_LOGGER, '1', [['root', SET, 'ERROR']], true)).toBe(0);
+      expect(await see(story, BROKER_LOGGER, '1', 'root')).toEqual({ value: atStart, source: 6, synonyms: [] });
+      expect(await change(story, BROKER_LOGGER, '1', [['root', SET, 'ERROR']])).toBe(0);
+      expect([await levelOf(story, AUDIT), story.node.node.platform.logger.level, isLogged('warn', 'root')]).toEqual([
+        'ERROR',
+        'error',
+        false,
+      ]);
+      await change(story, BROKER_LOGGER, '1', [[AUDIT, SET, 'TRACE']]);
+      expect([await levelOf(story, AUDIT), isLogged('debug', AUDIT), isLogged('debug', 'root')]).toEqual(['TRACE', true, false]);
+      await change(story, BROKER_LOGGER, '1', [[AUDIT, DELETE, null]]);
+      expect(await levelOf(story, AUDIT)).toBe('ERROR');
+      await story.restart();
+      expect(await levelOf(story, 'root')).toBe(atStart);
+    }));
+
+  test('stay as they are if one change of the resource is invalid', () =>
+    withBroker({}, async (story) => {
+      const refused: [string, [string, number, string | null], number][] = [
+        ['1', ['kafka.nope', SET, 'INFO'], INVALID_CONFIG],
+        ['1', ['root', SET, 'info'], INVALID_CONFIG],
+        ['1', ['root', SET, null], INVALID_CONFIG],
+        ['1', ['root', DELETE, null], INVALID_REQUEST],
+        ['1', ['root', APPEND, 'INFO'], INVALID_REQUEST],
+        ['1', ['root', 77, 'INFO'], INVALID_REQUEST],
+        ['2', ['root', SET, 'INFO'], INVALID_REQUEST],
+        ['', ['root', SET, 'INFO'], INVALID_REQUEST],
+      ];
+      for (const [id, bad, errorCode] of refused)
+        expect(await change(story, BROKER_LOGGER, id, [[AUDIT, SET, 'FATAL'], bad])).toBe(errorCode);
+      expect(await levelOf(story, AUDIT)).not.toBe('FATAL');
+      for (const id of ['', 'x', '2']) expect(await see(story, BROKER_LOGGER, id, 'root')).toBeNull();
+    }));
+});

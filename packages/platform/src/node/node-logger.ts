@@ -24,6 +24,7 @@ function overPino(pino: Pino.Logger, level: LogLevel): Logger {
     warn: (message, fields) => pino.warn(fields ?? {}, message),
     error: (message, fields) => pino.error(fields ?? {}, message),
     child: (fields) => overPino(pino.child(fields), level),
+    withLevel: (other) => overPino(pino.child({}, { level: other }), other),
   };
 }
 

@@ -159,6 +159,10 @@ export const configScenarios: readonly Scenario[] = [
       await alter('all brokers, read-only', [resource(brokerType, '', ['node.id', set, '1'])]);
       await alter('all brokers, a per-broker setting', [resource(brokerType, '', ['advertised.listeners', set, 'PLAINTEXT://x:1'])]);
       await alter('a logger', [resource(loggerType, '1', ['no.such.logger', set, 'LOUD'])]);
+      await alter('an unknown log level', [resource(loggerType, '1', ['root', set, 'LOUD'])]);
+      await alter('the root logger removed', [resource(loggerType, '1', ['root', remove, null])]);
+      await alter('a log level appended', [resource(loggerType, '1', ['root', append, 'WARN'])]);
+      await alter('a logger of no node', [resource(loggerType, 'x', ['root', set, 'WARN'])]);
       await alter('a group', [resource(groupType, tag, ['consumer.session.timeout.ms', set, '50000'])]);
       await alter('a group, too little', [resource(groupType, tag, ['consumer.session.timeout.ms', set, '1'])]);
       await alter('a group, unknown name', [resource(groupType, tag, ['no.such.setting', set, '1'])]);
