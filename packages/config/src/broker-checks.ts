@@ -1,7 +1,8 @@
 /** Rules between the settings of a node, as in Apache Kafka. A violation stops the start. */
-import { ProblemCollector, type BrokerConfig } from './broker-config.js';
-import { parseConnectionOverrides } from './listeners.js';
+import { brokerConfig, endpointNamed, ProblemCollector, type BrokerLayers, type BrokerConfig } from './broker-config.js';
+import { type Endpoint, parseConnectionOverrides } from './listeners.js';
 import type { ConfigProblem } from './problem.js';
+import { saslProblems } from './sasl-settings.js';
 
 export function checkBrokerConfig(config: BrokerConfig): ConfigProblem[] {
   const collect = new ProblemCollector([], config.layers.static);
@@ -11,6 +12,34 @@ export function checkBrokerConfig(config: BrokerConfig): ConfigProblem[] {
   checkLogs(config, collect);
   checkBounds(config, collect);
   return collect.problems;
+}
+
+/** Why a running broker cannot have the listeners of these settings; null if it can. It adds and removes listeners, but changes none of its file. */
+export function dynamicListenersProblem(layers: BrokerLayers): string | null {
+  const fixed = brokerConfig({ ...layers, dynamicBroker: new Map(), dynamicDefault: new Map() }).config;
+  const { config, problems } = brokerConfig(layers);
+  const collect = new ProblemCollector(
+    problems.filter(({ name }) => name.includes('listener')),
+    layers.static,
+  );
+  if (config.listeners.length === 0) collect.add('listeners', 'expected at least one listener');
+  checkListeners(config, collect);
+  const text = ({ host, port }: Endpoint): string => `${host}:${port}`;
+  for (const { listenerName } of [...fixed.listeners, ...fixed.advertisedListeners]) {
+    if (
+      config.listenerProtocols.has(listenerName) &&
+      config.listenerProtocols.get(listenerName) !== fixed.listenerProtocols.get(listenerName)
+    )
+      collect.add('listener.security.protocol.map', `Security protocol cannot be updated for existing listener ${listenerName}`);
+    const [before, after] = [endpointNamed(fixed.listeners, listenerName), endpointNamed(config.listeners, listenerName)];
+    if (before !== null && after !== null && text(before) !== text(after))
+      collect.add(
+        'listeners',
+        `listener ${listenerName} is on ${text(before)} and cannot move to ${text(after)}: add one with another name`,
+      );
+  }
+  const [problem] = collect.problems.length > 0 ? collect.problems : saslProblems(config);
+  return problem === undefined ? null : problem.reason.includes(problem.name) ? problem.reason : `${problem.name}: ${problem.reason}`;
 }
 
 function checkNode(config: BrokerConfig, collect: ProblemCollector): void {

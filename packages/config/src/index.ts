@@ -1,5 +1,6 @@
 /** Tables of Kafka's settings, with parsing, checks and docs. Pure: files and the environment are passed in as text. */
 export { brokerConfig, endpointNamed, type BrokerConfig, type BrokerLayers, type ReadBrokerConfig } from './broker-config.js';
+export { dynamicListenersProblem } from './broker-checks.js';
 export { allowedByCheck, checkValue, durationMs, isDuration } from './check.js';
 export { configurationPage } from './configuration-page.js';
 export {
@@ -32,6 +33,7 @@ export { tlsListeners, type NodeListeners } from './node-listeners.js';
 export { doubleOf, doubleText } from './double-text.js';
 export { allowedValues, parseList, parseValue, type ParsedValue, type ParseResult } from './parse-value.js';
 export { problemMessage, problemText, type ConfigProblem } from './problem.js';
+export { dynamicProtectionProblem } from './protection.js';
 export { parseProperties, PropertiesError, propertiesRecord, type Property } from './properties.js';
 export {
   checkClientMetricsOverrides,

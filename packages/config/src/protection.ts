@@ -12,11 +12,23 @@ export function missingProtection(config: BrokerConfig): ConfigProblem[] {
   return [...protectiveSettings(config), ...misspelledListeners(config), ...saslProblems(config)];
 }
 
+/** Why a node would ignore the protection that this new dynamic setting asks for; null if it would not. */
+export function dynamicProtectionProblem(name: string, text: string): string | null {
+  if (!isSupported(name, text)) return `${name}: this protection is not supported yet`;
+  const base = withoutListenerPrefix(name);
+  const isFixed = base !== name && /^(sasl|connections\.max\.reauth)\./.test(base) && brokerTable.get(base)?.update === 'read-only';
+  return isFixed ? `Cannot update these configs dynamically: [${name}]` : null;
+}
+
+function isSupported(name: string, text: string): boolean {
+  const isKnown = supportedClasses[withoutListenerPrefix(name)]?.includes(text.trim()) ?? brokerSettingEffect(name) !== 'protects';
+  return isKnown || isDefault(name, text);
+}
+
 function protectiveSettings(config: BrokerConfig): ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   for (const [name, { text, origin }] of config.layers.static) {
-    const isSupported = supportedClasses[withoutListenerPrefix(name)]?.includes(text.trim()) ?? brokerSettingEffect(name) !== 'protects';
-    if (isSupported || isDefault(name, text)) continue;
+    if (isSupported(name, text)) continue;
     problems.push({
       name,
       value: isSecretSetting(name) ? '[hidden]' : text,

@@ -8,6 +8,7 @@ import {
   checkTopicOverrides,
   clientMetricsTable,
   type ConfigProblem,
+  dynamicProtectionProblem,
   dynamicSaslProblem,
   givenRecord,
   groupConfig,
@@ -20,6 +21,7 @@ import {
 } from '@millrace/config';
 import type { ConfigKnowledge } from '@millrace/controller';
 import { ConfigResourceType } from '@millrace/metadata';
+import { listenerSettings } from './dynamic-config.js';
 
 /** Some quotas exist only as dynamic settings. */
 const dynamicBrokerTable: SettingsTable = new Map([...brokerTable, ...brokerQuotas.map((setting) => [setting.name, setting] as const)]);
@@ -70,22 +72,26 @@ function problemsOf(
     case ConfigResourceType.CLIENT_METRICS:
       return checkClientMetricsOverrides(settings);
     case ConfigResourceType.BROKER:
-      return brokerProblems(name, settings);
+      return brokerProblems(name, settings, before);
     default:
       return [plain(name, `resource type ${type} has no settings that can be changed`)];
   }
 }
 
-function brokerProblems(name: string, settings: Record<string, string>): ConfigProblem[] {
+function brokerProblems(name: string, settings: Record<string, string>, before: Record<string, string>): ConfigProblem[] {
   const { problems } = readSettings(dynamicBrokerTable, givenRecord(settings));
   const found = problems.filter((problem) => problem.name in settings);
   for (const [key, text] of Object.entries(settings)) {
-    const unusable = dynamicSaslProblem(key, text);
+    // A cluster that comes from Apache Kafka can have such a setting already. It must not prevent other changes.
+    const isNew = before[key] !== text;
+    const unusable = dynamicSaslProblem(key, text) ?? (isNew ? dynamicProtectionProblem(key, text) : null);
     if (unusable !== null) found.push(plain(key, unusable));
     const setting = dynamicBrokerTable.get(key);
     if (setting === undefined) continue;
     if (setting.update === undefined || setting.update === 'read-only') {
       found.push(plain(key, `Cannot update these configs dynamically: [${key}]`));
+    } else if (name === '' && isNew && listenerSettings.includes(key)) {
+      found.push(plain(key, `Cannot update these configs at default cluster level, broker id must be specified: [${key}]`));
     } else if (name !== '' && setting.update === 'cluster-wide' && key === 'min.insync.replicas') {
       found.push(plain(key, `${key} can be set for all brokers only`));
     }

@@ -5,7 +5,12 @@ import type { Logger } from '@millrace/platform';
 import type { LogConfig } from '@millrace/storage';
 import { logConfig } from './log-config.js';
 
+/** The dynamic settings that add and remove listeners. */
+export const listenerSettings: readonly string[] = ['listeners', 'listener.security.protocol.map'];
+
 export class DynamicConfig {
+  /** Called after each `update`. */
+  onUpdated: (() => void) | null = null;
   readonly #static: BrokerConfig;
   readonly #logger: Logger;
   #current: BrokerConfig;
@@ -29,6 +34,7 @@ export class DynamicConfig {
     const { config, problems } = this.#static.withDynamic(own, all);
     this.#warn(problems);
     this.#current = config;
+    this.onUpdated?.();
   }
 
   /** The log directories that get no new replicas (cordoned.log.dirs, KIP-1066). */

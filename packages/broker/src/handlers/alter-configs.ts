@@ -1,10 +1,12 @@
 /**
  * AlterConfigs and IncrementalAlterConfigs. The controller decides, except about what only this node knows: its log levels (KIP-412), and
- * whether a request reached the right broker.
+ * whether new listeners fit the settings in its file.
  */
+import { type BrokerConfig, dynamicListenersProblem, parseList } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
 import { ErrorCode } from '@millrace/protocol';
 import type { AlterConfigsResponse } from '@millrace/protocol/messages/alter-configs';
+import { listenerSettings } from '../dynamic-config/dynamic-config.js';
 import { kafkaLogLevels, loggerNames, ROOT_LOGGER } from '../dynamic-config/log-levels.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import type { RequestContext } from './handler.js';
@@ -48,7 +50,7 @@ export async function alterConfigs(
   const resultOf = (resource: Resource): Result | null => {
     if (resource.resourceType === ConfigResourceType.BROKER_LOGGER && isIncremental)
       return alterLoggers(node, resource, request.validateOnly);
-    return resource.resourceType === ConfigResourceType.BROKER && isOnBroker ? brokerRefusal(node, resource) : null;
+    return resource.resourceType === ConfigResourceType.BROKER && isOnBroker ? brokerRefusal(node, resource, isIncremental) : null;
   };
   const results = request.resources.map(resultOf);
   const own = request.resources.flatMap(({ resourceType, resourceName }, index) => {
@@ -63,9 +65,28 @@ export async function alterConfigs(
 }
 
 /** As in Kafka, the settings of a broker can only be changed through that broker. */
-function brokerRefusal(node: BrokerServices, { resourceName }: Resource): Result | null {
-  if (!/^\d+$/.test(resourceName) || Number(resourceName) === node.nodeId) return null;
-  return invalidRequest(`Unexpected broker id, expected ${node.nodeId}, but received ${resourceName}`);
+function brokerRefusal(node: BrokerServices, { resourceName, configs }: Resource, isIncremental: boolean): Result | null {
+  if (!/^\d+$/.test(resourceName)) return null;
+  if (Number(resourceName) !== node.nodeId)
+    return invalidRequest(`Unexpected broker id, expected ${node.nodeId}, but received ${resourceName}`);
+  if (!configs.some(({ name }) => listenerSettings.includes(name))) return null;
+  const { broker } = node.dynamicConfig;
+  const dynamicBroker = new Map(isIncremental ? broker.layers.dynamicBroker : []);
+  for (const change of configs) {
+    const value = valueAfter(change, broker);
+    if (value === null) dynamicBroker.delete(change.name);
+    else dynamicBroker.set(change.name, value);
+  }
+  const problem = dynamicListenersProblem({ ...broker.layers, dynamicBroker });
+  return problem === null ? null : invalidRequest(problem);
+}
+
+function valueAfter({ name, value, configOperation = 0 }: Change, broker: BrokerConfig): string | null {
+  const operation = operations[configOperation];
+  if (operation !== 'APPEND' && operation !== 'SUBTRACT') return operation === 'SET' ? value : null;
+  const named = parseList(value ?? '');
+  const others = parseList(broker.layers.dynamicBroker.get(name) ?? broker.text(name) ?? '').filter((entry) => !named.includes(entry));
+  return (operation === 'APPEND' ? [...others, ...named] : others).join(',');
 }
 
 function alterLoggers({ nodeId, logLevels, platform }: BrokerServices, { resourceName, configs }: Resource, validateOnly: boolean): Result {

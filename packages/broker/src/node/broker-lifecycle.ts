@@ -1,4 +1,5 @@
 /** Registers this broker with the controller, sends heartbeats until it is unfenced and while it runs, and shuts it down (KIP-631). */
+import { isDeepStrictEqual } from 'node:util';
 import type { BrokerConfig } from '@millrace/config';
 import { type MetadataImage, supportedFeatures, supportsDirectoryAssignment } from '@millrace/metadata';
 import { pause } from '@millrace/network-client';
@@ -115,18 +116,30 @@ export class BrokerLifecycle {
     }
   }
 
+  /** Tells the cluster of new listeners. */
+  advertise(listeners: readonly AdvertisedListener[], image: MetadataImage): void {
+    if (this.#registration !== null) this.#registration = { ...this.#registration, listeners: [...listeners] };
+    this.refresh(image);
+  }
+
   /**
-   * Follows the own registration in a new image. Registers this process again if the cluster does not know its log directories, because
-   * metadata.version was below 3.7-IV2 when it registered. The epoch stays the same.
+   * Follows the own registration in a new image. Registers this process again if its listeners have changed, or if the cluster does not know
+   * its log directories, because metadata.version was below 3.7-IV2 when it registered. The epoch stays the same.
    */
   refresh({ brokers, metadataVersion }: MetadataImage): void {
     const known = brokers.get(this.#config.nodeId);
     if (known?.epoch === this.#epoch) this.#noteFence(known.fenced);
-    const lacksDirectories = known !== undefined && known.epoch === this.#epoch && known.directories.length === 0;
-    if (this.#registration === null || this.#isRefreshing || !lacksDirectories || !supportsDirectoryAssignment(metadataVersion)) return;
+    const registration = this.#registration;
+    if (registration === null || this.#isRefreshing || known?.epoch !== this.#epoch) return;
+    const lacksDirectories = known.directories.length === 0 && supportsDirectoryAssignment(metadataVersion);
+    if (!lacksDirectories && isDeepStrictEqual(addressesOf(known.listeners), addressesOf(registration.listeners))) return;
+    this.#registerAgain(registration);
+  }
+
+  #registerAgain(registration: BrokerRegistrationRequest): void {
     this.#isRefreshing = true;
     this.#channel
-      .send(brokerRegistration, this.#registration)
+      .send(brokerRegistration, registration)
       .then(
         ({ errorCode }) => (errorCode === ErrorCode.NONE ? null : errorName(errorCode)),
         (error: unknown) => String(error),
@@ -134,7 +147,9 @@ export class BrokerLifecycle {
       .then((reason) => {
         this.#isRefreshing = false;
         if (reason !== null && !this.#isStopped)
-          this.#platform.logger.warn(`the controller does not know the log directories of this broker yet: ${reason}`);
+          this.#platform.logger.warn(`the controller does not know the log directories or listeners of this broker yet: ${reason}`);
+        // The listeners have changed again in the meantime.
+        if (this.#registration !== registration && !this.#isStopped) this.#registerAgain(this.#registration!);
       })
       .catch(() => {});
   }
@@ -240,6 +255,10 @@ export class BrokerLifecycle {
     if (this.#failures > 0) this.#platform.logger.info(`the controller responds again after ${this.#failures} failed heartbeats`);
     this.#failures = 0;
   }
+}
+
+function addressesOf(listeners: readonly AdvertisedListener[]): Set<string> {
+  return new Set(listeners.map(({ name, host, port, securityProtocol }) => `${name}://${host}:${port} ${securityProtocol}`));
 }
 
 function refusalText(brokerId: number, errorCode: number): string {

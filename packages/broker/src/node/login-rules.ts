@@ -8,7 +8,7 @@ import { StartError } from './start-error.js';
 
 /**
  * Returns a function that returns the current rules. It keeps the earlier ones if dynamic settings cannot be used.
- * @param fixed without dynamic settings
+ * @param fixed the settings with which the listener is opened
  * @throws StartError if the keys for tokens cannot be read
  */
 export async function loginRules(

@@ -1,5 +1,13 @@
 /** The listeners of a node. They share the connection limits, the request memory and the buffers. */
-import { type BrokerConfig, type Endpoint, isSasl, parseConnectionOverrides, securityProtocols } from '@millrace/config';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type BrokerConfig,
+  dynamicListenersProblem,
+  type Endpoint,
+  isSasl,
+  parseConnectionOverrides,
+  securityProtocols,
+} from '@millrace/config';
 import { NetworkError, type Platform } from '@millrace/platform';
 import type { AdvertisedListener } from './broker-lifecycle.js';
 import type { BrokerServices } from './broker-services.js';
@@ -23,20 +31,33 @@ const NO_IDLE_LIMIT = -1;
  */
 const DEFAULT_BACKLOG = 4096;
 
+interface OpenListener {
+  readonly endpoint: Endpoint;
+  readonly acceptor: Acceptor;
+  /** The TLS of a listener that was added at run time. */
+  readonly ownSecurity: NodeSecurity | null;
+}
+
 export class NodeListeners {
   readonly #config: BrokerConfig;
   readonly #platform: Platform;
   readonly #routers: { broker: Router; controller: Router };
-  readonly #acceptors = new Map<string, Acceptor>();
+  readonly #open = new Map<string, OpenListener>();
   readonly #shared;
   readonly #admission: ConnectionAdmission;
   readonly #node: BrokerServices;
   readonly #security: NodeSecurity | null;
+  /** The settings whose listeners are open. */
+  #applied: BrokerConfig;
+  /** Null if no update is under way. */
+  #updating: Promise<void> | null = null;
+  #servesClients = false;
+  #isClosed = false;
 
   /** @param security null if no listener needs TLS */
   constructor(platform: Platform, config: BrokerConfig, node: BrokerServices, security: NodeSecurity | null) {
     this.#platform = platform;
-    this.#config = config;
+    this.#config = this.#applied = config;
     this.#security = security;
     this.#node = node;
     this.#routers = { broker: new Router(node, 'broker'), controller: new Router(node, 'controller') };
@@ -64,35 +85,33 @@ export class NodeListeners {
    * @throws StartError that names the address and the reason
    */
   async open(): Promise<void> {
-    for (const endpoint of this.#config.listeners) {
-      const kind = this.#config.controllerListenerNames.includes(endpoint.listenerName) ? 'controller' : 'broker';
-      const tls = this.#security?.listener(endpoint.listenerName);
-      const sasl = await this.#saslGate(endpoint.listenerName, this.#routers[kind]);
-      const acceptor = new Acceptor(this.#platform, sasl ?? this.#routers[kind], this.#admission, this.#node.clientQuotas, {
-        ...this.#shared,
-        maxRequestBytes: sasl === null ? this.#shared.maxRequestBytes : this.#config.int('sasl.server.max.receive.size'),
-        listenerName: endpoint.listenerName,
-        host: endpoint.host,
-        port: endpoint.port,
-        ...(tls !== undefined && { tls }),
-        // After a login the name is that of the login.
-        userOf: (socket) => (this.#security === null || sasl !== null ? ANONYMOUS : this.#security.userOf(endpoint.listenerName, socket)),
-      });
-      await acceptor.open().catch((error: unknown) => refuseEndpoint(endpoint, error));
-      this.#acceptors.set(endpoint.listenerName, acceptor);
-    }
+    for (const endpoint of this.#config.listeners) await this.#bind(endpoint, this.#config, this.#security);
   }
 
   /** Serves one kind of listener from now on: controllers talk to one another before there is a broker to serve. */
   begin(kind: 'broker' | 'controller'): void {
-    for (const [name, acceptor] of this.#acceptors) {
-      if (this.#config.controllerListenerNames.includes(name) === (kind === 'controller')) acceptor.begin();
-    }
+    if (kind === 'broker') this.#servesClients = true;
+    for (const [name, { acceptor }] of this.#open) if (this.#node.settings.listenerKind(name) === kind) acceptor.begin();
+  }
+
+  /**
+   * Opens and closes the listeners of the broker as its dynamic settings require (KIP-226). Logs what it cannot do, and tries that again with
+   * the next change of the settings.
+   */
+  update(onChanged: () => void): void {
+    const isDone = (): boolean => this.#isClosed || this.#isOpenFor(this.#node.dynamicConfig.broker);
+    if (this.#updating === null && isDone()) return;
+    const updating = (this.#updating ?? Promise.resolve()).then(async () => {
+      if (!isDone() && (await this.#apply(this.#node.dynamicConfig.broker))) onChanged();
+      if (this.#updating === updating) this.#updating = null;
+    });
+    this.#updating = updating;
   }
 
   /** The addresses for clients. A port of 0 is replaced by the one that the system assigned. */
   advertised(): AdvertisedListener[] {
-    return this.#config.advertisedListeners.map((endpoint) => this.#advertise(endpoint));
+    const open = this.#applied.advertisedListeners.filter(({ listenerName }) => this.#open.has(listenerName));
+    return open.map((endpoint) => this.#advertise(endpoint));
   }
 
   advertisedControllers(): AdvertisedListener[] {
@@ -100,18 +119,80 @@ export class NodeListeners {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
+    if (this.#updating !== null) await this.#updating;
     this.#admission.stop();
-    const acceptors = [...this.#acceptors.values()];
-    await Promise.all(acceptors.map((acceptor) => acceptor.close()));
-    for (const acceptor of acceptors) acceptor.destroyConnections();
+    await closeListeners([...this.#open.values()]);
+  }
+
+  #isOpenFor({ listeners }: BrokerConfig): boolean {
+    const isOpen = (endpoint: Endpoint): boolean => isDeepStrictEqual(this.#open.get(endpoint.listenerName)?.endpoint, endpoint);
+    return listeners.length === this.#open.size && listeners.every(isOpen);
+  }
+
+  /** Returns false if the settings cannot be used. The file may have changed since they were checked. */
+  async #apply(config: BrokerConfig): Promise<boolean> {
+    const { logger } = this.#platform;
+    const problem = dynamicListenersProblem(config.layers);
+    if (problem !== null) {
+      logger.warn(`keeping the earlier listeners: ${problem}`);
+      return false;
+    }
+    this.#applied = config;
+    const removed = [...this.#open.values()].filter(({ endpoint }) => !config.listeners.some((one) => isDeepStrictEqual(one, endpoint)));
+    for (const { endpoint } of removed) {
+      this.#open.delete(endpoint.listenerName);
+      logger.info(`closing listener ${endpoint.listenerName}`);
+    }
+    await closeListeners(removed);
+    for (const endpoint of config.listeners) if (!this.#open.has(endpoint.listenerName)) await this.#add(endpoint, config);
+    return true;
+  }
+
+  async #add(endpoint: Endpoint, config: BrokerConfig): Promise<void> {
+    const { listenerName, securityProtocol } = endpoint;
+    let security: NodeSecurity | null = null;
+    try {
+      if (securityProtocol.endsWith('SSL')) {
+        const { NodeSecurity: Security } = await import('./node-security.js');
+        security = new Security(this.#platform, () => this.#node.dynamicConfig.broker, [listenerName]);
+      }
+      const acceptor = await this.#bind(endpoint, config, security);
+      if (this.#servesClients) acceptor.begin();
+      this.#platform.logger.info(`opened listener ${listenerName} on ${endpoint.host}:${acceptor.port}`);
+    } catch (error) {
+      security?.close();
+      this.#platform.logger.error(`listener ${listenerName} stays closed: ${(error as Error).message}`);
+    }
+  }
+
+  async #bind(endpoint: Endpoint, config: BrokerConfig, security: NodeSecurity | null): Promise<Acceptor> {
+    const { listenerName, host, port } = endpoint;
+    const router = this.#routers[this.#node.settings.listenerKind(listenerName)];
+    const tls = security?.listener(listenerName);
+    const sasl = await this.#saslGate(listenerName, router, config);
+    const acceptor = new Acceptor(this.#platform, sasl ?? router, this.#admission, this.#node.clientQuotas, {
+      ...this.#shared,
+      maxRequestBytes: sasl === null ? this.#shared.maxRequestBytes : config.int('sasl.server.max.receive.size'),
+      listenerName,
+      host,
+      port,
+      ...(tls !== undefined && { tls }),
+      // After a login the name is that of the login.
+      userOf: (socket) => (security === null || sasl !== null ? ANONYMOUS : security.userOf(listenerName, socket)),
+    });
+    await acceptor.open().catch((error: unknown) => refuseEndpoint(endpoint, error));
+    this.#node.settings.securityProtocols.set(listenerName, endpoint.securityProtocol);
+    this.#open.set(listenerName, { endpoint, acceptor, ownSecurity: security === this.#security ? null : security });
+    return acceptor;
   }
 
   /** Null for a listener without logins. */
-  async #saslGate(listenerName: string, router: Router): Promise<SaslGate | null> {
-    if (!isSasl(this.#config.listenerProtocols.get(listenerName))) return null;
+  async #saslGate(listenerName: string, router: Router, config: BrokerConfig): Promise<SaslGate | null> {
+    if (!isSasl(config.listenerProtocols.get(listenerName))) return null;
     return new SaslGate(router, this.#node, {
       listenerName,
-      rules: await loginRules(this.#platform, listenerName, this.#config, () => this.#node.dynamicConfig.broker),
+      rules: await loginRules(this.#platform, listenerName, config, () => this.#node.dynamicConfig.broker),
       tokenSecretKey: this.#node.settings.tokenSecretKey,
       failureDelayMs: this.#config.int('connection.failed.authentication.delay.ms'),
       maxRequestBytes: this.#shared.maxRequestBytes,
@@ -119,10 +200,16 @@ export class NodeListeners {
   }
 
   #advertise(endpoint: Endpoint): AdvertisedListener {
-    const port = endpoint.port === 0 ? (this.#acceptors.get(endpoint.listenerName)?.port ?? 0) : endpoint.port;
+    const port = endpoint.port === 0 ? (this.#open.get(endpoint.listenerName)?.acceptor.port ?? 0) : endpoint.port;
     const securityProtocol = securityProtocols.indexOf(endpoint.securityProtocol);
     return { name: endpoint.listenerName, host: endpoint.host === '' ? 'localhost' : endpoint.host, port, securityProtocol };
   }
+}
+
+async function closeListeners(listeners: readonly OpenListener[]): Promise<void> {
+  for (const { ownSecurity } of listeners) ownSecurity?.close();
+  await Promise.all(listeners.map(({ acceptor }) => acceptor.close()));
+  for (const { acceptor } of listeners) acceptor.destroyConnections();
 }
 
 const refusals: Partial<Record<string, string>> = {

@@ -21,13 +21,14 @@ export class NodeSecurity {
 
   /**
    * @param config with the current dynamic settings
+   * @param names of listeners with TLS
    * @throws StartError that names the setting and the file at fault
    */
-  constructor(platform: Platform, config: () => BrokerConfig) {
+  constructor(platform: Platform, config: () => BrokerConfig, names: readonly string[] = tlsListeners(config())) {
     this.#platform = platform;
     this.#config = config;
     try {
-      for (const name of tlsListeners(config())) this.#listeners.set(name, new ListenerStores(platform, config(), name));
+      for (const name of names) this.#listeners.set(name, new ListenerStores(platform, config(), name));
     } catch (error) {
       throw new StartError((error as Error).message, { cause: error });
     }

@@ -30,8 +30,8 @@ export interface NodeSettings {
   listenerKind(listenerName: string): ListenerKind;
   /** `delegation.token.secret.key`; null without delegation tokens. */
   readonly tokenSecretKey: string | null;
-  /** SSL, SASL_SSL, PLAINTEXT or SASL_PLAINTEXT. */
-  readonly securityProtocols: ReadonlyMap<string, string>;
+  /** SSL, SASL_SSL, PLAINTEXT or SASL_PLAINTEXT by listener. `NodeListeners` adds each listener that it opens. */
+  readonly securityProtocols: Map<string, string>;
 }
 
 const MINUTE_MS = 60_000;
@@ -91,7 +91,7 @@ export function nodeSettings(config: BrokerConfig): NodeSettings {
     offsetsRetentionCheckIntervalMs: config.long('offsets.retention.check.interval.ms'),
     listenerKind: (listenerName) => (controllerNames.has(listenerName) ? 'controller' : 'broker'),
     tokenSecretKey: config.stringOrNull('delegation.token.secret.key') || null,
-    securityProtocols: config.listenerProtocols,
+    securityProtocols: new Map(),
   };
 }
 

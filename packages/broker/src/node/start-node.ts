@@ -320,6 +320,7 @@ class NodeAssembly {
     // A cancelled start stops the parts below while this method still waits.
     if (this.#stopping) return;
     if (this.#remoteLogs === null) refuseTieredTopics(quorum.image);
+    this.#dynamicConfig.onUpdated = () => listeners.update(() => lifecycle.advertise(listeners.advertised(), quorum.image));
     await publisher.start(quorum.image);
     await lifecycle.unfence();
     // The controller has now made this broker the leader of partitions. Clients must not find it before it leads them.
