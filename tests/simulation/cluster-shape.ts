@@ -103,5 +103,7 @@ export function clusterProperties(shape: ClusterShape, id: number, variant: numb
     'log.flush.start.offset.checkpoint.interval.ms': variant === 1 ? '5000' : '700',
     'log.segment.delete.delay.ms': '500',
     'metadata.log.max.record.bytes.between.snapshots': variant === 0 ? '3000' : '20000',
+    // Nodes that were away then need a snapshot.
+    'metadata.max.retention.bytes': '0',
   };
 }

@@ -293,6 +293,7 @@ export function brokerProperties(isDurable: boolean, variant: number): Record<st
     'log.flush.start.offset.checkpoint.interval.ms': variant === 1 ? '5000' : '700',
     'log.segment.delete.delay.ms': '500',
     'metadata.log.max.record.bytes.between.snapshots': variant === 0 ? '2000' : '20000',
+    'metadata.max.retention.bytes': '0',
     ...(isDurable
       ? { 'log.flush.interval.messages': '1' }
       : { 'log.flush.scheduler.interval.ms': '1500', 'log.flush.interval.ms': '3000' }),

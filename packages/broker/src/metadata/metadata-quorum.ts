@@ -138,7 +138,7 @@ export class MetadataQuorum {
     this.#store = store;
     this.#peers = peers;
     this.#listener = listener;
-    this.#snapshots = new MetadataSnapshots(platform, store, options);
+    this.#snapshots = new MetadataSnapshots(platform, store, log, options);
     this.metrics = new QuorumMetrics(platform.clock, platform.metrics);
     const { clusterId, nodeId: id, directoryId } = options;
     this.#warnings = new QuorumWarnings(platform.logger, clusterId, { id, directoryId });
@@ -646,14 +646,14 @@ export class MetadataQuorum {
     const { voters, kraftVersion } = this.#raft!.votersBefore(this.#replay.image.offset + 1);
     this.#snapshots.writeIfDue(
       { image: this.#replay.image, kraftVersion, voters: kraftVersion >= 1 ? voters : null, lastRecordMs: this.#replay.lastRecordMs },
-      (id) => this.#snapshotWritten(id),
+      (id, keepFrom) => this.#snapshotWritten(id, keepFrom),
     );
   }
 
-  #snapshotWritten(id: SnapshotId): void {
+  #snapshotWritten(id: SnapshotId, keepFrom: number): void {
     if (this.#closed) return;
     this.#step({ type: 'snapshotCreated', id });
-    const isMoved = this.#log.deleteRecordsBefore(id.endOffset);
+    const isMoved = this.#log.deleteRecordsBefore(keepFrom);
     // Before the files are deleted, because that can fail. A follower from before the start needs a snapshot.
     this.#step({ type: 'logStartMoved', offset: this.#log.logStartOffset });
     if (isMoved) this.#log.applyRetention(this.#platform.clock.now());

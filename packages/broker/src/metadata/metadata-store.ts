@@ -1,5 +1,5 @@
 /** The files of the metadata quorum besides its log: `quorum-state` and the snapshots (`.checkpoint`). */
-import type { Files } from '@millrace/platform';
+import type { Files, FileStat } from '@millrace/platform';
 import {
   initialQuorumState,
   type QuorumState,
@@ -43,6 +43,10 @@ export class MetadataStore {
   snapshots(): SnapshotId[] {
     const ids = this.#files.list(this.#directory).flatMap((name) => snapshotIdFromFileName(name) ?? []);
     return ids.sort((a, b) => a.endOffset - b.endOffset || a.epoch - b.epoch);
+  }
+
+  snapshotFile(id: SnapshotId): FileStat | null {
+    return this.#files.stat(this.#path(snapshotFileName(id))) ?? null;
   }
 
   readSnapshot(id: SnapshotId): SnapshotContent {

@@ -73,6 +73,8 @@ export function quorumOptions(config: BrokerConfig): Omit<MetadataQuorumOptions,
     },
     snapshotBytes: config.long('metadata.log.max.record.bytes.between.snapshots'),
     snapshotIntervalMs: config.long('metadata.log.max.snapshot.interval.ms'),
+    retentionBytes: config.long('metadata.max.retention.bytes'),
+    retentionMs: config.long('metadata.max.retention.ms'),
     ...quorumFetchLimits(config),
   };
 }

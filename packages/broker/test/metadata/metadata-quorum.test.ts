@@ -61,6 +61,8 @@ class Node {
       fetchSnapshotMaxBytes: 1000,
       snapshotBytes: 1000,
       snapshotIntervalMs: 0,
+      retentionBytes: 0,
+      retentionMs: 0,
     };
     return new MetadataQuorum(this.platform, log, this.store, peers, options, listener);
   }

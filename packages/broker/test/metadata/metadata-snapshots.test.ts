@@ -4,6 +4,7 @@ import { encodeMetadataRecord } from '@millrace/metadata';
 import { ZERO_UUID } from '@millrace/protocol';
 import { snapshotFileName, writeSnapshot } from '@millrace/raft';
 import { deleteTopics, metadata } from '../apis.js';
+import { tellCluster } from '../cluster-story.js';
 import { batch, withBroker, type Story, valuesIn } from '../story.js';
 
 const snapshotsOf = (story: Story) =>
@@ -18,7 +19,7 @@ describe('snapshots of the metadata log', () => {
     ['a restart', (story: Story) => story.restart()],
     ['a kill', (story: Story) => story.killAndStart()],
   ])('are written after a number of bytes, replace older ones, and are used by %s', (_what, again) =>
-    withBroker({ 'metadata.log.max.record.bytes.between.snapshots': '2000' }, async (story) => {
+    withBroker({ 'metadata.log.max.record.bytes.between.snapshots': '2000', 'metadata.max.retention.bytes': '0' }, async (story) => {
       const names = Array.from({ length: 30 }, (_, index) => `topic-${String(index).padStart(2, '0')}`);
       for (const name of names) await story.createTopic(name, { 'retention.ms': '5000' });
       await story.request(deleteTopics, { topics: [{ name: 'topic-00', topicId: ZERO_UUID }], timeoutMs: 1000 });
@@ -96,8 +97,65 @@ describe('snapshots of the metadata log', () => {
   test('are due after a start if the log is long enough', () =>
     withBroker({}, async (story) => {
       for (let index = 0; index < 10; index++) await story.createTopic(`t${index}`);
-      await story.restart({ 'metadata.log.max.record.bytes.between.snapshots': '1000' });
+      await story.restart({ 'metadata.log.max.record.bytes.between.snapshots': '1000', 'metadata.max.retention.bytes': '0' });
       await story.wait(100);
       expect(snapshotsOf(story)).toHaveLength(1);
     }));
+});
+
+describe('the retention of the metadata log', () => {
+  const often = { 'metadata.log.max.snapshot.interval.ms': '60000' };
+  const endOf = (name: string): number => Number.parseInt(name, 10);
+
+  /** Writes a snapshot every 61 seconds. */
+  async function writeSnapshots(story: Story, count: number): Promise<void> {
+    for (let index = 0; index < count; index++) {
+      await story.wait(61_000);
+      await story.createTopic(`t${story.node.node.image.offset}`);
+    }
+    await story.wait(100);
+  }
+
+  test('keeps all snapshots and records within its limits', () =>
+    withBroker(often, async (story) => {
+      await writeSnapshots(story, 4);
+      expect([snapshotsOf(story).length, story.node.node.quorum.logStartOffset]).toEqual([4, 0]);
+    }));
+
+  test.each([
+    ['metadata.max.retention.ms', '130000'],
+    ['metadata.max.retention.bytes', '8000'],
+  ])('deletes the oldest snapshots and the segments below them by %s', (name, limit) =>
+    withBroker(
+      { ...often, [name]: limit, 'internal.metadata.log.segment.bytes': '1000', 'internal.metadata.delete.delay.millis': '0' },
+      async (story) => {
+        await writeSnapshots(story, 9);
+        const kept = snapshotsOf(story).toSorted();
+        expect(kept.length).toBeOneOf([2, 3, 4, 5, 6]);
+        expect(story.node.node.quorum.logStartOffset).toBe(endOf(kept[0]!));
+        expect(
+          story.host.platform.files.list('/data/__cluster_metadata-0').filter((file) => file.startsWith(`${'0'.repeat(20)}.log`)),
+        ).toEqual([]);
+        await story.killAndStart();
+        expect(await topicsOf(story)).toHaveLength(9);
+      },
+    ),
+  );
+
+  test.each([
+    ['104857600', 0],
+    ['0', 1],
+  ])('with metadata.max.retention.bytes=%s, a node that was away fetches %i snapshots', (limit, fetched) =>
+    tellCluster(3, { 'metadata.log.max.record.bytes.between.snapshots': '1000', 'metadata.max.retention.bytes': limit }, async (story) => {
+      await story.createTopic('first');
+      await story.wait(500);
+      await story.stop(3);
+      await story.wait(3000);
+      for (let index = 0; index < 15; index++) await story.createTopic(`t${index}`, 1, 2);
+      await story.restart(3);
+      const { image, quorum } = story.node(3).node;
+      // The start loads its own snapshot first.
+      expect([image.topics.byId.size, quorum.metrics.loadedSnapshots]).toEqual([16, 1 + fetched]);
+    }),
+  );
 });
