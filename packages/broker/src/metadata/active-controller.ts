@@ -3,14 +3,19 @@
  * records, and responds when they are committed, and for clients when they are applied on this node. On other nodes it responds NOT_CONTROLLER.
  */
 import { Controller, type ControllerOptions, type Decision, type DecisionContext } from '@millrace/controller';
-import type { MetadataRecord } from '@millrace/metadata';
+import { type MetadataRecord, metadataRecord } from '@millrace/metadata';
 import type { Histogram, Platform, Timer } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { CommitWaiters, type WaitUntil } from './commit-waiters.js';
 import type { MetadataQuorum } from './metadata-quorum.js';
 
 /** What is fixed while the node runs; the quorum knows the rest. */
-export type ControllerSettings = Omit<ControllerOptions, 'kraftVersion' | 'kraftVersionProblem' | 'controllerIds'>;
+export type ControllerSettings = Omit<ControllerOptions, 'kraftVersion' | 'kraftVersionProblem' | 'controllerIds'> & {
+  /** metadata.max.idle.interval.ms; 0 for no records without a change */
+  readonly maxIdleMs: number;
+  /** controller.performance.always.log.threshold.ms */
+  readonly slowDecisionMs: number;
+};
 
 export type Decide<R> = (controller: Controller, context: DecisionContext) => Decision<R>;
 
@@ -26,6 +31,7 @@ export class ActiveController {
   decisions = 0;
   readonly #decisionMs: Histogram;
   #timer: Timer | null = null;
+  #idleTimer: Timer | null = null;
 
   constructor(platform: Platform, quorum: MetadataQuorum, options: ControllerSettings) {
     this.#platform = platform;
@@ -55,6 +61,7 @@ export class ActiveController {
     controller.load(this.#quorum.image, this.#quorum.inTransaction);
     this.#controller = controller;
     this.#epoch = epoch;
+    this.#watchIdle();
     try {
       await this.decide((active) => active.activate(this.#quorum.bootstrapRecords, this.#quorum.formerLeader));
     } catch (error) {
@@ -70,7 +77,7 @@ export class ActiveController {
   decide<R>(decide: Decide<R>, until: WaitUntil = 'committed'): Promise<R> {
     const controller = this.#controller;
     if (controller === null) return Promise.reject(new KafkaError(ErrorCode.NOT_CONTROLLER));
-    const { clock } = this.#platform;
+    const { clock, logger } = this.#platform;
     const begunMs = clock.monotonic();
     this.decisions++;
     try {
@@ -78,7 +85,9 @@ export class ActiveController {
     } catch (error) {
       return Promise.reject(error as Error);
     } finally {
-      this.#decisionMs.record(clock.monotonic() - begunMs);
+      const tookMs = clock.monotonic() - begunMs;
+      this.#decisionMs.record(tookMs);
+      if (tookMs >= this.#options.slowDecisionMs) logger.info(`a decision of the controller took ${Math.round(tookMs)} ms`);
     }
   }
 
@@ -106,6 +115,7 @@ export class ActiveController {
   deactivate(): void {
     this.#controller = null;
     this.#timer?.cancel();
+    this.#idleTimer?.cancel();
     this.#waiters.fail(ErrorCode.NOT_CONTROLLER);
   }
 
@@ -147,14 +157,26 @@ export class ActiveController {
     this.#timer = null;
     const deadline = this.#controller?.nextDeadline() ?? Infinity;
     if (!Number.isFinite(deadline)) return;
-    const run = (): void => {
-      this.decide((controller, context) => controller.runDueTask(context)).catch((error: unknown) => {
-        if (!(error instanceof KafkaError && error.code === ErrorCode.NOT_CONTROLLER))
-          this.#resign('a periodic task of the controller failed', error);
-      });
-    };
+    const run = (): void => this.#runTask((controller, context) => controller.runDueTask(context));
     const delay = Math.max(0, deadline - this.#platform.clock.monotonic());
     this.#timer = this.#platform.timers.schedule(delay, run, { keepAlive: false });
+  }
+
+  /** Appends a record without content in each interval, so that the metadata offsets of all healthy nodes keep rising (KIP-835). */
+  #watchIdle(): void {
+    if (this.#options.maxIdleMs === 0) return;
+    const run = (): void => {
+      this.#watchIdle();
+      this.#runTask(() => ({ records: [metadataRecord('NoOpRecord', 0, {})], events: [], response: null }));
+    };
+    this.#idleTimer = this.#platform.timers.schedule(this.#options.maxIdleMs, run, { keepAlive: false });
+  }
+
+  #runTask(task: Decide<unknown>): void {
+    this.decide(task).catch((error: unknown) => {
+      if (!(error instanceof KafkaError && error.code === ErrorCode.NOT_CONTROLLER))
+        this.#resign('a periodic task of the controller failed', error);
+    });
   }
 
   // Another node can take over. If this one is elected again, it starts from the committed image.

@@ -89,6 +89,9 @@ export function controllerSettings(config: BrokerConfig): Omit<ControllerSetting
       ? config.long('leader.imbalance.check.interval.seconds') * 1000
       : Infinity,
     uncleanElectionIntervalMs: config.long('unclean.leader.election.interval.ms'),
+    // With Kafka's default, a broker that nobody uses would sync its disk twice per second.
+    maxIdleMs: config.isGiven('metadata.max.idle.interval.ms') ? config.int('metadata.max.idle.interval.ms') : 0,
+    slowDecisionMs: config.long('controller.performance.always.log.threshold.ms'),
     delegationTokens: {
       secretKey: nodeSettings(config).tokenSecretKey,
       maxLifetimeMs: config.long('delegation.token.max.lifetime.ms'),
