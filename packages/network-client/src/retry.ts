@@ -9,8 +9,11 @@ export class Backoff {
   readonly #initialMs: number;
   readonly #maxMs: number;
   readonly #random: Random;
+  readonly #jitter: number;
 
-  constructor(random: Random, initialMs: number, maxMs: number) {
+  /** @param jitter the fraction by which each wait can be shorter or longer */
+  constructor(random: Random, initialMs: number, maxMs: number, jitter: number = JITTER) {
+    this.#jitter = jitter;
     this.#random = random;
     this.#initialMs = initialMs;
     this.#maxMs = Math.max(initialMs, maxMs);
@@ -19,7 +22,7 @@ export class Backoff {
   /** Milliseconds to wait after this many failures in a row. The wait doubles with each. */
   afterFailures(failures: number): number {
     const plain = Math.min(this.#maxMs, this.#initialMs * 2 ** Math.min(30, Math.max(0, failures - 1)));
-    return plain * (1 - JITTER + 2 * JITTER * this.#random.float());
+    return plain * (1 - this.#jitter + 2 * this.#jitter * this.#random.float());
   }
 }
 

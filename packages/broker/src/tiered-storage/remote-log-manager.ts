@@ -80,7 +80,8 @@ export class RemoteLogManager {
     this.#readers = new Limiter(() => this.#settings.int('remote.log.reader.threads'));
     this.#fetchQuota = this.#quota('fetch');
     const backoff = 'remote.log.manager.task.retry.backoff';
-    this.#backoff = new Backoff(random, config.long(`${backoff}.ms`), config.long(`${backoff}.max.ms`));
+    const jitter = config.double('remote.log.manager.task.retry.jitter');
+    this.#backoff = new Backoff(random, config.long(`${backoff}.ms`), config.long(`${backoff}.max.ms`), jitter);
     this.#metrics = new RemoteMetrics(metrics, (topic) =>
       [...this.#tasks].flatMap(([partition, { progress }]) =>
         progress !== null && partition.isLeader && (topic ?? partition.topic) === partition.topic ? [progress] : [],

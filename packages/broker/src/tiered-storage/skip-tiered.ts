@@ -1,6 +1,7 @@
 /**
  * Handles OFFSET_MOVED_TO_TIERED_STORAGE. The follower does not copy the records that are only in remote storage. It takes the leader epochs and
- * the producer state from the remote segment before the leader's first local record, and continues after that segment.
+ * the producer state from the remote segment before the leader's first local record, and continues after that segment. With
+ * follower.fetch.last.tiered.offset.enable, an empty follower also skips the local records that are in remote storage (KIP-1023).
  */
 import { api } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
@@ -16,6 +17,7 @@ const listOffsets = api(listOffsetsRequest, listOffsetsResponse, { keepsBytes: f
 const offsetForLeaderEpoch = api(offsetForLeaderEpochRequest, offsetForLeaderEpochResponse);
 const EARLIEST = -2;
 const EARLIEST_LOCAL = -4;
+const EARLIEST_PENDING_UPLOAD = -6;
 
 /** Does nothing if the role or the log of the replica changes meanwhile. Its fetcher then gets the error again. */
 export async function skipTiered(
@@ -42,10 +44,11 @@ export async function skipTiered(
     return found.leaderEpoch === leaderEpoch && found.endOffset > endOffset;
   };
 
-  const localStart = await leaderOffset(EARLIEST_LOCAL);
+  const skipsCopied = log.sizeInBytes === 0 && node.dynamicConfig.broker.boolean('follower.fetch.last.tiered.offset.enable');
+  const firstToFetch = Math.max(await leaderOffset(EARLIEST_LOCAL), skipsCopied ? await leaderOffset(EARLIEST_PENDING_UPLOAD) : -1);
   const logStartOffset = await leaderOffset(EARLIEST);
-  if (localStart <= logEndOffset || localStart <= logStartOffset) return;
-  for (const segment of (await metadata.current(log)).containing(localStart - 1)) {
+  if (firstToFetch <= logEndOffset || firstToFetch <= logStartOffset) return;
+  for (const segment of (await metadata.current(log)).containing(firstToFetch - 1)) {
     if (!(await isOfLeader(segment))) continue;
     const state = await reader.stateAfter(segment);
     // A write of the old leader epochs that is under way would replace the new ones.
@@ -56,7 +59,7 @@ export async function skipTiered(
     node.platform.logger.info(`${partition.name} continues at offset ${state.offset}; the earlier records are in remote storage`);
     return;
   }
-  throw new Error(`no remote segment has offset ${localStart - 1} of broker ${leaderId}`);
+  throw new Error(`no remote segment has offset ${firstToFetch - 1} of broker ${leaderId}`);
 }
 
 function succeeded<T extends { readonly errorCode: number }>(result: T | undefined): T {

@@ -339,6 +339,23 @@ describe('replicas', () => {
       expect(await story.values(away)).toEqual(range(0, 14));
     }));
 
+  test.each([false, true])('follower.fetch.last.tiered.offset.enable=%s decides where a new replica starts', (isEnabled) =>
+    tellTiered(3, { 'follower.fetch.last.tiered.offset.enable': String(isEnabled) }, async (story) => {
+      await story.create({}, 2);
+      await story.produce(7);
+      await story.untilTiered();
+      await story.configure({ 'local.retention.bytes': '100000' });
+      await story.produce(10);
+      await story.cluster.until(() => story.log().copiedOffset === 15);
+      expect(story.log().localLogStartOffset).toBe(6);
+      const added = story.runningIds.find((id) => !story.registration.replicas.includes(id))!;
+      await story.reassign([...story.registration.replicas, added]);
+      await story.cluster.until(() => story.registration.isr.length === 3 && story.log(added).highWatermark === 17);
+      expect(story.log(added).localLogStartOffset).toBe(isEnabled ? 15 : 6);
+      expect(await story.values(added)).toEqual(range(0, 17));
+    }),
+  );
+
   test('after an unclean election no replica returns the remote records that the new leader lacks', () =>
     tellTiered(3, { 'min.insync.replicas': '1' }, async (story) => {
       await story.create({ 'unclean.leader.election.enable': 'true' }, 2);
