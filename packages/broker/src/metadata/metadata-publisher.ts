@@ -150,9 +150,10 @@ export class MetadataPublisher {
   }
 
   #updateBrokerConfig(image: MetadataImage): void {
-    const { dynamicConfig, logs } = this.#options;
+    const { dynamicConfig, logs, replicas } = this.#options;
     dynamicConfig.update(image);
     logs.cleaner.updateSettings(logCleanerSettings(dynamicConfig.broker));
+    replicas.resizeFetchers(dynamicConfig.broker.int('num.replica.fetchers'));
   }
 
   *#deleteTopic(topic: TopicImage): Steps {

@@ -32,10 +32,10 @@ export class ReplicationMetrics {
     this.failedIsrUpdates = metrics.meter(`${MANAGER}FailedIsrUpdatesPerSec`, 'failedUpdates');
   }
 
-  /** The requests and bytes of the fetcher for a leader. */
-  fetcher(leaderId: number, { host, port }: { readonly host: string; readonly port: number }): FetcherMeters {
+  /** The requests and bytes of a fetcher for a leader. */
+  fetcher(fetcherId: number, leaderId: number, { host, port }: { readonly host: string; readonly port: number }): FetcherMeters {
     const nameOf = (name: string): string =>
-      `kafka.server:type=FetcherStats,name=${name},clientId=ReplicaFetcherThread-0-${leaderId},brokerHost=${host},brokerPort=${port}`;
+      `kafka.server:type=FetcherStats,name=${name},clientId=ReplicaFetcherThread-${fetcherId}-${leaderId},brokerHost=${host},brokerPort=${port}`;
     return { requests: this.#metrics.meter(nameOf('RequestsPerSec')), bytes: this.#metrics.meter(nameOf('BytesPerSec'), 'bytes') };
   }
 

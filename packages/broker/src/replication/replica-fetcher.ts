@@ -1,6 +1,6 @@
 /**
- * Copies partitions from their leaders. There is one fetcher per leading broker, with one request in flight for all partitions of that leader.
- * A second one fetches the partitions that are added in the meantime, because the first request can wait for records for long.
+ * Copies partitions from their leaders. There are num.replica.fetchers for each leading broker, each with one request in flight for its partitions.
+ * Each has a second one that fetches the partitions that are added in the meantime, because the first request can wait for long.
  * The bytes of the response are appended unchanged. If the logs have diverged, the leader returns where to truncate (KIP-595).
  */
 import {
@@ -84,7 +84,9 @@ export class ReplicaFetchers {
   readonly #settings: ReplicaFetcherSettings;
   readonly #cluster: ReplicaFetcherCluster;
   readonly #pool: ConnectionPool;
-  readonly #byLeader = new Map<number, { readonly steady: ReplicaFetcher; readonly recent: ReplicaFetcher }>();
+  /** By leader and number. */
+  readonly #fetchers = new Map<string, { readonly steady: ReplicaFetcher; readonly recent: ReplicaFetcher }>();
+  #perLeader = 1;
 
   constructor(platform: Platform, settings: ReplicaFetcherSettings, cluster: ReplicaFetcherCluster) {
     this.#platform = platform;
@@ -107,13 +109,15 @@ export class ReplicaFetchers {
   /** Starts to fetch the partition from this leader, and stops to fetch it from any other. */
   follow(partition: Partition, leaderId: number): void {
     this.unfollow(partition);
-    let fetchers = this.#byLeader.get(leaderId);
+    const source = { leaderId, fetcherId: spreadOf(partition) % this.#perLeader };
+    const key = `${leaderId} ${source.fetcherId}`;
+    let fetchers = this.#fetchers.get(key);
     if (fetchers === undefined) {
       const maxWaitMs = Math.min(RECENT_MAX_WAIT_MS, this.#settings.maxWaitMs);
-      const recent = new ReplicaFetcher(this.#platform, { ...this.#settings, maxWaitMs }, this.#cluster, this.#pool, leaderId, null);
-      const steady = new ReplicaFetcher(this.#platform, this.#settings, this.#cluster, this.#pool, leaderId, recent);
+      const recent = new ReplicaFetcher(this.#platform, { ...this.#settings, maxWaitMs }, this.#cluster, this.#pool, source, null);
+      const steady = new ReplicaFetcher(this.#platform, this.#settings, this.#cluster, this.#pool, source, recent);
       fetchers = { steady, recent };
-      this.#byLeader.set(leaderId, fetchers);
+      this.#fetchers.set(key, fetchers);
     }
     (fetchers.steady.isWaiting ? fetchers.recent : fetchers.steady).add(partition);
   }
@@ -122,8 +126,15 @@ export class ReplicaFetchers {
     for (const fetcher of this.#all) fetcher.remove(partition);
   }
 
+  /** Applies num.replica.fetchers. */
+  resize(perLeader: number): void {
+    if (Math.max(1, perLeader) === this.#perLeader) return;
+    this.#perLeader = Math.max(1, perLeader);
+    for (const partition of this.#all.flatMap((fetcher) => fetcher.partitions)) this.follow(partition, partition.leaderId);
+  }
+
   get #all(): ReplicaFetcher[] {
-    return Array.from(this.#byLeader.values()).flatMap(({ steady, recent }) => [steady, recent]);
+    return Array.from(this.#fetchers.values()).flatMap(({ steady, recent }) => [steady, recent]);
   }
 
   /** The largest number of committed records that a replica here lacks. */
@@ -144,9 +155,15 @@ export class ReplicaFetchers {
 
   close(): void {
     for (const fetcher of this.#all) fetcher.stop();
-    this.#byLeader.clear();
+    this.#fetchers.clear();
     this.#pool.close();
   }
+}
+
+interface Source {
+  readonly leaderId: number;
+  /** From 0 to num.replica.fetchers - 1. */
+  readonly fetcherId: number;
 }
 
 interface Followed {
@@ -164,6 +181,7 @@ class ReplicaFetcher {
   readonly #cluster: ReplicaFetcherCluster;
   readonly #pool: ConnectionPool;
   readonly #leaderId: number;
+  readonly #fetcherId: number;
   readonly #recent: ReplicaFetcher | null;
   readonly #followed = new Map<string, Followed>();
   #session = new FetchSession();
@@ -182,7 +200,7 @@ class ReplicaFetcher {
     settings: ReplicaFetcherSettings,
     cluster: ReplicaFetcherCluster,
     pool: ConnectionPool,
-    leaderId: number,
+    { leaderId, fetcherId }: Source,
     recent: ReplicaFetcher | null,
   ) {
     this.#platform = platform;
@@ -190,6 +208,7 @@ class ReplicaFetcher {
     this.#cluster = cluster;
     this.#pool = pool;
     this.#leaderId = leaderId;
+    this.#fetcherId = fetcherId;
     this.#recent = recent;
     this.#run().catch((error: unknown) => {
       platform.logger.error(`fetching from broker ${leaderId} ended`, {
@@ -206,6 +225,10 @@ class ReplicaFetcher {
   /** Requests per second; null without partitions. */
   get fetchRate(): number | null {
     return this.#followed.size === 0 ? null : (this.#meters?.requests.oneMinuteRate ?? 0);
+  }
+
+  get partitions(): Partition[] {
+    return Array.from(this.#followed.values(), ({ partition }) => partition);
   }
 
   get failedCount(): number {
@@ -318,8 +341,8 @@ class ReplicaFetcher {
   async #connection(): Promise<BrokerConnection> {
     const node = this.#cluster.brokerNode(this.#leaderId);
     if (node === undefined) throw new Error(`broker ${this.#leaderId} is not registered`);
-    this.#meters ??= this.#cluster.metrics.fetcher(this.#leaderId, node);
-    return this.#pool.connection(node, this.#recent === null ? 'recent replica' : 'replica');
+    this.#meters ??= this.#cluster.metrics.fetcher(this.#fetcherId, this.#leaderId, node);
+    return this.#pool.connection(node, `${this.#recent === null ? 'recent replica' : 'replica'} ${this.#fetcherId}`);
   }
 
   async #fetch(wanted: ReadonlyMap<string, FetchTarget>): Promise<void> {
@@ -462,6 +485,11 @@ class ReplicaFetcher {
 
 function isCurrent({ isLeader, leaderEpoch, log }: Partition, target: FetchTarget): boolean {
   return !isLeader && leaderEpoch === target.leaderEpoch && log.logEndOffset === target.fetchOffset;
+}
+
+/** A broker often leads every third partition of a topic, so the plain index would give all of them to one of three fetchers. */
+function spreadOf({ topicId, index }: Partition): number {
+  return Math.imul(topicId.charCodeAt(0) * 64 + topicId.charCodeAt(1) + index, 0x9e3779b1) >>> 16;
 }
 
 function keyOf(topicId: string, index: number): string {

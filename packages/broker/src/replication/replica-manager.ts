@@ -119,6 +119,11 @@ export class ReplicaManager {
     return this.#apply(partition, registration);
   }
 
+  /** Applies num.replica.fetchers. */
+  resizeFetchers(perLeader: number): void {
+    this.#fetchers.resize(perLeader);
+  }
+
   remove(partition: Partition): void {
     this.#cluster.moves.cancel(partition);
     this.#directories.forget(partition);
