@@ -11,6 +11,8 @@ export function checkBrokerConfig(config: BrokerConfig): ConfigProblem[] {
   checkListeners(config, collect);
   checkLogs(config, collect);
   checkBounds(config, collect);
+  if (!config.list('group.coordinator.rebalance.protocols').some((name) => name.toLowerCase() === 'classic'))
+    collect.add('group.coordinator.rebalance.protocols', "Disabling the 'classic' protocol is not supported.");
   return collect.problems;
 }
 
@@ -81,6 +83,9 @@ function checkQuorum(config: BrokerConfig, collect: ProblemCollector): void {
 function checkListeners(config: BrokerConfig, collect: ProblemCollector): void {
   checkControllerListeners(config, collect);
   if (config.isBroker) checkBrokerListeners(config, collect);
+  const known = [...config.listeners.map(({ listenerName }) => listenerName), ...config.controllerListenerNames];
+  const unknown = config.listOrNull('early.start.listeners')?.find((name) => !known.includes(name.toUpperCase()));
+  if (unknown !== undefined) collect.add('early.start.listeners', `${unknown} is not in listeners or controller.listener.names`);
   for (const endpoint of [...config.advertisedListeners, ...config.advertisedControllerListeners]) {
     if (endpoint.host !== '0.0.0.0') continue;
     collect.add('advertised.listeners', 'clients cannot connect to the meta-address 0.0.0.0: use an address that they can reach');

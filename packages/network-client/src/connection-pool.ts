@@ -10,9 +10,13 @@ import { openConnection } from './open-connection.js';
 import type { SupportedVersions } from './supported-versions.js';
 import type { Traffic } from './traffic.js';
 
+export type ConnectTimeouts = Pick<PoolSettings, 'connectTimeoutMs' | 'connectTimeoutMaxMs'>;
+
 export interface PoolSettings extends Omit<ConnectionSettings, 'traffic'> {
   /** Measures the connections of a channel. */
   trafficOf?: (channel: string) => Traffic;
+  /** `connectTimeoutMs` doubles after each attempt that timed out, up to this value (KIP-601). Default: it stays the same. */
+  connectTimeoutMaxMs?: number;
   reconnectBackoffMs: number;
   reconnectBackoffMaxMs: number;
 }
@@ -24,6 +28,8 @@ interface Entry {
   connection: BrokerConnection | null;
   opening: Promise<BrokerConnection> | null;
   failures: number;
+  /** How many attempts in a row timed out. */
+  timeouts: number;
   /** How many connections in a row the broker closed after ApiVersions. */
   unserved: number;
   notBeforeMs: number;
@@ -54,7 +60,7 @@ export class ConnectionPool {
     const key = `${node.nodeId} ${addressText(node)} ${channel}`;
     let entry = this.#entries.get(key);
     if (entry === undefined) {
-      entry = { connection: null, opening: null, failures: 0, unserved: 0, notBeforeMs: 0 };
+      entry = { connection: null, opening: null, failures: 0, timeouts: 0, unserved: 0, notBeforeMs: 0 };
       this.#entries.set(key, entry);
     }
     if (entry.connection !== null) return entry.connection;
@@ -98,12 +104,14 @@ export class ConnectionPool {
       if (this.#closed) throw new NetworkError('ECONNABORTED', `connecting to ${addressText(node)}: this client is closed`);
       this.#firstAttemptMs ??= clock.monotonic();
       const traffic = this.#settings.trafficOf?.(channel);
-      const connection = await openConnection(node, traffic === undefined ? this.#settings : { ...this.#settings, traffic });
+      const { connectTimeoutMs: firstMs, connectTimeoutMaxMs = firstMs } = this.#settings;
+      const connectTimeoutMs = Math.min(connectTimeoutMaxMs, firstMs * 2 ** Math.min(30, entry.timeouts));
+      const connection = await openConnection(node, { ...this.#settings, connectTimeoutMs, ...(traffic !== undefined && { traffic }) });
       if (this.#closed) {
         connection.close();
         throw new NetworkError('ECONNABORTED', `connecting to ${addressText(node)}: this client is closed`);
       }
-      entry.failures = 0;
+      entry.failures = entry.timeouts = 0;
       entry.connection = connection;
       if (connection.supported.finalizedFeaturesEpoch >= (this.#newest?.finalizedFeaturesEpoch ?? -1)) this.#newest = connection.supported;
       const isFirst = !this.#hasConnected;
@@ -117,6 +125,7 @@ export class ConnectionPool {
       });
       return connection;
     } catch (error) {
+      if (error instanceof NetworkError && error.code === 'ETIMEDOUT') entry.timeouts++;
       this.#delayNext(entry);
       if (!this.#closed) this.#onFailed(addressText(node), error as Error);
       throw error;

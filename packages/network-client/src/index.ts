@@ -27,7 +27,7 @@ export {
   type Committer,
   type OffsetToCommit,
 } from './committed-offsets.js';
-export { ConnectionPool, type PoolSettings } from './connection-pool.js';
+export { ConnectionPool, type ConnectTimeouts, type PoolSettings } from './connection-pool.js';
 export { Coordinators, type CoordinatorKeyType } from './coordinators.js';
 export { FetchSession, type FetchTarget, type SessionRequest } from './fetch-session.js';
 export { FrameReader, type OnFrame } from './frame-reader.js';

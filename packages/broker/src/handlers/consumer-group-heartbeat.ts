@@ -30,7 +30,7 @@ export const consumerGroupHeartbeat: AnyHandler = handler({
 
 /** Older clusters have the feature only after `millrace features upgrade`. */
 export function supportsConsumerGroups(node: BrokerServices): boolean {
-  return node.image.featureLevel('group.version') >= 1;
+  return node.settings.groupProtocols.has('consumer') && node.image.featureLevel('group.version') >= 1;
 }
 
 function failure(errorCode: number): ConsumerGroupHeartbeatResponse {

@@ -37,7 +37,7 @@ export const streamsGroupHeartbeat: AnyHandler = handler({
 
 /** Older clusters have the feature only after `millrace features upgrade`. */
 export function supportsStreamsGroups(node: BrokerServices): boolean {
-  return node.image.featureLevel('streams.version') >= 1;
+  return node.settings.groupProtocols.has('streams') && node.image.featureLevel('streams.version') >= 1;
 }
 
 function problemOf(topics: readonly string[]): string | null {

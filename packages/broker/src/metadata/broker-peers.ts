@@ -1,6 +1,6 @@
 /** Requests from this broker to other brokers. */
 import type { MetadataImage } from '@millrace/metadata';
-import { type Api, ConnectionPool, type SaslOptions, Traffic } from '@millrace/network-client';
+import { type Api, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
 import { endpointOf } from './endpoints.js';
@@ -10,6 +10,7 @@ export interface BrokerPeersOptions {
   /** inter.broker.listener.name */
   readonly listenerName: string;
   readonly requestTimeoutMs: number;
+  readonly connectTimeouts: ConnectTimeouts;
   /** How this node logs in to others; null if the listener has no logins. */
   readonly sasl: SaslOptions | null;
 }
@@ -30,7 +31,7 @@ export class BrokerPeers {
       trafficOf: () => traffic,
       clientId: `broker-${nodeId}`,
       requestTimeoutMs,
-      connectTimeoutMs: Math.min(requestTimeoutMs, 10_000),
+      ...options.connectTimeouts,
       maxInFlightRequests: 100,
       maxResponseBytes: 64 * 1024 * 1024,
       reconnectBackoffMs: 50,

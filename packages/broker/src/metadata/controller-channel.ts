@@ -7,6 +7,7 @@ import {
   type Api,
   type BrokerConnection,
   ConnectionPool,
+  type ConnectTimeouts,
   isRetriableFailure,
   requestFrame,
   type SaslOptions,
@@ -29,10 +30,13 @@ export interface ControllerChannelOptions {
   readonly nodeId: number;
   /** Default timeout of a request, including its retries. */
   readonly requestTimeoutMs: number;
+  /** controller.socket.timeout.ms, for one attempt */
+  readonly socketTimeoutMs: number;
   readonly retryBackoffMs: number;
   readonly deleteTopicEnabled: boolean;
   /** ACLs can be changed only with an authorizer. */
   readonly hasAuthorizer: boolean;
+  readonly connectTimeouts: ConnectTimeouts;
   /** How this node logs in to others; null if the listener has no logins. */
   readonly sasl: SaslOptions | null;
 }
@@ -103,7 +107,7 @@ export class ControllerChannel {
       trafficOf: (channel) => traffic.get(channel) ?? traffic.get('BrokerRegistration')!,
       clientId: String(options.nodeId),
       requestTimeoutMs: options.requestTimeoutMs,
-      connectTimeoutMs: Math.min(10_000, options.requestTimeoutMs),
+      ...options.connectTimeouts,
       maxInFlightRequests: 16,
       maxResponseBytes: MAX_RESPONSE_BYTES,
       reconnectBackoffMs: options.retryBackoffMs,
@@ -272,7 +276,7 @@ export class ControllerChannel {
     const lastRetry = clock.monotonic() + retryMs;
     for (;;) {
       try {
-        return await attempt(Math.max(1, deadline - clock.monotonic()));
+        return await attempt(Math.max(1, Math.min(this.#options.socketTimeoutMs, deadline - clock.monotonic())));
       } catch (error) {
         if (this.#closed || !isWanted() || !isRetriableFailure(error) || clock.monotonic() + this.#options.retryBackoffMs >= lastRetry)
           throw error;

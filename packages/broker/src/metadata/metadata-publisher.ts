@@ -153,6 +153,7 @@ export class MetadataPublisher {
     const { dynamicConfig, logs, replicas } = this.#options;
     dynamicConfig.update(image);
     logs.cleaner.updateSettings(logCleanerSettings(dynamicConfig.broker));
+    logs.fileDeleteDelayMs = dynamicConfig.broker.long('log.segment.delete.delay.ms');
     replicas.resizeFetchers(dynamicConfig.broker.int('num.replica.fetchers'));
   }
 

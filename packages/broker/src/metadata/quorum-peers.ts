@@ -1,5 +1,5 @@
 /** Sends requests to the other nodes of the metadata quorum, and knows their addresses. */
-import { api, ConnectionPool, type SaslOptions, Traffic } from '@millrace/network-client';
+import { api, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { KRAFT_VERSION_FEATURE } from '@millrace/metadata';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
@@ -18,6 +18,7 @@ export interface QuorumPeersOptions extends WireLimits {
   readonly fetchMaxWaitMs: number;
   /** controller.quorum.bootstrap.servers */
   readonly bootstrapServers: readonly { readonly host: string; readonly port: number }[];
+  readonly connectTimeouts: ConnectTimeouts;
   /** How this node logs in to others; null if the listener has no logins. */
   readonly sasl: SaslOptions | null;
 }
@@ -44,7 +45,7 @@ export class QuorumPeers {
       trafficOf: () => traffic,
       clientId: `raft-client-${options.nodeId}`,
       requestTimeoutMs: options.requestTimeoutMs,
-      connectTimeoutMs: options.requestTimeoutMs,
+      ...options.connectTimeouts,
       maxInFlightRequests: 1,
       maxResponseBytes: MAX_RESPONSE_BYTES,
       reconnectBackoffMs: options.retryBackoffMs,

@@ -47,6 +47,8 @@ const FENCED_WARNING_INTERVAL_MS = 60_000;
 class RefusedHeartbeat extends Error {}
 
 export class BrokerLifecycle {
+  /** Called if no controller has learned of a failed log directory within log.dir.failure.timeout.ms. Its partitions then get no new leaders. */
+  onDirectoryUnreported: ((reason: string) => void) | null = null;
   readonly #platform: Platform;
   readonly #config: BrokerConfig;
   readonly #channel: ControllerChannel;
@@ -62,6 +64,9 @@ export class BrokerLifecycle {
   /** Failed heartbeats in a row. */
   #failures = 0;
   #lastFailure = '';
+  /** The number of failed log directories that the controller knows of, and since when there are more. */
+  #reportedDirectories = 0;
+  #unreportedSinceMs: number | null = null;
   #wasFenced = true;
   #warnedOfFenceMs = -Infinity;
 
@@ -192,6 +197,7 @@ export class BrokerLifecycle {
     timeoutMs: number = this.#config.int('broker.heartbeat.interval.ms'),
   ): Promise<BrokerHeartbeatResponse> {
     const { metadataOffset, offlineDirectories, cordonedDirectories } = this.#status();
+    if (offlineDirectories.length > this.#reportedDirectories) this.#unreportedSinceMs ??= this.#platform.clock.monotonic();
     const request = {
       brokerId: this.#config.nodeId,
       brokerEpoch: this.#epoch,
@@ -203,6 +209,8 @@ export class BrokerLifecycle {
     };
     const response = await this.#channel.send(brokerHeartbeat, request, timeoutMs);
     if (response.errorCode !== ErrorCode.NONE) throw new RefusedHeartbeat(heartbeatRefusal(this.#config.nodeId, response.errorCode));
+    this.#reportedDirectories = offlineDirectories.length;
+    this.#unreportedSinceMs = null;
     return response;
   }
 
@@ -235,6 +243,9 @@ export class BrokerLifecycle {
     const level = this.#failures++ === 0 || text !== this.#lastFailure ? 'warn' : 'debug';
     this.#lastFailure = text;
     this.#platform.logger[level](text, failureFields(error));
+    const limitMs = this.#config.long('log.dir.failure.timeout.ms');
+    if (this.#platform.clock.monotonic() - (this.#unreportedSinceMs ?? Infinity) >= limitMs)
+      this.onDirectoryUnreported?.(`no controller learned of a failed log directory within log.dir.failure.timeout.ms=${limitMs}`);
   }
 
   /** Clients and followers turn away from a fenced broker, and its own requests go on as if nothing had happened. */

@@ -88,10 +88,16 @@ export class NodeListeners {
     for (const endpoint of this.#config.listeners) await this.#bind(endpoint, this.#config, this.#security);
   }
 
-  /** Serves one kind of listener from now on: controllers talk to one another before there is a broker to serve. */
-  begin(kind: 'broker' | 'controller'): void {
+  /**
+   * Serves one kind of listener from now on: controllers talk to one another before there is a broker to serve.
+   * @param only names of listeners; null for all of the kind
+   */
+  begin(kind: 'broker' | 'controller', only: readonly string[] | null = null): void {
     if (kind === 'broker') this.#servesClients = true;
-    for (const [name, { acceptor }] of this.#open) if (this.#node.settings.listenerKind(name) === kind) acceptor.begin();
+    for (const [name, { acceptor }] of this.#open) {
+      const isNamed = only?.some((one) => one.toUpperCase() === name) ?? true;
+      if (isNamed && this.#node.settings.listenerKind(name) === kind) acceptor.begin();
+    }
   }
 
   /**

@@ -22,6 +22,8 @@ export interface NodeSettings {
   readonly transactionsTopic: StateTopic;
   readonly shareStateTopic: StateTopic;
   readonly group: GroupConfig;
+  /** group.coordinator.rebalance.protocols, in lower case */
+  readonly groupProtocols: ReadonlySet<string>;
   readonly transaction: TransactionConfig;
   readonly verifiesTransactions: boolean;
   /** For requests that this broker sends to a transaction coordinator. */
@@ -36,7 +38,8 @@ export interface NodeSettings {
 
 const MINUTE_MS = 60_000;
 
-export function nodeSettings(config: BrokerConfig): NodeSettings {
+/** @param current with the dynamic settings */
+export function nodeSettings(config: BrokerConfig, current: () => BrokerConfig = () => config): NodeSettings {
   const controllerNames = new Set(config.controllerListenerNames);
   return {
     autoCreateTopics: config.boolean('auto.create.topics.enable'),
@@ -67,11 +70,14 @@ export function nodeSettings(config: BrokerConfig): NodeSettings {
       abortTimedOutIntervalMs: config.int('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
       removeExpiredIntervalMs: config.int('transaction.remove.expired.transaction.cleanup.interval.ms'),
     },
-    verifiesTransactions: config.boolean('transaction.partition.verification.enable'),
+    get verifiesTransactions() {
+      return current().boolean('transaction.partition.verification.enable');
+    },
     addPartitionsRetry: {
       backoffMs: config.int('add.partitions.to.txn.retry.backoff.ms'),
       maxMs: config.int('add.partitions.to.txn.retry.backoff.max.ms'),
     },
+    groupProtocols: new Set(config.list('group.coordinator.rebalance.protocols').map((name) => name.toLowerCase())),
     group: {
       initialRebalanceDelayMs: config.int('group.initial.rebalance.delay.ms'),
       minSessionTimeoutMs: config.int('group.min.session.timeout.ms'),

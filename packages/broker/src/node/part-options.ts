@@ -1,5 +1,6 @@
 /** What the parts of a node take from its settings. */
 import { type BrokerConfig, interNodeLogin, type SaslLogin } from '@millrace/config';
+import type { ConnectTimeouts } from '@millrace/network-client';
 import { staticVoters } from '@millrace/raft';
 import type { LogManagerSettings } from '@millrace/storage';
 import type { ShareCoordinatorsOptions } from '../coordinators/share-coordinators.js';
@@ -21,8 +22,17 @@ export function controllerLogin(config: BrokerConfig): SaslLogin | null {
   return interNodeLogin(config, config.controllerListenerNames[0] ?? '');
 }
 
+/** No attempt takes longer than the request that waits for the connection. */
+export function connectTimeouts(config: BrokerConfig, requestTimeoutMs: number): ConnectTimeouts {
+  return {
+    connectTimeoutMs: config.long('socket.connection.setup.timeout.ms'),
+    connectTimeoutMaxMs: Math.min(config.long('socket.connection.setup.timeout.max.ms'), requestTimeoutMs),
+  };
+}
+
 export function logManagerSettings(config: BrokerConfig): Partial<LogManagerSettings> {
   return {
+    initialTaskDelayMs: config.isGiven('log.initial.task.delay.ms') ? config.long('log.initial.task.delay.ms') : null,
     retentionCheckIntervalMs: config.long('log.retention.check.interval.ms'),
     flushCheckIntervalMs: config.long('log.flush.scheduler.interval.ms'),
     recoveryPointCheckpointIntervalMs: config.int('log.flush.offset.checkpoint.interval.ms'),
@@ -50,6 +60,7 @@ export function quorumPeersOptions(config: BrokerConfig): QuorumPeersOptions {
     ...quorumFetchLimits(config),
     fetchMaxWaitMs: FETCH_MAX_WAIT_MS,
     bootstrapServers: config.bootstrapServers,
+    connectTimeouts: connectTimeouts(config, config.int('controller.quorum.request.timeout.ms')),
     sasl: controllerLogin(config),
   };
 }
@@ -123,6 +134,7 @@ export function replicaManagerOptions(config: BrokerConfig): ReplicaManagerOptio
     maxWaitMs: config.int('replica.fetch.wait.max.ms'),
     backoffMs: config.int('replica.fetch.backoff.ms'),
     socketTimeoutMs: config.int('replica.socket.timeout.ms'),
+    connectTimeouts: connectTimeouts(config, config.int('replica.socket.timeout.ms')),
     sasl: interNodeLogin(config, config.interBrokerListenerName),
   };
 }

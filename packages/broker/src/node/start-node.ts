@@ -63,6 +63,7 @@ import { NodeListeners } from './node-listeners.js';
 import type { NodeSecurity } from './node-security.js';
 import { nodeSettings } from './node-settings.js';
 import {
+  connectTimeouts,
   controllerListener,
   controllerLogin,
   controllerSettings,
@@ -216,7 +217,12 @@ class NodeAssembly {
     const failed = this.#health.failed.then((reason) => {
       throw new StartError(reason.message);
     });
-    return Promise.race([this.#start(), failed]);
+    const started = Promise.race([this.#start(), failed]);
+    if (!this.#config.isGiven('server.max.startup.time.ms')) return started;
+    const limitMs = this.#config.long('server.max.startup.time.ms');
+    const giveUp = (): void => this.#health.giveUp(`the node did not start within server.max.startup.time.ms=${limitMs}`);
+    const timer = this.#platform.timers.schedule(limitMs, giveUp, { keepAlive: false });
+    return started.finally(() => timer.cancel());
   }
 
   async #start(): Promise<RunningNode> {
@@ -253,6 +259,8 @@ class NodeAssembly {
       {
         nodeId: config.nodeId,
         requestTimeoutMs: config.int('request.timeout.ms'),
+        socketTimeoutMs: config.int('controller.socket.timeout.ms'),
+        connectTimeouts: connectTimeouts(config, config.int('request.timeout.ms')),
         retryBackoffMs: 50,
         deleteTopicEnabled: config.boolean('delete.topic.enable'),
         hasAuthorizer: this.#authorizer !== null,
@@ -270,11 +278,17 @@ class NodeAssembly {
     const controllers = config.isController ? listeners.advertisedControllers() : [];
     peers.setOwnEndpoints(controllers);
     this.#options.onListening?.({ controllers });
-    if (config.isController) listeners.begin('controller');
+    const early = this.#authorizer === null ? null : config.listOrNull('early.start.listeners');
+    if (config.isController) listeners.begin('controller', early);
     await quorum.start();
     const { image } = quorum;
     this.#authorizer?.load(image.acls);
-    if (this.#authorizer !== null) void quorum.caughtUp().then(() => this.#authorizer?.ready());
+    const authorize = (): void => {
+      this.#authorizer?.ready();
+      if (early !== null) listeners.begin('controller');
+    };
+    // It fails only if the node stops first.
+    if (this.#authorizer !== null) quorum.caughtUp().then(authorize, () => {});
     if (config.isController) {
       this.#registration = new ControllerRegistration(this.#platform, channel, config.nodeId, controllers, quorum.image);
       // Elections in the log before this start do not count.
@@ -350,7 +364,7 @@ class NodeAssembly {
     this.#registration?.stop();
     const broker = this.#broker;
     const hasRegistered = (broker?.lifecycle.epoch ?? NO_EPOCH) >= 0;
-    await broker?.lifecycle.stop(isOrderly);
+    await broker?.lifecycle.stop(isOrderly && this.#config.boolean('controlled.shutdown.enable'));
     this.#remoteLogs?.close();
     await this.#listeners?.close();
     broker?.groups.close();
@@ -458,7 +472,7 @@ class NodeAssembly {
   #services(logs: LogManager, quorum: MetadataQuorum, channel: ControllerChannel, clientQuotas: ClientQuotas): BrokerServices {
     const platform = this.#platform;
     const config = this.#config;
-    const settings = nodeSettings(config);
+    const settings = nodeSettings(config, () => this.#dynamicConfig.broker);
     const partitions = new Partitions();
     const groupSettings = new GroupSettings(
       () => quorum.image,
@@ -477,6 +491,7 @@ class NodeAssembly {
     });
     const lifecycle = new BrokerLifecycle(platform, config, channel, this.#clusterId, () => this.#brokerStatus(logs, quorum));
     this.#health.onDirectoryFailed = () => lifecycle.beatSoon();
+    lifecycle.onDirectoryUnreported = (reason) => this.#health.giveUp(reason);
     const throttles = replicationThrottles(config, () => quorum.image);
     const moves = new ReplicaMoves(platform, {
       logs,
@@ -502,6 +517,7 @@ class NodeAssembly {
       nodeId: config.nodeId,
       listenerName: config.interBrokerListenerName,
       requestTimeoutMs: settings.requestTimeoutMs,
+      connectTimeouts: connectTimeouts(config, settings.requestTimeoutMs),
       sasl: interNodeLogin(config, config.interBrokerListenerName),
     };
     const peers = (this.#peers = new BrokerPeers(this.#connectingTo(config.interBrokerListenerName), peerOptions, () => quorum.image));

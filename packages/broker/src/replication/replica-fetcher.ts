@@ -9,6 +9,7 @@ import {
   type BrokerConnection,
   type BrokerNode,
   ConnectionPool,
+  type ConnectTimeouts,
   FetchSession,
   type FetchTarget,
   pause,
@@ -55,6 +56,7 @@ export interface ReplicaFetcherSettings {
   readonly backoffMs: number;
   /** replica.socket.timeout.ms */
   readonly socketTimeoutMs: number;
+  readonly connectTimeouts: ConnectTimeouts;
   /** How this node logs in to others; null if the listener has no logins. */
   readonly sasl: SaslOptions | null;
 }
@@ -96,7 +98,7 @@ export class ReplicaFetchers {
       platform,
       clientId: `broker-${settings.nodeId}-fetcher`,
       requestTimeoutMs: settings.socketTimeoutMs,
-      connectTimeoutMs: Math.min(settings.socketTimeoutMs, 10_000),
+      ...settings.connectTimeouts,
       maxInFlightRequests: 1,
       // A batch is returned whole even if it is larger than the limit.
       maxResponseBytes: Math.max(settings.maxResponseBytes, settings.maxBytes) * 2 + 64 * 1024 * 1024,

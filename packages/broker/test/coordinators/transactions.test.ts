@@ -7,6 +7,7 @@ import {
   describeTransactions,
   endTxn,
   findCoordinator,
+  incrementalAlterConfigs,
   initProducerId,
   listTransactions,
   produce,
@@ -102,6 +103,16 @@ test('refuses data for a partition that is not in the transaction, and data of a
     await begin(story);
     expect(await send(story, producer, 'b', 11, 1)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
     expect(await send(story, producer, 'b', 11, 0, 1)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
+  }));
+
+test('stops verifying when transaction.partition.verification.enable is turned off at run time', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    const producer = await begin(story);
+    expect(await send(story, producer, 'a', old.produce)).toBe(ErrorCode.TRANSACTION_ABORTABLE);
+    const configs = [{ name: 'transaction.partition.verification.enable', configOperation: 0, value: 'false' }];
+    await story.request(incrementalAlterConfigs, { resources: [{ resourceType: 4, resourceName: '', configs }], validateOnly: false });
+    expect(await send(story, producer, 'a', old.produce)).toBe(0);
   }));
 
 test('verifies the first batch of the next epoch while the marker of the last transaction is on its way', () =>

@@ -27,6 +27,7 @@ function fetchersOn(platform: Platform): ReplicaFetchers {
       maxWaitMs: 500,
       backoffMs: 1000,
       socketTimeoutMs: 30_000,
+      connectTimeouts: { connectTimeoutMs: 10_000 },
       sasl: null,
     },
     {

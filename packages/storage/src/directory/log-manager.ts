@@ -8,6 +8,8 @@ import { logDirectoryName } from './directory-names.js';
 import { LogDirectory } from './log-directory.js';
 
 export interface LogManagerSettings {
+  /** log.initial.task.delay.ms. With null, each periodic task first runs after its interval. */
+  initialTaskDelayMs: number | null;
   /** log.retention.check.interval.ms */
   retentionCheckIntervalMs: number;
   /** log.flush.scheduler.interval.ms */
@@ -26,6 +28,7 @@ export interface LogManagerSettings {
 }
 
 export const defaultLogManagerSettings: Readonly<LogManagerSettings> = {
+  initialTaskDelayMs: null,
   retentionCheckIntervalMs: 300_000,
   flushCheckIntervalMs: 2 ** 63,
   recoveryPointCheckpointIntervalMs: 60_000,
@@ -99,6 +102,8 @@ export class LogManager {
   onDirectoryFailed: ((directory: LogDirectory, error: StorageError) => void) | null = null;
   /** Called when a log directory that was full has room again. */
   onRoom: (() => void) | null = null;
+  /** log.segment.delete.delay.ms, which can change at run time. */
+  fileDeleteDelayMs: number;
   readonly #environment: LogEnvironment;
   readonly #settings: LogManagerSettings;
   readonly #logs: Map<string, Log> = new Map();
@@ -116,6 +121,7 @@ export class LogManager {
     this.#environment = environment;
     this.directories = directories;
     this.#settings = settings;
+    this.fileDeleteDelayMs = settings.fileDeleteDelayMs;
     this.cleaner = new LogCleaner(environment, directories, settings.cleaner);
     for (const directory of directories) {
       directory.onFailed = (failed, error) => this.onDirectoryFailed?.(failed, error);
@@ -325,7 +331,7 @@ export class LogManager {
   }
 
   #removeLater(directory: LogDirectory, path: string): void {
-    this.#after(this.#settings.fileDeleteDelayMs, () => this.#removeNow(directory, path));
+    this.#after(this.fileDeleteDelayMs, () => this.#removeNow(directory, path));
   }
 
   #removeNow(directory: LogDirectory, path: string): void {
@@ -464,10 +470,10 @@ export class LogManager {
       .catch((error: unknown) => this.#environment.logger.error('periodic work on the logs failed', { error }));
   }
 
-  #every(intervalMs: number, run: () => void): void {
+  #every(intervalMs: number, run: () => void, delayMs: number = this.#settings.initialTaskDelayMs ?? intervalMs): void {
     if (intervalMs > MAX_INTERVAL_MS) return;
-    this.#after(intervalMs, () => {
-      this.#every(intervalMs, run);
+    this.#after(delayMs, () => {
+      this.#every(intervalMs, run, intervalMs);
       run();
     });
   }
