@@ -3,7 +3,7 @@ import { settingsMarkdown } from './markdown.js';
 import type { Setting } from './setting.js';
 import { brokerSettingGroups } from './tables/broker.js';
 import { adminTable, consumerTable, producerTable } from './tables/clients.js';
-import { brokerSettingEffect, groupSettingEffect, topicSettingEffect } from './tables/effects.js';
+import { effectText } from './tables/effects.js';
 import { groupSettings } from './tables/group.js';
 import { brokerQuotas, clientMetricsSettings, ipQuotas, userAndClientQuotas } from './tables/run-time.js';
 import { schemaRegistrySettingGroups } from './tables/schema-registry.js';
@@ -27,10 +27,13 @@ A bad value stops the start with an error that names its place: \`server.propert
 Millrace parses and checks every setting of Kafka 4.4. The column *effect* shows whether it works:
 
 - **yes**: it works.
-- **not yet**: it has no effect yet. The broker logs a warning at its start.
-- **not needed**: it tunes threads or buffers of Apache Kafka, or selects parts of the Java platform, that Millrace does not have.
-- **stops the start**: it enables protection that is not supported yet. Any value but the default stops the start with exit code 1, like a
-  listener that uses SASL. So a broker never runs without the protection that its settings ask for.
+- **none**: it has no meaning here, for the reason in its row. The broker logs a warning at its start, unless the setting only tunes threads or
+  buffers of Apache Kafka or selects a part of the Java platform.
+- **stops the start**: it asks for protection that Millrace cannot give. Any value but the default stops the start with exit code 1, and is
+  refused as a dynamic setting. So a broker never runs without the protection that its settings ask for.
+
+Settings of TLS and SASL also work for one listener, as \`listener.name.<name>.<setting>\`. Connection limits apply to the whole node.
+Apache Kafka does not document the *internal* settings, and DescribeConfigs leaves them out.
 
 The column *update* shows whether a setting can change at run time: \`read-only\` never, \`per-broker\` for one broker, \`cluster-wide\` for one or all.`;
 
@@ -43,14 +46,15 @@ const SCHEMA_REGISTRY_INTRODUCTION = `\`millrace-schema-registry schema-registry
 
 export function configurationPage(): string {
   const sections: string[] = [INTRODUCTION, '## Broker and controller'];
-  for (const [title, rows] of brokerSettingGroups) sections.push(`### ${title}`, settingsMarkdown(rows, brokerSettingEffect));
-  sections.push('## Topics', 'A topic inherits missing settings from the broker.', settingsMarkdown(topicSettings, topicSettingEffect));
+  for (const [title, rows] of brokerSettingGroups) sections.push(`### ${title}`, settingsMarkdown(rows, effectText));
+  const ofKafka = topicSettings.filter(({ name }) => !name.startsWith('confluent.'));
+  sections.push('## Topics', 'A topic inherits missing settings from the broker.', settingsMarkdown(ofKafka, effectText));
   const validation = topicSettings.filter(({ name }) => name.startsWith('confluent.')).map(({ internal: _, ...setting }) => setting);
-  sections.push('### Record validation', VALIDATION_INTRODUCTION, settingsMarkdown(validation, topicSettingEffect));
-  sections.push('## Groups', 'A group inherits missing settings from the broker.', settingsMarkdown(groupSettings, groupSettingEffect));
+  sections.push('### Record validation', VALIDATION_INTRODUCTION, settingsMarkdown(validation, effectText));
+  sections.push('## Groups', 'A group inherits missing settings from the broker.', settingsMarkdown(groupSettings, effectText));
   sections.push(
     '## Client metrics',
-    settingsMarkdown(clientMetricsSettings, () => 'none-yet'),
+    settingsMarkdown(clientMetricsSettings, () => 'yes'),
   );
   sections.push(
     '## Quotas',

@@ -75,5 +75,5 @@ export { localRetention } from './tiering.js';
 export { brokerSettingGroups, brokerTable } from './tables/broker.js';
 export { adminTable, consumerTable, producerTable } from './tables/clients.js';
 export { schemaRegistrySettingGroups, schemaRegistryTable } from './tables/schema-registry.js';
-export { brokerSettingEffect, topicSettingEffect } from './tables/effects.js';
+export { brokerSettingEffect } from './tables/effects.js';
 export { brokerQuotas, ipQuotas, userAndClientQuotas } from './tables/run-time.js';

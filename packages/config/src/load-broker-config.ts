@@ -132,7 +132,7 @@ function warningsOf(given: ReadonlyMap<string, Given>, unknown: readonly string[
       brokerSettingEffect(name) !== 'protects',
   );
   if (unknownNames.length > 0) warnings.push(`Ignored unknown settings: ${unknownNames.join(', ')}`);
-  const idle = [...given.keys()].filter((name) => brokerTable.has(withoutListenerPrefix(name)) && brokerSettingEffect(name) === 'none-yet');
-  if (idle.length > 0) warnings.push(`These settings have no effect yet: ${idle.join(', ')}`);
+  const idle = [...given.keys()].filter((name) => brokerTable.has(withoutListenerPrefix(name)) && brokerSettingEffect(name) === 'ignored');
+  if (idle.length > 0) warnings.push(`These settings have no effect here: ${idle.join(', ')}. docs/configuration.md gives the reasons`);
   return warnings;
 }

@@ -1,10 +1,10 @@
 /** Prints a table of settings as Markdown. */
 import { allowedByCheck } from './check.js';
-import type { Effect, Setting } from './setting.js';
+import type { Setting } from './setting.js';
 
-/** @param effectOf adds a column that shows whether a setting works */
-export function settingsMarkdown(settings: readonly Setting[], effectOf?: (name: string) => Effect): string {
-  const shown = settings.filter((setting) => setting.internal !== true);
+/** @param effectOf adds a column that shows whether a setting works, and the settings that Kafka hides */
+export function settingsMarkdown(settings: readonly Setting[], effectOf?: (name: string) => string): string {
+  const shown = settings.filter((setting) => effectOf !== undefined || setting.internal !== true);
   const columns = [
     'setting',
     'type',
@@ -18,7 +18,7 @@ export function settingsMarkdown(settings: readonly Setting[], effectOf?: (name:
   return [columns.join(' | '), columns.map(() => '---').join(' | '), ...lines].map((line) => `| ${line} |`).join('\n');
 }
 
-function cells(setting: Setting, columns: readonly string[], effectOf: ((name: string) => Effect) | undefined): string[] {
+function cells(setting: Setting, columns: readonly string[], effectOf: ((name: string) => string) | undefined): string[] {
   return columns.map((column) => {
     switch (column) {
       case 'setting':
@@ -32,19 +32,12 @@ function cells(setting: Setting, columns: readonly string[], effectOf: ((name: s
       case 'update':
         return setting.update ?? '';
       case 'effect':
-        return effectInWords[effectOf?.(setting.name) ?? 'none-yet'];
+        return effectOf?.(setting.name) ?? '';
       default:
-        return setting.doc;
+        return setting.internal === true ? `Internal. ${setting.doc}` : setting.doc;
     }
   });
 }
-
-const effectInWords: Record<Effect, string> = {
-  yes: 'yes',
-  'none-yet': 'not yet',
-  'not-needed': 'not needed',
-  protects: 'stops the start',
-};
 
 function defaultInWords(setting: Setting): string {
   if (setting.required === true) return 'required';

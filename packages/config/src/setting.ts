@@ -9,11 +9,11 @@ export type Importance = 'HIGH' | 'MEDIUM' | 'LOW';
 export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
 
 /**
- * yes: the setting works. none-yet: it is parsed and checked, but has no effect yet.
+ * yes: the setting works. ignored: it has no effect here, and the start warns of it.
  * not-needed: it tunes a part of Apache Kafka that Millrace does not have, such as a pool of threads.
  * protects: it enables protection that is not supported yet, so any value but the default stops the start.
  */
-export type Effect = 'yes' | 'none-yet' | 'not-needed' | 'protects';
+export type Effect = 'yes' | 'ignored' | 'not-needed' | 'protects';
 
 /** The broker setting that provides the default of a topic or group setting, multiplied by `times`. */
 export interface ServerSynonym {

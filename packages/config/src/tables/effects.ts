@@ -1,89 +1,111 @@
-/** The settings that work. All others are parsed and checked, but have no effect yet. */
+/**
+ * Why a setting has no effect. Every setting that is not named here works: tests/end-to-end/settings-are-read.test.ts looks for the code
+ * that reads it.
+ */
 import type { Effect } from '../setting.js';
+import { brokerTable } from './broker.js';
 
-const effective: ReadonlySet<string> = new Set([
-  // the node and its quorum
-  'process.roles', 'node.id', 'broker.id', 'broker.rack', 'controller.listener.names', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers',
-  'initial.broker.registration.timeout.ms', 'request.timeout.ms', 'config.providers',
-  'broker.heartbeat.interval.ms', 'broker.session.timeout.ms', 'controller.quorum.election.timeout.ms', 'controller.quorum.election.backoff.max.ms', 'controller.quorum.fetch.timeout.ms',
-  'controller.quorum.auto.join.enable', 'controller.quorum.request.timeout.ms', 'controller.quorum.retry.backoff.ms', 'controller.quorum.fetch.max.bytes',
-  'controller.quorum.fetch.snapshot.max.bytes',
-  'metadata.log.dir', 'metadata.log.segment.bytes', 'metadata.log.segment.ms', 'metadata.log.max.record.bytes.between.snapshots',
-  'metadata.log.max.snapshot.interval.ms',
-  // listeners and connections
-  'listeners', 'advertised.listeners', 'listener.security.protocol.map', 'inter.broker.listener.name', 'security.inter.broker.protocol',
-  'max.connections', 'max.connections.per.ip', 'max.connections.per.ip.overrides', 'connections.max.idle.ms',
-  'sasl.mechanism.inter.broker.protocol', 'sasl.mechanism.controller.protocol', 'sasl.server.max.receive.size',
-  'connection.failed.authentication.delay.ms', 'authorizer.class.name',
-  'delegation.token.secret.key', 'delegation.token.max.lifetime.ms', 'delegation.token.expiry.time.ms', 'delegation.token.expiry.check.interval.ms',
-  'max.connection.creation.rate', 'telemetry.max.bytes', 'quota.window.num', 'quota.window.size.seconds',
-  'controller.quota.window.num', 'controller.quota.window.size.seconds', 'queued.max.request.bytes', 'socket.request.max.bytes', 'socket.listen.backlog.size',
-  // topics
-  'auto.create.topics.enable', 'delete.topic.enable', 'num.partitions', 'default.replication.factor', 'min.insync.replicas', 'message.max.bytes',
-  'max.decompressed.message.bytes', 'compression.type', 'max.request.partition.size.limit',
-  // logs
-  'log.dir', 'log.dirs', 'log.segment.bytes', 'log.roll.ms', 'log.roll.hours', 'log.roll.jitter.ms', 'log.roll.jitter.hours', 'log.retention.ms',
-  'log.retention.minutes', 'log.retention.hours', 'log.retention.bytes', 'log.retention.check.interval.ms', 'log.index.size.max.bytes',
-  'log.index.interval.bytes', 'log.flush.interval.messages', 'log.flush.interval.ms', 'log.flush.scheduler.interval.ms',
-  'log.flush.offset.checkpoint.interval.ms', 'log.flush.start.offset.checkpoint.interval.ms',
-  'replica.high.watermark.checkpoint.interval.ms', 'log.segment.delete.delay.ms',
-  'log.cleaner.enable', 'log.cleaner.threads', 'log.cleaner.backoff.ms', 'log.cleaner.dedupe.buffer.size', 'log.cleaner.io.buffer.size',
-  'log.cleaner.io.buffer.load.factor', 'log.cleaner.io.max.bytes.per.second', 'log.cleaner.min.cleanable.ratio', 'log.cleaner.delete.retention.ms',
-  'log.cleaner.min.compaction.lag.ms', 'log.cleaner.max.compaction.lag.ms',
-  'log.cleanup.policy', 'log.message.timestamp.type', 'log.message.timestamp.before.max.ms', 'log.message.timestamp.after.max.ms',
-  // replication
-  'replica.lag.time.max.ms', 'replica.fetch.max.bytes', 'replica.fetch.min.bytes', 'replica.fetch.response.max.bytes', 'replica.fetch.wait.max.ms',
-  'replica.fetch.backoff.ms', 'replica.socket.timeout.ms', 'replica.selector.class', 'leader.replication.throttled.rate',
-  'follower.replication.throttled.rate', 'replication.quota.window.num', 'replication.quota.window.size.seconds',
-  'auto.leader.rebalance.enable', 'leader.imbalance.check.interval.seconds', 'unclean.leader.election.enable', 'unclean.leader.election.interval.ms',
-  // several log directories
-  'cordoned.log.dirs', 'num.replica.alter.log.dirs.threads', 'replica.alter.log.dirs.io.max.bytes.per.second',
-  'alter.log.dirs.replication.quota.window.num', 'alter.log.dirs.replication.quota.window.size.seconds',
-  // tiered storage
-  'remote.log.storage.system.enable', 'remote.log.storage.manager.class.name', 'remote.log.storage.manager.impl.prefix',
-  'remote.log.metadata.manager.class.name', 'remote.log.metadata.manager.impl.prefix', 'remote.log.manager.task.interval.ms',
-  'remote.log.manager.task.retry.backoff.ms', 'remote.log.manager.task.retry.backoff.max.ms',
-  'remote.log.manager.copier.thread.pool.size', 'remote.log.manager.expiration.thread.pool.size', 'remote.log.reader.threads',
-  'remote.log.reader.max.pending.tasks', 'remote.log.index.file.cache.total.size.bytes', 'remote.list.offsets.request.timeout.ms',
-  'remote.log.manager.copy.max.bytes.per.second', 'remote.log.manager.copy.quota.window.num', 'remote.log.manager.copy.quota.window.size.seconds',
-  'remote.log.manager.fetch.max.bytes.per.second', 'remote.log.manager.fetch.quota.window.num', 'remote.log.manager.fetch.quota.window.size.seconds',
-  'log.local.retention.ms', 'log.local.retention.bytes', 'log.remote.copy.lag.ms', 'log.remote.copy.lag.bytes',
-  // fetching
-  'fetch.max.bytes', 'max.incremental.fetch.session.cache.slots',
-  // groups and offsets
-  'offsets.topic.num.partitions', 'offsets.topic.replication.factor', 'offsets.topic.segment.bytes', 'offsets.topic.compression.codec',
-  'offset.metadata.max.bytes', 'offsets.commit.timeout.ms', 'offsets.retention.minutes',
-  'offsets.retention.check.interval.ms', 'group.initial.rebalance.delay.ms', 'group.min.session.timeout.ms', 'group.max.session.timeout.ms',
-  'group.max.size', 'group.consumer.max.size', 'group.consumer.assignors', 'group.consumer.migration.policy',
-  'group.consumer.session.timeout.ms', 'group.consumer.min.session.timeout.ms', 'group.consumer.max.session.timeout.ms',
-  'group.consumer.heartbeat.interval.ms', 'group.consumer.min.heartbeat.interval.ms', 'group.consumer.max.heartbeat.interval.ms',
-  'group.consumer.assignment.interval.ms', 'group.consumer.min.assignment.interval.ms', 'group.consumer.max.assignment.interval.ms',
-  'group.consumer.regex.refresh.interval.ms', 'producer.id.expiration.ms', 'producer.id.expiration.check.interval.ms', 'transaction.max.timeout.ms',
-  'transaction.abort.timed.out.transaction.cleanup.interval.ms', 'transaction.remove.expired.transaction.cleanup.interval.ms',
-  'transaction.state.log.num.partitions', 'transaction.state.log.replication.factor', 'transaction.state.log.min.isr',
-  'transaction.state.log.segment.bytes', 'transaction.partition.verification.enable', 'transactional.id.expiration.ms',
-  'add.partitions.to.txn.retry.backoff.ms', 'add.partitions.to.txn.retry.backoff.max.ms',
-  // share groups
-  'share.coordinator.state.topic.num.partitions', 'share.coordinator.state.topic.replication.factor', 'share.coordinator.state.topic.min.isr',
-  'share.coordinator.state.topic.segment.bytes', 'share.coordinator.state.topic.compression.codec', 'share.coordinator.state.topic.prune.interval.ms',
-  'share.coordinator.snapshot.update.records.per.snapshot', 'share.coordinator.cold.partition.snapshot.interval.ms', 'share.coordinator.write.timeout.ms',
-  'group.share.session.timeout.ms', 'group.share.min.session.timeout.ms', 'group.share.max.session.timeout.ms', 'group.share.heartbeat.interval.ms',
-  'group.share.min.heartbeat.interval.ms', 'group.share.max.heartbeat.interval.ms', 'group.share.max.size', 'group.share.assignors',
-  'group.share.assignment.interval.ms', 'group.share.min.assignment.interval.ms', 'group.share.max.assignment.interval.ms',
-  'group.share.initialize.retry.interval.ms', 'group.share.max.share.sessions', 'group.share.record.lock.duration.ms', 'group.share.min.record.lock.duration.ms',
-  'group.share.max.record.lock.duration.ms', 'group.share.delivery.count.limit', 'group.share.min.delivery.count.limit',
-  'group.share.max.delivery.count.limit', 'group.share.partition.max.record.locks', 'group.share.min.partition.max.record.locks',
-  'group.share.max.partition.max.record.locks', 'errors.deadletterqueue.topic.name.prefix', 'errors.deadletterqueue.auto.create.topics.enable',
-  // streams groups
-  'group.streams.session.timeout.ms', 'group.streams.min.session.timeout.ms', 'group.streams.max.session.timeout.ms',
-  'group.streams.heartbeat.interval.ms', 'group.streams.min.heartbeat.interval.ms', 'group.streams.max.heartbeat.interval.ms',
-  'group.streams.assignment.interval.ms', 'group.streams.min.assignment.interval.ms', 'group.streams.max.assignment.interval.ms',
-  'group.streams.max.size', 'group.streams.assignors', 'group.streams.initial.rebalance.delay.ms', 'group.streams.num.standby.replicas',
-  'group.streams.max.standby.replicas', 'group.streams.rack.aware.assignment.tags', 'group.streams.task.offset.interval.ms',
-  'group.streams.min.task.offset.interval.ms', 'group.streams.acceptable.recovery.lag',
-  // own
-  'millrace.log.level', 'millrace.log.json', 'metrics.port', 'metrics.host', 'confluent.schema.registry.url',
-]);
+type Reasons = Readonly<Record<string, string>>;
+
+const OFFLOAD = 'The coordinator has no thread of its own to keep free: it computes assignments on the event loop.';
+const NO_WARMUP = 'As in Apache Kafka 4.4.0, the assignor moves a task at once and assigns no warm-up tasks.';
+const PREALLOCATE = 'Node.js has no call that reserves blocks of a file. Setting its length, as Apache Kafka does, reserves none on Linux and macOS.';
+
+/** They tune threads, buffers and waiting lists of Apache Kafka, or select parts of the Java platform. Nobody misses their effect. */
+const notNeeded: Reasons = {
+  'background.threads': 'Background work runs in short steps on the event loop.',
+  'num.io.threads': 'The event loop handles all requests. `UV_THREADPOOL_SIZE` sets the number of threads for file calls.',
+  'num.network.threads': 'The event loop serves all sockets.',
+  'num.recovery.threads.per.data.dir': 'The event loop recovers the logs.',
+  'queued.max.requests': 'There is no queue between network threads and request threads: a request runs when it is read. `queued.max.request.bytes` limits the memory.',
+  'fetch.purgatory.purge.interval.requests': 'A waiting fetch is removed when it completes, so nothing is left to purge.',
+  'producer.purgatory.purge.interval.requests': 'There is no purgatory: a Produce request waits at its partitions for the high watermark.',
+  'delete.records.purgatory.purge.interval.requests': 'There is no purgatory that would keep completed DeleteRecords requests.',
+  'share.fetch.purgatory.purge.interval.requests': 'There is no purgatory that would keep completed share fetches.',
+  'controller.quorum.append.linger.ms': 'The leader appends each decision at once. Records that come during a sync share the next one.',
+  'controller.performance.sample.period.ms': 'The durations of all decisions are in the metric `EventQueueProcessingTimeMs`, not in the log.',
+  'internal.metadata.max.batch.size.in.bytes': 'The controller has no buffer that collects records: each decision is one batch.',
+  'offsets.load.buffer.size': 'The group coordinator loads its log in pieces that are sized to keep the event loop free.',
+  'transaction.state.log.load.buffer.size': 'The transaction coordinator loads its log in pieces that are sized to keep the event loop free.',
+  'share.coordinator.load.buffer.size': 'The share coordinator loads its log in pieces that are sized to keep the event loop free.',
+  'group.coordinator.threads': 'The group coordinator runs on the event loop.',
+  'group.coordinator.background.threads': 'Assignments and patterns are computed on the event loop.',
+  'group.coordinator.append.linger.ms': 'The group coordinator appends at once, and the log writes the appends of one turn of the event loop together.',
+  'group.coordinator.cached.buffer.max.bytes': 'The group coordinator keeps no buffer between its writes.',
+  'share.coordinator.threads': 'The share coordinator runs on the event loop.',
+  'share.coordinator.append.linger.ms': 'The share coordinator appends at once, and the log writes the appends of one turn of the event loop together.',
+  'share.coordinator.cached.buffer.max.bytes': 'The share coordinator keeps no buffer between its writes.',
+  'group.consumer.assignor.offload.enable': OFFLOAD,
+  'group.share.assignor.offload.enable': OFFLOAD,
+  'group.streams.assignor.offload.enable': OFFLOAD,
+  'group.streams.num.warmup.replicas': NO_WARMUP,
+  'group.streams.max.warmup.replicas': `It only limits \`streams.num.warmup.replicas\`. ${NO_WARMUP}`,
+  'remote.fetch.max.wait.ms': 'A fetch never waits for the remote store longer than its own `fetch.max.wait.ms`. The read goes on, and the next fetch gets the records.',
+  'remote.log.manager.thread.pool.size': 'Apache Kafka has replaced it with one setting for each kind of task. Those for copying and for expiration work.',
+  'remote.log.manager.follower.thread.pool.size': 'Followers only look up which segments are copied, and do that on the event loop.',
+  'remote.log.index.file.cache.ttl.ms': 'Indexes are cached in memory, not in files, and `remote.log.index.file.cache.total.size.bytes` limits them.',
+  'remote.log.storage.manager.class.path': 'A store is a module, which Node.js finds by its name.',
+  'remote.log.metadata.manager.class.path': 'The only manager is built in.',
+  'remote.log.metadata.manager.listener.name': 'The manager is a part of the broker and has no clients of its own. It reaches other brokers on `inter.broker.listener.name`.',
+  'remote.log.metadata.custom.metadata.max.bytes': 'A store cannot attach metadata to a segment.',
+  'ssl.protocol': 'It selects a context of the Java platform. `ssl.enabled.protocols` selects the versions of TLS.',
+  'ssl.keymanager.algorithm': 'OpenSSL gets the key of the key store without a key manager.',
+  'ssl.trustmanager.algorithm': 'OpenSSL always checks certificates by the rules of PKIX.',
+  'ssl.secure.random.implementation': 'OpenSSL uses its own random generator.',
+  'sasl.login.refresh.window.factor': 'No thread renews tokens. A login fetches a new one if most of the lifetime of the last one has passed.',
+  'sasl.login.refresh.window.jitter': 'Tokens are fetched by logins, not on a schedule that could need jitter.',
+  'sasl.login.refresh.min.period.seconds': 'Tokens are fetched by logins, not on a schedule that could be too frequent.',
+  'sasl.login.refresh.buffer.seconds': 'Each login checks the expiry of the token, so no renewal can come too late.',
+  'sasl.oauthbearer.scope.claim.name': 'Only plug-in classes could use the scope of a signed token. ACLs use its subject.',
+};
+
+/** Users may expect an effect, so the start warns of them. */
+const ignored: Reasons = {
+  'socket.send.buffer.bytes': 'Node.js has no call for SO_SNDBUF of TCP sockets. The system sizes the buffer, on Linux by `net.ipv4.tcp_wmem`.',
+  'socket.receive.buffer.bytes': 'Node.js has no call for SO_RCVBUF of TCP sockets. The system sizes the buffer, on Linux by `net.ipv4.tcp_rmem`.',
+  'replica.socket.receive.buffer.bytes': 'Node.js has no call for SO_RCVBUF of TCP sockets. On slow links, raise `num.replica.fetchers`.',
+  'log.preallocate': PREALLOCATE,
+  'transaction.two.phase.commit.enable': 'Two-phase commit needs InitProducerId v6, which is unstable in Apache Kafka 4.4.0. Its brokers do not offer that version either.',
+  'unstable.api.versions.enable': 'It exists for the tests of Apache Kafka. Millrace has only stable versions, because unstable ones can still change.',
+  'unstable.feature.versions.enable': 'It exists for the tests of Apache Kafka. Millrace has only the feature levels that 4.4.0 released.',
+  'group.share.assignors': 'Apache Kafka has one assignor, `simple`, which is always used. Other values name Java classes, which Node.js cannot load.',
+  'group.share.persister.class.name': 'Node.js cannot load Java classes. The state is always in `__share_group_state`.',
+  'group.share.dlq.manager.class.name': 'Node.js cannot load Java classes. The broker writes to dead-letter topics itself.',
+  'group.streams.topology.description.plugin.class': 'Node.js cannot load Java classes. Without such a class, Apache Kafka keeps no descriptions either.',
+  'metric.reporters': 'Node.js cannot load Java classes and has no JMX. Prometheus reads the metrics from `metrics.port`.',
+  'kafka.metrics.reporters': 'Node.js cannot load Java classes. These metrics are on `metrics.port` too.',
+  'kafka.metrics.polling.interval.secs': 'No reporter publishes metrics: Prometheus decides how often it reads them.',
+  'metrics.num.samples': 'Prometheus keeps the samples, and computes rates from the totals. The rates of the broker always use two samples.',
+  'metrics.sample.window.ms': 'A query in Prometheus chooses its own window. The rates of the broker always use samples of 30 seconds.',
+  'metrics.recording.level': 'The metrics of a broker have no levels here: all are always recorded.',
+};
+
+/** They ask for protection that the node cannot give. */
+const protective: Reasons = {
+  'principal.builder.class': 'Node.js cannot load Java classes. `ssl.principal.mapping.rules` maps certificates to names.',
+  'create.topic.policy.class.name': 'Node.js cannot load Java classes. ACLs decide who may create topics.',
+  'alter.config.policy.class.name': 'Node.js cannot load Java classes. ACLs decide who may change settings.',
+  'client.quota.callback.class': 'Node.js cannot load Java classes. Quotas of users and client IDs work.',
+  'security.providers': 'Providers are Java classes. Node.js uses OpenSSL.',
+  'ssl.provider': 'Providers are Java classes. For FIPS, start Node.js with `--enable-fips`.',
+  'ssl.engine.factory.class': 'Node.js cannot load Java classes. Changed key stores are read again without one.',
+  'sasl.client.callback.handler.class': 'Node.js cannot load Java classes. The credentials come from `sasl.jaas.config`.',
+  'sasl.login.class': 'Node.js cannot load Java classes. The logins for PLAIN, SCRAM and OAUTHBEARER are built in.',
+  'sasl.kerberos.service.name': 'Node.js has no GSSAPI, so the broker is not a Kerberos service.',
+  'sasl.kerberos.kinit.cmd': 'Node.js has no GSSAPI, so the broker could not use a ticket from kinit.',
+  'sasl.kerberos.min.time.before.relogin': 'Node.js has no GSSAPI, so there is no Kerberos login to repeat.',
+  'sasl.kerberos.ticket.renew.window.factor': 'Node.js has no GSSAPI, so there is no ticket to renew.',
+  'sasl.kerberos.ticket.renew.jitter': 'Node.js has no GSSAPI, so there is no ticket to renew.',
+  'sasl.kerberos.principal.to.local.rules': 'Node.js has no GSSAPI, so no client has a Kerberos principal.',
+};
+
+const reasonsByEffect = [['not-needed', notNeeded], ['ignored', ignored], ['protects', protective]] as const;
+
+/** Apache Kafka calls them dynamic. They work, but not completely as dynamic settings. */
+const dynamicLimits: Reasons = {
+  'config.providers': 'Variables in dynamic settings are not replaced, so that the permission to change settings does not allow reading files.',
+  'sasl.mechanism.inter.broker.protocol': 'Nodes log in with the value of the file, because after a mistake they could not receive the correction.',
+};
 
 /** These also work for one listener: `listener.name.internal.ssl.keystore.location`. */
 const effectiveForListeners: ReadonlySet<string> = new Set([
@@ -106,34 +128,14 @@ const effectiveForListeners: ReadonlySet<string> = new Set([
   'sasl.oauthbearer.assertion.claim.exp.seconds', 'sasl.oauthbearer.assertion.claim.nbf.seconds', 'sasl.oauthbearer.assertion.claim.jti.include',
 ]);
 
-/** They tune the threads, buffers and waiting lists of Apache Kafka, or select parts of the Java platform. */
-const notNeeded: ReadonlySet<string> = new Set([
-  'background.threads', 'num.io.threads', 'num.network.threads', 'num.recovery.threads.per.data.dir',
-  'fetch.purgatory.purge.interval.requests', 'producer.purgatory.purge.interval.requests', 'delete.records.purgatory.purge.interval.requests',
-  'share.fetch.purgatory.purge.interval.requests',
-  'offsets.load.buffer.size', 'transaction.state.log.load.buffer.size', 'share.coordinator.load.buffer.size',
-  'group.coordinator.threads', 'group.coordinator.background.threads', 'group.coordinator.append.linger.ms',
-  'group.coordinator.cached.buffer.max.bytes', 'share.coordinator.threads', 'share.coordinator.append.linger.ms',
-  'share.coordinator.cached.buffer.max.bytes',
-  'sasl.login.refresh.window.factor', 'sasl.login.refresh.window.jitter', 'sasl.login.refresh.min.period.seconds', 'sasl.login.refresh.buffer.seconds',
-  'sasl.oauthbearer.scope.claim.name',
-  'remote.log.manager.thread.pool.size', 'remote.log.manager.follower.thread.pool.size', 'remote.log.storage.manager.class.path',
-  'remote.log.metadata.manager.class.path', 'remote.log.metadata.custom.metadata.max.bytes', 'remote.fetch.max.wait.ms',
-  'ssl.protocol', 'ssl.keymanager.algorithm', 'ssl.trustmanager.algorithm', 'ssl.secure.random.implementation',
-]);
-
-const protective: ReadonlySet<string> = new Set([
-  'principal.builder.class', 'security.providers',
-  'create.topic.policy.class.name', 'alter.config.policy.class.name', 'client.quota.callback.class',
-]);
-
 /** Works for unknown settings too, because unknown protection must also stop the start. */
 export function brokerSettingEffect(name: string): Effect {
   const base = withoutListenerPrefix(name);
   if (effectiveForListeners.has(base)) return 'yes';
-  if (notNeeded.has(base)) return 'not-needed';
-  if (effective.has(name)) return 'yes';
-  return protective.has(base) || /^(ssl|sasl|authorizer)\./.test(base) ? 'protects' : 'none-yet';
+  const found = reasonsByEffect.find(([, reasons]) => Object.hasOwn(reasons, base));
+  if (found !== undefined) return found[0];
+  if (brokerTable.has(name)) return 'yes';
+  return /^(ssl|sasl|authorizer)\./.test(base) ? 'protects' : 'ignored';
 }
 
 /** Removes the listener from `listener.name.internal.ssl.key.password` or `listener.name.internal.plain.sasl.jaas.config`. */
@@ -141,32 +143,22 @@ export function withoutListenerPrefix(name: string): string {
   return name.replace(/^listener\.name\.[^.]+\.(?:[^.]+\.(?=sasl\.|connections\.max\.reauth\.))?/, '');
 }
 
-const effectiveForTopics: ReadonlySet<string> = new Set([
-  'compression.type', 'file.delete.delay.ms', 'flush.messages', 'flush.ms', 'index.interval.bytes', 'max.decompressed.message.bytes', 'max.message.bytes',
-  'message.timestamp.after.max.ms', 'message.timestamp.before.max.ms', 'message.timestamp.type', 'min.insync.replicas', 'retention.bytes',
-  'retention.ms', 'segment.bytes', 'segment.index.bytes', 'segment.jitter.ms', 'segment.ms', 'cleanup.policy',
-  'delete.retention.ms', 'max.compaction.lag.ms', 'min.cleanable.dirty.ratio', 'min.compaction.lag.ms',
-  'leader.replication.throttled.replicas', 'follower.replication.throttled.replicas', 'unclean.leader.election.enable',
-  'errors.deadletterqueue.group.enable',
-  'remote.storage.enable', 'local.retention.ms', 'local.retention.bytes', 'remote.log.copy.disable', 'remote.log.delete.on.disable',
-  'remote.copy.lag.ms', 'remote.copy.lag.bytes',
-  'confluent.key.schema.validation', 'confluent.key.subject.name.strategy', 'confluent.value.schema.validation', 'confluent.value.subject.name.strategy',
-]);
+const ofTopicsAndGroups: Reasons = {
+  preallocate: PREALLOCATE,
+  'consumer.assignor.offload.enable': OFFLOAD,
+  'share.assignor.offload.enable': OFFLOAD,
+  'streams.assignor.offload.enable': OFFLOAD,
+  'streams.num.warmup.replicas': NO_WARMUP,
+};
 
-export function topicSettingEffect(name: string): Effect {
-  return effectiveForTopics.has(name) ? 'yes' : 'none-yet';
+/** Why a setting of brokers, topics or groups has no effect; null if it works. */
+function whyNoEffect(name: string): string | null {
+  return [notNeeded, ignored, protective, ofTopicsAndGroups].find((reasons) => Object.hasOwn(reasons, name))?.[name] ?? null;
 }
 
-const effectiveForGroups: ReadonlySet<string> = new Set([
-  'consumer.assignment.interval.ms', 'consumer.heartbeat.interval.ms', 'consumer.session.timeout.ms',
-  'errors.deadletterqueue.copy.record.enable', 'errors.deadletterqueue.topic.name',
-  'share.assignment.interval.ms', 'share.auto.offset.reset', 'share.delivery.count.limit', 'share.heartbeat.interval.ms', 'share.isolation.level',
-  'share.partition.max.record.locks', 'share.record.lock.duration.ms', 'share.renew.acknowledge.enable', 'share.session.timeout.ms',
-  'streams.acceptable.recovery.lag', 'streams.assignment.interval.ms', 'streams.assignor.name', 'streams.heartbeat.interval.ms',
-  'streams.initial.rebalance.delay.ms', 'streams.num.standby.replicas', 'streams.rack.aware.assignment.tags', 'streams.session.timeout.ms',
-  'streams.task.offset.interval.ms',
-]);
-
-export function groupSettingEffect(name: string): Effect {
-  return effectiveForGroups.has(name) ? 'yes' : 'none-yet';
+/** The column *effect* of docs/configuration.md. */
+export function effectText(name: string): string {
+  const reason = whyNoEffect(name);
+  if (reason === null) return Object.hasOwn(dynamicLimits, name) ? `yes. ${dynamicLimits[name]}` : 'yes';
+  return `${Object.hasOwn(protective, name) ? '**stops the start.**' : '**none.**'} ${reason}`;
 }

@@ -15,7 +15,7 @@ export const groupCoordinatorSettings: readonly Setting[] = [
   { name: 'group.min.session.timeout.ms', type: 'INT', default: '6000', importance: 'MEDIUM', update: 'read-only', doc: 'The minimum session timeout that a member of a classic group may request.' },
   { name: 'group.max.session.timeout.ms', type: 'INT', default: '1800000', importance: 'MEDIUM', update: 'read-only', doc: 'The maximum session timeout that a member of a classic group may request.' },
   { name: 'group.max.size', type: 'INT', default: '2147483647', check: '[1,...]', importance: 'MEDIUM', update: 'read-only', doc: 'The maximum number of members of a classic group.' },
-  { name: 'group.coordinator.threads', type: 'INT', default: '4', check: '[1,...]', importance: 'HIGH', update: 'read-only', doc: 'Threads of the group coordinator in Apache Kafka. Millrace runs it on one event loop.' },
+  { name: 'group.coordinator.threads', type: 'INT', default: '4', check: '[1,...]', importance: 'HIGH', update: 'read-only', doc: 'Threads of the group coordinator in Apache Kafka.' },
   { name: 'group.coordinator.background.threads', type: 'INT', default: '2', check: '[1,...]', importance: 'HIGH', update: 'read-only', doc: 'Threads for assignments and other long work of the group coordinator in Apache Kafka.' },
   { name: 'group.coordinator.append.linger.ms', type: 'INT', default: '-1', check: '[-1,...]', importance: 'MEDIUM', update: 'read-only', doc: 'How long the group coordinator collects records before it writes them; -1 adapts to the load.' },
   { name: 'group.coordinator.cached.buffer.max.bytes', type: 'INT', default: '1048588', check: '[524288,...]', importance: 'MEDIUM', update: 'cluster-wide', doc: 'The maximum size of a write buffer that the group coordinator keeps for reuse.' },

@@ -30,7 +30,7 @@ export const logSettings: readonly Setting[] = [
   { name: 'log.message.timestamp.after.max.ms', type: 'LONG', default: '3600000', check: '[0,...]', importance: 'MEDIUM', update: 'cluster-wide', doc: 'How far the timestamp of a record may be in the future.' },
   { name: 'log.initial.task.delay.ms', type: 'LONG', default: '30000', check: '[0,...]', importance: 'LOW', update: 'read-only', internal: true, doc: 'How long after the start background work on logs begins. If it is not set, each task first runs after its own interval.' },
   { name: 'log.dir.failure.timeout.ms', type: 'LONG', default: '30000', check: '[1,...]', importance: 'LOW', update: 'read-only', doc: 'The broker stops if it cannot report a failed log directory to the controller within this time.' },
-  { name: 'num.recovery.threads.per.data.dir', type: 'INT', default: '2', check: '[1,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'Recovery threads per log directory in Apache Kafka. Millrace recovers logs on one event loop.' },
+  { name: 'num.recovery.threads.per.data.dir', type: 'INT', default: '2', check: '[1,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'Recovery threads per log directory in Apache Kafka.' },
   { name: 'log.cleaner.enable', type: 'BOOLEAN', default: 'true', importance: 'MEDIUM', update: 'read-only', doc: 'Whether the log cleaner runs. Deprecated; leave it true.' },
   { name: 'log.cleaner.threads', type: 'INT', default: '1', check: '[0,...]', importance: 'MEDIUM', update: 'cluster-wide', doc: 'The number of concurrent compactions.' },
   { name: 'log.cleaner.backoff.ms', type: 'LONG', default: '15000', check: '[0,...]', importance: 'MEDIUM', update: 'cluster-wide', doc: 'How long the cleaner sleeps if there is nothing to clean.' },

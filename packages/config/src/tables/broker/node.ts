@@ -15,7 +15,7 @@ export const nodeSettings: readonly Setting[] = [
   { name: 'unstable.api.versions.enable', type: 'BOOLEAN', default: 'false', importance: 'HIGH', update: 'read-only', internal: true, doc: 'Whether unstable API versions are supported. For tests only.' },
   { name: 'unstable.feature.versions.enable', type: 'BOOLEAN', default: 'false', importance: 'HIGH', update: 'read-only', internal: true, doc: 'Whether unstable feature levels can be used. For tests only.' },
   { name: 'config.providers', type: 'LIST', default: '', importance: 'LOW', update: 'cluster-wide', doc: 'Plug-ins that provide values of settings.' },
-  { name: 'background.threads', type: 'INT', default: '10', check: '[1,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'Threads for background work in Apache Kafka. Millrace has one event loop and needs none.' },
-  { name: 'num.io.threads', type: 'INT', default: '8', check: '[1,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'Threads that handle requests in Apache Kafka. Millrace handles them on one event loop.' },
-  { name: 'num.network.threads', type: 'INT', default: '3', check: '[1,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'Network threads per listener in Apache Kafka. Millrace has one event loop.' },
+  { name: 'background.threads', type: 'INT', default: '10', check: '[1,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'Threads for background work in Apache Kafka.' },
+  { name: 'num.io.threads', type: 'INT', default: '8', check: '[1,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'Threads that handle requests in Apache Kafka.' },
+  { name: 'num.network.threads', type: 'INT', default: '3', check: '[1,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'Network threads per listener in Apache Kafka.' },
 ];
