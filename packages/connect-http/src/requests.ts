@@ -132,9 +132,18 @@ export class Requests {
   }
 
   async #fetch({ url, method, body, contentType = null }: Request, login: Readonly<Record<string, string>>): Promise<string> {
-    const { options, signal } = this.#context;
+    const { options, signal, platform } = this.#context;
     const headers = { ...this.#headers, ...login, ...(contentType !== null && { 'content-type': contentType }) };
     const what = `${method} ${withoutQuery(url)}`;
+    // Not AbortSignal.any: in Node.js 20 it loses a time-out to the garbage collector, and the signal of the task grows with each request.
+    const request = new AbortController();
+    const stop = (): void => request.abort(signal.reason);
+    const seconds = options['http.timeout'];
+    const deadline = platform.timers.schedule(seconds * 1_000, () =>
+      request.abort(new Error(`no response within http.timeout=${seconds} seconds`)),
+    );
+    signal.addEventListener('abort', stop);
+    if (signal.aborted) stop();
     let response: Response;
     let text: string;
     try {
@@ -143,13 +152,16 @@ export class Requests {
         headers,
         // After a redirect, a POST could become a GET without its body.
         redirect: method === 'GET' ? 'follow' : 'manual',
-        signal: AbortSignal.any([signal, AbortSignal.timeout(options['http.timeout'] * 1_000)]),
+        signal: request.signal,
         ...(body !== undefined && { body }),
       });
       text = await response.text();
     } catch (error) {
       const { message, cause } = error as Error;
       return this.#later(`${what}: ${cause instanceof Error ? cause.message : message}`, null);
+    } finally {
+      deadline.cancel();
+      signal.removeEventListener('abort', stop);
     }
     if (response.ok) return text;
     const problem = `${what} returned ${response.status}: ${text.slice(0, MAX_SHOWN)}`;

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import {
   readOptions,
   schemaOf,
@@ -81,6 +83,13 @@ test('the sink sends each record as JSON', async () => {
     ['POST /', 'plain text'],
   ]);
   expect(received[0]!.headers).toMatchObject({ 'content-type': 'application/json', 'x-shop': 'north', authorization: 'Bearer a' });
+});
+
+test('http.timeout ends a request without a response, also after a garbage collection', async () => {
+  setFlagsFromString('--expose-gc');
+  server.removeAllListeners('request').on('request', () => void runInNewContext('gc()'));
+  const { sink } = await open({ 'http.timeout': '1' });
+  await expect(sink.put([record('lost')])).rejects.toThrow('no response within http.timeout=1 seconds');
 });
 
 test('the sink sends batches', async () => {
