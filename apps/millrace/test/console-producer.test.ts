@@ -1,3 +1,5 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { producerTable } from '@millrace/config';
 import { describe, expect, test } from 'vitest';
 import { clientOptions, clientSettings } from '../src/client-settings.js';
@@ -41,6 +43,18 @@ async function produce(args: readonly string[], input: FakeIoOptions, producer =
 const reader = (...properties: string[]): string[] => properties.flatMap((property) => ['--reader-property', property]);
 
 describe('kafka-console-producer', () => {
+  test('does not keep the lines that it has sent', async () => {
+    setFlagsFromString('--expose-gc');
+    const heaps: number[] = [];
+    const send: ProducerPort['send'] = (_topic, { value }) => {
+      if (value === 'measure') heaps.push((runInNewContext('gc()'), process.memoryUsage().heapUsed));
+      return Promise.resolve();
+    };
+    const lines = Array<string>(400).fill(`${'x'.repeat(100_000)}\n`);
+    await produce([], { input: ['measure\n', ...lines, 'measure\n'] }, { ...fakeProducer(), send });
+    expect(heaps[1]! - heaps[0]!).toBeLessThan(20_000_000);
+  });
+
   test('sends each line as a value, even if the last one has no line end, and flushes', async () => {
     const { code, producer } = await produce([], { input: ['one\ntw', 'o\r\n\nlast'] });
     expect(code).toBe(0);

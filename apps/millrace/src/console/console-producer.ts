@@ -64,14 +64,23 @@ export async function produceLines(
   let number = 0;
   let wrongLine: unknown = null;
   const prompt = (): void => void (io.isTerminal && io.write('>'));
-  let release = (): void => {};
-  const stopped = new Promise<null>((resolve) => {
-    release = io.onInterrupt(() => resolve(null));
+  let isStopped = false;
+  let wake = (): void => {};
+  const release = io.onInterrupt(() => {
+    isStopped = true;
+    wake();
   });
+  // A race with one promise for Ctrl-C would keep every line in memory until that promise settles.
+  const unlessStopped = <T>(work: Promise<T>): Promise<T | null> =>
+    new Promise((resolve, reject) => {
+      wake = () => resolve(null);
+      if (isStopped) wake();
+      work.then(resolve, reject);
+    });
   const lines = linesOf(io.input);
   prompt();
   for (;;) {
-    const next = await Promise.race([lines.next(), stopped]);
+    const next = await unlessStopped(lines.next());
     // Ctrl-C leaves the cursor behind the prompt.
     if (next === null && io.isTerminal) io.out('');
     if (next === null || next.done) break;
@@ -86,8 +95,8 @@ export async function produceLines(
     });
     pending.add(sent);
     void sent.then(() => pending.delete(sent));
-    if (options.sync) await Promise.race([sent, stopped]);
-    else if (pending.size >= MAX_UNACKNOWLEDGED) await Promise.race([...pending, stopped]);
+    if (options.sync) await unlessStopped(sent);
+    else if (pending.size >= MAX_UNACKNOWLEDGED) await unlessStopped(Promise.race(pending));
     // With --sync, later records would overtake the one that failed.
     if (options.sync && failures > 0) break;
     prompt();
