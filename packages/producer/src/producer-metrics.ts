@@ -111,6 +111,11 @@ export class ProducerMetrics {
     this.#topic(topic).failed.record(records);
   }
 
+  /** Removes the metrics of a topic that is no longer used. */
+  forget(topic: string): void {
+    if (this.#byTopic.delete(topic)) this.#metrics.remove('producer-topic-metrics', { topic });
+  }
+
   split(): void {
     this.#splits.record(1);
   }

@@ -107,7 +107,11 @@ export class Producer<K = Data, V = Data> {
       },
     });
     this.#partitioner = options.partitioner;
-    metadata.isUnused = (topic) => this.#isUnused(topic);
+    metadata.isUnused = (topic) => {
+      const isUnused = this.#isUnused(topic);
+      if (isUnused) this.#metrics.forget(topic);
+      return isUnused;
+    };
     metadata.onUpdate((view) => this.#onMetadata(view));
     this.#codecReady = ensureCodec(codec.id);
     this.#codecReady.catch(() => {}); // the first `send` awaits it and fails

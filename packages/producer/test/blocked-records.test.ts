@@ -75,7 +75,7 @@ test('fails a record for a missing partition after maxBlockMs without delaying o
   });
 });
 
-test('stops refreshing a topic that was unused for metadataMaxIdleMs', async () => {
+test('drops the metadata and the metrics of a topic that was unused for metadataMaxIdleMs', async () => {
   const world = new ProducerWorld(44);
   world.broker.topics.set('busy', { topicId: 'CCCCCCCCCCCCCCCCCCCCCA', leaderEpochs: [0] });
   const refreshes: { atMs: number; names: string[] }[] = [];
@@ -96,9 +96,13 @@ test('stops refreshing a topic that was unused for metadataMaxIdleMs', async () 
       refreshes.filter(({ atMs }) => atMs >= fromMs && atMs < toMs).map(({ names }) => names.includes('t'));
     expect(new Set(includesTopic(0, 9_000))).toEqual(new Set([true]));
     expect(new Set(includesTopic(12_000, 20_000))).toEqual(new Set([false]));
+    const { metrics } = world.simulation.node('client').platform;
+    const measured = () => new Set(metrics.snapshot().flatMap(({ name }) => /,topic=(\w+)/.exec(name)?.[1] ?? []));
+    expect(measured()).toEqual(new Set(['busy']));
     // The topic keeps its sequences, or the broker would refuse the record.
     expect(await producer.send({ topic: 't', value: 'twice' })).toMatchObject({ offset: expect.any(Number) });
     expect(refreshes.at(-1)!.names).toContain('t');
+    expect(measured()).toEqual(new Set(['busy', 't']));
     await producer.close();
   });
   expect(world.logs[0]!.values.filter((value) => value !== 'x')).toEqual(['once', 'twice']);
