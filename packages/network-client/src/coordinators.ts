@@ -17,6 +17,9 @@ const findCoordinator: Api<FindCoordinatorRequest, FindCoordinatorResponse> = ap
   keepsBytes: false,
 });
 
+/** An admin client that runs for months, as that of the console does, sees any number of groups. */
+export const MAX_COORDINATORS = 10_000;
+
 /** Sends a request to any broker. */
 export type SendToAny = <Request, Response>(api: Api<Request, Response>, message: Versioned<Request>) => Promise<Decoded<Response>>;
 
@@ -46,6 +49,7 @@ export class Coordinators {
     }
     const node: BrokerNode = { nodeId: found.nodeId, host: found.host, port: found.port, rack: null };
     this.#known.set(`${type} ${key}`, node);
+    if (this.#known.size > MAX_COORDINATORS) this.#known.delete(this.#known.keys().next().value!);
     return node;
   }
 
