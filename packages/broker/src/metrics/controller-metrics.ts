@@ -1,5 +1,5 @@
 /** Kafka's metrics of a controller: the state of the cluster, elections of leaders that were not in sync, and the brokers. */
-import type { BrokerRegistration, MetadataUpdate } from '@millrace/metadata';
+import { RECOVERING, type BrokerRegistration, type MetadataUpdate } from '@millrace/metadata';
 import type { Meter, Metrics } from '@millrace/platform';
 import type { ActiveController } from '../metadata/active-controller.js';
 import type { BrokerServices } from '../node/broker-services.js';
@@ -54,10 +54,12 @@ export class ControllerMetrics {
   update({ changes }: MetadataUpdate): void {
     this.#followBrokers();
     for (const { before, after } of changes.topics.changed) {
-      for (const [index, { leader }] of after.partitions.entries()) {
+      for (const [index, { leader, leaderRecoveryState }] of after.partitions.entries()) {
         const old = before.partitions[index];
         if (old === undefined || leader < 0 || leader === old.leader || old.isr.includes(leader)) continue;
-        (old.eligibleLeaderReplicas.includes(leader) ? this.#eligible : this.#unclean).mark();
+        // A reassignment, or an update with several changes, can make a replica in sync and the leader at once. That election is clean.
+        if (leaderRecoveryState === RECOVERING) this.#unclean.mark();
+        else if (old.eligibleLeaderReplicas.includes(leader)) this.#eligible.mark();
       }
     }
   }

@@ -6,6 +6,7 @@ import { alterPartitionReassignments, deleteTopics, findCoordinator, metadata, o
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, withBroker, type Story } from '../story.js';
 
+const UNCLEAN_ELECTIONS = 'kafka.controller:type=ControllerStats,name=UncleanLeaderElectionsPerSec Count';
 const read = (story: Story) =>
   new Map(story.host.platform.metrics.snapshot().map(({ name, attribute, value }) => [`${name} ${attribute}`, value]));
 const traffic = (name: string) => `kafka.server:type=BrokerTopicMetrics,name=${name} Count`;
@@ -91,7 +92,41 @@ test('shows the replicas of each partition, what followers fetch, and elections'
     story.crash(follower);
     await story.until(() => partitionOn(leader)[1] === 2);
     expect(partitionOn(leader)).toEqual([3, 2, 1, 0, 1, 0]);
-    expect(valueOn(story, leader, 'kafka.controller:type=ControllerStats,name=UncleanLeaderElectionsPerSec Count')).toBe(0);
+    expect(valueOn(story, leader, UNCLEAN_ELECTIONS)).toBe(0);
+  }));
+
+test('counts no unclean election for a reassignment, also on a node that learns of it late', () =>
+  tellCluster(3, {}, async (story) => {
+    await story.createTopic('t', 1, 3);
+    const controller = story.node(1).node.quorum.leaderId;
+    const [late = -1, other = -1] = [1, 2, 3].filter((id) => id !== controller);
+    const replicasOn = (id: number) => story.node(id).node.image.topicByName('t')!.partitions[0]!.replicas.join();
+    const moveTo = async (id: number, witness: number): Promise<void> => {
+      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [id] }] }];
+      await story.ask(controller, alterPartitionReassignments, { timeoutMs: 10_000, topics });
+      await story.until(() => replicasOn(witness) === String(id));
+    };
+    await moveTo(other, late);
+    for (const id of [controller, other]) story.simulation.network.partition(`n${late}`, `n${id}`);
+    // The new leader joins the in-sync replicas first, and the late node does not see that step.
+    await moveTo(controller, other);
+    story.simulation.network.heal();
+    await story.until(() => replicasOn(late) === String(controller));
+    expect([1, 2, 3].map((id) => valueOn(story, id, UNCLEAN_ELECTIONS))).toEqual([0, 0, 0]);
+  }));
+
+test('counts an unclean election', () =>
+  tellCluster(3, { 'min.insync.replicas': '1' }, async (story) => {
+    await story.createTopic('t', 1, 2, { 'unclean.leader.election.enable': 'true' });
+    const [leader = -1, follower = -1] = story.node(1).node.image.topicByName('t')!.partitions[0]!.replicas;
+    const witness = [1, 2, 3].find((id) => id !== leader && id !== follower)!;
+    const partition = () => story.node(witness).node.image.topicByName('t')!.partitions[0]!;
+    await story.stop(follower);
+    await story.until(() => partition().isr.length === 1);
+    story.crash(leader);
+    await story.restart(follower);
+    await story.until(() => partition().leader === follower);
+    expect(valueOn(story, witness, UNCLEAN_ELECTIONS)).toBe(1);
   }));
 
 test('shows the quorum and the groups', () =>
