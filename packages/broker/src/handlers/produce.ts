@@ -1,5 +1,5 @@
 /** Produce (KIP-98, KIP-110, KIP-467, KIP-516): appends one batch per partition, and responds as `acks` requires. */
-import { ErrorCode, ZERO_UUID, type Decoded } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID, ZSTD, type Decoded } from '@millrace/protocol';
 import {
   produceRequest,
   produceResponse,
@@ -23,7 +23,6 @@ import type { Partition } from '../replication/partition.js';
 import { type AnyHandler, CloseConnection, handler, type RequestContext } from './handler.js';
 import { FIRST_VERSION_THAT_ADDS, hasTransactional, unverified } from './transactional-batches.js';
 
-const ZSTD = 4;
 const FIRST_VERSION_WITH_ABORTABLE = 11;
 const FIRST_VERSION_WITH_LEADERS = 10;
 /** acks=all */
