@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { inTurns, type Target } from '../src/macro/target.js';
 import { planOf } from '../src/plan.js';
 import { allParts } from '../src/arguments.js';
-import { full, quick } from '../src/profile.js';
+import { compared, full, quick } from '../src/profile.js';
 import { ratioChart } from '../src/chart.js';
 import { brokersTable, failures, ratios } from '../src/report.js';
 import { lowestLimit, row, type Row } from '../src/rows.js';
@@ -87,10 +87,10 @@ describe('the plan', () => {
   const seconds = (profile: typeof full, targets: number): number =>
     planOf(allParts, profile, targets).reduce((sum, { estimatedMs }) => sum + estimatedMs, 0) / 1000;
 
-  test('takes about a minute with --quick, and less than ten with a second broker', () => {
+  test('takes about a minute with --quick, and less than a quarter of an hour with a second broker', () => {
     expect(seconds(quick, 1)).toBeLessThan(75);
     expect(seconds(full, 1)).toBeLessThan(300);
-    expect(seconds(full, 2)).toBeLessThan(600);
+    expect(seconds(compared, 2)).toBeLessThan(900);
   });
 
   test('lists only the selected parts and takes longer with a second broker', () => {
