@@ -7,7 +7,7 @@ import type { Clock } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { type AppendOptions, type AppendResult, type CheckedBatch, type Log, OffsetWaiters } from '@millrace/storage';
 import { isInternalTopic } from '../metadata/internal-topics.js';
-import { InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
+import { type FollowerProgress, InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
 import type { IsrChange } from './isr-changes.js';
 
 /** Is called when a reader may find more than before, or when the role of the partition has changed. */
@@ -36,6 +36,8 @@ const failedLog: AppendResult = {
   recordErrors: [],
 };
 const NO_LEADER = -1;
+/** A follower that has not fetched for this long may be dead, although the controller has not fenced it yet. */
+const SILENT_FOLLOWER_MS = 2000;
 
 export class Partition {
   readonly topic: string;
@@ -374,8 +376,10 @@ export class Partition {
     const { clock, maxLagMs, nodeId } = this.#node;
     if (replicas === null || replicas.hasPendingChange || replicas.isr.length <= this.#minIsr(replicas)) return;
     if (this.log.highWatermark < this.#ownOffset || clock.monotonic() - this.#handedOverMs < maxLagMs) return;
-    this.#handedOverMs = clock.monotonic();
     const others = replicas.isr.filter((id) => id !== nodeId);
+    // A dead successor would take the partition offline, and after a power failure it may lack acknowledged records.
+    if (others.some((id) => isSilent(replicas.follower(id), clock.monotonic()))) return;
+    this.#handedOverMs = clock.monotonic();
     this.#requestIsr(replicas, others);
   }
 
@@ -419,4 +423,8 @@ export class Partition {
     this.#committedWaiters.fail(-1, ErrorCode.KAFKA_STORAGE_ERROR);
     this.#writtenWaiters.fail(-1, ErrorCode.KAFKA_STORAGE_ERROR);
   }
+}
+
+function isSilent(follower: FollowerProgress | undefined, now: number): boolean {
+  return follower === undefined || follower.lastFetchMs < 0 || now - follower.lastFetchMs > SILENT_FOLLOWER_MS;
 }

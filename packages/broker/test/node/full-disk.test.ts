@@ -243,6 +243,7 @@ describe('in a cluster', () => {
   test('a leader hands the partition over', () =>
     tellCluster(3, {}, async (story) => {
       const [full] = await withFullDisk(story, 'leader');
+      await story.wait(10_000);
       const retried = () => batch(['b'], { producerId: 1, producerEpoch: 0, baseSequence: 0 });
       for (let count = 0; count < 2; count++)
         expect(await story.produceTo(full, 't', retried())).toMatchObject({ errorCode: KAFKA_STORAGE_ERROR });
@@ -252,6 +253,24 @@ describe('in a cluster', () => {
       expect(await story.produceTo(next, 't', retried())).toMatchObject({ errorCode: NONE, baseOffset: 1 });
       expect(await story.produceTo(next, 't', batch(['c']))).toMatchObject({ errorCode: NONE, baseOffset: 2 });
       await untilEqual(story, ['0:a', '1:b', '2:c']);
+    }));
+
+  test('a leader stays if an in-sync replica has stopped fetching', () =>
+    tellCluster(3, { 'min.insync.replicas': '1' }, async (story) => {
+      await story.createTopic('t', 1, 2);
+      const full = await story.leaderOf('t');
+      await story.produceTo(full, 't', batch(['a']));
+      const replica = story.replica(full, 't');
+      const dead = replica.replicas!.isr.find((id) => id !== full)!;
+      story.crash(dead, { powerLost: true });
+      await story.wait(3_000);
+      for (let count = 0; count < 1000; count++) story.member(full).host.disk.failNext('write', 'ENOSPC', '/data/t-0/0');
+      for (const value of ['b', 'refused']) await story.produceTo(full, 't', batch([value]));
+      await story.wait(20_000);
+      expect(await story.leaderOf('t')).toBe(full);
+      await story.restart(dead);
+      await story.wait(2_000);
+      expect(valuesIn((await story.fetchFrom(full, 't')).records)).toEqual(['0:a']);
     }));
 
   test('a leader stays if the others are too few for acks=all', () =>
