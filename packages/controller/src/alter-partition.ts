@@ -17,7 +17,7 @@ import type {
   AlterPartitionResponse,
   AlterPartitionResponsePartitionData,
 } from '@millrace/protocol/messages/alter-partition';
-import { type ControllerState, isActive, uncleanElectionEnabled } from './controller-state.js';
+import { type ControllerState, hasOnlineDirectory, isActive, uncleanElectionEnabled } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';
 import { partitionChange } from './partition-change.js';
 
@@ -87,6 +87,9 @@ function refuse(
   if (!isSubset || !(isr.includes(partition.leader) || isHandOver)) return ErrorCode.INVALID_REQUEST;
   const recovering = (request.leaderRecoveryState ?? RECOVERED) === RECOVERING;
   if (recovering && (isr.length > 1 || partition.leaderRecoveryState === RECOVERED)) return ErrorCode.INVALID_REQUEST;
+  // Without a successor, the partition would get no leader or an unclean one.
+  const isOnline = (id: number): boolean => hasOnlineDirectory(state.image, id, partition.directories[partition.replicas.indexOf(id)]);
+  if (!isr.includes(partition.leader) && !isr.some(isOnline)) return ErrorCode.INELIGIBLE_REPLICA;
   return isr.every((id) => isActive(state.image, id) && epochMatches(state, id, request)) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;
 }
 

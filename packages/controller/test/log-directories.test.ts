@@ -76,6 +76,21 @@ test('the leadership moves when a replica is reported in a directory that has fa
   expect(one.partition('orders')).toMatchObject({ leader: 2, isr: [2], directories: [second, directoryOf(2)] });
 });
 
+test('a leader cannot hand its partition over to a replica in a failed directory', () => {
+  const one = cluster();
+  one.apply(assign(one, second));
+  heartbeat(one, { offlineLogDirs: [second] });
+  const alter = (newIsr: number[]) => {
+    const { leaderEpoch, partitionEpoch } = one.controller.image.topicByName('orders')!.partitions[0]!;
+    const topics = [{ topicId: topicId(one), partitions: [{ partitionIndex: 0, leaderEpoch, partitionEpoch, newIsr }] }];
+    return one.apply(one.controller.alterPartition({ brokerId: 2, brokerEpoch: one.controller.image.brokers.get(2)!.epoch, topics }));
+  };
+  // The replica had caught up just before its directory failed.
+  alter([2, 1]);
+  expect(alter([1]).response.topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA);
+  expect(one.partition('orders')).toMatchObject({ leader: 2, isr: [2, 1] });
+});
+
 test('a replica in a failed directory is not elected', () => {
   const one = cluster();
   one.apply(assign(one, second));
