@@ -15,6 +15,7 @@ export function missingProtection(config: BrokerConfig): ConfigProblem[] {
 /** Why a node would ignore the protection that this new dynamic setting asks for; null if it would not. */
 export function dynamicProtectionProblem(name: string, text: string): string | null {
   if (!isSupported(name, text)) return `${name}: this protection is not supported yet`;
+  if (hasIgnoredCapitals(name)) return capitalsReason(name);
   const base = withoutListenerPrefix(name);
   const isFixed = base !== name && /^(sasl|connections\.max\.reauth)\./.test(base) && brokerTable.get(base)?.update === 'read-only';
   return isFixed ? `Cannot update these configs dynamically: [${name}]` : null;
@@ -40,13 +41,21 @@ function protectiveSettings(config: BrokerConfig): ConfigProblem[] {
   return problems;
 }
 
-/** Apache Kafka ignores `listener.name.SSL.ssl.client.auth=required`, and lets everybody in. */
 function misspelledListeners({ layers }: BrokerConfig): ConfigProblem[] {
   return [...layers.static].flatMap(([name, { origin }]) => {
-    const base = withoutListenerPrefix(name);
-    if (base === name || !/^(ssl|sasl|connections\.max\.reauth)\./.test(base) || layers.static.has(name.toLowerCase())) return [];
-    return [{ name, value: null, reason: `${name} would have no effect: write it as ${name.toLowerCase()}`, allowed: null, origin }];
+    if (!hasIgnoredCapitals(name) || layers.static.has(name.toLowerCase())) return [];
+    return [{ name, value: null, reason: capitalsReason(name), allowed: null, origin }];
   });
+}
+
+/** Apache Kafka ignores `listener.name.SSL.ssl.client.auth=required`, and lets everybody in. */
+function hasIgnoredCapitals(name: string): boolean {
+  const base = withoutListenerPrefix(name);
+  return base !== name && name !== name.toLowerCase() && /^(ssl|sasl|connections\.max\.reauth)\./.test(base);
+}
+
+function capitalsReason(name: string): string {
+  return `${name} would have no effect: write it as ${name.toLowerCase()}`;
 }
 
 function isDefault(name: string, text: string): boolean {

@@ -57,7 +57,9 @@ export async function alterConfigs(
     const result = results[index]!;
     return result === null ? [] : [{ ...result, resourceType, resourceName }];
   });
-  const resources = request.resources.filter((_, index) => results[index] === null);
+  const resources = request.resources
+    .filter((_, index) => results[index] === null)
+    .map((resource) => (isOnBroker ? withWholeListeners(node, resource) : resource));
   // Log levels are needed most while the cluster has no controller.
   if (resources.length === 0) return { throttleTimeMs: 0, responses: own };
   const response = await toController({ ...request, resources });
@@ -79,6 +81,17 @@ function brokerRefusal(node: BrokerServices, { resourceName, configs }: Resource
   }
   const problem = dynamicListenersProblem({ ...broker.layers, dynamicBroker });
   return problem === null ? null : invalidRequest(problem);
+}
+
+/** The controller does not know the file of this broker. It would append to the listeners in its own file, or subtract from them. */
+function withWholeListeners({ dynamicConfig }: BrokerServices, resource: Resource): Resource {
+  if (resource.resourceType !== ConfigResourceType.BROKER || resource.resourceName === '') return resource;
+  const configs = resource.configs.map((change) => {
+    const operation = operations[change.configOperation ?? 0];
+    if (change.name !== 'listeners' || change.value === null || (operation !== 'APPEND' && operation !== 'SUBTRACT')) return change;
+    return { ...change, configOperation: operations.indexOf('SET'), value: valueAfter(change, dynamicConfig.broker) };
+  });
+  return { ...resource, configs };
 }
 
 function valueAfter({ name, value, configOperation = 0 }: Change, broker: BrokerConfig): string | null {

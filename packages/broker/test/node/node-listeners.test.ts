@@ -4,6 +4,7 @@ import { openConnection, type SaslOptions } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
 import { expect, test, vi } from 'vitest';
 import { incrementalAlterConfigs, metadata } from '../apis.js';
+import { tellCluster } from '../cluster-story.js';
 import { type Properties, type Story, withBroker } from '../story.js';
 
 // Loading a module takes real time, during which the simulation would continue.
@@ -57,6 +58,18 @@ test('a new listener is advertised, is opened again after a restart, and can be 
     expect(registration().listeners.map(({ name }) => name)).toEqual(['PLAINTEXT']);
   }));
 
+test('APPEND adds to the listeners of the broker, not to those of the controller', () =>
+  tellCluster(3, { 'listener.security.protocol.map': withOutside('PLAINTEXT')['listener.security.protocol.map']! }, async (story) => {
+    for (const id of [1, 2, 3]) {
+      const configs = [{ name: 'listeners', configOperation: APPEND, value: `OUTSIDE://n${id}:9094` }];
+      const resources = [{ resourceType: 4, resourceName: String(id), configs }];
+      await story.ask(id, incrementalAlterConfigs, { resources, validateOnly: false });
+      await story.wait(1_000);
+      const { listeners } = story.node(id).node.image.brokers.get(id)!;
+      expect(listeners.map(({ host, port }) => `${host}:${port}`)).toEqual([`n${id}:9092`, `n${id}:9094`]);
+    }
+  }));
+
 test('a new listener with SASL requires a login', () =>
   withBroker({}, async (story) => {
     const response = await alter(story, {
@@ -92,6 +105,7 @@ test('changes that would break the broker, or that it would ignore, are refused'
       [{ listeners: AT_START.replace('9092', '9099') }, 'cannot move to broker:9099'],
       [{ 'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT' }, 'Security protocol cannot be updated'],
       [withOutside('SASL_PLAINTEXT'), 'GSSAPI is not supported'],
+      [{ 'listener.name.OUTSIDE.ssl.client.auth': 'required' }, 'write it as listener.name.outside.ssl.client.auth'],
       [{ 'principal.builder.class': 'com.example.Builder' }, 'this protection is not supported'],
       [{ 'listener.name.outside.oauthbearer.sasl.oauthbearer.jwks.endpoint.url': 'https://a/keys' }, 'Cannot update'],
     ];
