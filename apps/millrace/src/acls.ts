@@ -125,9 +125,10 @@ export function aclsOptions(args: readonly string[], io: ToolIo): AclsOptions {
   const action = requireOneAction({ ...options }, { list: '--list', add: '--add', remove: '--remove' });
   if (options.file !== undefined) {
     if (action !== 'add') throw new ToolError('The --file option is only available if --add is set');
-    const { allowPrincipal, denyPrincipal } = options;
-    if (resourcesOf(options).length > 0 || (allowPrincipal ?? denyPrincipal ?? operation) !== undefined)
-      throw new ToolError('With --file, the file names all resources, principals and operations');
+    const { allowPrincipal, denyPrincipal, allowHost, denyHost, producer, consumer, idempotent } = options;
+    const ignored = allowPrincipal ?? denyPrincipal ?? allowHost ?? denyHost ?? operation ?? producer ?? consumer ?? idempotent;
+    if (resourcesOf(options).length > 0 || options.resourcePatternType !== 'literal' || ignored !== undefined)
+      throw new ToolError('With --file, the file names all resources, pattern types, principals, hosts and operations');
   }
   const denials = { denyPrincipal: '--deny-principal', denyHost: '--deny-host' };
   if (action === 'list') {

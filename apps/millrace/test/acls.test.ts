@@ -53,6 +53,8 @@ describe('kafka-acls', () => {
     ['--add --file a', '{}', 'expected a list of ACLs'],
     ['--add --file a', JSON.stringify([acl, { ...acl, permission: 'Deny' }]), '$[1].permission="Deny": expected allow, deny'],
     ['--add --file a --topic t', '[]', 'the file names all resources'],
+    ['--add --file a --allow-host 10.0.0.1', '[]', 'the file names all resources'],
+    ['--add --file a --resource-pattern-type prefixed', '[]', 'the file names all resources'],
     ['--remove --file a', '[]', 'only available if --add'],
   ])('refuses %s with %s', (args, file, message) => expect(acls(args, { file })).rejects.toThrow(message));
 
