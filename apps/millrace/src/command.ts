@@ -138,10 +138,11 @@ export function wholeNumber(text: string): number {
   return Number(text);
 }
 
-/** A parser of whole numbers that are at least `minimum`. */
-export function numberFrom(minimum: number): (text: string) => number {
+/** A parser of whole numbers that are at least `minimum` and at most `maximum`. */
+export function numberFrom(minimum: number, maximum: number = Infinity): (text: string) => number {
   return (text) => {
     if (wholeNumber(text) < minimum) throw new InvalidArgumentError(`Expected a whole number ≥ ${minimum}.`);
+    if (Number(text) > maximum) throw new InvalidArgumentError(`Expected a whole number ≤ ${maximum}.`);
     return Number(text);
   };
 }

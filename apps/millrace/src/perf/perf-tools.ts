@@ -64,6 +64,11 @@ export interface LatencyFlags extends CommonOptions {
   recordHeaderSize: number;
 }
 
+// The tools keep all of this in memory.
+const MAX_FIELD_BYTES = 1_073_741_824;
+const MAX_HEADERS = 100_000;
+const MAX_LATENCIES = 1_000_000_000;
+
 export const producerPerfTestTool: Tool = {
   async run(args, io) {
     const flags = parseFlags<ProducerPerfFlags>(producerPerfCommand(io), args);
@@ -105,7 +110,7 @@ function producerPerfCommand(io: ToolIo): Command {
     .requiredOption('--topic <name>', 'the topic')
     .requiredOption('--num-records <count>', 'how many records to send', numberFrom(1))
     .requiredOption('--throughput <records/s>', 'the limit of records per second; -1 for none', decimalNumber)
-    .option('--record-size <bytes>', 'send random letters of this size', numberFrom(1))
+    .option('--record-size <bytes>', 'send random letters of this size', numberFrom(1, MAX_FIELD_BYTES))
     .option('--payload-file <file>', 'send random lines of this file')
     .option('--payload-delimiter <pattern>', 'what separates the payloads of the file', '\\n')
     .option('--payload-monotonic', 'send the numbers from 0 on')
@@ -142,13 +147,13 @@ function consumerPerfCommand(io: ToolIo): Command {
 function latencyCommand(io: ToolIo): Command {
   return withBootstrap(toolCommand('Measure the time from sending a record to reading it, one record after the other.', io))
     .requiredOption('--topic <name>', 'a topic that no other producer writes to; it is created if it is missing')
-    .requiredOption('--num-records <count>', 'how many records to send', numberFrom(1))
+    .requiredOption('--num-records <count>', 'how many records to send', numberFrom(1, MAX_LATENCIES))
     .addOption(new Option('--producer-acks <acks>', 'which replicas must have a record').choices(['1', 'all']).makeOptionMandatory())
-    .requiredOption('--record-size <bytes>', 'the size of a value', numberFrom(0))
-    .option('--record-key-size <bytes>', 'the size of a key; 0 for none', numberFrom(0), 0)
-    .option('--num-headers <count>', 'the number of headers of a record', numberFrom(0), 0)
-    .option('--record-header-key-size <bytes>', 'the size of the name of a header', numberFrom(0), 0)
-    .option('--record-header-size <bytes>', 'the size of the value of a header; -1 for null', numberFrom(-1), 0);
+    .requiredOption('--record-size <bytes>', 'the size of a value', numberFrom(0, MAX_FIELD_BYTES))
+    .option('--record-key-size <bytes>', 'the size of a key; 0 for none', numberFrom(0, MAX_FIELD_BYTES), 0)
+    .option('--num-headers <count>', 'the number of headers of a record', numberFrom(0, MAX_HEADERS), 0)
+    .option('--record-header-key-size <bytes>', 'the size of the name of a header', numberFrom(0, MAX_FIELD_BYTES), 0)
+    .option('--record-header-size <bytes>', 'the size of the value of a header; -1 for null', numberFrom(-1, MAX_FIELD_BYTES), 0);
 }
 
 const positionalFlags = ['--bootstrap-server', '--topic', '--num-records', '--producer-acks', '--record-size', '--command-config'];

@@ -90,12 +90,20 @@ function payloads(flags: ProducerPerfFlags, random: Random, io: ToolIo): (index:
   }
   if (payloadFile === undefined) return (index) => Buffer.from(String(index));
   io.out(`Reading payloads from: ${resolve(payloadFile)}`);
-  const texts = io.readText(payloadFile).split(new RegExp(payloadDelimiter));
+  const texts = io.readText(payloadFile).split(delimiterOf(payloadDelimiter));
   if (texts.at(-1) === '') texts.pop();
   if (texts.length === 0) throw new ToolError(`--payload-file ${payloadFile} is empty.`);
   io.out(`Number of records read: ${texts.length}`);
   const values = texts.map((text) => Buffer.from(text));
   return () => values[random.below(values.length)]!;
+}
+
+function delimiterOf(pattern: string): RegExp {
+  try {
+    return new RegExp(pattern);
+  } catch {
+    throw new ToolError(`--payload-delimiter ${pattern}: expected a regular expression`);
+  }
 }
 
 /** Prints a line for each interval, one for all records, and one for those after the warmup. */
