@@ -180,6 +180,26 @@ test('sends a record that fails for good to the dead-letter topic, with its head
   expect(lastCommit(world)).toBe(100);
 });
 
+test('shortens the text of an error, so that the dead letter is not much larger than the record', async () => {
+  const world = new GroupWorld(5, 1);
+  const letters: DeadLetterRecord[] = [];
+  await running(
+    world,
+    {
+      retries: 0,
+      deadLetter: { topic: 't.dead', producer: async (letter) => letters.push(letter) },
+      eachMessage: ({ message }) => {
+        if (message.offset === 0) throw new Error(`not an order: ${'x'.repeat(600_000)}`);
+      },
+    },
+    () => until(world, () => letters.length === 1),
+  );
+  const [message, stack] = letters[0]!.headers.slice(-2).map(({ value }) => new TextDecoder().decode(value!));
+  expect(message!.length + stack!.length).toBeLessThan(10_000);
+  expect(message).toMatch(/^not an order: x+…x+$/);
+  expect(stack).toContain('run.test.ts');
+});
+
 test('without a dead-letter topic, run rejects with the error and the record is not committed', async () => {
   const world = new GroupWorld(6, 1);
   let calls = 0;

@@ -44,6 +44,8 @@ export interface RecordHistory {
 
 /** The names follow those of Kafka Connect (`__connect.errors.topic`) and Kafka Streams. */
 const PREFIX = '__consumer.errors.';
+/** An error can quote the whole record. If the dead letter were too large for the producer, the record would end every run. */
+const MAX_TEXT_LENGTH = 4096;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
@@ -72,5 +74,11 @@ export function failureHeaders({ origin, attempts, headers }: RecordHistory, gro
     message: error instanceof Error ? error.message : String(error),
     ...(error instanceof Error && error.stack !== undefined ? { stacktrace: error.stack } : {}),
   };
-  return [...headers, ...Object.entries(context).map(([name, text]) => ({ key: PREFIX + name, value: encoder.encode(text) }))];
+  return [...headers, ...Object.entries(context).map(([name, text]) => ({ key: PREFIX + name, value: encoder.encode(shortened(text)) }))];
+}
+
+/** Leaves out the middle, because a stack has its frames after the message. Applications can put any value into the fields of an error. */
+function shortened(value: unknown): string {
+  const text = String(value);
+  return text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH / 2)}…${text.slice(1 - MAX_TEXT_LENGTH / 2)}` : text;
 }
