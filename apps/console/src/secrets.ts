@@ -7,15 +7,20 @@ import type { ShownRecord } from './record-content.js';
 
 const HIDDEN = '••••••';
 const secretName =
-  /pass(?:word|phrase)|secret|token|credential|private|jaas|api[._-]?key|keystore\.key|authorization$|user\.info|headers\.additional/i;
+  /pass(?:word|phrase|wd|$)|pwd|secret|token|credential|private|jaas|(?:api|account|license)[._-]?key|keystore\.key|access\.key$|authorization$|user\.info|headers\.additional/i;
 /** The login of a URL, and its parameters, which often have a password or the key of an API. */
 const urlSecrets = /(?<=:\/\/)[^/]*(?=@)|(?<=[?;])[^]+/g;
+/** In connection strings that are not URLs: `host=db password=…`, and `jdbc:oracle:thin:user/password@db`. */
+const innerSecrets =
+  /(?<=(?:pass(?:word|phrase|wd)|pwd|secret|token|(?:api|account|access|private)[._-]?key)"? ?[=:])[^]+|(?<=jdbc:oracle:\w{3,4}:)[^@]+(?=@)/gi;
 
 /** The patterns for the value keep records of applications visible that happen to have such a key. */
 const secretRecords: readonly { readonly key: RegExp; readonly value: RegExp }[] = [
   // The settings of connectors and tasks, and the key that signs requests between workers.
   { key: /^(?:connector|task)-/, value: /^\s*\{\s*"properties"\s*:/ },
   { key: /^session-key$/, value: /"algorithm"\s*:/ },
+  // The trace of a failure can quote the settings.
+  { key: /^status-(?:connector|task)-/, value: /"trace"\s*:\s*"/ },
   // Exporters with their logins, and encryption keys.
   { key: /^millrace:\{"keytype":/, value: /^/ },
   // Sensitive metadata, and the parameters of rules.
@@ -29,7 +34,16 @@ const replacement = new TextEncoder().encode(`${HIDDEN} This value can contain s
 /** The value of a setting of a connector. */
 export function settingWithoutSecrets(name: string, value: string | null): string | null {
   if (secretName.test(name)) return HIDDEN;
-  return value?.includes('://') === true ? value.replaceAll(urlSecrets, HIDDEN) : value;
+  return value === null ? null : textWithoutSecrets(value);
+}
+
+/** Drivers quote their URL in errors. */
+export function traceWithoutSecrets(trace: string): string {
+  return trace.split('\n').map(textWithoutSecrets).join('\n');
+}
+
+function textWithoutSecrets(text: string): string {
+  return (text.includes('://') ? text.replaceAll(urlSecrets, HIDDEN) : text).replaceAll(innerSecrets, HIDDEN);
 }
 
 /** Call it before a filter sees the record. Otherwise searches reveal a secret letter by letter. */

@@ -1,11 +1,14 @@
 /** Access, settings, replicas, transactions and connectors, on a cluster of two brokers in memory. */
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type RunningCluster, startCluster } from '@millrace/broker';
 import { Kafka, type Producer } from '@millrace/client';
 import { type RunningWorker, startWorker } from '@millrace/connect';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type {
   AclRow,
   BrokerDetails,
@@ -178,6 +181,11 @@ describe('connectors', () => {
       'http.headers.authorization': 'Bearer hush',
       'value.converter.basic.auth.user.info': 'ann:hush',
       'producer.ssl.keystore.key': 'hush',
+      'azblob.account.key': 'hush',
+      'db.pwd': 'hush',
+      'oracle.url': 'jdbc:oracle:thin:ann/hush@db:1521/shop',
+      'storage.connection': 'AccountName=ann;AccountKey=hush',
+      dsn: 'host=db password=hush',
     };
     await call('PUT', 'connectors/secret', { 'connector.class': plugin, topic: 'secret', file: join(directory, 'none'), ...secrets });
     const viewer = await startConsole({ bootstrapServers: cluster.bootstrapServers, connectUrl: worker.url, port: 0, isReadOnly: true });
@@ -185,6 +193,28 @@ describe('connectors', () => {
     await expect.poll(shown).toContain('@db/shop');
     expect(await shown()).not.toContain('hush');
     await Promise.all([viewer.stop(), call('DELETE', 'connectors/secret')]);
+  });
+
+  test('show viewers no passwords in the trace of a failure', async () => {
+    const trace = 'SQLException: No suitable driver found for jdbc:mysql://db/shop?password=hush\n\tat connect';
+    const failed = { state: 'FAILED', worker_id: 'w', trace };
+    const status = { type: 'source', connector: failed, tasks: [{ id: 0, ...failed }] };
+    const other = createServer(({ url = '' }, response) => {
+      const body = url.includes('expand') ? { shop: { status, info: { config: {} } } } : url.endsWith('status') ? status : {};
+      response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
+    });
+    await once(other.listen(0, '127.0.0.1'), 'listening');
+    const connectUrl = `http://127.0.0.1:${(other.address() as AddressInfo).port}`;
+    const viewer = await startConsole({ bootstrapServers: cluster.bootstrapServers, connectUrl, port: 0, isReadOnly: true });
+    onTestFinished(async () => {
+      await viewer.stop();
+      other.close().closeAllConnections();
+    });
+    for (const path of ['connectors', 'connectors/shop', 'overview']) {
+      const shown = await (await fetch(`${viewer.url}/api/${path}`)).text();
+      expect(shown).toContain('jdbc:mysql://db/shop');
+      expect(shown).not.toContain('hush');
+    }
   });
 
   test('are created, paused, restarted and deleted', async () => {

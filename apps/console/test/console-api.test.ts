@@ -281,6 +281,7 @@ describe('protection', () => {
     const secrets = [
       ['connector-shop', '{"properties":{"database.password":"hunter2"}}'],
       ['task-shop-0', '{"properties":{"database.password":"hunter2"}}'],
+      ['status-task-shop-0', '{"state":"FAILED","trace":"no driver for jdbc:mysql://db?password=hunter2"}'],
       ['session-key', '{"key":"hunter2","algorithm":"HmacSHA256"}'],
       ['millrace:{"keytype":"MILLRACE_EXPORTER","name":"away","magic":0}', '{"config":{"basic.auth.user.info":"ada:hunter2"}}'],
       ['millrace:{"keytype":"MILLRACE_KEK","name":"main","magic":0}', '{"kmsProps":{"secret":"hunter2"}}'],

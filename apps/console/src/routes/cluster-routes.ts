@@ -116,8 +116,8 @@ function problemsOf(
 
 async function failedConnectors(connect: ConnectWorker | null): Promise<Problem[]> {
   if (connect === null) return [];
-  // The page of the connectors says why their worker does not respond.
-  const rows = await connectorRows(connect).catch(() => []);
+  // The page of the connectors says why their worker does not respond. All roles share these rows, so they have no secrets.
+  const rows = await connectorRows(connect, true).catch(() => []);
   return rows.flatMap(({ name, state, trace, tasks }) => {
     const failed = [{ state, trace }, ...tasks].find((one) => one.state === 'FAILED');
     const [detail = ''] = (failed?.trace ?? '').split('\n');

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import type { ConnectorDetails, ConnectorPlugin, ConnectorRow, ConnectorSetting } from '../api.js';
 import type { ConnectWorker } from '../connect-worker.js';
 import { ConsoleError } from '../errors.js';
-import { settingWithoutSecrets } from '../secrets.js';
+import { settingWithoutSecrets, traceWithoutSecrets } from '../secrets.js';
 import type { Services } from '../start-console.js';
 
 type Config = Readonly<Record<string, string>>;
@@ -44,7 +44,7 @@ interface Validation {
 }
 
 export function addConnectorRoutes(server: FastifyInstance, services: Services): void {
-  server.get('/api/connectors', (): Promise<ConnectorRow[]> => connectorRows(worker()));
+  server.get('/api/connectors', ({ user }): Promise<ConnectorRow[]> => connectorRows(worker(), user.role === 'viewer'));
 
   server.get<OfConnector>('/api/connectors/:connector', async ({ params: { connector }, user }): Promise<ConnectorDetails> => {
     const at = `/connectors/${encodeURIComponent(connector)}`;
@@ -61,7 +61,7 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
       user.role === 'viewer' ? settingWithoutSecrets(name, value) : value,
     ]);
     return {
-      ...rowOf(connector, config, status),
+      ...rowOf(connector, config, status, user.role === 'viewer'),
       config: Object.fromEntries(shown) as Config,
       topics: (topics[connector]?.topics ?? []).toSorted(),
     };
@@ -122,24 +122,25 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
   }
 }
 
-export async function connectorRows(worker: ConnectWorker): Promise<ConnectorRow[]> {
+export async function connectorRows(worker: ConnectWorker, hidesSecrets: boolean): Promise<ConnectorRow[]> {
   const all = await worker.call<Record<string, { status: Status; info: { config: Config } }>>(
     'GET',
     '/connectors?expand=status&expand=info',
   );
   return Object.entries(all)
-    .map(([name, { status, info }]) => rowOf(name, info.config, status))
+    .map(([name, { status, info }]) => rowOf(name, info.config, status, hidesSecrets))
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
-function rowOf(name: string, config: Config, { connector, tasks, type }: Status): ConnectorRow {
+function rowOf(name: string, config: Config, { connector, tasks, type }: Status, hidesSecrets: boolean): ConnectorRow {
+  const shown = (trace: string | null = null): string | null => (trace !== null && hidesSecrets ? traceWithoutSecrets(trace) : trace);
   return {
     name,
     type,
     className: config['connector.class'] ?? '',
     state: connector.state,
     worker: connector.worker_id,
-    trace: connector.trace ?? null,
-    tasks: tasks.map(({ id, state, worker_id: worker, trace = null }) => ({ id, state, worker, trace })),
+    trace: shown(connector.trace),
+    tasks: tasks.map(({ id, state, worker_id: worker, trace }) => ({ id, state, worker, trace: shown(trace) })),
   };
 }
