@@ -200,6 +200,16 @@ test('shortens the text of an error, so that the dead letter is not much larger 
   expect(stack).toContain('run.test.ts');
 });
 
+test('does not write a record back to the dead-letter topic that it came from', async () => {
+  const world = new GroupWorld(5, 1);
+  const letters: DeadLetterRecord[] = [];
+  const deadLetter = { topic: 't', producer: async (letter: DeadLetterRecord) => letters.push(letter) };
+  await running(world, { retries: 0, deadLetter, eachMessage: () => Promise.reject(new Error('no')) }, (_, ended) =>
+    expect(ended).rejects.toThrow('no'),
+  );
+  expect(letters).toEqual([]);
+});
+
 test('without a dead-letter topic, run rejects with the error and the record is not committed', async () => {
   const world = new GroupWorld(6, 1);
   let calls = 0;

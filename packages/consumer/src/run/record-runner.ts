@@ -208,7 +208,8 @@ export class RecordRunner {
   async #giveUp(batch: Batch, record: ConsumerRecord, error: unknown, fields: LogFields & { failures: number }): Promise<void> {
     const { deadLetter, retryTopics } = this.#settings;
     const { logger, clock } = this.#owner.platform;
-    if (deadLetter === undefined) {
+    // A dead letter that is written to its own topic would come back without end.
+    if (deadLetter === undefined || deadLetter.topic === record.topic) {
       logger.error('a record could not be processed', fields);
       throw error;
     }
