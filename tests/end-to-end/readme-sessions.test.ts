@@ -13,7 +13,7 @@ mkdirSync(join(root, 'tests/.cache'), { recursive: true });
 const scratch = mkdtempSync(join(root, 'tests/.cache/readme-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** The TypeScript examples that are complete programs. */
+/** The TypeScript examples that start with an import. The first ones are complete programs; docs-samples.test.ts runs the others. */
 function sessions(readme: string): string[] {
   const text = readFileSync(join(root, readme), 'utf8');
   return [...text.matchAll(/```ts\n([^]*?)```/g)].map((match) => match[1] ?? '').filter((code) => code.startsWith('import'));
@@ -91,7 +91,7 @@ describe('READMEs', () => {
     });
     try {
       const outputs: string[] = [];
-      for (const [index, sample] of sessions('packages/serde/README.md').entries()) {
+      for (const [index, sample] of sessions('packages/serde/README.md').slice(0, 2).entries()) {
         const ended = await runSession(`serde-${index}`, sample.replaceAll('http://localhost:8081', registry.url), broker.port);
         outputs.push(ended.output);
       }
