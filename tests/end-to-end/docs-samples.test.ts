@@ -1,16 +1,17 @@
 /**
  * Runs the samples of the root README and of the pages in docs/ one after another. All use the same broker and schema registry, as they
- * do for a reader, so that no sample may disturb a later one.
+ * do for a reader, so that no sample may disturb a later one. The fragments of other READMEs run in their contexts, each with its own broker.
  */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { format } from 'node:util';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
 import { bundleProgram, type Program } from '../processes/program.js';
-import { samplesOf, type Sample } from './samples/page-samples.js';
+import { fragments } from './samples/fragments.js';
+import { blocksOf, blockWith, edited, samplesOf, type Block, type Sample } from './samples/page-samples.js';
 
 const root = join(import.meta.dirname, '../..');
 const guides = readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);
@@ -155,7 +156,65 @@ async function runVitest(samples: readonly Sample[], directory: string): Promise
   expect(ended).toMatchObject({ code: 0, output: expect.stringMatching(new RegExp(`Test Files {2}${samples.length} passed`)) as string });
 }
 
+/** A member gets its partitions with a heartbeat, by default after 5 seconds. */
+const quickGroups = Object.fromEntries(
+  ['consumer', 'share', 'streams'].flatMap((type) => [
+    [`group.${type}.heartbeat.interval.ms`, 200],
+    [`group.${type}.min.heartbeat.interval.ms`, 200],
+  ]),
+);
+
+test.each(fragments.map((fragment) => [fragment.page, fragment.has, fragment] as const))('%s: %s', async (page, has, fragment) => {
+  const { before = '', edits = {}, after = '' } = fragment;
+  const { line, code } = blockWith(page, has);
+  let program = ["import { expect, onTestFinished, vi } from 'vitest';", before, edited(code, edits), after].join('\n');
+  if (program.includes('localhost:9092')) {
+    const own = await startBroker({ logLevel: 'silent', properties: { ...quickGroups, 'group.streams.initial.rebalance.delay.ms': 0 } });
+    onTestFinished(() => own.stop());
+    program = program.replaceAll('localhost:9092', own.bootstrapServers);
+  }
+  const path = join(scratch, `${page.replaceAll('/', '-')}-${line}.ts`);
+  writeFileSync(path, program.replaceAll('http://localhost:8081', registry.url).replaceAll("from '/", `from '${relative(scratch, root)}/`));
+  const log = vi.spyOn(console, 'log').mockReturnValue();
+  onTestFinished(() => log.mockRestore());
+  await import(/* @vite-ignore */ path);
+});
+
+/** Complete programs that readme-sessions.test.ts and migrating-from-kafkajs.test.ts run. Only their types are checked here. */
+const sessions = (): Block[] => [
+  ...['admin', 'client', 'consumer', 'network-client', 'producer', 'protocol', 'schema'].map((name) =>
+    blocksOf(`packages/${name}/README.md`).find(({ language }) => language === 'ts')!,
+  ),
+  ...['broker', 'serde'].flatMap((name) => blocksOf(`packages/${name}/README.md`).slice(0, 2)),
+  ...blocksOf('docs/migrating-from-kafkajs.md'),
+];
+
+test('a test runs each block of TypeScript or JavaScript', () => {
+  const covered = [
+    ...pages.flatMap((page) => blocksOf(page).filter(({ language, code }) => ['js', 'ts'].includes(language) && !code.startsWith(' '))),
+    ...fragments.map(({ page, has }) => blockWith(page, has)),
+    ...sessions(),
+    // In workers.test.ts, browser.long.test.ts and fresh-clone.long.test.ts.
+    blockWith('packages/connect/README.md', 'defineSource({'),
+    blockWith('packages/connect/README.md', 'defineSink({'),
+    blocksOf('docs/guides/browser.md').find(({ language }) => language === 'javascript')!,
+    blocksOf('docs/testing.md').find(({ language }) => language === 'cjs')!,
+  ].map(placeOf);
+  const files = execFileSync('git', ['ls-files', '*.md', ':!.changeset', ':!*CHANGELOG.md'], { cwd: root, encoding: 'utf8' });
+  const programs = files.trim().split('\n').flatMap(blocksOf).filter(isProgram).map(placeOf);
+  expect(programs).toEqual(expect.arrayContaining(covered));
+  expect(
+    programs.filter((place) => !covered.includes(place)),
+    'add each block to samples/fragments.ts, or its page to `pages`',
+  ).toEqual([]);
+});
+
+const placeOf = ({ page, line }: Block): string => `${page}:${line}`;
+const isProgram = ({ language, code }: Block): boolean =>
+  language === '' ? /^ *(?:import|const|await) /m.test(code) : /^(?:[cm]?[jt]sx?|javascript|typescript)$/.test(language);
+
 test('the programs have no type errors', async () => {
+  for (const { page, line, code } of sessions()) writeFileSync(join(scratch, `${page.replaceAll('/', '-')}-${line}.ts`), code);
   const tsconfig = join(scratch, 'tsconfig.json');
   const compilerOptions = { noUnusedLocals: false, noUnusedParameters: false };
   const base = relative(scratch, join(root, 'tsconfig.tests.json'));
