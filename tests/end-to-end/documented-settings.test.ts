@@ -62,3 +62,9 @@ test('the connectors for SQL databases in their READMEs', () => {
     expect(() => readOptions(options, config)).not.toThrow();
   }
 });
+
+test('the file of a node in the README of millrace-broker', () => {
+  const [, text = ''] = /<<'END'\n([^]*?)^END$/m.exec(read('apps/millrace-broker/README.md')) ?? [];
+  const { errors, warnings } = loadBrokerConfig({ text });
+  expect([...errors, ...warnings]).toEqual([]);
+});

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parseReassignments } from '../src/reassign/reassignment-json.js';
 import { tools } from '../src/tools.js';
 import { fakeIo } from './fake-io.js';
 
@@ -51,4 +52,9 @@ test('the docs name only scripts that exist', () => {
   const named = pages.flatMap((page) => codeOf(read(page)).flatMap((line) => /npm run (?:-s )?([\w:]+)(?!.* -w )/.exec(line)?.[1] ?? []));
   expect(named).toContain('pack');
   expect(named.filter((name) => !(name in scripts))).toEqual([]);
+});
+
+test('reassign-partitions accepts the file of docs/operations.md', () => {
+  const [, text = ''] = /```json\n([^]*?)```/.exec(read('docs/operations.md')) ?? [];
+  expect(parseReassignments('move.json', text)).toMatchObject([{ topic: 'orders', logDirs: ['/disk2/kafka', null] }]);
 });

@@ -86,6 +86,12 @@ test.each([
   await expect(generate(config)).rejects.toThrow(message);
 });
 
+test('the schema of the README gives records that follow its rules', async () => {
+  const [, schema = ''] = /```json\n([^]*?)```/.exec(readFileSync(new URL('../README.md', import.meta.url), 'utf8')) ?? [];
+  const pages = valuesOf(await generate({ 'schema.string': schema })).map((visit) => visit['page']);
+  expect(pages).toEqual(Array.from({ length: 20 }, () => expect.stringMatching(/^\/products\/\d{1,3}$/) as string));
+});
+
 test('the connector of the README writes records', async () => {
   const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
   const configs = Array.from(readme.matchAll(/-d '(\{[^']+\})'/g), ([, json]) => JSON.parse(json!) as Record<string, string>);
