@@ -178,7 +178,8 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the controller elects leaders that are not in sync',
-    found: lost,
+    // A leader without the latest records can also keep producers waiting before anybody reads the gap.
+    found: new RegExp(`${lost.source}|not acknowledged within`),
     plant: () =>
       inControllers((controller) => {
         const alter = controller.alterPartition.bind(controller);
