@@ -54,6 +54,8 @@ export class PartitionLedger {
   /** Since the last start, beginning with the checkpoint. */
   #observedHighWatermark = 0;
   #lost: { from: number; to: number; untilMs: number }[] = [];
+  /** Offsets and values that a power failure may have undone. A consumer that has fetched them before may return them at any later time. */
+  readonly #undone = new Set<string>();
 
   constructor(name: string, options: { isDurable: boolean; mayLoseStart: boolean; isReplicated?: boolean }) {
     this.name = name;
@@ -90,7 +92,10 @@ export class PartitionLedger {
 
   acknowledge(offset: number, value: string, nowMs: number): void {
     this.acknowledged++;
-    if (this.#isLost(offset, nowMs) && this.#values[offset] !== value) return;
+    if (this.#isLost(offset, nowMs) && this.#values[offset] !== value) {
+      this.#undone.add(`${offset} ${value}`);
+      return;
+    }
     if (offset >= this.committedEnd)
       throw new Error(
         `${this.name}: ${shortly(value)} was acknowledged at offset ${offset}, and the high watermark was never beyond ${this.committedEnd}`,
@@ -101,6 +106,7 @@ export class PartitionLedger {
 
   /** Call when a reader receives this value. */
   read(offset: number, value: string, nowMs: number): void {
+    if (this.#values[offset] !== value && this.#undone.has(`${offset} ${value}`)) return;
     if (this.#isLost(offset, nowMs) && this.#values[offset] !== value) return;
     if (offset >= this.committedEnd)
       throw new Error(`${this.name}: offset ${offset} was read, and the high watermark was never beyond ${this.committedEnd}`);
@@ -159,6 +165,7 @@ export class PartitionLedger {
     this.deletedBelow = Math.min(this.deletedBelow, end);
     if (end < this.committedEnd) {
       this.losses++;
+      for (let offset = end; offset < this.committedEnd; offset++) this.#undone.add(`${offset} ${this.#values[offset]}`);
       this.#lost.push({ from: end, to: this.committedEnd, untilMs: nowMs + LATE_RESPONSE_MS });
     }
     for (let offset = end; offset < this.#values.length; offset++) {
