@@ -5,6 +5,7 @@
 import { writeSync, writevSync } from 'node:fs';
 import type net from 'node:net';
 import { NetworkError, type Connection, type ConnectionHandler } from '../network.js';
+import type { BusyPoll } from './busy-poll.js';
 import { networkFailure } from './failures.js';
 
 /** Copying this much takes less time than passing several buffers to the system. */
@@ -18,6 +19,8 @@ export interface Wire {
   deliver: (view: Uint8Array) => void;
   /** Can name the memory for the next read. */
   handler?: ConnectionHandler;
+  /** For accepted connections that read into the shared buffer. */
+  poll?: BusyPoll;
   /** See `Connection`. */
   peerCertificate?: Uint8Array;
   /** The likely reason if the peer closes the connection before it has sent anything. */
@@ -89,6 +92,7 @@ export class NodeConnection implements Connection {
     for (const bytes of buffers) length += bytes.length;
     const pieces = buffers.length > 1 && length <= MAX_JOINED_BYTES ? [Buffer.concat(buffers, length)] : buffers;
     let written = this.#writeNow(pieces);
+    this.#wire.poll?.sent();
     if (written === length) return true;
     if (pieces.length === 1) return socket.write(written > 0 ? pieces[0]!.subarray(written) : pieces[0]!);
     let room = true;

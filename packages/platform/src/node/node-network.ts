@@ -4,6 +4,7 @@
  * Runtimes without such a handle (Bun, Deno) use 'data' events, and so does TLS.
  */
 import net from 'node:net';
+import { performance } from 'node:perf_hooks';
 import {
   NetworkError,
   WRITE_HIGH_WATER_BYTES,
@@ -14,6 +15,7 @@ import {
   type Network,
 } from '../network.js';
 import type { Timers } from '../timers.js';
+import { BusyPoll, type PollEnvironment } from './busy-poll.js';
 import { networkFailure } from './failures.js';
 import { NodeConnection, type Wire } from './node-connection.js';
 import type { SecureAcceptor } from './node-tls.js';
@@ -28,6 +30,8 @@ const CERTIFICATE_REFUSED =
 
 const isBareNode: boolean = !('bun' in process.versions) && !('deno' in process.versions);
 
+const eventLoop: PollEnvironment = { now: () => performance.now(), soon: (run) => void setImmediate(run) };
+
 export interface NodeNetworkOptions {
   /** Whether to read into a reused buffer. Default: if the runtime supports it. */
   reuseBuffer?: boolean;
@@ -41,6 +45,7 @@ function socketOptions(wire: Omit<Wire, 'socket'>, isClient: boolean): net.Socke
       // Node.js calls this after each read.
       buffer: isClient ? (): Uint8Array => wire.handler?.nextMemory?.() ?? shared : shared,
       callback: (count: number, buffer: Uint8Array): boolean => {
+        wire.poll?.received();
         wire.deliver(buffer.subarray(0, count));
         return true;
       },
@@ -64,7 +69,7 @@ function rewrap(accepted: net.Socket, reuseBuffer: boolean): Wire {
   owner._handle = null;
   accepted.on('error', () => {});
   accepted.destroy();
-  const wire: Omit<Wire, 'socket'> = { reusesBuffer: true, deliver: notStarted };
+  const wire: Omit<Wire, 'socket'> = { reusesBuffer: true, deliver: notStarted, poll: new BusyPoll(eventLoop) };
   const socket = new net.Socket({ ...socketOptions(wire, false), handle, pauseOnCreate: true } as net.SocketConstructorOpts);
   return Object.assign(wire, { socket });
 }
