@@ -40,6 +40,8 @@ export interface ReadSettings {
   unknown: string[];
 }
 
+const noValue: ParsedValue = { value: null, text: null };
+
 /** Bad values are returned as problems and ignored. */
 export function readSettings(table: SettingsTable, given: ReadonlyMap<string, Given>): ReadSettings {
   const values = new Map<string, ParsedValue>();
@@ -48,14 +50,16 @@ export function readSettings(table: SettingsTable, given: ReadonlyMap<string, Gi
   for (const setting of table.values()) {
     const entry = given.get(setting.name);
     if (entry === undefined && setting.required === true) problems.push(missing(setting));
-    const result = parseValue(setting, entry?.text ?? setting.default);
+    if (entry === undefined) continue;
+    const result = parseValue(setting, entry.text);
     if (result.ok) {
       values.set(setting.name, result.parsed);
-      if (entry !== undefined) isGiven.add(setting.name);
+      isGiven.add(setting.name);
       continue;
     }
-    const value = setting.type === 'PASSWORD' ? '[hidden]' : (entry?.text ?? setting.default);
-    problems.push({ name: setting.name, value, reason: result.reason, allowed: result.allowed, origin: entry?.origin ?? null });
+    values.set(setting.name, noValue);
+    const value = setting.type === 'PASSWORD' ? '[hidden]' : entry.text;
+    problems.push({ name: setting.name, value, reason: result.reason, allowed: result.allowed, origin: entry.origin });
   }
   return { settings: settingsOf(table, values, isGiven), problems, unknown: [...given.keys()].filter((name) => !table.has(name)) };
 }
@@ -91,10 +95,20 @@ function missing(setting: Setting): ConfigProblem {
   };
 }
 
-function settingsOf(table: SettingsTable, values: ReadonlyMap<string, ParsedValue>, given: ReadonlySet<string>): Settings {
+function settingsOf(table: SettingsTable, values: Map<string, ParsedValue>, given: ReadonlySet<string>): Settings {
+  // A start needs only some of the defaults, so each is parsed when it is read.
+  const parsed = (name: string): ParsedValue | undefined => {
+    const known = values.get(name);
+    const setting = known === undefined ? table.get(name) : undefined;
+    if (setting === undefined) return known;
+    const result = parseValue(setting, setting.default);
+    if (!result.ok) throw new TypeError(`the default of ${name} is invalid: ${result.reason}`);
+    values.set(name, result.parsed);
+    return result.parsed;
+  };
   const find = (name: string): SettingValue => {
     if (!table.has(name)) throw new TypeError(`${name} is not a setting of this table`);
-    return values.get(name)?.value ?? null;
+    return parsed(name)?.value ?? null;
   };
   const number = (name: string): number => numberOf(name, find(name));
   const numberOrNull = (name: string): number | null => (find(name) === null ? null : number(name));
@@ -113,7 +127,7 @@ function settingsOf(table: SettingsTable, values: ReadonlyMap<string, ParsedValu
     stringOrNull: (name) => (find(name) === null ? null : string(name)),
     list,
     listOrNull: (name) => (find(name) === null ? null : list(name)),
-    text: (name) => values.get(name)?.text ?? null,
+    text: (name) => parsed(name)?.text ?? null,
   };
 }
 

@@ -31,7 +31,7 @@ export class DynamicConfig {
   update(image: MetadataImage): void {
     const own = image.configValues(ConfigResourceType.BROKER, String(this.#static.nodeId));
     const all = image.configValues(ConfigResourceType.BROKER, '');
-    const { config, problems } = this.#static.withDynamic(own, all);
+    const { config, problems } = own.size + all.size === 0 ? { config: this.#static, problems: [] } : this.#static.withDynamic(own, all);
     this.#warn(problems);
     this.#current = config;
     this.onUpdated?.();
