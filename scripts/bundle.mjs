@@ -1,15 +1,27 @@
 /**
  * Bundles an app: one file to start from, named as the app, and a chunk for each part that is loaded on first use, so that
  * a start reads only what it needs. As a program it bundles the app of the current directory, into dist or into its argument.
+ * With `--library` it bundles the package there.
  */
-import { rmSync } from 'node:fs';
-import { basename } from 'node:path';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
 const workers = {
   'chunks/batch-worker': fileURLToPath(new URL('../packages/storage/src/batch-worker.ts', import.meta.url)),
   'chunks/tls-worker': fileURLToPath(new URL('../packages/broker/src/node/tls-worker.ts', import.meta.url)),
+};
+
+const common = {
+  bundle: true,
+  splitting: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'node20',
+  conditions: ['@millrace/source'],
+  sourcemap: 'linked',
+  logLevel: 'warning',
 };
 
 export function bundle(app, outdir = `${app}/dist`) {
@@ -19,16 +31,11 @@ export function bundle(app, outdir = `${app}/dist`) {
 export async function bundleProgram(entryPoints, outdir) {
   rmSync(`${outdir}/chunks`, { recursive: true, force: true });
   await build({
+    ...common,
     // Worker threads look for their script beside the chunks.
     entryPoints: { ...entryPoints, ...workers },
     outdir,
     chunkNames: 'chunks/[name]-[hash]',
-    bundle: true,
-    splitting: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node20',
-    conditions: ['@millrace/source'],
     // Native modules, modules that are loaded by name at run time, and modules that serve files of their own.
     external: [
       'fs-native-extensions',
@@ -43,9 +50,26 @@ export async function bundleProgram(entryPoints, outdir) {
     banner: { js: "import { createRequire as bundleRequire } from 'node:module'; const require = bundleRequire(import.meta.url);" },
     // Puts constants where they are used. A bundle has them as variables, which the compiler of V8 must read each time.
     minifySyntax: true,
-    sourcemap: 'linked',
-    logLevel: 'warning',
   });
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await bundle(process.cwd(), process.argv[2]);
+/**
+ * Joins the modules of one package into a file for each export, and chunks beside them. Node.js takes longer to find a small module than to
+ * run it. Other packages stay outside, so that no class exists twice.
+ */
+async function bundleLibrary(directory) {
+  const { exports } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
+  const entryPoints = Object.values(exports).map((files) => ({
+    in: join(directory, files['@millrace/source']),
+    out: files.default.replace(/^\.\/dist\/|\.js$/g, ''),
+  }));
+  for (const [name, file] of Object.entries(workers))
+    if (file.startsWith(join(directory, 'src')) && !entryPoints.some((entry) => entry.in === file))
+      entryPoints.push({ in: file, out: basename(name) });
+  const outdir = join(directory, 'dist');
+  for (const file of readdirSync(outdir, { recursive: true })) if (/\.js(\.map)?$/.test(file)) rmSync(join(outdir, file));
+  await build({ ...common, entryPoints, outdir, packages: 'external' });
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url))
+  await (process.argv[2] === '--library' ? bundleLibrary(process.cwd()) : bundle(process.cwd(), process.argv[2]));
