@@ -61,6 +61,24 @@ test('the process ends if only timers without keepAlive are left', () => {
   expect(run(true)).toBe('held\n');
 });
 
+test('listeners on a free port get a port each in the workers of node:cluster', () => {
+  const script = path.join(base, 'workers.mjs');
+  fs.writeFileSync(
+    script,
+    `import cluster from 'node:cluster';
+    import { once } from 'node:events';
+    if (cluster.isPrimary) {
+      const ports = await Promise.all([cluster.fork(), cluster.fork()].map((worker) => once(worker, 'message')));
+      process.stdout.write(String(new Set(ports.map(([port]) => port)).size));
+      for (const worker of Object.values(cluster.workers)) worker.process.kill();
+    } else {
+      const { nodeNetwork } = await import(${JSON.stringify(path.join(here, '../src/node/node-network.ts'))});
+      process.send((await nodeNetwork(null).listen({ host: '127.0.0.1', port: 0 }, () => {})).port);
+    }`,
+  );
+  expect(execFileSync(process.execPath, ['--import', 'tsx', script], { cwd: here, encoding: 'utf8' })).toBe('2');
+});
+
 test('many connections share the read buffer without mixing their bytes', async () => {
   const network = nodeNetwork(nodeTimers());
   const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {

@@ -95,7 +95,8 @@ function listen(
     });
     server.once('error', (error) => reject(networkFailure(error)));
     const { host, port, backlog } = options;
-    server.listen({ port, ...(host === '' ? {} : { host }), ...(backlog === undefined ? {} : { backlog }) }, () => {
+    // Without `exclusive`, the workers of node:cluster share one port, and clients would reach any of their brokers.
+    server.listen({ port, exclusive: true, ...(host === '' ? {} : { host }), ...(backlog === undefined ? {} : { backlog }) }, () => {
       const address = server.address() as net.AddressInfo;
       // If one connection cannot be accepted (too many open files), continue with the others.
       server.on('error', () => {});
