@@ -9,8 +9,8 @@ export const hasOpenssl: boolean = spawnSync('openssl', ['version']).status === 
 export interface CertificateOptions {
   /** Key and certificate of the issuer. Default: self-signed. */
   readonly issuer?: Certificate;
-  /** A negative number creates an expired certificate. */
-  readonly days?: number;
+  /** Needs an issuer. */
+  readonly isExpired?: boolean;
   /** Host names and addresses of a server. */
   readonly names?: readonly string[];
 }
@@ -33,7 +33,7 @@ export class Certificates {
     return join(this.directory, name);
   }
 
-  make(name: string, { issuer, days = 2, names = [] }: CertificateOptions = {}): Certificate {
+  make(name: string, { issuer, isExpired = false, names = [] }: CertificateOptions = {}): Certificate {
     const files = { key: this.path(`${name}.key`), certificate: this.path(`${name}.crt`), pem: this.path(`${name}.pem`) };
     const extensions = this.#write(
       `${name}.ext`,
@@ -57,19 +57,8 @@ export class Certificates {
       `/O=Millrace/CN=${name}`,
     );
     const signing = issuer === undefined ? ['-signkey', files.key] : ['-CA', issuer.certificate, '-CAkey', issuer.key, '-CAcreateserial'];
-    this.openssl(
-      'x509',
-      '-req',
-      '-in',
-      this.path(`${name}.csr`),
-      ...signing,
-      '-days',
-      String(days),
-      '-out',
-      files.certificate,
-      '-extfile',
-      extensions,
-    );
+    const command = isExpired ? this.#signingInThePast(issuer!) : ['x509', '-req', ...signing, '-days', '2'];
+    this.openssl(...command, '-in', this.path(`${name}.csr`), '-out', files.certificate, '-extfile', extensions);
     this.#write(`${name}.pem`, readFileSync(files.key, 'utf8') + readFileSync(files.certificate, 'utf8'));
     return files;
   }
@@ -88,6 +77,17 @@ export class Certificates {
 
   openssl(...args: readonly string[]): void {
     execFileSync('openssl', args, { stdio: 'pipe' });
+  }
+
+  /** Only `openssl ca` takes dates in all versions: newer ones of `x509` refuse a negative number of days. */
+  #signingInThePast({ certificate, key }: Certificate): string[] {
+    const files = `database=${this.#write('ca.index', '')}\nserial=${this.#write('ca.serial', '01')}\nnew_certs_dir=${this.directory}`;
+    const config = this.#write(
+      'ca.cnf',
+      `[past]\n${files}\ndefault_md=sha256\npolicy=names\n[names]\norganizationName=supplied\ncommonName=supplied\n`,
+    );
+    const dates = ['-startdate', '200101000000Z', '-enddate', '200102000000Z'];
+    return ['ca', '-batch', '-notext', '-config', config, '-name', 'past', '-cert', certificate, '-keyfile', key, ...dates];
   }
 
   #write(name: string, text: string): string {

@@ -157,7 +157,7 @@ describe.skipIf(!hasOpenssl)('a registry over TLS', () => {
     await expect(ask(registry, 'GET', '/subjects')).rejects.toThrow(/certificate required|socket hang up|ECONNRESET/);
     const stranger = shown(certificates.make('ada-of-another', { issuer: certificates.make('other-authority') }));
     await expect(ask(registry, 'GET', '/subjects', stranger)).rejects.toThrow(/unknown ca|socket hang up|ECONNRESET/);
-    const expired = shown(certificates.make('once', { issuer: authority, days: -1 }));
+    const expired = shown(certificates.make('once', { issuer: authority, isExpired: true }));
     await expect(ask(registry, 'GET', '/subjects', expired)).rejects.toThrow(/certificate expired|socket hang up|ECONNRESET/);
   });
 
@@ -264,7 +264,7 @@ describe.skipIf(!hasOpenssl)('a registry over TLS', () => {
   test.each([
     [
       'expired',
-      () => ({ 'ssl.keystore.location': certificates.make('yesterday', { issuer: authority, days: -1 }).pem }),
+      () => ({ 'ssl.keystore.location': certificates.make('yesterday', { issuer: authority, isExpired: true }).pem }),
       /^ssl\.keystore\.location=\S+yesterday\.pem: the certificate of CN=yesterday.* expired on /,
     ],
     [
