@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeClock, nodeFiles, nodeLogger, nodeNetwork, nodePlatform, nodeRandom, nodeTimers } from '../src/index.js';
 import { memoryFiles } from '../src/memory/index.js';
 import { listenOn } from './network-contract.js';
@@ -194,4 +194,21 @@ test.each(['line', 'json'] as const)('a logger with the format %s can show messa
   logger.withLevel!('debug').debug('shown');
   logger.error('hidden');
   expect([text.includes('shown'), text.includes('hidden')]).toEqual([true, false]);
+});
+
+test('timers run while a test has fake timers', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const timers = nodeTimers();
+  const ran = [
+    new Promise<void>((resolve) => void timers.schedule(1, resolve)),
+    new Promise<void>((resolve) => timers.soon(resolve)),
+    timers.runStepped(
+      (function* () {
+        yield;
+      })(),
+    ),
+  ];
+  expect(vi.getTimerCount()).toBe(0);
+  await Promise.all(ran);
 });

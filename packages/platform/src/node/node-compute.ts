@@ -1,6 +1,7 @@
 /** Runs tasks in worker threads. They start when they are needed and end when they are idle, so nothing has to close them. */
 import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { Worker } from 'node:worker_threads';
 import type { Compute, Task } from '../compute.js';
 import type { Logger } from '../logger.js';

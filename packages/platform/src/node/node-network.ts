@@ -5,6 +5,7 @@
  */
 import net from 'node:net';
 import { performance } from 'node:perf_hooks';
+import { setImmediate } from 'node:timers';
 import {
   NetworkError,
   WRITE_HIGH_WATER_BYTES,

@@ -1,5 +1,7 @@
 /** All timers in one heap with a single setTimeout, and stepped work with one shared time budget per turn. */
 import { performance } from 'node:perf_hooks';
+// Not the globals: the fake timers of a test would stop an embedded broker and its clients.
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import type { Timer, Timers } from '../timers.js';
 import { DEFAULT_STEP_BUDGET_MS } from '../timers.js';
 import { TimerHeap, type Due } from '../timer-heap.js';

@@ -1,5 +1,6 @@
 /** TLS through node:tls, for both sides of a connection. */
 import net from 'node:net';
+import { setImmediate } from 'node:timers';
 import {
   checkServerIdentity,
   connect,
