@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { publint } from 'publint';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
+import { blockWith } from './samples/page-samples.js';
 
 const root = join(import.meta.dirname, '../..');
 const home = mkdtempSync(join(tmpdir(), 'millrace-fresh-'));
@@ -337,6 +338,16 @@ describe('the packages', () => {
         .flatMap(([, imported = '']) => (imported in declared ? [] : [`${name} imports ${imported}`]));
     });
     expect([...new Set(undeclared)]).toEqual([]);
+  });
+
+  test('have types that pass with the tsconfig.json of the docs, which also checks the types of their dependencies', async () => {
+    const scope = join(installed, 'node_modules/@millrace');
+    const libraries = readdirSync(scope).filter((name) => existsSync(join(scope, name, 'dist/index.d.ts')));
+    expect(libraries).toContain('streams');
+    writeFileSync(join(installed, 'all.ts'), libraries.map((name, index) => `import * as p${index} from '@millrace/${name}';\n`).join(''));
+    writeFileSync(join(installed, 'tsconfig.json'), blockWith('docs/getting-started.md', '"compilerOptions"').code);
+    const tsc = [join(root, 'node_modules/typescript/bin/tsc'), '--typeRoots', join(root, 'node_modules/@types')];
+    expect(await run(process.execPath, tsc, installed)).toMatchObject({ code: 0, out: '' });
   });
 
   test('pass publint and attw', async () => {

@@ -50,11 +50,11 @@ export type { NodeStatus, TopologyStatus } from './runtime/topology-status.js';
 export { serveQueries, type QueryServer, type QueryServerOptions } from './runtime/query-server.js';
 export { KafkaStreams, type KeyQueryMetadata, type QueryOptions, type StreamsState } from './runtime/kafka-streams.js';
 export type { InstanceMetadata } from './runtime/task-assignor.js';
-export type { RestoreProgress } from './runtime/restore.js';
 export {
   streamsOptionTable,
   type ProcessingGuarantee,
   type RecordingLevel,
+  type RestoreProgress,
   type StreamsGroupProtocol,
   type StreamsOptions,
 } from './runtime/streams-options.js';

@@ -3,22 +3,12 @@ import type { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerOptions, type TopicPartition } from '@millrace/consumer';
 import type { TaskState } from '../state/disk-state.js';
 import type { StateStore } from '../state/state-store.js';
+import type { RestoreProgress } from './streams-options.js';
 
 export interface Changelog extends TopicPartition {
   readonly store: StateStore;
   /** Where to stop; undefined for the end of the changelog. Input topics are only restored as far as they were processed. */
   readonly endOffset?: number | undefined;
-}
-
-/** How far a store is restored from its changelog. */
-export interface RestoreProgress extends TopicPartition {
-  readonly store: string;
-  /** 'suspended': the task was given to another instance meanwhile. */
-  readonly state: 'started' | 'restoring' | 'finished' | 'suspended';
-  readonly startOffset: number;
-  /** The offset of the next record. */
-  readonly offset: number;
-  readonly endOffset: number;
 }
 
 /** Sums over all changelogs of a task. */

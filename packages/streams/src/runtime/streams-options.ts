@@ -1,11 +1,10 @@
 /** The options of an application. Names and defaults are Kafka's, in camelCase. */
-import type { AutoOffsetReset, ConsumerOptions } from '@millrace/consumer';
+import type { AutoOffsetReset, ConsumerOptions, TopicPartition } from '@millrace/consumer';
 import { checkOptions, clientOptionTable, numberOption, valueText, type ClientOptions, type OptionTable } from '@millrace/network-client';
 import type { ProducerOptions } from '@millrace/producer';
 import { DEFAULT_CACHE_MAX_BYTES } from '../state/record-cache.js';
 import type { FailedRecordHandler } from '../task/failed-record.js';
 import { checkOffsetReset } from '../topology/topology.js';
-import type { RestoreProgress } from './restore.js';
 
 export type ProcessingGuarantee = 'at_least_once' | 'exactly_once_v2';
 
@@ -15,6 +14,17 @@ export type StreamsGroupProtocol = 'classic' | 'streams';
 /** In the order of Kafka's numbers. */
 export const recordingLevels = ['INFO', 'DEBUG', 'TRACE'] as const;
 export type RecordingLevel = (typeof recordingLevels)[number];
+
+/** How far a store is restored from its changelog. */
+export interface RestoreProgress extends TopicPartition {
+  readonly store: string;
+  /** 'suspended': the task was given to another instance meanwhile. */
+  readonly state: 'started' | 'restoring' | 'finished' | 'suspended';
+  readonly startOffset: number;
+  /** The offset of the next record. */
+  readonly offset: number;
+  readonly endOffset: number;
+}
 
 /** Defaults and meanings are in the README. */
 export interface StreamsOptions extends ClientOptions {

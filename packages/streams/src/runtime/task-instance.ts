@@ -12,9 +12,9 @@ import type { Subtopology, Topology } from '../topology/topology.js';
 import { readOffsetMetadata } from './offset-metadata.js';
 import { prepareRestored } from './prepare-serdes.js';
 import type { RecordFailures } from './record-failures.js';
-import { Restoration, type Changelog, type ChangelogPosition, type RestoreProgress } from './restore.js';
+import { Restoration, type Changelog, type ChangelogPosition } from './restore.js';
 import type { TaskMetrics, WorkerMetrics } from './streams-metrics.js';
-import type { StreamsSettings } from './streams-options.js';
+import type { RestoreProgress, StreamsSettings } from './streams-options.js';
 import { TaskIdling } from './task-idling.js';
 
 /** What all tasks of an instance have in common. */
