@@ -53,7 +53,8 @@ export class KTable<K, V> {
     return this.#map('KTABLE-FILTER-', (key, value) => (predicate(key, value) ? null : value), options, true);
   }
 
-  mapValues<VOut>(mapper: (value: V, key: K) => VOut, options: Materialized<K, VOut> = {}): KTable<K, VOut> {
+  /** `mapper` does not get deletions. If it returns null, the key is deleted from the result. */
+  mapValues<VOut>(mapper: (value: V, key: K) => VOut | null, options: Materialized<K, VOut> = {}): KTable<K, VOut> {
     return this.#map('KTABLE-MAPVALUES-', (key, value) => mapper(value, key), options, false);
   }
 
