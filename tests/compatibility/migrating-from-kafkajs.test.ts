@@ -1,9 +1,11 @@
 /** docs/migrating-from-kafkajs.md: everything of kafkajs has a row, every row names what exists here, and the samples run. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { SchemaRegistry, SchemaType } from '@kafkajs/confluent-schema-registry';
 import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { clientEventNames } from '@millrace/network-client';
+import { startRegistry } from '@millrace/schema-registry';
 import * as kafkajs from 'kafkajs';
 import { expect, test, vi } from 'vitest';
 
@@ -85,17 +87,25 @@ test('has no dash for a call that exists here under the same name', () => {
 
 test('has samples that run as they are', async () => {
   const samples = [...page.matchAll(/```ts\n([^]*?)```/g)].map((match) => match[1]!);
-  expect(samples).toHaveLength(3);
+  expect(samples).toHaveLength(4);
   // Inside the repository, where the packages are found.
   mkdirSync(join(root, 'tests/.cache'), { recursive: true });
   const scratch = mkdtempSync(join(root, 'tests/.cache/migrating-'));
   const broker = await startBroker({ logLevel: 'silent' });
-  const admin = new Kafka({ brokers: broker.bootstrapServers }).admin();
+  const registry = await startRegistry({
+    bootstrapServers: broker.bootstrapServers,
+    properties: { 'kafkastore.timeout.ms': '100000', 'millrace.log.level': 'silent' },
+  });
+  const kafka = new Kafka({ brokers: broker.bootstrapServers });
+  const admin = kafka.admin();
   const printed: string[] = [];
   const log = vi.spyOn(console, 'log').mockImplementation((...values) => void printed.push(values.join(' ')));
   const run = async (index: number): Promise<void> => {
     const file = join(scratch, `sample-${index}.ts`);
-    writeFileSync(file, samples[index]!.replaceAll('localhost:9092', broker.bootstrapServers));
+    writeFileSync(
+      file,
+      samples[index]!.replaceAll('localhost:9092', broker.bootstrapServers).replaceAll('http://localhost:8081', registry.url),
+    );
     await import(/* @vite-ignore */ file);
   };
   try {
@@ -113,12 +123,29 @@ test('has samples that run as they are', async () => {
     await expect.poll(committed).toBe(2);
 
     await run(2);
+    expect(printed.splice(0)).toEqual(['lamp']);
+    const theirs = new SchemaRegistry({ host: registry.url });
+    const schema = JSON.stringify({ type: 'record', name: 'Order', namespace: 'shop', fields: [{ name: 'item', type: 'string' }] });
+    const id = await theirs.getLatestSchemaId('shop.Order');
+    expect(await theirs.register({ type: SchemaType.AVRO, schema })).toMatchObject({ id });
+    expect(await (await fetch(`${registry.url}/subjects`)).json()).toEqual(['shop.Order']);
+    await using producer = kafka.producer();
+    await producer.send({ topic: 'encoded', value: await theirs.encode(id, { item: 'desk' }) });
+    await using consumer = kafka.consumer({ autoOffsetReset: 'earliest' });
+    consumer.assign([{ topic: 'encoded', partition: 0 }]);
+    for await (const { value } of consumer) {
+      expect(await theirs.decode(value as Buffer)).toMatchObject({ item: 'desk' });
+      break;
+    }
+
+    await run(3);
     const partitionMetadata = [0, 1, 2].map((partitionId) => ({ partitionId, leader: 1 }));
     const record = { topic: 'orders', partitionMetadata, message: { key: 'customer-7' } } as kafkajs.PartitionerArgs;
     expect(printed).toEqual([String(kafkajs.Partitioners.LegacyPartitioner()(record))]);
   } finally {
     log.mockRestore();
     await admin.close();
+    await registry.stop();
     await broker.stop();
     rmSync(scratch, { recursive: true, force: true });
   }

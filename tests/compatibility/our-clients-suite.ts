@@ -83,7 +83,7 @@ export function testOurClients(start: () => Promise<BrokerOfSuite>): void {
       const [first, second, third, fourth] = await read(reader, 4);
       expect([first?.keyText, first?.valueText, first?.timestamp]).toEqual(['key', 'välue', 1_700_000_000_000]);
       expect(first?.headers).toEqual([
-        { key: 'a', value: new TextEncoder().encode('1') },
+        { key: 'a', value: Buffer.from('1') },
         { key: 'a', value: null },
       ]);
       expect([second?.key, second?.value, third?.key?.length, third?.value?.length]).toEqual([null, null, 0, 0]);

@@ -1,7 +1,10 @@
 /** The records that `poll` returns. */
 import type { RecordHeader, RecordRun, TimestampType } from '@millrace/protocol';
 
-/** Key, value and headers are decoded on access. They are views of the fetched bytes: copy what you keep for long. */
+/**
+ * Key, value and headers are decoded on access, so `{ ...record }` does not have them. They are views of the fetched bytes: copy what you
+ * keep for long. Outside of browsers, each view is a Buffer.
+ */
 export class ConsumerRecord {
   readonly topic: string;
   readonly partition: number;
@@ -56,7 +59,20 @@ export class ConsumerRecord {
   get valueText(): string | null {
     return textOf(this.value);
   }
+
+  /** The record as a plain object, which `console.log` and `JSON.stringify` use too. */
+  toJSON(): Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers'> {
+    const { topic, partition, offset, timestamp, key, value, headers } = this;
+    return { topic, partition, offset, timestamp, key, value, headers };
+  }
 }
+
+// Without this, `console.log` leaves out all getters. It is not in the class, because declarations cannot have a computed name.
+Object.defineProperty(ConsumerRecord.prototype, Symbol.for('nodejs.util.inspect.custom'), {
+  value(this: ConsumerRecord) {
+    return this.toJSON();
+  },
+});
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 

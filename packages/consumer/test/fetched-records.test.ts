@@ -1,6 +1,7 @@
+import { inspect } from 'node:util';
 import { buildEndTransactionMarker, RecordBatchBuilder } from '@millrace/protocol';
 import { expect, test } from 'vitest';
-import { PolledRecords } from '../src/consumer-record.js';
+import { PolledRecords, type ConsumerRecord } from '../src/consumer-record.js';
 import { FetchedRecords } from '../src/fetched-records.js';
 
 const text = new TextEncoder();
@@ -29,6 +30,25 @@ function read(
   for (let record = fetched.next(); record !== undefined; record = fetched.next()) values.push(`${record.offset}=${record.valueText}`);
   return { values, nextOffset: fetched.nextOffset };
 }
+
+function greeting(): ConsumerRecord {
+  const builder = new RecordBatchBuilder({ baseOffset: 7 });
+  builder.append(1000, text.encode('k'), text.encode('hi'), [{ key: 'source', value: text.encode('web') }]);
+  return new FetchedRecords('t', 0, builder.build(), 7, true, null).next()!;
+}
+
+test('returns key, value and headers as Buffers, whose toString is their text', () => {
+  const { key, value, headers } = greeting();
+  expect([key, value, headers[0]!.value]).toStrictEqual(['k', 'hi', 'web'].map((one) => Buffer.from(one)));
+  expect(String(value)).toBe('hi');
+});
+
+test('shows the content of a record in logs and in JSON', () => {
+  const headers = [{ key: 'source', value: Buffer.from('web') }];
+  const plain = { topic: 't', partition: 0, offset: 7, timestamp: 1000, key: Buffer.from('k'), value: Buffer.from('hi'), headers };
+  expect(inspect(greeting())).toBe(inspect(plain));
+  expect(JSON.stringify(greeting())).toBe(JSON.stringify(plain));
+});
 
 test('skips records before the fetch offset', () => {
   expect(read([batch(10, ['a', 'b', 'c'])], 11)).toEqual({ values: ['11=b', '12=c'], nextOffset: 13 });

@@ -9,6 +9,7 @@ import {
   BatchValidation,
   batchSizeInBytes,
   nextBatchSize,
+  type RecordHeader,
   RecordReader,
   updateCrc,
   validateProduceRecords,
@@ -93,8 +94,14 @@ test('the reader reads every batch that the broker accepts', () => {
 test('runs have the same records as single reads, and end at the same damage', () => {
   const contents = (bytes: Uint8Array, most: number | null): string[] => {
     const found: string[] = [];
-    const add = (...record: [number, number, Uint8Array | null, Uint8Array | null, object]): void =>
-      void found.push(JSON.stringify(record));
+    const add = (
+      offset: number,
+      timestamp: number,
+      key: Uint8Array | null,
+      value: Uint8Array | null,
+      headers: readonly RecordHeader[],
+    ): void =>
+      void found.push(JSON.stringify([offset, timestamp, key?.join(), value?.join(), headers.map((one) => [one.key, one.value?.join()])]));
     try {
       const reader = new RecordReader(bytes, { maxDecompressedBytes: MAX_DECOMPRESSED_BYTES });
       while (reader.nextBatch()) {

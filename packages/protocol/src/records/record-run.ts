@@ -5,6 +5,12 @@ import type { RecordHeader } from './record-size.js';
 const text = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /**
+ * Makes a Buffer where the runtime has one, as other clients for Node.js do. With a plain Uint8Array, their `value.toString()` would silently
+ * return "104,105". This is the constructor behind `subarray` of a Buffer: it is as fast as Uint8Array, and `Buffer.from` takes twice as long.
+ */
+const View = (globalThis as { Buffer?: { [Symbol.species]?: Uint8ArrayConstructor } }).Buffer?.[Symbol.species] ?? Uint8Array;
+
+/**
  * Consecutive records of one batch. There is no object for each of them: a record is known by its position, and its parts are decoded on
  * access. `RecordReader.nextRun` has checked their bounds. Keys, values and headers are views of the batch's bytes.
  *
@@ -82,7 +88,7 @@ export class RecordRun {
         length ^= (byte ^ 1) << shift;
       }
       const isNull = (length & 1) !== 0;
-      if (left === 0) return isNull ? null : new Uint8Array(this.#memory, this.#memoryOffset + at, length >>> 1);
+      if (left === 0) return isNull ? null : new View(this.#memory, this.#memoryOffset + at, length >>> 1);
       if (!isNull) at += length >>> 1;
     }
   }
@@ -111,7 +117,7 @@ export class RecordRun {
   #bytesAt(at: number): Uint8Array | null {
     const length = varintAt(this.#buffer, at);
     if (length < 0) return null;
-    return new Uint8Array(this.#memory, this.#memoryOffset + afterVarint(this.#buffer, at), length);
+    return new View(this.#memory, this.#memoryOffset + afterVarint(this.#buffer, at), length);
   }
 
   #cursorAt(at: number): RecordCursor {
