@@ -188,3 +188,27 @@ test('a sink whose database is away for an hour then writes each record once, in
   expect(simulation.timeMs).toBeGreaterThanOrEqual(HOUR_MS);
   expect(written).toEqual(values);
 });
+
+test('a worker stops within seconds if Kafka is away and a source has offsets to store', async () => {
+  const simulation = await simulatedBroker(1);
+  let isWritten = false;
+  const source = defineSource({
+    name: 'One',
+    version: '1',
+    options: {},
+    async *read({ onWritten }) {
+      onWritten(() => (isWritten = true));
+      yield [{ topic: 'rows', value: 'a', sourcePartition: { table: 'rows' }, sourceOffset: { id: 1 } }];
+    },
+  });
+  const properties = { ...workerProperties(bootstrapServers), 'offset.flush.interval.ms': HOUR_MS };
+  const { platform } = simulation.node('worker');
+  const start = [{ name: 'rows', 'connector.class': 'One' }];
+  const worker = await simulation.complete(startWorkerWithoutApi({ platform, properties, connectors: [source], start }));
+  await simulation.run({ until: () => isWritten, maxTimeMs: 60_000 });
+  expect(isWritten).toBe(true);
+  simulation.network.partition(BROKER_HOST, 'worker');
+  const startMs = simulation.timeMs;
+  await simulation.complete(worker.stop());
+  expect(simulation.timeMs - startMs).toBeLessThan(30_000);
+});

@@ -332,16 +332,29 @@ export class SourceTask implements Task {
   async #close(batches: AsyncIterator<readonly SourceRecord[]> | null): Promise<void> {
     this.#end();
     this.#flushTimer?.cancel();
-    const { platform, stopTimeoutMs } = this.#services;
-    const timeout = new AbortController();
-    const isOver = sleep(platform, stopTimeoutMs, timeout.signal);
     // A source that does not react to its signal is left behind.
-    await Promise.race([isOver, Promise.allSettled([batches?.return?.(), this.#transactions?.close() ?? this.#producer.flush()])]);
-    timeout.abort();
-    await this.#flushing;
-    await this.#storeOffsets();
+    await this.#endsInTime(Promise.allSettled([batches?.return?.(), this.#transactions?.close() ?? this.#producer.flush()]));
+    // If Kafka is away, the write would hold up the stop for minutes.
+    if (!(await this.#endsInTime(this.#flushing.then(() => this.#storeOffsets())))) {
+      const { platform, stopTimeoutMs } = this.#services;
+      platform.logger.warn('a source stops before its offsets are stored, so its next start may repeat records', {
+        connector: this.#id.connector,
+        'task.shutdown.graceful.timeout.ms': stopTimeoutMs,
+      });
+    }
     await this.#producer.close({ timeoutMs: 0 });
     await this.#offsets.close();
+  }
+
+  /** Waits for `work`, but at most `task.shutdown.graceful.timeout.ms`. */
+  async #endsInTime(work: Promise<unknown>): Promise<boolean> {
+    const { platform, stopTimeoutMs } = this.#services;
+    const timeout = new AbortController();
+    try {
+      return await Promise.race([sleep(platform, stopTimeoutMs, timeout.signal).then(() => false), work.then(() => true)]);
+    } finally {
+      timeout.abort();
+    }
   }
 }
 
