@@ -193,7 +193,7 @@ export function decodeBuffered(bytes: Uint8Array): { buffered: Buffered; time: n
   const view = viewOf(bytes);
   let at = 16;
   const int = (): number => view.getInt32((at += 4) - 4);
-  const part = (length = int()): Bytes => (length < 0 ? null : bytes.slice(at, (at += length)));
+  const part = (length = int()): Bytes => (length < 0 ? null : new Uint8Array(bytes.subarray(at, (at += length))));
   const text = (): string => Buffer.from(part()!).toString();
   const topic = text();
   const partition = int();
