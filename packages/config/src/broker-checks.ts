@@ -16,6 +16,14 @@ export function checkBrokerConfig(config: BrokerConfig): ConfigProblem[] {
   return collect.problems;
 }
 
+/** The rules that a dynamic setting can violate, except those of listeners. */
+export function checkLogsAndBounds(config: BrokerConfig): ConfigProblem[] {
+  const collect = new ProblemCollector([], config.layers.static);
+  checkLogs(config, collect);
+  checkBounds(config, collect);
+  return collect.problems;
+}
+
 /** Why a running broker cannot have the listeners of these settings; null if it can. It adds and removes listeners, but changes none of its file. */
 export function dynamicListenersProblem(layers: BrokerLayers): string | null {
   const fixed = brokerConfig({ ...layers, dynamicBroker: new Map(), dynamicDefault: new Map() }).config;

@@ -27,11 +27,6 @@ export interface BrokerConfig extends Settings, NodeListeners {
   readonly metadataLogDir: string;
   /** All settings from the file, the environment and the command line, including unknown ones. */
   readonly originals: ReadonlyMap<string, string>;
-  /** The same node with other dynamic settings. Bad values are returned as problems and ignored. */
-  withDynamic(
-    dynamicBroker: ReadonlyMap<string, string>,
-    dynamicDefault: ReadonlyMap<string, string>,
-  ): { config: BrokerConfig; problems: ConfigProblem[] };
 }
 
 export interface ReadBrokerConfig {
@@ -57,7 +52,6 @@ export function brokerConfig(layers: BrokerLayers): ReadBrokerConfig {
     logDirs,
     metadataLogDir: settings.stringOrNull('metadata.log.dir') ?? logDirs[0] ?? '',
     originals: new Map([...layers.static].map(([name, { text }]) => [name, text])),
-    withDynamic: (dynamicBroker, dynamicDefault) => brokerConfig({ dynamicBroker, dynamicDefault, static: layers.static }),
   };
   return { config, problems, unknown };
 }

@@ -13,9 +13,11 @@ export {
   type ConfigSource,
   type ConfigSynonym,
 } from './describe.js';
+export { dynamicChangeProblem, dynamicValueProblem, listenerSettings, withDynamicSettings } from './dynamic-settings.js';
 export { settingOfEnvironmentName, settingsOfEnvironment } from './environment.js';
 export {
   ListenerError,
+  listenerNameOf,
   parseAddress,
   parseConnectionOverrides,
   parseListeners,

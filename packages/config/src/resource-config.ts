@@ -1,6 +1,7 @@
 /** Settings of topics, groups and client metrics. Topics and groups inherit missing values from the broker. */
 import type { BrokerConfig } from './broker-config.js';
 import { brokerSynonyms, description, type ConfigDescription, type ConfigSource, type ConfigSynonym } from './describe.js';
+import { parseValue } from './parse-value.js';
 import type { ConfigProblem } from './problem.js';
 import { givenRecord, readSettings, type Given, type Settings } from './settings.js';
 import { settingsTable, type Setting, type SettingsTable } from './setting.js';
@@ -159,7 +160,8 @@ function ownSynonym(
 function effective(table: SettingsTable, overrides: Readonly<Record<string, string>>, broker: BrokerConfig): Settings {
   const given = new Map<string, Given>();
   for (const setting of table.values()) {
-    const text = overrides[setting.name] ?? inheritedText(setting, broker);
+    const own = overrides[setting.name];
+    const text = own !== undefined && parseValue(setting, own).ok ? own : inheritedText(setting, broker);
     if (text !== null) given.set(setting.name, { text, origin: null });
   }
   return readSettings(table, given).settings;

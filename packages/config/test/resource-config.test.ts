@@ -11,6 +11,7 @@ import {
   loadBrokerConfig,
   problemMessage,
   topicConfig,
+  withDynamicSettings,
 } from '@millrace/config';
 
 const broker = (extra: Record<string, string> = {}) =>
@@ -40,7 +41,8 @@ describe('settings of a topic', () => {
   });
 
   test('follow dynamic broker settings', () => {
-    const { config, problems } = broker({ 'log.retention.hours': '1' }).withDynamic(
+    const { config, problems } = withDynamicSettings(
+      broker({ 'log.retention.hours': '1' }),
       new Map([['log.segment.bytes', '2097152']]),
       new Map([
         ['log.retention.ms', '9'],
@@ -113,7 +115,7 @@ describe('settings of brokers and groups', () => {
   test('include the throttles of replication that are set', () => {
     const rate = 'leader.replication.throttled.rate';
     expect(describeBroker(broker()).filter(({ name }) => name === rate)).toEqual([]);
-    const { config } = broker().withDynamic(new Map([[rate, '1000']]), new Map([[rate, '2000']]));
+    const { config } = withDynamicSettings(broker(), new Map([[rate, '1000']]), new Map([[rate, '2000']]));
     const synonyms = [
       { name: rate, value: '1000', source: 'DYNAMIC_BROKER_CONFIG' },
       { name: rate, value: '2000', source: 'DYNAMIC_DEFAULT_BROKER_CONFIG' },

@@ -82,7 +82,7 @@ export function changeSettings(
     if (value === null) after.delete(key);
     else after.set(key, value);
   }
-  const problem = state.options.configs.validate(type, name, after, state.image.configValues(type, name));
+  const problem = state.options.configs.validate(type, name, after, state.image);
   if (problem !== null) return refused(type === ConfigResourceType.BROKER ? ErrorCode.INVALID_REQUEST : ErrorCode.INVALID_CONFIG, problem);
   const clearing = elrEnabled(state.image) ? clearElr(type, name, records) : null;
   if (clearing !== null && 'errorCode' in clearing) return clearing;

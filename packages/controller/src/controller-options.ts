@@ -1,16 +1,11 @@
 /** The settings of a controller. */
-import type { FeatureRange } from '@millrace/metadata';
+import type { FeatureRange, MetadataImage } from '@millrace/metadata';
 
 /**
  * Checks the resulting settings of a resource. `type` is a `ConfigResourceType`; `name` is empty for the defaults of all brokers.
- * `before` has the settings that they replace. Returns null if they are valid, otherwise the message for the client.
+ * `image` has the settings that they replace. Returns null if they are valid, otherwise the message for the client.
  */
-export type ConfigValidator = (
-  type: number,
-  name: string,
-  settings: ReadonlyMap<string, string>,
-  before: ReadonlyMap<string, string>,
-) => string | null;
+export type ConfigValidator = (type: number, name: string, settings: ReadonlyMap<string, string>, image: MetadataImage) => string | null;
 
 /** What the controller must know about settings. */
 export interface ConfigKnowledge {

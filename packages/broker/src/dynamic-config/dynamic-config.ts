@@ -1,12 +1,16 @@
 /** The effective settings: the static ones of this node, replaced by the dynamic ones of the metadata log. */
-import { type BrokerConfig, checkTopicOverrides, type ConfigProblem, problemText, topicConfig } from '@millrace/config';
+import {
+  type BrokerConfig,
+  checkTopicOverrides,
+  type ConfigProblem,
+  problemText,
+  topicConfig,
+  withDynamicSettings,
+} from '@millrace/config';
 import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
 import type { Logger } from '@millrace/platform';
 import type { LogConfig } from '@millrace/storage';
 import { logConfig } from './log-config.js';
-
-/** The dynamic settings that add and remove listeners. */
-export const listenerSettings: readonly string[] = ['listeners', 'listener.security.protocol.map'];
 
 export class DynamicConfig {
   /** Called after each `update`. */
@@ -31,7 +35,8 @@ export class DynamicConfig {
   update(image: MetadataImage): void {
     const own = image.configValues(ConfigResourceType.BROKER, String(this.#static.nodeId));
     const all = image.configValues(ConfigResourceType.BROKER, '');
-    const { config, problems } = own.size + all.size === 0 ? { config: this.#static, problems: [] } : this.#static.withDynamic(own, all);
+    const { config, problems } =
+      own.size + all.size === 0 ? { config: this.#static, problems: [] } : withDynamicSettings(this.#static, own, all);
     this.#warn(problems);
     this.#current = config;
     this.onUpdated?.();
@@ -54,7 +59,7 @@ export class DynamicConfig {
     return logConfig(topicConfig(overrides, this.#current), this.#current);
   }
 
-  /** The controller refuses bad values, but a metadata log may have been written by another release. */
+  /** The controller refuses bad values, but it does not know the file of this node, and another release may have written the log. */
   #warn(problems: readonly ConfigProblem[]): void {
     for (const text of problems.map(problemText)) {
       if (!this.#logged.has(text)) this.#logger.warn(`ignoring an invalid dynamic setting: ${text}`);

@@ -1,12 +1,11 @@
 /**
  * AlterConfigs and IncrementalAlterConfigs. The controller decides, except about what only this node knows: its log levels (KIP-412), and
- * whether new listeners fit the settings in its file.
+ * whether new settings fit the settings in its file.
  */
-import { type BrokerConfig, dynamicListenersProblem, parseList } from '@millrace/config';
+import { type BrokerConfig, dynamicChangeProblem, listenerSettings, parseList } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
 import { ErrorCode } from '@millrace/protocol';
 import type { AlterConfigsResponse } from '@millrace/protocol/messages/alter-configs';
-import { listenerSettings } from '../dynamic-config/dynamic-config.js';
 import { kafkaLogLevels, loggerNames, ROOT_LOGGER } from '../dynamic-config/log-levels.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import type { RequestContext } from './handler.js';
@@ -50,7 +49,8 @@ export async function alterConfigs(
   const resultOf = (resource: Resource): Result | null => {
     if (resource.resourceType === ConfigResourceType.BROKER_LOGGER && isIncremental)
       return alterLoggers(node, resource, request.validateOnly);
-    return resource.resourceType === ConfigResourceType.BROKER && isOnBroker ? brokerRefusal(node, resource, isIncremental) : null;
+    if (resource.resourceType !== ConfigResourceType.BROKER) return null;
+    return isOnBroker ? brokerRefusal(node, resource, isIncremental) : controllerRefusal(node, resource);
   };
   const results = request.resources.map(resultOf);
   const own = request.resources.flatMap(({ resourceType, resourceName }, index) => {
@@ -66,29 +66,45 @@ export async function alterConfigs(
   return { ...response, responses: [...response.responses, ...own] };
 }
 
-/** As in Kafka, the settings of a broker can only be changed through that broker. */
+/** As in Kafka, a broker accepts only changes of its own settings and of those of all brokers. */
 function brokerRefusal(node: BrokerServices, { resourceName, configs }: Resource, isIncremental: boolean): Result | null {
-  if (!/^\d+$/.test(resourceName)) return null;
-  if (Number(resourceName) !== node.nodeId)
+  if (!/^\d*$/.test(resourceName)) return null;
+  const isForAll = resourceName === '';
+  if (!isForAll && Number(resourceName) !== node.nodeId)
     return invalidRequest(`Unexpected broker id, expected ${node.nodeId}, but received ${resourceName}`);
-  if (!configs.some(({ name }) => listenerSettings.includes(name))) return null;
   const { broker } = node.dynamicConfig;
-  const dynamicBroker = new Map(isIncremental ? broker.layers.dynamicBroker : []);
+  const layer = isForAll ? 'dynamicDefault' : 'dynamicBroker';
+  const after = new Map(isIncremental ? broker.layers[layer] : []);
   for (const change of configs) {
     const value = valueAfter(change, broker);
-    if (value === null) dynamicBroker.delete(change.name);
-    else dynamicBroker.set(change.name, value);
+    if (value === null) after.delete(change.name);
+    else after.set(change.name, value);
   }
-  const problem = dynamicListenersProblem({ ...broker.layers, dynamicBroker });
+  // The controller refuses listeners for all brokers, with Kafka's message.
+  const changed = configs.map(({ name }) => name).filter((name) => !isForAll || !listenerSettings.includes(name));
+  const problem = dynamicChangeProblem({ ...broker.layers, [layer]: after }, changed, true);
   return problem === null ? null : invalidRequest(problem);
+}
+
+/** Without dynamic listeners, the controller would append to those in its own file, or subtract from them. */
+function controllerRefusal({ image, nodeId }: BrokerServices, { resourceName, configs }: Resource): Result | null {
+  if (!/^\d+$/.test(resourceName) || Number(resourceName) === nodeId || !configs.some(editsListeners)) return null;
+  if (image.configValues(ConfigResourceType.BROKER, resourceName).has('listeners')) return null;
+  return invalidRequest(
+    `The controller does not know the listeners of broker ${resourceName}. Send the change to that broker, or set all listeners`,
+  );
+}
+
+function editsListeners({ name, value, configOperation = 0 }: Change): boolean {
+  const operation = operations[configOperation];
+  return name === 'listeners' && value !== null && (operation === 'APPEND' || operation === 'SUBTRACT');
 }
 
 /** The controller does not know the file of this broker. It would append to the listeners in its own file, or subtract from them. */
 function withWholeListeners({ dynamicConfig }: BrokerServices, resource: Resource): Resource {
   if (resource.resourceType !== ConfigResourceType.BROKER || resource.resourceName === '') return resource;
   const configs = resource.configs.map((change) => {
-    const operation = operations[change.configOperation ?? 0];
-    if (change.name !== 'listeners' || change.value === null || (operation !== 'APPEND' && operation !== 'SUBTRACT')) return change;
+    if (!editsListeners(change)) return change;
     return { ...change, configOperation: operations.indexOf('SET'), value: valueAfter(change, dynamicConfig.broker) };
   });
   return { ...resource, configs };

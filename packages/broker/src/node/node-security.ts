@@ -89,11 +89,14 @@ class ListenerStores {
   #sources: TlsSources;
   readonly #platform: Platform;
   readonly #name: string;
+  /** It stays as long as the listener is open, whatever a dynamic listener.security.protocol.map says. */
+  readonly #isSasl: boolean;
 
   constructor(platform: Platform, config: BrokerConfig, name: string) {
     this.#platform = platform;
     this.#name = name;
-    this.mapper = principalMapper(settingOf(config, name, 'ssl.principal.mapping.rules') ?? 'DEFAULT');
+    this.#isSasl = config.listenerProtocols.get(name) === 'SASL_SSL';
+    this.mapper = principalMapper(this.#settingOf(config, 'ssl.principal.mapping.rules') ?? 'DEFAULT');
     this.#sources = this.#sourcesOf(config);
     this.#tls = readTlsFrom(this.#sources, platform.clock.now());
     const isBound = config.listeners.some(({ listenerName }) => listenerName === name);
@@ -115,7 +118,7 @@ class ListenerStores {
     const { clock, compute, logger } = this.#platform;
     try {
       const next = await compute.run(readTlsTask, { ...sources, nowMs: clock.now() });
-      const allows = (name: string): boolean => settingOf(config, this.#name, name)?.toLowerCase() === 'true';
+      const allows = (name: string): boolean => this.#settingOf(config, name)?.toLowerCase() === 'true';
       checkSuccessor(this.#tls, next, { dnChanges: allows('ssl.allow.dn.changes'), sanChanges: allows('ssl.allow.san.changes') });
       this.#tls = next;
       logger.info('new connections use the changed key store and trust store', { listener: this.#name });
@@ -125,7 +128,7 @@ class ListenerStores {
   }
 
   #sourcesOf(config: BrokerConfig): TlsSources {
-    const settings = Object.fromEntries(tlsSettings.map((name) => [name, settingOf(config, this.#name, name)])) as TlsSources['settings'];
+    const settings = Object.fromEntries(tlsSettings.map((name) => [name, this.#settingOf(config, name)])) as TlsSources['settings'];
     const paths = [settings['ssl.keystore.location'], settings['ssl.truststore.location']].flatMap((path) => path || []);
     return { settings, files: Object.fromEntries(paths.map((path) => [path, this.#contentOf(path)])) };
   }
@@ -137,15 +140,15 @@ class ListenerStores {
       return (error as Error).message;
     }
   }
-}
 
-/** A listener can have settings of its own: `listener.name.internal.ssl.keystore.location`. */
-function settingOf(config: BrokerConfig, listenerName: string, name: string): string | null {
-  const own = `listener.name.${listenerName.toLowerCase()}.${name}`;
-  const { dynamicBroker, dynamicDefault, static: fixed } = config.layers;
-  const text = dynamicBroker.get(own) ?? dynamicDefault.get(own) ?? fixed.get(own)?.text;
-  if (text !== undefined) return text.trim();
-  // As in Kafka, clients that log in need a certificate only if the listener itself says so (KIP-684).
-  const isForOthers = name === 'ssl.client.auth' && config.listenerProtocols.get(listenerName) === 'SASL_SSL';
-  return config.isGiven(name) && !isForOthers ? config.text(name) : null;
+  /** A listener can have settings of its own: `listener.name.internal.ssl.keystore.location`. */
+  #settingOf(config: BrokerConfig, name: string): string | null {
+    const own = `listener.name.${this.#name.toLowerCase()}.${name}`;
+    const { dynamicBroker, dynamicDefault, static: fixed } = config.layers;
+    const text = dynamicBroker.get(own) ?? dynamicDefault.get(own) ?? fixed.get(own)?.text;
+    if (text !== undefined) return text.trim();
+    // As in Kafka, clients that log in need a certificate only if the listener itself says so (KIP-684).
+    const isForOthers = name === 'ssl.client.auth' && this.#isSasl;
+    return config.isGiven(name) && !isForOthers ? config.text(name) : null;
+  }
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type BrokerConfig, loadBrokerConfig } from '@millrace/config';
+import { type BrokerConfig, brokerConfig, loadBrokerConfig } from '@millrace/config';
 import { tlsSettings } from '@millrace/key-stores';
 import { type Connection, nodeCompute, type Platform } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
@@ -63,6 +63,18 @@ test.each([true, false])('applies a changed file; with another name only if ssl.
   const changed = await certificateAfter(other);
   expect(changed === first).toBe(!allowed);
   expect(await certificateAfter(own)).toBe(first);
+  security.close();
+});
+
+test('an open listener still requires certificates if a stored map gives it another protocol', async () => {
+  const { simulation, platform, config } = world();
+  let current = config;
+  const security = new NodeSecurity(platform, () => current);
+  const dynamicBroker = new Map([['listener.security.protocol.map', 'SSL:SASL_SSL,CONTROLLER:PLAINTEXT']]);
+  current = brokerConfig({ ...config.layers, dynamicBroker }).config;
+  const untilMs = simulation.timeMs + 15_000;
+  await simulation.run({ until: () => simulation.timeMs >= untilMs });
+  expect(security.listener('SSL')!.current().clientCertificates).toBe('required');
   security.close();
 });
 
