@@ -1,8 +1,11 @@
 /** Rules between the settings of a node, as in Apache Kafka. A violation stops the start. */
 import { brokerConfig, endpointNamed, ProblemCollector, type BrokerLayers, type BrokerConfig } from './broker-config.js';
 import { type Endpoint, parseConnectionOverrides } from './listeners.js';
+import { parseValue } from './parse-value.js';
 import type { ConfigProblem } from './problem.js';
 import { saslProblems } from './sasl-settings.js';
+import { brokerTable } from './tables/broker.js';
+import { isListenerLimit, withoutListenerPrefix } from './tables/effects.js';
 
 export function checkBrokerConfig(config: BrokerConfig): ConfigProblem[] {
   const collect = new ProblemCollector([], config.layers.static);
@@ -11,6 +14,7 @@ export function checkBrokerConfig(config: BrokerConfig): ConfigProblem[] {
   checkListeners(config, collect);
   checkLogs(config, collect);
   checkBounds(config, collect);
+  checkListenerLimits(config, collect);
   if (!config.list('group.coordinator.rebalance.protocols').some((name) => name.toLowerCase() === 'classic'))
     collect.add('group.coordinator.rebalance.protocols', "Disabling the 'classic' protocol is not supported.");
   return collect.problems;
@@ -153,6 +157,13 @@ function checkBrokerListeners(config: BrokerConfig, collect: ProblemCollector): 
       'advertised.listeners',
       `advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found ${unbound.join(',')}. The valid options based on the current configuration are ${bound.join(',')}`,
     );
+  }
+}
+
+function checkListenerLimits({ layers }: BrokerConfig, collect: ProblemCollector): void {
+  for (const [name, { text }] of layers.static) {
+    const result = isListenerLimit(name) ? parseValue(brokerTable.get(withoutListenerPrefix(name))!, text) : null;
+    if (result?.ok === false) collect.add(name, `expected ${result.allowed}`);
   }
 }
 

@@ -32,7 +32,8 @@ Millrace parses and checks every setting of Kafka 4.4. The column *effect* shows
 - **stops the start**: it asks for protection that Millrace cannot give. Any value but the default stops the start with exit code 1, and is
   refused as a dynamic setting. So a broker never runs without the protection that its settings ask for.
 
-Settings of TLS and SASL also work for one listener, as \`listener.name.<name>.<setting>\`. Connection limits apply to the whole node.
+Settings of TLS and SASL also work for one listener, as \`listener.name.<name>.<setting>\`. So do \`max.connections\` and
+\`max.connection.creation.rate\`: see [limiting connections](operations.md#limiting-connections).
 Apache Kafka does not document the *internal* settings, and DescribeConfigs leaves them out.
 
 The column *update* shows whether a setting can change at run time: \`read-only\` never, \`per-broker\` for one broker, \`cluster-wide\` for one or all.`;

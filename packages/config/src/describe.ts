@@ -3,6 +3,7 @@ import type { BrokerConfig } from './broker-config.js';
 import { parseValue } from './parse-value.js';
 import type { Setting, SettingType } from './setting.js';
 import { brokerTable } from './tables/broker.js';
+import { isListenerLimit, withoutListenerPrefix } from './tables/effects.js';
 import { brokerQuotas } from './tables/run-time.js';
 
 export type ConfigSource =
@@ -56,14 +57,17 @@ export interface ConfigDescription extends ConfigSynonym {
   doc: string | null;
 }
 
-/** All settings of a node except internal ones, the throttles of replication that are set, and unknown settings from its file. */
+/** All settings of a node except internal ones, the throttles and limits of listeners that are set, and unknown settings from its file. */
 export function describeBroker(config: BrokerConfig): ConfigDescription[] {
-  const unknownNames = [...config.originals.keys()].filter((name) => !brokerTable.has(name));
+  const unknownNames = [...config.originals.keys()].filter((name) => !brokerTable.has(name) && !isListenerLimit(name));
   const { dynamicBroker, dynamicDefault } = config.layers;
   const throttles = brokerQuotas.filter(({ name }) => dynamicBroker.has(name) || dynamicDefault.has(name));
+  const limits = [...new Set([...dynamicBroker.keys(), ...dynamicDefault.keys(), ...config.originals.keys()])].flatMap(
+    (name) => listenerLimitSetting(name) ?? [],
+  );
   return [
     ...[...brokerTable.values()].filter((setting) => setting.internal !== true).map((setting) => describeBrokerSetting(config, setting)),
-    ...throttles.map((setting) => {
+    ...[...throttles, ...limits].map((setting) => {
       const synonyms = brokerSynonyms(config, setting.name);
       return description(setting, synonyms[0]!.value, synonyms, false);
     }),
@@ -74,11 +78,15 @@ export function describeBroker(config: BrokerConfig): ConfigDescription[] {
 /** The dynamic settings of all brokers. */
 export function describeClusterDefaults(config: BrokerConfig): ConfigDescription[] {
   return [...config.layers.dynamicDefault].map(([name, text]) => {
-    const setting = brokerTable.get(name) ?? brokerQuotas.find((quota) => quota.name === name);
+    const setting = brokerTable.get(name) ?? brokerQuotas.find((quota) => quota.name === name) ?? listenerLimitSetting(name);
     if (setting === undefined) return { ...describeUnknown(name), source: 'DYNAMIC_DEFAULT_BROKER_CONFIG' };
     const value = setting.type === 'PASSWORD' ? null : text;
     return description(setting, value, [{ name, value, source: 'DYNAMIC_DEFAULT_BROKER_CONFIG' }], setting.update === 'read-only');
   });
+}
+
+function listenerLimitSetting(name: string): Setting | undefined {
+  return isListenerLimit(name) ? { ...brokerTable.get(withoutListenerPrefix(name))!, name } : undefined;
 }
 
 function describeBrokerSetting(config: BrokerConfig, setting: Setting): ConfigDescription {

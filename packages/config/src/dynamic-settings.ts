@@ -8,15 +8,12 @@ import { parseValue } from './parse-value.js';
 import type { ConfigProblem } from './problem.js';
 import type { Setting } from './setting.js';
 import { brokerTable } from './tables/broker.js';
-import { withoutListenerPrefix } from './tables/effects.js';
+import { connectionLimits, withoutListenerPrefix } from './tables/effects.js';
 import { brokerQuotas } from './tables/run-time.js';
 import { topicSettings } from './tables/topic.js';
 
 /** The dynamic settings that add and remove listeners. */
 export const listenerSettings: readonly string[] = ['listeners', 'listener.security.protocol.map'];
-
-/** With 0, the broker would not accept the connection that brings the correction. */
-const connectionLimits: readonly string[] = ['max.connections', 'max.connection.creation.rate'];
 
 /** Dynamic settings that one rule checks together. */
 const pairs: readonly (readonly string[])[] = [
@@ -33,6 +30,7 @@ export function dynamicValueProblem(name: string, text: string): ConfigProblem |
     return { name, value: null, reason: `Cannot update these configs dynamically: [${name}]`, allowed: null, origin: null };
   // Topics inherit the value, and some of their settings allow less.
   const inheriting = topicSettings.filter(({ serverSynonyms }) => serverSynonyms?.[0]?.name === name);
+  // With a limit of 0, the broker would not accept the connection that brings the correction.
   const own: Setting = connectionLimits.includes(base) ? { ...setting, check: '[1,...]' } : setting;
   for (const one of [own, ...inheriting]) {
     const result = parseValue(one, text);

@@ -31,7 +31,7 @@ export {
 export { JaasError, parseJaasConfig, type JaasConfig } from './jaas.js';
 export { loadBrokerConfig, replaceVariables, type BrokerConfigSources, type LoadedBrokerConfig } from './load-broker-config.js';
 export { settingsMarkdown } from './markdown.js';
-export { tlsListeners, type NodeListeners } from './node-listeners.js';
+export { listenerLimit, tlsListeners, type NodeListeners } from './node-listeners.js';
 export { doubleOf, doubleText } from './double-text.js';
 export { allowedValues, parseList, parseValue, type ParsedValue, type ParseResult } from './parse-value.js';
 export { problemMessage, problemText, type ConfigProblem } from './problem.js';
@@ -77,5 +77,5 @@ export { localRetention } from './tiering.js';
 export { brokerSettingGroups, brokerTable } from './tables/broker.js';
 export { adminTable, consumerTable, producerTable } from './tables/clients.js';
 export { schemaRegistrySettingGroups, schemaRegistryTable } from './tables/schema-registry.js';
-export { brokerSettingEffect } from './tables/effects.js';
+export { brokerSettingEffect, isListenerLimit } from './tables/effects.js';
 export { brokerQuotas, ipQuotas, userAndClientQuotas } from './tables/run-time.js';

@@ -1,5 +1,5 @@
 /** The listeners of a node, separated by role. */
-import type { ProblemCollector } from './broker-config.js';
+import type { BrokerConfig, ProblemCollector } from './broker-config.js';
 import { listenerNameOf, parseListeners, parseProtocolMap, securityProtocols, type Endpoint } from './listeners.js';
 import type { Settings } from './settings.js';
 
@@ -55,6 +55,17 @@ export function listenersOf(settings: Settings, isController: boolean, collect: 
 export function tlsListeners({ listeners, controllerListenerNames, interBrokerListenerName, listenerProtocols }: NodeListeners): string[] {
   const names = [...listeners.map(({ listenerName }) => listenerName), ...controllerListenerNames, interBrokerListenerName];
   return [...new Set(names)].filter((name) => listenerProtocols.get(name)?.endsWith('SSL') === true);
+}
+
+/** A connection limit of one listener. As in Kafka, a listener without its own value has that of the broker. */
+export function listenerLimit(
+  config: BrokerConfig,
+  listenerName: string,
+  name: 'max.connections' | 'max.connection.creation.rate',
+): number {
+  const own = `listener.name.${listenerName.toLowerCase()}.${name}`;
+  const { dynamicBroker, dynamicDefault, static: fixed } = config.layers;
+  return Number(dynamicBroker.get(own) ?? dynamicDefault.get(own) ?? fixed.get(own)?.text ?? config.int(name));
 }
 
 /** Without a map, controller listeners use PLAINTEXT, unless a listener is named after another protocol. */

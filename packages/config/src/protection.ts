@@ -6,7 +6,7 @@ import type { ConfigProblem } from './problem.js';
 import { saslProblems } from './sasl-settings.js';
 import { isSecretSetting } from './secrets.js';
 import { brokerTable } from './tables/broker.js';
-import { brokerSettingEffect, withoutListenerPrefix } from './tables/effects.js';
+import { brokerSettingEffect, isListenerLimit, withoutListenerPrefix } from './tables/effects.js';
 
 export function missingProtection(config: BrokerConfig): ConfigProblem[] {
   return [...protectiveSettings(config), ...misspelledListeners(config), ...saslProblems(config)];
@@ -15,7 +15,7 @@ export function missingProtection(config: BrokerConfig): ConfigProblem[] {
 /** Why a node would ignore the protection that this new dynamic setting asks for; null if it would not. */
 export function dynamicProtectionProblem(name: string, text: string): string | null {
   if (!isSupported(name, text)) return `${name}: this protection is not supported yet`;
-  if (hasIgnoredCapitals(name)) return capitalsReason(name);
+  if (hasIgnoredCapitals(name) || (isListenerLimit(name) && name !== name.toLowerCase())) return capitalsReason(name);
   const base = withoutListenerPrefix(name);
   const isFixed = base !== name && /^(sasl|connections\.max\.reauth)\./.test(base) && brokerTable.get(base)?.update === 'read-only';
   return isFixed ? `Cannot update these configs dynamically: [${name}]` : null;

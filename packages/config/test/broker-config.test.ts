@@ -141,6 +141,7 @@ describe('the settings of a node', () => {
     ['listener.security.protocol.map=PLAINTEXT:NONE', 'PLAINTEXT:NONE: expected NAME:PROTOCOL with one of PLAINTEXT'],
     ['log.retention.ms=0', 'log.retention.ms=0: expected -1 (unlimited) or a whole number ≥ 1'],
     ['queued.max.request.bytes=10', 'queued.max.request.bytes=10: expected at least socket.request.max.bytes'],
+    ['listener.name.plaintext.max.connections=many', 'listener.name.plaintext.max.connections=many: expected a whole number ≥ 0'],
     ['max.connections.per.ip=0', 'max.connections.per.ip=0: expected a number ≥ 1'],
     ['max.connections.per.ip.overrides=a', 'a: expected host:count'],
     ['broken=\\u12', 'expected four hexadecimal digits'],
@@ -187,6 +188,7 @@ describe('protection that is not supported yet', () => {
         'ssl.keystore.location=/etc/keys.jks',
         'ssl.client.auth=required',
         'listener.name.controller.ssl.keystore.location=/etc/own.jks',
+        'listener.name.ssl.max.connections=100',
       ],
     });
     expect(errors.map(problemText)).toEqual([]);

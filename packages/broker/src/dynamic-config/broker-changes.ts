@@ -8,6 +8,7 @@ import {
   dynamicProtectionProblem,
   dynamicSaslProblem,
   dynamicValueProblem,
+  isListenerLimit,
   ListenerError,
   listenerNameOf,
   listenerSettings,
@@ -36,7 +37,7 @@ export function brokerChangeProblem(
   // A cluster that comes from Apache Kafka can have a setting that is refused here. It must not prevent other changes.
   const changed = [...new Set([...settings.keys(), ...before.keys()])].filter((key) => settings.get(key) !== before.get(key));
   for (const [key, text] of settings) {
-    const problem = changed.includes(key) ? settingProblem(name, key, text) : null;
+    const problem = changed.includes(key) ? settingProblem(name, key, text, own) : null;
     if (problem !== null) return problem;
   }
   if (name === '') {
@@ -51,12 +52,14 @@ export function brokerChangeProblem(
   return dynamicChangeProblem(layers, changed, isOwn) ?? (setsListeners ? listenersProblem(Number(name), settings, image) : null);
 }
 
-function settingProblem(name: string, key: string, text: string): string | null {
+function settingProblem(name: string, key: string, text: string, own: BrokerConfig): string | null {
   const problem = dynamicValueProblem(key, text);
   if (problem !== null) return problemMessage(problem);
   if (name === '' && listenerSettings.includes(key))
     return `Cannot update these configs at default cluster level, broker id must be specified: [${key}]`;
   if (name !== '' && key === 'min.insync.replicas') return `${key} can be set for all brokers only`;
+  if (isListenerLimit(key) && own.controllerListenerNames.some((one) => key.startsWith(`listener.name.${one.toLowerCase()}.`)))
+    return `Cannot update these configs dynamically: [${key}]. Set the limits of a controller listener in server.properties`;
   return dynamicSaslProblem(key, text) ?? dynamicProtectionProblem(key, text);
 }
 

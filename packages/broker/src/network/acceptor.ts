@@ -3,7 +3,7 @@ import type { Connection, Listener, ListenerTls, Logger, Platform } from '@millr
 import type { ListenerMetrics, NetworkMetrics } from '../metrics/network-metrics.js';
 import { ClientConnection, type RequestRunner } from './client-connection.js';
 import type { ClientQuotas } from '../quotas/client-quotas.js';
-import type { ConnectionAdmission } from './connection-admission.js';
+import type { AdmittedListener, ConnectionAdmission } from './connection-admission.js';
 import type { FramePool } from './frame-pool.js';
 import type { RequestMemory } from './request-memory.js';
 import type { BufferPool } from './response-writer.js';
@@ -34,6 +34,7 @@ export class Acceptor {
   readonly #admission: ConnectionAdmission;
   readonly #quotas: ClientQuotas;
   readonly #connections = new Set<ClientConnection>();
+  readonly #admitted: AdmittedListener;
   readonly #metrics: ListenerMetrics;
   #listener: Listener | null = null;
   /** Connections above the rate of their address. They are closed after a while, so that the client does not come back at once. */
@@ -48,6 +49,7 @@ export class Acceptor {
     this.#admission = admission;
     this.#quotas = quotas;
     this.#options = options;
+    this.#admitted = { name: options.listenerName, connections: this.#connections };
     this.#metrics = options.metrics.listener(options.listenerName, this.#connections);
   }
 
@@ -75,6 +77,7 @@ export class Acceptor {
   async close(): Promise<void> {
     const closing = this.#listener?.close();
     for (const socket of this.#early?.splice(0) ?? []) socket.destroy();
+    this.#admission.remove(this.#admitted);
     for (const socket of this.#unwanted) socket.destroy();
     for (const connection of this.#connections) connection.end();
     await closing;
@@ -100,7 +103,7 @@ export class Acceptor {
     const refusal =
       user === null
         ? 'no rule of ssl.principal.mapping.rules matches its certificate'
-        : this.#admission.admit(host, () => this.#serve(socket, host, user));
+        : this.#admission.admit(this.#admitted, { host, start: () => this.#serve(socket, host, user), drop: () => socket.destroy() });
     if (refusal === null) return;
     this.#logger.warn(`refusing a connection from ${host}: ${refusal}`, { listener: this.#options.listenerName });
     socket.destroy();

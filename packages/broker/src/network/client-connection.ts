@@ -30,6 +30,9 @@ const resolved = Promise.resolve();
 /** The name of clients that have not shown who they are. */
 export const ANONYMOUS = 'ANONYMOUS';
 
+/** Orders connections by their last use without reading the clock. */
+let useCount = 0;
+
 /** Sends the response as a list of pieces; null sends nothing. */
 export type Respond = (pieces: readonly Piece[] | null, times?: ResponseTimes) => void;
 
@@ -74,6 +77,8 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
   software: { readonly name: string; readonly version: string } = unknownSoftware;
   /** How long the request that runs now has waited for earlier ones. */
   queuedMs = 0;
+  /** Larger for a connection that has received bytes later. */
+  lastUse: number = ++useCount;
   /** Runs when the connection closes, so that a waiting request (Fetch) can release what it holds. */
   whenClosed: (() => void) | null = null;
   /** Called when the connection closes, for example to remove its metrics. A new listener replaces the one with the same name. */
@@ -137,6 +142,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
 
   onBytes(view: Uint8Array): void {
     this.#active = true;
+    this.lastUse = ++useCount;
     if (!this.#gate.isOpen || this.#unreadBytes > 0) {
       this.#keep(view.slice());
       return;

@@ -1,10 +1,11 @@
-/** The listeners of a node. They share the connection limits, the request memory and the buffers. */
+/** The listeners of a node. They share the request memory and the buffers. */
 import { isDeepStrictEqual } from 'node:util';
 import {
   type BrokerConfig,
   dynamicListenersProblem,
   type Endpoint,
   isSasl,
+  listenerLimit,
   parseConnectionOverrides,
   securityProtocols,
 } from '@millrace/config';
@@ -44,7 +45,7 @@ export class NodeListeners {
   readonly #routers: { broker: Router; controller: Router };
   readonly #open = new Map<string, OpenListener>();
   readonly #shared;
-  readonly #admission: ConnectionAdmission;
+  readonly #admissions: { broker: ConnectionAdmission; controller: ConnectionAdmission };
   readonly #node: BrokerServices;
   readonly #security: NodeSecurity | null;
   /** The settings whose listeners are open. */
@@ -71,7 +72,18 @@ export class NodeListeners {
       pool: new BufferPool(),
       frames: new FramePool(platform.timers),
     };
-    this.#admission = new ConnectionAdmission(platform.clock, platform.timers, () => limitsOf(node.dynamicConfig.broker));
+    const { clock, timers } = platform;
+    const isProtected = (name: string): boolean => name === config.interBrokerListenerName && this.#applied.brokerListeners.length > 1;
+    this.#admissions = {
+      broker: new ConnectionAdmission(clock, timers, () => limitsOf(node.dynamicConfig.broker), isProtected),
+      // Dynamic limits that are too low would keep the controllers apart, and then nobody could correct them.
+      controller: new ConnectionAdmission(
+        clock,
+        timers,
+        () => limitsOf(config),
+        () => false,
+      ),
+    };
   }
 
   /** Loads every handler. */
@@ -102,9 +114,10 @@ export class NodeListeners {
 
   /**
    * Opens and closes the listeners of the broker as its dynamic settings require (KIP-226). Logs what it cannot do, and tries that again with
-   * the next change of the settings.
+   * the next change of the settings. Also applies changed connection limits.
    */
   update(onChanged: () => void): void {
+    this.#admissions.broker.update();
     const isDone = (): boolean => this.#isClosed || this.#isOpenFor(this.#node.dynamicConfig.broker);
     if (this.#updating === null && isDone()) return;
     const updating = (this.#updating ?? Promise.resolve()).then(async () => {
@@ -127,7 +140,6 @@ export class NodeListeners {
   async close(): Promise<void> {
     this.#isClosed = true;
     if (this.#updating !== null) await this.#updating;
-    this.#admission.stop();
     await closeListeners([...this.#open.values()]);
   }
 
@@ -174,10 +186,11 @@ export class NodeListeners {
 
   async #bind(endpoint: Endpoint, config: BrokerConfig, security: NodeSecurity | null): Promise<Acceptor> {
     const { listenerName, host, port } = endpoint;
-    const router = this.#routers[this.#node.settings.listenerKind(listenerName)];
+    const kind = this.#node.settings.listenerKind(listenerName);
+    const router = this.#routers[kind];
     const tls = security?.listener(listenerName);
     const sasl = await this.#saslGate(listenerName, router, config);
-    const acceptor = new Acceptor(this.#platform, sasl ?? router, this.#admission, this.#node.clientQuotas, {
+    const acceptor = new Acceptor(this.#platform, sasl ?? router, this.#admissions[kind], this.#node.clientQuotas, {
       ...this.#shared,
       maxRequestBytes: sasl === null ? this.#shared.maxRequestBytes : config.int('sasl.server.max.receive.size'),
       listenerName,
@@ -232,7 +245,7 @@ export function refuseEndpoint({ listenerName, host, port }: Pick<Endpoint, 'lis
   throw new StartError(`Cannot open listener ${listenerName} on ${host}:${port}: ${reason} (${error.code})`, { cause: error });
 }
 
-// These four settings can change while the broker runs. The parsed result is cached per configuration.
+// These settings can change while the broker runs. The parsed result is cached per configuration.
 const known = new WeakMap<BrokerConfig, ConnectionLimits>();
 
 function limitsOf(config: BrokerConfig): ConnectionLimits {
@@ -243,6 +256,10 @@ function limitsOf(config: BrokerConfig): ConnectionLimits {
       maxConnectionsPerIp: config.int('max.connections.per.ip'),
       perIpOverrides: parseConnectionOverrides(config.string('max.connections.per.ip.overrides')),
       creationRate: config.int('max.connection.creation.rate'),
+      ofListener: (name) => ({
+        maxConnections: listenerLimit(config, name, 'max.connections'),
+        creationRate: listenerLimit(config, name, 'max.connection.creation.rate'),
+      }),
     };
     known.set(config, limits);
   }

@@ -1,7 +1,7 @@
 /** Limits on the number, the rate and the idle time of connections. */
 import { describe, expect, test } from 'vitest';
-import { requestFrame, type BrokerConnection } from '@millrace/network-client';
-import { fetch, incrementalAlterConfigs, metadata } from '../apis.js';
+import { BrokerConnection, requestFrame } from '@millrace/network-client';
+import { apiVersions, describeConfigs, fetch, incrementalAlterConfigs, metadata } from '../apis.js';
 import { batch, joined, withBroker, type Story } from '../story.js';
 
 /** Resolves when the broker has responded on this connection. */
@@ -81,6 +81,96 @@ describe('max.connection.creation.rate', () => {
       const halfSeconds = times.toSorted((a, b) => a - b).map((time) => Math.floor((time + 50) / 500));
       expect(halfSeconds).toEqual([0, 0, 1, 2, 3]);
       for (const connection of connections) connection.close();
+    }));
+});
+
+describe('limits of one listener', () => {
+  const [BETWEEN_BROKERS, OUTSIDE, CONTROLLER] = [9092, 9094, 9093];
+  const MAX_OUTSIDE = 'listener.name.outside.max.connections';
+  const RATE_OUTSIDE = 'listener.name.outside.max.connection.creation.rate';
+  const listeners = {
+    listeners: 'PLAINTEXT://broker:9092,OUTSIDE://broker:9094,CONTROLLER://broker:9093',
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT',
+  };
+
+  async function connectTo({ host: { platform } }: Story, port: number): Promise<BrokerConnection> {
+    const limits = { requestTimeoutMs: 600_000, connectTimeoutMs: 10_000, maxInFlightRequests: 100, maxResponseBytes: 2 ** 20 };
+    const address = { host: 'broker', port };
+    return new BrokerConnection(address, { platform, clientId: 'c', ...limits }, await platform.network.connect(address));
+  }
+
+  /** Opens connections at once. Returns a function that counts the served ones after some more time. */
+  async function open(story: Story, port: number, count: number): Promise<(ms?: number) => Promise<number>> {
+    let responses = 0;
+    for (const connection of await Promise.all(Array.from({ length: count }, () => connectTo(story, port))))
+      connection.sendVersion(apiVersions, {}, 0).then(
+        () => responses++,
+        () => {},
+      );
+    return (ms = 200) => story.wait(ms).then(() => responses);
+  }
+
+  async function alter(story: Story, resourceName: string, name: string, value: string | null): Promise<string | null> {
+    const resources = [{ resourceType: 4, resourceName, configs: [{ name, configOperation: value === null ? 1 : 0, value }] }];
+    return (await story.request(incrementalAlterConfigs, { resources, validateOnly: false })).responses[0]!.errorMessage;
+  }
+
+  test('max.connections delays only this listener, and a change starts connections that wait', () =>
+    withBroker({ ...listeners, [MAX_OUTSIDE]: '1' }, async (story) => {
+      const outside = await open(story, OUTSIDE, 5);
+      expect([await outside(), await (await open(story, BETWEEN_BROKERS, 3))()]).toEqual([1, 3]);
+      await alter(story, '', MAX_OUTSIDE, '2');
+      expect(await outside()).toBe(2);
+      await alter(story, '1', MAX_OUTSIDE, '4');
+      expect(await outside()).toBe(4);
+      const resources = [{ resourceType: 4, resourceName: '1', configurationKeys: [MAX_OUTSIDE] }];
+      const { results } = await story.request(describeConfigs, { resources, includeSynonyms: true });
+      expect(results[0]!.configs).toMatchObject([
+        { value: '4', configSource: 2, synonyms: [{ value: '4' }, { value: '2' }, { value: '1' }] },
+      ]);
+    }));
+
+  test('max.connection.creation.rate delays only this listener, and can change', () =>
+    withBroker({ ...listeners, [RATE_OUTSIDE]: '2' }, async (story) => {
+      const outside = await open(story, OUTSIDE, 10);
+      expect([await outside(), await outside(500), await (await open(story, BETWEEN_BROKERS, 5))(100)]).toEqual([2, 3, 5]);
+      await alter(story, '1', RATE_OUTSIDE, '1000');
+      expect(await outside(50)).toBe(10);
+    }));
+
+  test('the limits of the broker apply too, but not to the listener between brokers or to the controller', () =>
+    withBroker({ ...listeners, 'max.connection.creation.rate': '2', [RATE_OUTSIDE]: '100' }, async (story) => {
+      const opened = await Promise.all([OUTSIDE, BETWEEN_BROKERS, CONTROLLER].map((port) => open(story, port, 3)));
+      // Without a limit of its own, a listener has the value of the broker.
+      expect(await Promise.all(opened.map((count) => count()))).toEqual([2, 2, 2]);
+    }));
+
+  test('a connection between brokers replaces the least recently used one of a client', () =>
+    withBroker({ ...listeners, 'max.connections': '2' }, async (story) => {
+      const [first, second] = [await connectTo(story, OUTSIDE), await connectTo(story, OUTSIDE)];
+      for (const connection of [second, first]) await served(connection);
+      expect(await (await open(story, CONTROLLER, 1))()).toBe(1);
+      expect([first.isOpen, second.isOpen]).toEqual([true, true]);
+      expect(await fate(story, await connectTo(story, BETWEEN_BROKERS))).toBe('served');
+      expect([first.isOpen, second.isOpen]).toEqual([true, false]);
+      expect(await fate(story, await connectTo(story, OUTSIDE))).toBe('waits');
+    }));
+
+  test('a listener that is removed closes the connections that wait', () =>
+    withBroker({ ...listeners, [MAX_OUTSIDE]: '0' }, async (story) => {
+      const waiting = await connectTo(story, OUTSIDE);
+      expect(await fate(story, waiting)).toBe('waits');
+      await alter(story, '1', 'listeners', listeners.listeners.replace(',OUTSIDE://broker:9094', ''));
+      await story.wait(200);
+      expect(waiting.isOpen).toBe(false);
+    }));
+
+  test('values that are invalid or would have no effect are refused', () =>
+    withBroker(listeners, async (story) => {
+      expect(await alter(story, '1', MAX_OUTSIDE, 'many')).toContain(`Invalid value many for configuration ${MAX_OUTSIDE}`);
+      expect(await alter(story, '', RATE_OUTSIDE, '0')).toContain(`Invalid value 0 for configuration ${RATE_OUTSIDE}`);
+      expect(await alter(story, '1', 'listener.name.OUTSIDE.max.connections', '5')).toContain(`write it as ${MAX_OUTSIDE}`);
+      expect(await alter(story, '', 'listener.name.controller.max.connections', '5')).toContain('server.properties');
     }));
 });
 

@@ -104,3 +104,15 @@ test.each(['1', ''])('a broker runs and starts with invalid stored settings of b
       expect((await story.request(incrementalAlterConfigs, change)).responses[0]!.errorMessage).toBeNull();
   }),
 );
+
+test('a cluster starts with stored connection limits that would keep its controllers apart', () =>
+  tellCluster(3, {}, async (story) => {
+    const { alter } = await toController(story);
+    expect(await alter('', { 'max.connections': '1' })).toBeNull();
+    await story.wait(1000);
+    for (const { id } of story.members) story.crash(id, { powerLost: false });
+    let started = 0;
+    for (const { id } of story.members) void story.restart(id).then(() => started++);
+    await story.until(() => started === 3);
+    expect(await (await toController(story)).alter('', { 'max.connections': '' }, DELETE)).toBeNull();
+  }));

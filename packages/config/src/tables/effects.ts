@@ -128,10 +128,20 @@ const effectiveForListeners: ReadonlySet<string> = new Set([
   'sasl.oauthbearer.assertion.claim.exp.seconds', 'sasl.oauthbearer.assertion.claim.nbf.seconds', 'sasl.oauthbearer.assertion.claim.jti.include',
 ]);
 
+/** The limits of a broker that also work for one listener (KIP-402, KIP-612). */
+export const connectionLimits: readonly string[] = ['max.connections', 'max.connection.creation.rate'];
+
+/** Whether this is a name such as `listener.name.external.max.connections`. */
+export function isListenerLimit(name: string): boolean {
+  return name.startsWith('listener.name.') && connectionLimits.includes(withoutListenerPrefix(name));
+}
+
 /** Works for unknown settings too, because unknown protection must also stop the start. */
 export function brokerSettingEffect(name: string): Effect {
   const base = withoutListenerPrefix(name);
   if (effectiveForListeners.has(base)) return 'yes';
+  // As in Kafka, the name of the listener must be in lower case.
+  if (isListenerLimit(name) && name === name.toLowerCase()) return 'yes';
   const found = reasonsByEffect.find(([, reasons]) => Object.hasOwn(reasons, base));
   if (found !== undefined) return found[0];
   if (brokerTable.has(name)) return 'yes';
