@@ -17,8 +17,8 @@ export function dynamicProtectionProblem(name: string, text: string): string | n
   if (!isSupported(name, text)) return `${name}: this protection is not supported yet`;
   if (hasIgnoredCapitals(name) || (isListenerLimit(name) && name !== name.toLowerCase())) return capitalsReason(name);
   const base = withoutListenerPrefix(name);
-  const isFixed = base !== name && /^(sasl|connections\.max\.reauth)\./.test(base) && brokerTable.get(base)?.update === 'read-only';
-  return isFixed ? `Cannot update these configs dynamically: [${name}]` : null;
+  const isFixed = base !== name && /^(ssl|sasl|connections\.max\.reauth)\./.test(base) && brokerTable.get(base)?.update === 'read-only';
+  return isFixed ? `Cannot update these configs dynamically: [${name}]. Set it in server.properties and restart the node` : null;
 }
 
 function isSupported(name: string, text: string): boolean {

@@ -108,6 +108,9 @@ test('changes that would break the broker, or that it would ignore, are refused'
       [{ 'listener.name.OUTSIDE.ssl.client.auth': 'required' }, 'write it as listener.name.outside.ssl.client.auth'],
       [{ 'principal.builder.class': 'com.example.Builder' }, 'this protection is not supported'],
       [{ 'listener.name.outside.oauthbearer.sasl.oauthbearer.jwks.endpoint.url': 'https://a/keys' }, 'Cannot update'],
+      [{ 'ssl.principal.mapping.rules': 'DEFAULT' }, 'Cannot update'],
+      [{ 'listener.name.outside.ssl.principal.mapping.rules': 'DEFAULT' }, 'Set it in server.properties'],
+      [{ 'listener.name.outside.ssl.allow.dn.changes': 'true' }, 'Cannot update'],
     ];
     for (const [settings, text] of refused) expect((await alter(story, settings)).errorMessage).toContain(text);
     expect(await alter(story, withOutside('PLAINTEXT'), SET, '')).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
