@@ -16,6 +16,7 @@ import {
 } from '@millrace/config';
 import type { ConfigKnowledge } from '@millrace/controller';
 import { ConfigResourceType } from '@millrace/metadata';
+import { matchProblem } from '../telemetry/subscriptions.js';
 import { brokerChangeProblem } from './broker-changes.js';
 
 export function configKnowledge(broker: () => BrokerConfig): ConfigKnowledge {
@@ -62,8 +63,10 @@ function problemsOf(
       return checkTopicOverrides(settings, broker, before);
     case ConfigResourceType.GROUP:
       return checkGroupOverrides(settings, broker);
-    case ConfigResourceType.CLIENT_METRICS:
-      return checkClientMetricsOverrides(settings);
+    case ConfigResourceType.CLIENT_METRICS: {
+      const pattern = settings['match'] === before['match'] ? null : matchProblem(settings['match']);
+      return [...checkClientMetricsOverrides(settings), ...(pattern === null ? [] : [plain('match', pattern)])];
+    }
     default:
       return [plain(name, `resource type ${type} has no settings that can be changed`)];
   }

@@ -45,6 +45,19 @@ export function subscriptionOf(image: SubscriptionSource, client: ClientProperti
   return { id, metrics: names, intervalMs };
 }
 
+/** Why the setting `match` cannot be used; null if all of its patterns are regular expressions of RE2. */
+export function matchProblem(match: string | undefined): string | null {
+  for (const pattern of listOf(match)) {
+    try {
+      RE2JS.compile(pattern.split('=')[1]?.trim() ?? '');
+    } catch (error) {
+      if (error instanceof RE2JSSyntaxException) return `Illegal client matching pattern: ${pattern}: ${error.message}`;
+      throw error;
+    }
+  }
+  return null;
+}
+
 function listOf(value: string | null | undefined): string[] {
   return (value ?? '')
     .split(',')
@@ -58,7 +71,7 @@ function matches(patterns: readonly string[], client: ClientProperties): boolean
     try {
       return RE2JS.compile(expression).matches(client[name as keyof ClientProperties]);
     } catch (error) {
-      // A wrong pattern chooses nobody.
+      // Apache Kafka may have stored a pattern that only Java understands. It matches no client.
       if (error instanceof RE2JSSyntaxException) return false;
       throw error;
     }

@@ -123,6 +123,12 @@ describe('IncrementalAlterConfigs', () => {
       expect(await see(story, TOPIC, 't', 'retention.ms')).toMatchObject({ value: '604800000', source: 5 });
     }));
 
+  test('refuses a subscription to client metrics whose pattern is not a regular expression', () =>
+    withBroker({}, async (story) => {
+      expect(await change(story, 16, 'm', [['match', SET, 'client_id=a.*,client_software_name=(']])).toBe(INVALID_CONFIG);
+      expect(await change(story, 16, 'm', [['match', SET, 'client_id=(a|b).*']])).toBe(0);
+    }));
+
   test('changes one or all brokers, and topics that inherit from them', () =>
     withBroker({}, async (story) => {
       await story.createTopic('t');
