@@ -1,5 +1,6 @@
 /** `kafka-acls`: adds, removes and lists ACLs. */
 import type { Acl, AclFilter } from '@millrace/admin';
+import { isHostRange } from '@millrace/metadata/authorizer';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { AdminPort } from './admin-port.js';
 import { withAdmin } from './cluster.js';
@@ -50,6 +51,9 @@ export interface AclsOptions extends CommonOptions {
   force?: true;
   file?: string;
 }
+
+const CLUSTER_NAME = 'kafka-cluster';
+const principalFormat = /^\s*[^:\s]+:./;
 
 /** The operations that exist for each type of resource, besides `all`. */
 const operations: Readonly<Record<ResourceType, readonly Operation[]>> = {
@@ -269,12 +273,20 @@ function aclsOfFile(path: string, io: ToolIo): Wanted[] {
     operation: [...knownOperations],
     permission: ['allow', 'deny'],
   };
-  for (const [index, acl] of (acls as (Record<string, unknown> | null)[]).entries())
+  for (const [index, acl] of (acls as (Record<string, unknown> | null)[]).entries()) {
+    const refuse = (name: string, expected: string): never => {
+      throw new ToolError(`${path}: $[${index}].${name}=${JSON.stringify(acl?.[name])}: expected ${expected}`);
+    };
     for (const [name, values] of Object.entries(members)) {
       const value = acl?.[name];
-      if (typeof value !== 'string' || values?.includes(value) === false)
-        throw new ToolError(`${path}: $[${index}].${name}=${JSON.stringify(value)}: expected ${values?.join(', ') ?? 'a string'}`);
+      if (typeof value !== 'string' || values?.includes(value) === false) refuse(name, values?.join(', ') ?? 'a string');
     }
+    const { resourceType, resourceName, principal, host } = acls[index] as Acl;
+    if (resourceName === '') refuse('resourceName', 'a name');
+    if (resourceType === 'cluster' && resourceName !== CLUSTER_NAME) refuse('resourceName', CLUSTER_NAME);
+    if (!principalFormat.test(principal)) refuse('principal', 'principalType:principalName, such as User:alice');
+    if (host === '' || (host.includes('/') && !isHostRange(host))) refuse('host', '*, an address, or a range such as 10.0.0.0/24');
+  }
   return (acls as Acl[])
     .toSorted((left, right) => Number(right.permission === 'deny') - Number(left.permission === 'deny'))
     .map(({ resourceType, resourceName, patternType: type, principal, host, operation, permission }) => ({
@@ -290,7 +302,7 @@ function resourcesOf(options: AclsOptions): Resource[] {
   const isCluster = options.idempotent ?? (options.cluster && options.producer === undefined);
   return [
     ...named('topic', topic),
-    ...(isCluster ? [{ resourceType: 'cluster', resourceName: 'kafka-cluster', patternType: 'literal' } as const] : []),
+    ...(isCluster ? [{ resourceType: 'cluster', resourceName: CLUSTER_NAME, patternType: 'literal' } as const] : []),
     ...named('group', group),
     ...named('transactional-id', transactionalId),
     ...named('delegation-token', delegationToken),
@@ -310,7 +322,7 @@ function entriesOf(options: AclsOptions, needed: readonly Operation[]): Entry[] 
 }
 
 function principalOf(text: string): string {
-  if (!/^\s*[^:\s]+:./.test(text))
+  if (!principalFormat.test(text))
     throw new ToolError(`expected a string in format principalType:principalName, such as User:alice, but got ${text}`);
   return text.trim();
 }
