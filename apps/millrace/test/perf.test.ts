@@ -93,6 +93,7 @@ test('the producers report records that the broker refuses', async () => {
   ]);
   expect(await run('producer-perf-test --topic small --num-records 3 --record-size 100 --throughput -1')).toMatchObject({
     code: 1,
+    out: expect.stringContaining('0 records sent, 0.000000 records/sec (0.00 MB/sec), 0.00 ms avg latency'),
     err: expect.stringContaining('3 records were not acknowledged.'),
   });
 });

@@ -193,7 +193,7 @@ class Figures {
   text(nowMs: number, rateDigits: number, latencyDigits: number): string {
     const seconds = (nowMs - this.startMs) / 1000;
     const rates = `${(this.count / seconds).toFixed(rateDigits)} records/sec (${(this.#bytes / MIB / seconds).toFixed(2)} MB/sec)`;
-    const average = (this.#totalLatencyMs / this.count).toFixed(latencyDigits);
+    const average = (this.count === 0 ? 0 : this.#totalLatencyMs / this.count).toFixed(latencyDigits);
     return `${rates}, ${average} ms avg latency, ${this.#maxLatencyMs.toFixed(latencyDigits)} ms max latency`;
   }
 }
