@@ -1,5 +1,6 @@
 /** Runs the same command lines with Apache Kafka's tools, all in one process, and with ours. */
 import { join } from 'node:path';
+import { withoutProgress } from '../processes/program.js';
 import { jsonLines, run, succeed, type Run } from './foreign-process.js';
 
 export interface CommandLine {
@@ -42,7 +43,10 @@ export async function withTheirs(java: readonly string[], lines: readonly Comman
 
 export async function withOurs(lines: readonly CommandLine[]): Promise<Run[]> {
   const runs: Run[] = [];
-  for (const { tool, args } of lines) runs.push(await run(process.execPath, [ours, tool, ...args]));
+  for (const { tool, args } of lines) {
+    const ended = await run(process.execPath, [ours, tool, ...args]);
+    runs.push({ ...ended, stderr: withoutProgress(ended.stderr) });
+  }
   return runs;
 }
 

@@ -11,6 +11,7 @@ import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/co
 import { publint } from 'publint';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { blockWith } from './samples/page-samples.js';
+import { withoutProgress } from '../processes/program.js';
 
 const root = join(import.meta.dirname, '../..');
 const home = mkdtempSync(join(tmpdir(), 'millrace-fresh-'));
@@ -80,7 +81,7 @@ function run(command: string, args: readonly string[], cwd: string, input = ''):
   child.stdin.end(input);
   return new Promise((resolve, reject) => {
     child.on('error', reject);
-    child.on('close', (code) => resolve({ code, ...answer }));
+    child.on('close', (code) => resolve({ code, out: answer.out, err: withoutProgress(answer.err) }));
   });
 }
 

@@ -10,7 +10,7 @@ import { Admin } from '@millrace/admin';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Producer } from '@millrace/producer';
 import { freePort } from '../processes/free-port.js';
-import { bundleProgram, type Program } from '../processes/program.js';
+import { bundleProgram, type Program, withoutProgress } from '../processes/program.js';
 
 let program: Program;
 let broker: RunningBroker;
@@ -43,7 +43,7 @@ function start(...args: string[]): Running {
   // A program that ended does not read its input.
   child.stdin.on('error', () => {});
   const ended = new Promise<Awaited<Running['ended']>>((resolve) =>
-    child.once('close', (code, signal) => resolve({ code, signal, ...text })),
+    child.once('close', (code, signal) => resolve({ code, signal, out: text.out, err: withoutProgress(text.err) })),
   );
   return { child, out: () => text.out, err: () => text.err, ended };
 }

@@ -5,6 +5,11 @@ import { join } from 'node:path';
 
 const repository = join(import.meta.dirname, '..', '..');
 
+/** The standard error of a tool without the lines about waiting, which a busy machine can cause at any time. */
+export function withoutProgress(stderr: string): string {
+  return stderr.replaceAll(/^Waiting for (the cluster to respond|\S+, which has accepted).*\n/gm, '');
+}
+
 export interface Program {
   readonly path: string;
   remove(): void;

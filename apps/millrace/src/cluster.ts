@@ -50,11 +50,11 @@ export async function withAdmin<T>(
   // The client takes the address of brokers or of controllers, not both.
   delete properties['bootstrap.servers'];
   delete properties['bootstrap.controllers'];
-  const watch = watchConnections({ origin: address?.origin ?? null, limitMs: connectLimitMs, warn: (line) => io.err(line) });
+  const watch = watchConnections({ origin: address?.origin ?? null, limitMs: connectLimitMs, io });
   const where = address === null ? { 'bootstrap.controllers': bootstrapController ?? '' } : { 'bootstrap.servers': address.servers };
   const admin = connectAdmin({ ...properties, ...where }, watch.platform);
   try {
-    return await Promise.race([use(admin), watch.unreachable]);
+    return await Promise.race([use(watch.reportingSlowCalls(admin)), watch.unreachable]);
   } catch (error) {
     throw watch.explain(error);
   } finally {

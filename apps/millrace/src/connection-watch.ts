@@ -1,6 +1,6 @@
 /**
  * Ends a tool after seconds if it cannot reach its cluster. Its client alone would retry for a minute. Once a broker has responded, the
- * tool keeps retrying, because the broker may come back.
+ * tool keeps retrying, because the broker may come back. If a tool waits for seconds, it says what it waits for.
  */
 import {
   NetworkError,
@@ -12,6 +12,7 @@ import {
   type Network,
   type Platform,
 } from '@millrace/platform';
+import type { ToolIo } from './io.js';
 import { ToolError } from './tool.js';
 
 export interface WatchOptions {
@@ -19,8 +20,11 @@ export interface WatchOptions {
   origin: string | null;
   /** How long to try. */
   limitMs: number;
-  warn: (line: string) => void;
+  io: Pick<ToolIo, 'err' | 'progress'>;
 }
+
+/** After this time without a response, a tool says what it waits for. */
+const SLOW_MS = 5_000;
 
 const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
@@ -43,7 +47,7 @@ const MISSING_LOGIN = 'If its listener needs a login';
 
 /** Watches the network of this machine. Warnings of the client go to standard error. */
 export function watchConnections(options: WatchOptions): ConnectionWatch {
-  const platform = nodePlatform({ log: { level: 'warn', write: (text) => options.warn(text.trimEnd()) } });
+  const platform = nodePlatform({ log: { level: 'warn', write: (text) => options.io.err(text.trimEnd()) } });
   return new ConnectionWatch(platform, options);
 }
 
@@ -63,8 +67,9 @@ export class ConnectionWatch {
   #usesTls = false;
   /** The client does not try again then. */
   #isRefusedByTls = false;
-  /** Open connections without a response yet. A busy broker may still respond. */
-  #silent = 0;
+  /** The addresses of open connections without a response yet. A busy broker may still respond. */
+  readonly #silent = new Map<Connection, string>();
+  readonly #slowCalls = new Set<string>();
 
   constructor(platform: Platform, options: WatchOptions) {
     this.#options = options;
@@ -81,6 +86,36 @@ export class ConnectionWatch {
     return this.#isReached;
   }
 
+  /** Returns the same client, which names each method whose promise is still pending after seconds. */
+  reportingSlowCalls<Client extends object>(client: Client): Client {
+    return new Proxy(client, {
+      get: (_, name) => {
+        const member: unknown = Reflect.get(client, name);
+        if (typeof member !== 'function') return member;
+        return (...args: unknown[]): unknown => {
+          const result: unknown = Reflect.apply(member, client, args);
+          if (!(result instanceof Promise)) return result;
+          const timer = this.platform.timers.schedule(SLOW_MS, () => this.#reportSlowCall(String(name)), { keepAlive: false });
+          return result.finally(() => timer.cancel());
+        };
+      },
+    });
+  }
+
+  #reportSlowCall(method: string): void {
+    // Until a broker responds, the lines about connections give the reason.
+    if (!this.#isReached || this.#slowCalls.has(method)) return;
+    this.#slowCalls.add(method);
+    const words = method.replaceAll(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`);
+    this.#options.io.progress(`Waiting for the cluster to respond to: ${words}.`);
+  }
+
+  #reportSilence(): void {
+    if (this.#isReached) return;
+    for (const address of new Set(this.#silent.values()))
+      this.#options.io.progress(`Waiting for ${address}, which has accepted the connection but does not respond.`);
+  }
+
   #watched({ network, timers }: Platform): Network {
     return {
       listen: (options, accept) => network.listen(options, accept),
@@ -89,6 +124,7 @@ export class ConnectionWatch {
           this.#isStarted = true;
           this.#usesTls = options.tls !== undefined;
           timers.schedule(this.#options.limitMs, () => this.#timeIsUp(), { keepAlive: false });
+          timers.schedule(SLOW_MS, () => this.#reportSilence(), { keepAlive: false });
         }
         const address = `${options.host.includes(':') ? `[${options.host}]` : options.host}:${options.port}`;
         if (!this.#failures.has(address)) this.#failures.set(address, 'no response');
@@ -107,9 +143,9 @@ export class ConnectionWatch {
   #listen(connection: Connection, address: string): void {
     const start = connection.start.bind(connection);
     let isSilent = true;
-    this.#silent++;
+    this.#silent.set(connection, address);
     const heard = (): void => {
-      if (isSilent) this.#silent--;
+      if (isSilent) this.#silent.delete(connection);
       isSilent = false;
     };
     connection.start = (handler: ConnectionHandler): void =>
@@ -144,7 +180,7 @@ export class ConnectionWatch {
     const known: typeof reasons = this.#usesTls ? { ...reasons, ECONNRESET: CLOSED_WITH_TLS } : reasons;
     const reason = error instanceof NetworkError ? (known[error.code] ?? error.message) : String(error);
     if (error instanceof NetworkError && error.code === TLS_FAILED) this.#isRefusedByTls = true;
-    else if (!this.#hasWarned) this.#options.warn(`Cannot connect to ${address}: ${reason}. Retrying.`);
+    else if (!this.#hasWarned) this.#options.io.err(`Cannot connect to ${address}: ${reason}. Retrying.`);
     this.#hasWarned = true;
     this.#failures.set(address, reason);
     if (this.#isOverdue) this.#timeIsUp();
@@ -152,7 +188,7 @@ export class ConnectionWatch {
 
   #timeIsUp(): void {
     this.#isOverdue = true;
-    if (!this.#isReached && this.#silent === 0) this.#reject(this.#failure());
+    if (!this.#isReached && this.#silent.size === 0) this.#reject(this.#failure());
   }
 
   /** Replaces an error of the client if its cause is that no broker was reached. */

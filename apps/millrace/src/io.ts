@@ -16,6 +16,8 @@ export interface ToolIo {
   onOutputClosed(run: () => void): () => void;
   /** Writes one line to standard error. */
   err(line: string): void;
+  /** Writes one line to standard error that says what the tool waits for. It depends on timing, so tests keep it apart from errors. */
+  progress(line: string): void;
   /** Whether standard output and standard error show colours. */
   readonly hasColours: { readonly out: boolean; readonly err: boolean };
   /** Standard input. */

@@ -17,6 +17,7 @@ export function nodeIo(): ToolIo {
     write: (text) => void process.stdout.write(text),
     ...watchedOutput(),
     err: (line) => void process.stderr.write(`${line}\n`),
+    progress: (line) => void process.stderr.write(`${line}\n`),
     hasColours: { out: showsColours(process.stdout), err: showsColours(process.stderr) },
     input: process.stdin,
     closeInput: () => void process.stdin.destroy(),

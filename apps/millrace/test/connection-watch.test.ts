@@ -4,9 +4,10 @@ import { ConnectionWatch } from '../src/connection-watch.js';
 
 /** A fake network and clock, controlled by the test. */
 function world(connect: () => Error | null) {
-  const due: (() => void)[] = [];
+  const due = new Set<() => void>();
   const handlers: ConnectionHandler[] = [];
   const warnings: string[] = [];
+  const notes: string[] = [];
   const network: Network = {
     listen: () => Promise.reject(new Error('not used')),
     connect: () => {
@@ -17,23 +18,25 @@ function world(connect: () => Error | null) {
   };
   const platform = {
     network,
-    timers: { schedule: (_: number, run: () => void) => (due.push(run), { cancel: () => {} }) },
+    timers: { schedule: (_: number, run: () => void) => (due.add(run), { cancel: () => void due.delete(run) }) },
     logger: {},
   } as Partial<Platform> as Platform;
   const watch = new ConnectionWatch(platform, {
     origin: 'This is the default address.',
     limitMs: 5000,
-    warn: (line) => warnings.push(line),
+    io: { err: (line) => warnings.push(line), progress: (line) => notes.push(line) },
   });
   const outcome = { error: null as Error | null };
   watch.unreachable.catch((error: unknown) => (outcome.error = error as Error));
   return {
+    watch,
     warnings,
+    notes,
     handlers,
     logger: watch.platform.logger,
     /** The message of the failure so far, if any. */
     failure: async () => (await Promise.resolve(), outcome.error?.message ?? null),
-    passLimit: () => due.splice(0).forEach((run) => run()),
+    passLimit: () => [...due].forEach((run) => (due.delete(run), run())),
     connect: async (tls?: Tls) => {
       const connection = await watch.platform.network
         .connect({ host: '::1', port: 9092, ...(tls !== undefined && { tls }) })
@@ -69,12 +72,28 @@ describe('the watch over first connections', () => {
   });
 
   test('waits for a broker that is slow to respond, and fails when it closes the connection', async () => {
-    const { connect, handlers, failure, passLimit } = world(() => null);
+    const { connect, handlers, notes, failure, passLimit } = world(() => null);
     await connect();
     passLimit();
-    expect(await failure()).toBeNull();
+    expect([await failure(), notes]).toEqual([null, ['Waiting for [::1]:9092, which has accepted the connection but does not respond.']]);
     handlers[0]?.onClose(null);
     expect(await failure()).toContain('(the connection was closed without a response: if the listener uses TLS,');
+  });
+
+  test('names a slow call once, and no call that has ended', async () => {
+    const { watch, connect, handlers, notes, passLimit } = world(() => null);
+    const admin = watch.reportingSlowCalls({
+      listTopics: () => Promise.resolve(['t']),
+      deleteTopics: () => Promise.reject(new Error('refused')),
+      createTopic: () => new Promise(() => {}),
+    });
+    await connect();
+    handlers[0]?.onBytes(Uint8Array.of(0, 0, 1, 0));
+    expect(await admin.listTopics()).toEqual(['t']);
+    await expect(admin.deleteTopics()).rejects.toThrow('refused');
+    for (let count = 0; count < 2; count++) void admin.createTopic();
+    passLimit();
+    expect(notes).toEqual(['Waiting for the cluster to respond to: create topic.']);
   });
 
   test('fails at the start if the listener needs a login, but not later', async () => {

@@ -40,6 +40,7 @@ export function fakeIo({
     write: (text) => void pieces.push(utf8.encode(text)),
     writeBytes: (bytes) => Promise.resolve(void pieces.push(bytes)),
     err: (line) => void complaints.push(line),
+    progress: () => {},
     onOutputClosed: (run) => {
       onClosed.add(run);
       return () => void onClosed.delete(run);

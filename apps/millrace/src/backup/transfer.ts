@@ -43,7 +43,7 @@ export async function withTransfer(flags: CommonOptions, io: ToolIo, use: (trans
   const given = propertiesFile(io, flags.commandConfig);
   const { servers, origin } = clusterAddress(flags.bootstrapServer, given, io);
   const properties = { ...given, 'bootstrap.servers': servers };
-  const watch = watchConnections({ origin, limitMs: CONNECT_LIMIT_MS, warn: (line) => io.err(line) });
+  const watch = watchConnections({ origin, limitMs: CONNECT_LIMIT_MS, io });
   const { platform } = watch;
   await ensureCodec(codecs.indexOf('zstd'));
   await using admin = new Admin({ ...clientOptions(clientSettings(adminTable, properties)), platform });
@@ -59,7 +59,8 @@ export async function withTransfer(flags: CommonOptions, io: ToolIo, use: (trans
   const stopping = new AbortController();
   const removeHandler = io.onInterrupt(() => stopping.abort(new ToolError('Interrupted. Run the same command again to continue.')));
   try {
-    await Promise.race([use({ io, platform, properties, admin, consumer, signal: stopping.signal }), watch.unreachable]);
+    const transfer = { io, platform, properties, admin: watch.reportingSlowCalls(admin), consumer, signal: stopping.signal };
+    await Promise.race([use(transfer), watch.unreachable]);
   } catch (error) {
     throw watch.explain(error);
   } finally {

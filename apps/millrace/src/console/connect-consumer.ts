@@ -25,7 +25,7 @@ export async function withConsumer<Port extends Pick<ConsumerPort, 'close'>>(
   addressOrigin: string | null,
   io: ToolIo,
 ): Promise<number> {
-  const watch = watchConnections({ origin: addressOrigin, limitMs: CONNECT_LIMIT_MS, warn: (line) => io.err(line) });
+  const watch = watchConnections({ origin: addressOrigin, limitMs: CONNECT_LIMIT_MS, io });
   const consumer = connect(watch.platform);
   try {
     const code = await Promise.race([consume(consumer), watch.unreachable]);

@@ -15,7 +15,7 @@ export const consoleProducerTool: Tool = {
     const options = consoleProducerOptions(args, io);
     const encode = await recordEncoder(options);
     const { connectProducer, watchConnections } = await import('./connect-producer.js');
-    const watch = watchConnections({ origin: options.addressOrigin, limitMs: CONNECT_LIMIT_MS, warn: (line) => io.err(line) });
+    const watch = watchConnections({ origin: options.addressOrigin, limitMs: CONNECT_LIMIT_MS, io });
     const producer = connectProducer(options.properties, watch.platform);
     try {
       const code = await Promise.race([produceLines(options, producer, io, encode), watch.unreachable]);
