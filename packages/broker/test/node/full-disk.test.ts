@@ -62,6 +62,13 @@ describe('a disk that producers fill', () => {
       expect(await story.produceTo('u', 0, batch([large]))).toMatchObject({ errorCode: NONE, baseOffset: 0 });
     }));
 
+  test('keeps the reserve from a topic that only looks internal', () =>
+    withBroker({}, async (story) => {
+      await story.createTopic('__mine');
+      await fillWithRecords(story);
+      expect(await story.produceTo('__mine', 0, batch(['a']))).toMatchObject({ errorCode: KAFKA_STORAGE_ERROR });
+    }));
+
   test('has room soon after DeleteRecords', () =>
     withBroker({}, async (story) => {
       const count = await fillWithRecords(story);

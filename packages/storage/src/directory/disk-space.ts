@@ -18,6 +18,14 @@ const MAX_BUDGET_BYTES = 16_777_216;
 const PLENTY_BYTES = 1_073_741_824;
 const CHECK_INTERVAL_MS = 500;
 
+/** Kafka's internal topics. Tiered storage must write to its topic before it can delete local segments. */
+export const topicsWithReserve: ReadonlySet<string> = new Set([
+  '__consumer_offsets',
+  '__transaction_state',
+  '__share_group_state',
+  '__remote_log_metadata',
+]);
+
 export class DiskSpace {
   readonly path: string;
   /** Whether the records of clients are refused. */

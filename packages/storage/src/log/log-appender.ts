@@ -10,6 +10,7 @@ import {
   setPartitionLeaderEpoch,
 } from '@millrace/protocol';
 import { METADATA_TOPIC } from '../directory/directory-names.js';
+import { topicsWithReserve } from '../directory/disk-space.js';
 import { numberOfRaw } from '../raw-int64.js';
 import { firstOffsetOf, hasProducerId, lastOffsetOf, leaderEpochOf, maxTimestampOf } from '../segment/batch-fields.js';
 import { appended, refused, type AppendOptions, type AppendResult } from './append-result.js';
@@ -37,7 +38,7 @@ export function appendAsLeader(log: Log, batch: Uint8Array, options: AppendOptio
 /** The metadata log is never refused, because the quorum cannot take an append back. Its records wait in memory instead. */
 function hasRoom({ space, topic, isWaitingForRoom }: Log, bytes: number, isFromBroker: boolean): boolean {
   if (space === null) return true;
-  return topic === METADATA_TOPIC || (!isWaitingForRoom && space.take(bytes, isFromBroker || topic.startsWith('__')));
+  return topic === METADATA_TOPIC || (!isWaitingForRoom && space.take(bytes, isFromBroker || topicsWithReserve.has(topic)));
 }
 
 function refusedForRoom(log: Log): AppendResult {
