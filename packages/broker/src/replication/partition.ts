@@ -7,7 +7,7 @@ import type { Clock } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { type AppendOptions, type AppendResult, type CheckedBatch, type Log, OffsetWaiters } from '@millrace/storage';
 import { isInternalTopic } from '../metadata/internal-topics.js';
-import { type FollowerProgress, InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
+import { InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
 import type { IsrChange } from './isr-changes.js';
 
 /** Is called when a reader may find more than before, or when the role of the partition has changed. */
@@ -36,8 +36,8 @@ const failedLog: AppendResult = {
   recordErrors: [],
 };
 const NO_LEADER = -1;
-/** A follower that has not fetched for this long may be dead, although the controller has not fenced it yet. */
-const SILENT_FOLLOWER_MS = 2000;
+/** A leader with a full disk hands over if all other in-sync replicas fetch within this time after it has refused an append. */
+const HAND_OVER_WINDOW_MS = 2000;
 
 export class Partition {
   readonly topic: string;
@@ -59,6 +59,8 @@ export class Partition {
   #addingReplicas: readonly number[] = [];
   /** When this node last asked for another leader. */
   #handedOverMs = -Infinity;
+  /** When this leader refused the append that began the last window for a hand-over. */
+  #refusedMs = -Infinity;
   #isClosed = false;
   #log: Log;
 
@@ -186,7 +188,7 @@ export class Partition {
       checked: more?.checked,
       onStored: more?.onStored,
     });
-    if (result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && !this.isOffline) this.#handOver();
+    if (result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && !this.isOffline) this.#noteRefusal();
     return result;
   }
 
@@ -245,6 +247,7 @@ export class Partition {
     const isr = replicas.withJoining(replicaId, this.log.highWatermark, this.#epochStartOffset);
     const activeEpoch = this.#node.activeBrokerEpoch(replicaId);
     if (isr !== null && activeEpoch !== null && (brokerEpoch === -1 || brokerEpoch === activeEpoch)) this.#requestIsr(replicas, isr);
+    if (now - this.#refusedMs <= HAND_OVER_WINDOW_MS) this.#handOver(replicas, now);
     return ErrorCode.NONE;
   }
 
@@ -367,19 +370,24 @@ export class Partition {
     this.notifyData();
   }
 
+  #noteRefusal(): void {
+    const now = this.#node.clock.monotonic();
+    if (now - this.#refusedMs > HAND_OVER_WINDOW_MS) this.#refusedMs = now;
+  }
+
   /**
    * A leader whose disk is full leaves the in-sync set, so that the controller elects another one. It does so only if the others have all
    * acknowledged records and are enough for acks=all. The pause keeps brokers that are all full from passing the leadership around.
    */
-  #handOver(): void {
-    const replicas = this.#replicas;
-    const { clock, maxLagMs, nodeId } = this.#node;
-    if (replicas === null || replicas.hasPendingChange || replicas.isr.length <= this.#minIsr(replicas)) return;
-    if (this.log.highWatermark < this.#ownOffset || clock.monotonic() - this.#handedOverMs < maxLagMs) return;
+  #handOver(replicas: InSyncReplicas, now: number): void {
+    const { maxLagMs, nodeId } = this.#node;
+    if (this.isOffline || replicas.hasPendingChange || replicas.isr.length <= this.#minIsr(replicas)) return;
+    if (this.log.highWatermark < this.#ownOffset || now - this.#handedOverMs < maxLagMs) return;
     const others = replicas.isr.filter((id) => id !== nodeId);
-    // A dead successor would take the partition offline, and after a power failure it may lack acknowledged records.
-    if (others.some((id) => isSilent(replicas.follower(id), clock.monotonic()))) return;
-    this.#handedOverMs = clock.monotonic();
+    // A dead successor would take the partition offline, and after a power failure it may lack acknowledged records. The controller
+    // fences it only after seconds, so only a new fetch shows that it runs.
+    if (others.some((id) => (replicas.follower(id)?.lastFetchMs ?? -1) <= this.#refusedMs)) return;
+    this.#handedOverMs = now;
     this.#requestIsr(replicas, others);
   }
 
@@ -423,8 +431,4 @@ export class Partition {
     this.#committedWaiters.fail(-1, ErrorCode.KAFKA_STORAGE_ERROR);
     this.#writtenWaiters.fail(-1, ErrorCode.KAFKA_STORAGE_ERROR);
   }
-}
-
-function isSilent(follower: FollowerProgress | undefined, now: number): boolean {
-  return follower === undefined || follower.lastFetchMs < 0 || now - follower.lastFetchMs > SILENT_FOLLOWER_MS;
 }

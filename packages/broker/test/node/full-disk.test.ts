@@ -254,7 +254,7 @@ describe('in a cluster', () => {
       const retried = () => batch(['b'], { producerId: 1, producerEpoch: 0, baseSequence: 0 });
       for (let count = 0; count < 2; count++)
         expect(await story.produceTo(full, 't', retried())).toMatchObject({ errorCode: KAFKA_STORAGE_ERROR });
-      await story.wait(200);
+      await story.wait(1_000);
       const next = await story.leaderOf('t');
       expect(next).not.toBe(full);
       expect(await story.produceTo(next, 't', retried())).toMatchObject({ errorCode: NONE, baseOffset: 1 });
@@ -262,7 +262,7 @@ describe('in a cluster', () => {
       await untilEqual(story, ['0:a', '1:b', '2:c']);
     }));
 
-  test('a leader stays if an in-sync replica has stopped fetching', () =>
+  test.each([0, 3_000])('a leader stays if an in-sync replica has died %i ms ago', (ms) =>
     tellCluster(3, { 'min.insync.replicas': '1' }, async (story) => {
       await story.createTopic('t', 1, 2);
       const full = await story.leaderOf('t');
@@ -270,7 +270,7 @@ describe('in a cluster', () => {
       const replica = story.replica(full, 't');
       const dead = replica.replicas!.isr.find((id) => id !== full)!;
       story.crash(dead, { powerLost: true });
-      await story.wait(3_000);
+      await story.wait(ms);
       for (let count = 0; count < 1000; count++) story.member(full).host.disk.failNext('write', 'ENOSPC', '/data/t-0/0');
       for (const value of ['b', 'refused']) await story.produceTo(full, 't', batch([value]));
       await story.wait(20_000);
@@ -278,7 +278,8 @@ describe('in a cluster', () => {
       await story.restart(dead);
       await story.wait(2_000);
       expect(valuesIn((await story.fetchFrom(full, 't')).records)).toEqual(['0:a']);
-    }));
+    }),
+  );
 
   test('a leader stays if the others are too few for acks=all', () =>
     tellCluster(3, { 'min.insync.replicas': '3' }, async (story) => {
