@@ -119,6 +119,33 @@ test('topics ends when nobody reads its output', async () => {
   expect(await ended).toMatchObject({ code: 0, err: '' });
 });
 
+test('acls adds all its ACLs when nobody reads its output', async () => {
+  const properties = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  };
+  const secured = await startBroker({ logLevel: 'silent', properties });
+  const cluster = ['--bootstrap-server', secured.bootstrapServers];
+  const topics = ['a', 'b', 'c'].flatMap((topic) => ['--topic', topic]);
+  const { child, ended } = start('acls', ...cluster, '--add', '--allow-principal', 'User:alice', '--operation', 'read', ...topics);
+  child.stdout?.destroy();
+  expect(await ended).toMatchObject({ code: 0, err: '' });
+  const client = new Admin({ bootstrapServers: secured.bootstrapServers });
+  expect(await client.describeAcls({})).toHaveLength(3);
+  await client.close();
+  await secured.stop();
+});
+
+test.each([
+  ['verifiable-producer', '--topic', 'endless', '--throughput', '10'],
+  ['replica-verification', '--report-interval-ms', '10'],
+])('%s ends when nobody reads its output', async (...args) => {
+  await admin.createTopics([{ topic: 'endless' }]);
+  const { child, ended } = start(...args, '--bootstrap-server', broker.bootstrapServers);
+  child.stdout?.destroy();
+  expect(await ended).toMatchObject({ code: 0, signal: null });
+});
+
 test('start keeps serving when nobody reads its output, and stops on SIGTERM', async () => {
   const port = await freePort();
   const { child, out, ended } = start('start', '--memory', '--port', String(port), '--no-schema-registry', '--log-level', 'debug');

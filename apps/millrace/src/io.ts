@@ -10,8 +10,8 @@ export interface ToolIo {
   /** Writes bytes to standard output. Resolves when there is room for more. */
   writeBytes(bytes: Uint8Array): Promise<void>;
   /**
-   * Calls `run` when the reader of standard output has gone away, as in `… | head`. Without a `run`, the process ends then.
-   * The returned function removes `run`.
+   * Calls `run` when the reader of standard output has gone away, as in `… | head`. Further output is dropped, and the tool continues. So a
+   * tool whose output has no end must stop in `run`. The returned function removes `run`.
    */
   onOutputClosed(run: () => void): () => void;
   /** Writes one line to standard error. */

@@ -58,7 +58,7 @@ function showsColours(stream: NodeJS.WriteStream): boolean {
   return stream.isTTY === true && (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
 }
 
-/** Standard output whose reader may go away. By default the process then ends with exit code 0. */
+/** Standard output whose reader may go away. The process must not end then: `acls --add --file … | head` would add only some ACLs. */
 function watchedOutput(): Pick<ToolIo, 'writeBytes' | 'onOutputClosed'> {
   const listeners = new Set<() => void>();
   const waiting: (() => void)[] = [];
@@ -73,7 +73,6 @@ function watchedOutput(): Pick<ToolIo, 'writeBytes' | 'onOutputClosed'> {
       process.stderr.write(`Cannot write the output: ${error.message}\n`);
       process.exit(1);
     }
-    if (listeners.size === 0) process.exit(0);
     if (!isClosed) for (const run of listeners) run();
     isClosed = true;
     resume();

@@ -40,8 +40,6 @@ export const startTool: Tool = {
     const interrupted = new Promise<void>((resolve) => {
       io.onInterrupt(() => resolve());
     });
-    // The broker keeps running if nobody reads its output.
-    io.onOutputClosed(() => {});
     const { startBroker, StartCancelledError } = await import('@millrace/broker');
     const stopping = new AbortController();
     void interrupted.then(() => stopping.abort());
@@ -74,7 +72,6 @@ async function runCluster(flags: StartFlags & { nodes: number }, io: ToolIo): Pr
   const interrupted = new Promise<void>((resolve) => {
     io.onInterrupt(() => resolve());
   });
-  io.onOutputClosed(() => {});
   const { startLocalCluster } = await import('./local-cluster/run-cluster.js');
   const registryUrl = flags.schemaRegistry && flags.schemaRegistryPort > 0 ? registryAddress(flags) : null;
   const hasOwnUrl = keyValues(flags.override)['confluent.schema.registry.url'] !== undefined;

@@ -37,7 +37,6 @@ export const webConsoleTool: Tool = {
     const interrupted = new Promise<void>((resolve) => {
       io.onInterrupt(() => resolve());
     });
-    io.onOutputClosed(() => {});
     const [{ startConsole }, { adminTable }, { clientOptions, clientSettings }] = await Promise.all([
       import('@millrace/console'),
       import('@millrace/config'),

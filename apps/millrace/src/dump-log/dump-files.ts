@@ -35,7 +35,10 @@ const MAX_PROBLEM_LINES = 10_000;
 export async function dumpFiles(flags: DumpLogFlags, io: ToolIo): Promise<void> {
   const files = nodeFiles();
   const decode = recordDecoder(flags);
+  const unread = new AbortController();
+  io.onOutputClosed(() => unread.abort());
   for (const path of flags.files.split(',')) {
+    if (unread.signal.aborted) return;
     io.out(`Dumping ${path}`);
     const dumper = dumpers[extname(path)];
     if (dumper === undefined) {
@@ -49,7 +52,7 @@ export async function dumpFiles(flags: DumpLogFlags, io: ToolIo): Promise<void> 
       if (lines.length <= MAX_PROBLEM_LINES) lines.push(lines.length < MAX_PROBLEM_LINES ? line : '  and more');
     };
     try {
-      await printLines(dumper({ path, files, flags, decode, report }), io);
+      await printLines(dumper({ path, files, flags, decode, report }), io, unread.signal);
     } catch (error) {
       throw new ToolError(`Cannot dump ${path}: ${oneLine(error)}`);
     } finally {
@@ -59,7 +62,7 @@ export async function dumpFiles(flags: DumpLogFlags, io: ToolIo): Promise<void> 
 }
 
 /** Waits for a slow reader, so that a large segment does not fill the memory. Also prints the lines before an error. */
-async function printLines(lines: Iterable<string>, io: ToolIo): Promise<void> {
+async function printLines(lines: Iterable<string>, io: ToolIo, unread: AbortSignal): Promise<void> {
   let text = '';
   try {
     for (const line of lines) {
@@ -67,6 +70,7 @@ async function printLines(lines: Iterable<string>, io: ToolIo): Promise<void> {
       if (text.length < WRITE_LENGTH) continue;
       await io.writeBytes(Buffer.from(text));
       text = '';
+      if (unread.aborted) return;
     }
   } finally {
     await io.writeBytes(Buffer.from(text));

@@ -69,14 +69,14 @@ export async function withLoad(
       return admin;
     },
   };
-  const removeHandler = io.onInterrupt(() => stopping.abort());
+  const releases = [io.onInterrupt(() => stopping.abort()), io.onOutputClosed(() => stopping.abort())];
   try {
     return await Promise.race([use(load), watch.unreachable]);
   } catch (error) {
     hasFailed = true;
     throw watch.explain(error);
   } finally {
-    removeHandler();
+    for (const release of releases) release();
     stopping.abort();
     await Promise.all(closers.map((close) => close()));
   }

@@ -46,11 +46,12 @@ export const replicaVerificationTool: Tool = {
     const { servers } = clusterAddress(options.bootstrapServer, properties, io);
     let isStopped = false;
     const stop = new Promise<void>((resolve) => {
-      const removeInterrupt = io.onInterrupt(() => {
+      const end = (): void => {
         isStopped = true;
-        removeInterrupt();
+        for (const release of releases) release();
         resolve();
-      });
+      };
+      const releases = [io.onInterrupt(end), io.onOutputClosed(end)];
     });
     const partitions = await withAdmin(options, io, (admin) => replicasToVerify(options, admin));
     const reader = connectReplicas({ ...properties, 'bootstrap.servers': servers }, options);
