@@ -196,3 +196,22 @@ describe('a log that is deleted while a flush is under way', () => {
     }),
   );
 });
+
+test('reports an empty file of leader epochs only if the log has records, and without a stack', async () => {
+  const simulation = new Simulation(1);
+  const { platform, logger } = simulation.node('node');
+  const open = () => LogManager.open({ platform, directories: ['/disk'], clusterId: 'cluster', nodeId: 1 });
+  const run = async (): Promise<void> => {
+    formatDirectory(platform.files, '/disk', { version: 1, clusterId: 'cluster', nodeId: 1, directoryId: 'AAAAAAAAAAAAAAAAAAAAAg' });
+    const manager = await open();
+    const logs = ['idle', 'used'].map((topic) => manager.create({ topic, partition: 0, topicId: TOPIC_ID, config: defaultLogConfig }));
+    fill(logs[1]!, 1, platform.clock.now());
+    await manager.shutdown(1);
+    for (const log of logs) platform.files.replace(`${log.directory}/leader-epoch-checkpoint`, new Uint8Array());
+    await (await open()).shutdown(1);
+  };
+  await simulation.complete(run());
+  expect(logger.lines.filter((line) => line.includes('leader epochs'))).toEqual([
+    expect.stringMatching(/WARN rebuilding .* \(error="\/disk\/used-0\/leader-epoch-checkpoint: [^\n]*"\)$/),
+  ]);
+});

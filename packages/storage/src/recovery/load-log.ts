@@ -60,11 +60,15 @@ class Loading {
     this.#wasClosed = options.wasClosed;
     const names = tidyNames(files, options.directory);
     this.#state = new ProducerState(new SnapshotFiles(files, options.directory, names), options.config.producerIdExpirationMs);
-    this.#epochs = this.#loadEpochs();
+    const { epochs, error } = this.#loadEpochs();
+    this.#epochs = epochs;
     const opened = openSegments(environment, options.directory, names, options.config);
     this.#segments = opened.segments;
     this.#unindexed = opened.unindexed;
     if (this.#segments.some((segment) => segment.hasMark)) this.#wasClosed = false;
+    // Apache Kafka leaves the file of the epochs empty in a follower without records. That is not damage.
+    if (error !== null && this.#segments.some((segment) => segment.size > 0))
+      environment.logger.warn('rebuilding the leader epochs from the whole log', { error });
   }
 
   *steps(): Generator<void, Log, void> {
@@ -100,16 +104,15 @@ class Loading {
     });
   }
 
-  #loadEpochs(): LeaderEpochs {
-    const { files, logger } = this.#environment;
+  #loadEpochs(): { epochs: LeaderEpochs; error: StorageError | null } {
+    const { files } = this.#environment;
     try {
-      return LeaderEpochs.load(files, this.#options.directory);
+      return { epochs: LeaderEpochs.load(files, this.#options.directory), error: null };
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      logger.warn('rebuilding the leader epochs from the whole log', { error });
       this.#recoveryPoint = 0;
       this.#wasClosed = false;
-      return new LeaderEpochs(files, this.#options.directory, []);
+      return { epochs: new LeaderEpochs(files, this.#options.directory, []), error };
     }
   }
 
