@@ -51,7 +51,7 @@ export const certificatesTool: Tool = {
       write(name, [], ['security.protocol=SSL']);
       io.out(`Client ${name}: use --command-config ${join(flags.directory, `${name}.properties`)}.`);
     }
-    io.out(`All of them trust ${join(flags.directory, 'ca.pem')}. Who has ca.key can create more certificates.`);
+    io.out(`All of them trust ${join(flags.directory, 'ca.pem')}. Keep ca.key secret: it signs further certificates.`);
     return 0;
   },
   commands: (io) => ({ '': certificatesCommand(io) }),

@@ -226,6 +226,13 @@ test('saves the ACLs, and says what a user without the permission for them misse
   await tool('acls', '--add', '--file', file!);
   await expect.poll(() => tool('acls', '--list')).toContain('User:alice');
 
+  await using owner = new Admin({ bootstrapServers: secured.bootstrapServers });
+  await owner.alterConsumerGroupOffsets('reports', [{ topic: 'orders', partition: 0, offset: 0 }]);
+  await tool('backup', ...directory);
+  await tool('acls', '--add', '--group', 'reports', '--operation', 'describe', '--allow-principal', 'User:*');
+  await expect.poll(() => tool('acls', '--list')).toContain('name=reports');
+  expect(await tool('restore', ...directory, '--prefix', 'copy.')).toMatch(/^1 .*group reports.*Allow this user Read for the group/s);
+
   await tool('acls', '--add', '--cluster', '--operation', 'describe', '--deny-principal', 'User:*');
   await expect.poll(() => tool('backup', ...directory)).toMatch(/^0 .*This user may not describe the cluster/s);
 });

@@ -82,9 +82,14 @@ export class ProducerIdentity {
   }
 }
 
-/** Without a transactional ID no coordinator takes part: brokers return its error while they get no producer IDs from a controller. */
+/** The usual texts of these errors point to the wrong cause. */
+const idFailureReasons: Readonly<Record<number, string>> = {
+  // Without a transactional ID no coordinator takes part: brokers return its error while they get no producer IDs from a controller.
+  [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS]: 'the broker gets no producer IDs. Is a controller active?',
+  // Write for any topic is enough (KIP-679), and brokers do not log this denial.
+  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: 'this user may not write to any topic. Add an ACL that allows Write for the topic.',
+};
+
 function idFailure(code: number): KafkaError {
-  const isWithoutController = code === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-  const reason = isWithoutController ? 'the broker gets no producer IDs. Is a controller active?' : errorMessage(code);
-  return new KafkaError(code, `InitProducerId: ${reason}`);
+  return new KafkaError(code, `InitProducerId: ${idFailureReasons[code] ?? errorMessage(code)}`);
 }

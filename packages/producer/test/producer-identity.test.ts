@@ -40,6 +40,7 @@ test('fails waiting records when no producer id can be obtained, but not those i
       const slow = producer.send({ topic: 't', partition: 0, value: 'slow' });
       await expect(producer.send({ topic: 't', partition: 1, value: 'in vain' })).rejects.toMatchObject({
         name: 'CLUSTER_AUTHORIZATION_FAILED',
+        message: expect.stringContaining('this user may not write to any topic'),
       });
       expect(isExhausted).toBe(true);
       expect(await slow).toMatchObject({ partition: 0, offset: 1 });

@@ -142,8 +142,10 @@ async function commitPositions({ admin }: Transfer, targets: readonly Target[], 
     );
     if (newer.length === 0) continue;
     await admin.alterConsumerGroupOffsets(name, newer).catch((error: Error) => {
+      const isDenied = error.name.endsWith('_AUTHORIZATION_FAILED');
+      const advice = isDenied ? 'Allow this user Read for the group and its topics' : 'Stop its members';
       throw new ToolError(
-        `The records are restored, but not the positions of group ${name}: ${error.message} Stop its members or leave it out with --groups, and run the command again.`,
+        `The records are restored, but not the positions of group ${name}: ${error.message} ${advice} or leave it out with --groups, and run the command again.`,
       );
     });
   }

@@ -534,6 +534,7 @@ export class MetadataQuorum {
       (response) => {
         if (this.#closed) return;
         this.#warnings.checkCluster(response, to, this.#peers.endpoint(to));
+        this.#warnings.checkAccess(response, this.#peers.endpoint(to));
         this.#checkOwnVote(response);
         if (to === this.leaderId) this.#formerLeader = { nodeId: to, lastContactMs: this.#platform.clock.monotonic() };
         this.#step({ type: 'response', from: to, request, response });

@@ -10,6 +10,8 @@ export class QuorumWarnings {
   /** This node. */
   readonly #replica: ReplicaKey;
   readonly #foreign = new Set<number>();
+  /** By address, because a bootstrap server has another ID until its own is known. */
+  readonly #denying = new Set<string>();
   readonly #duplicates = new Set<number>();
 
   constructor(logger: Logger, clusterId: string, replica: ReplicaKey) {
@@ -30,6 +32,18 @@ export class QuorumWarnings {
     this.#logger.error(
       `the controller at ${endpoint?.host}:${endpoint?.port} belongs to another cluster. This node has cluster.id=${this.#clusterId}: ` +
         `check controller.quorum.voters and controller.quorum.bootstrap.servers, or format the directories of this node with the other cluster ID`,
+    );
+  }
+
+  /** Call this for each response. The node retries for ever, and only the log of the other node would show why it does not start. */
+  checkAccess({ errorCode }: RaftResponse, endpoint: QuorumEndpoint | null): void {
+    if (errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return;
+    const address = `${endpoint?.host}:${endpoint?.port}`;
+    if (this.#denying.has(address)) return;
+    this.#denying.add(address);
+    this.#logger.error(
+      `the ACLs of the controller at ${address} deny the requests of this node. ` +
+        `Its log names the user in a line with 'is Denied': add that user to super.users of all nodes`,
     );
   }
 

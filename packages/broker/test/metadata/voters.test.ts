@@ -26,6 +26,25 @@ async function expectRecordsAccepted(story: ClusterStory): Promise<void> {
   expect((await story.produceTo(await story.leaderOf('t'), 't', batch(['a']))).errorCode).toBe(0);
 }
 
+test('a node says once which controllers deny its requests', () =>
+  tellCluster(
+    2,
+    { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS' },
+    async (story) => {
+      await story.stop(2);
+      await story.stop(1);
+      story.member(1).properties = { 'super.users': 'User:other' };
+      story.member(2).properties = { 'process.roles': 'controller', listeners: 'CONTROLLER://n2:9093' };
+      await story.start(1);
+      story.start(2).catch(() => {});
+      await story.wait(10_000);
+      expect(story.member(2).host.logger.lines.filter((line) => line.includes('deny the requests'))).toEqual([
+        expect.stringMatching(/ERROR the ACLs of the controller at n1:9093 .* super.users/),
+      ]);
+    },
+    { firstVoters: [1] },
+  ));
+
 test('controllers join by themselves, also with a new disk', () =>
   tellCluster(
     3,
