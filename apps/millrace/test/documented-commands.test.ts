@@ -28,7 +28,7 @@ function codeOf(text: string): string[] {
 
 async function mistakesIn(line: string): Promise<string[]> {
   const command = line.replace(/^npm start -- |millrace cluster (?=--nodes)/, 'millrace start ');
-  const [, name, rest = ''] = /(?:^|[|&] |npx )millrace ([a-z][\w-]*)([^|&>]*)/.exec(command) ?? [];
+  const [, name, rest = ''] = /(?:^|[|&] |npx |-- )millrace ([a-z][\w-]*)([^|&>]*)/.exec(command) ?? [];
   if (name === undefined) return [];
   if (!Object.hasOwn(tools, name)) return [`no tool ${name}`];
   const commands = (await tools[name]!.load()).commands(fakeIo());
@@ -52,6 +52,28 @@ test('the docs name only scripts that exist', () => {
   const named = pages.flatMap((page) => codeOf(read(page)).flatMap((line) => /npm run (?:-s )?([\w:]+)(?!.* -w )/.exec(line)?.[1] ?? []));
   expect(named).toContain('pack');
   expect(named.filter((name) => !(name in scripts))).toEqual([]);
+});
+
+// npx would look for a package with the name of the program, and that is not ours.
+test('a page that starts a program with npx names its package', () => {
+  const mistakes = pages.flatMap((page) => {
+    const text = read(page);
+    const programs = Array.from(text.matchAll(/^(?:\w+=\S+ )?npx millrace-([\w-]+)/gm), ([, name]) => name);
+    return programs.filter((name) => !text.includes(`@millrace/${name}-cli`)).map((name) => `${page}: millrace-${name}`);
+  });
+  expect(mistakes).toEqual([]);
+});
+
+test('the installation in docs/operations.md provides the program, user and settings of the systemd unit', () => {
+  const [, user, prefix, settings] = /User=(\w+)[^]*ExecStart=(\S+)\/node_modules\/.bin\/millrace-broker (\S+)/.exec(
+    read('deploy/millrace.service'),
+  )!;
+  const { name } = JSON.parse(read('apps/millrace-broker/package.json')) as { name: string };
+  const lines = ['docs/operations.md', 'docs/security.md'].flatMap((page) => codeOf(read(page)));
+  expect(lines).toContain(`npm install --prefix ${prefix} millrace ${name}`);
+  expect(lines).toContain(`useradd --system ${user}`);
+  const formats = lines.filter((line) => line.includes('storage format') && line.includes(settings!));
+  expect(formats.map((line) => line.split(' -- ')[0])).toEqual([`runuser -u ${user}`, `runuser -u ${user}`]);
 });
 
 test('reassign-partitions accepts the file of docs/operations.md', () => {
