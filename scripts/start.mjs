@@ -28,8 +28,8 @@ try {
 }
 
 const args = process.argv.slice(2);
-const consolePort = args.some((arg) => arg.startsWith('--console-port')) ? [] : ['--console-port', '8080'];
-const ports = [...consolePort, '--metrics-port', '9404'];
+// The tool refuses a flag that is given twice.
+const ports = ['--console-port=8080', '--metrics-port=9404'].filter((port) => !args.some((arg) => arg.startsWith(port.split('=')[0])));
 const broker = spawn(process.execPath, [launcher, 'start', ...ports, ...args], { cwd: root, stdio: 'inherit' });
 
 // Ctrl-C reaches the whole group by itself. A SIGTERM to this process alone must be passed on.

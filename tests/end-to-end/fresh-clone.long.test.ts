@@ -139,7 +139,7 @@ describe('a fresh clone', () => {
   });
 
   test('starts again without installing or building, takes overrides, and stops when npm alone gets SIGTERM', async () => {
-    const started = start('npm', startArgs(data, '--override', 'num.partitions=3'), clone);
+    const started = start('npm', startArgs(data, '--override', 'num.partitions=3', '--metrics-port', '0'), clone);
     const address = await started.address;
     expect(started.output()).not.toMatch(/Installing|Building/);
     const tool = [join(clone, 'apps/millrace/dist/millrace.js')];
