@@ -1,6 +1,7 @@
 /** `kafka-acls`: adds, removes and lists ACLs. */
 import type { Acl, AclFilter } from '@millrace/admin';
 import { isHostRange } from '@millrace/metadata/authorizer';
+import { CLUSTER_RESOURCE } from '@millrace/protocol';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { AdminPort } from './admin-port.js';
 import { withAdmin } from './cluster.js';
@@ -52,7 +53,6 @@ export interface AclsOptions extends CommonOptions {
   file?: string;
 }
 
-const CLUSTER_NAME = 'kafka-cluster';
 const principalFormat = /^\s*[^:\s]+:./;
 
 /** The operations that exist for each type of resource, besides `all`. */
@@ -283,7 +283,7 @@ function aclsOfFile(path: string, io: ToolIo): Wanted[] {
     }
     const { resourceType, resourceName, principal, host } = acls[index] as Acl;
     if (resourceName === '') refuse('resourceName', 'a name');
-    if (resourceType === 'cluster' && resourceName !== CLUSTER_NAME) refuse('resourceName', CLUSTER_NAME);
+    if (resourceType === 'cluster' && resourceName !== CLUSTER_RESOURCE) refuse('resourceName', CLUSTER_RESOURCE);
     if (!principalFormat.test(principal)) refuse('principal', 'principalType:principalName, such as User:alice');
     if (host === '' || (host.includes('/') && !isHostRange(host))) refuse('host', '*, an address, or a range such as 10.0.0.0/24');
   }
@@ -302,7 +302,7 @@ function resourcesOf(options: AclsOptions): Resource[] {
   const isCluster = options.idempotent ?? (options.cluster && options.producer === undefined);
   return [
     ...named('topic', topic),
-    ...(isCluster ? [{ resourceType: 'cluster', resourceName: CLUSTER_NAME, patternType: 'literal' } as const] : []),
+    ...(isCluster ? [{ resourceType: 'cluster', resourceName: CLUSTER_RESOURCE, patternType: 'literal' } as const] : []),
     ...named('group', group),
     ...named('transactional-id', transactionalId),
     ...named('delegation-token', delegationToken),
