@@ -298,6 +298,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     if (this.#writer.pendingResponses >= MAX_PENDING_RESPONSES) this.#gate.shut(ShutReason.pendingResponses);
     const reservedIn = this.#requestMemory;
     let responded = false;
+    let isSerial = false;
     const respond: Respond = (pieces, times) => {
       if (responded && this.#closed) return;
       if (responded) throw new Error('a request got two responses');
@@ -305,10 +306,10 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
       reservedIn.release(frame.length);
       this.#respond(slot, pieces, times);
       memory?.release();
-      this.#gate.open(ShutReason.serialRequest);
+      if (isSerial) this.#gate.open(ShutReason.serialRequest);
     };
-    const next = this.#run(frame, respond, memory);
-    if (next === 'after-response' && !responded) this.#gate.shut(ShutReason.serialRequest);
+    isSerial = this.#run(frame, respond, memory) === 'after-response' && !responded;
+    if (isSerial) this.#gate.shut(ShutReason.serialRequest);
   }
 
   #run(frame: Uint8Array, respond: Respond, memory: FrameMemory | null): 'at-once' | 'after-response' {

@@ -80,13 +80,15 @@ class HandTimers {
   }
 }
 
-function connectionWith(room: number, run: (respond: Respond) => void) {
+type Next = ReturnType<RequestRunner['run']>;
+
+function connectionWith(room: number, run: (respond: Respond) => void, next = (): Next => 'after-response') {
   const peer = new Peer(room);
   const time = new HandTimers();
   const runner: RequestRunner = {
     run: (_connection, _frame, respond) => {
       run(respond);
-      return 'after-response';
+      return next();
     },
   };
   const options = {
@@ -124,6 +126,20 @@ describe('a client connection', () => {
     connection.onBytes(request);
     for (let turn = 0; turn < 10; turn++) time.pass(MAX_IDLE_MS);
     expect(peer.isDestroyed).toBe(false);
+  });
+
+  test('starts no request while an earlier one runs, also if the response to a Produce before both is ready', () => {
+    const running: Respond[] = [];
+    const { connection } = connectionWith(
+      1000,
+      (respond) => running.push(respond),
+      () => (running.length === 1 ? 'at-once' : 'after-response'),
+    );
+    for (let count = 0; count < 3; count++) connection.onBytes(request);
+    running[0]!(null);
+    expect(running).toHaveLength(2);
+    running[1]!(null);
+    expect(running).toHaveLength(3);
   });
 
   test('closes when the client does not read its responses', async () => {
