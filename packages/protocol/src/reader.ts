@@ -9,6 +9,8 @@ export const noBytes: Uint8Array = new Uint8Array(0);
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 // For shorter strings a loop is faster than TextDecoder.
 const SHORT_STRING = 32;
+/** Short texts that were read lately, by a hash of their bytes. Each request repeats its client ID and the names of its topics. */
+const recentTexts: string[] = Array.from({ length: 1024 }, () => '');
 // An unknown tag of two bytes becomes a whole object. No real peer sends this many in one frame.
 const MAX_UNKNOWN_TAGS = 10_000;
 
@@ -227,13 +229,7 @@ export class Reader {
     const start = this.#take(length);
     const end = start + length;
     if (length > SHORT_STRING) return utf8.decode(this.buffer.subarray(start, end));
-    let text = '';
-    for (let i = start; i < end; i++) {
-      const byte = this.buffer[i] ?? 0;
-      if (byte >= 0x80) return utf8.decode(this.buffer.subarray(start, end));
-      text += String.fromCharCode(byte);
-    }
-    return text;
+    return shortText(this.buffer, start, end);
   }
 
   #elements(length: number, elementSize: number): number {
@@ -252,4 +248,26 @@ export class Reader {
   #tooShort(size: number): never {
     throw new ProtocolError('malformed', `needs ${size} bytes, but only ${this.limit - this.offset} are left`, this.offset);
   }
+}
+
+/** A text that is found again needs no memory, and maps already know its hash. */
+function shortText(buffer: Uint8Array, start: number, end: number): string {
+  let hash = 0;
+  let bits = 0;
+  for (let at = start; at < end; at++) {
+    const byte = buffer[at] ?? 0;
+    hash = (hash * 31 + byte) & 0xffffff;
+    bits |= byte;
+  }
+  if (bits >= 0x80) return utf8.decode(buffer.subarray(start, end));
+  const slot = hash & (recentTexts.length - 1);
+  const recent = recentTexts[slot]!;
+  if (recent.length === end - start) {
+    let same = 0;
+    while (same < recent.length && recent.charCodeAt(same) === buffer[start + same]) same++;
+    if (same === recent.length) return recent;
+  }
+  let text = '';
+  for (let at = start; at < end; at++) text += String.fromCharCode(buffer[at] ?? 0);
+  return (recentTexts[slot] = text);
 }

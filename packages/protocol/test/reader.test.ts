@@ -31,6 +31,12 @@ describe('Reader', () => {
     expect(bytes(0, 2, 0xff, 0x61).readString()).toBe('\ufffda');
   });
 
+  test('tells short texts apart that have the same hash, or begin alike', () => {
+    const read = (text: string): string => bytes(0, text.length, ...new TextEncoder().encode(text)).readString();
+    const texts = ['Aa', 'BB', 'Aa', '', '\0', '\0\0', '', 'BB'];
+    expect(texts.map(read)).toEqual(texts);
+  });
+
   test.each([
     ['string', () => bytes(0xff, 0xff).readString()],
     ['compact string', () => bytes(0).readCompactString()],

@@ -55,7 +55,7 @@ export class BatchValidation {
   clear(): void {
     this.errorCode = 0;
     this.message = '';
-    this.refusedRecords = [];
+    if (this.refusedRecords.length > 0) this.refusedRecords = [];
     this.refusedCount = 0;
     this.recordCount = 0;
     this.recordBytes = 0;
