@@ -11,6 +11,8 @@ export interface BrokerProcess {
   err(line: string): void;
   /** Resolves on SIGINT or SIGTERM. */
   stopRequested: Promise<void>;
+  /** Called when the node serves. */
+  onStarted?(): void;
 }
 
 const VERSION = '4.4.0 (Millrace 0.1.0)';
@@ -83,6 +85,7 @@ async function runNode(
     ...(await recordValidation(platform, config)),
   });
   platform.logger.info('started', { nodeId: node.nodeId, clusterId: node.clusterId });
+  process.onStarted?.();
   const failure = await Promise.race([process.stopRequested, node.failed]);
   if (failure !== undefined) {
     process.err(failure.message);
