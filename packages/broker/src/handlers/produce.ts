@@ -240,7 +240,7 @@ function appendOne(
   }
   const records = batchOf(data, context.apiVersion);
   if (!(records instanceof Uint8Array)) return records;
-  const ahead = checked.get(data);
+  const ahead = checked === noneChecked ? undefined : checked.get(data);
   const invalid = ahead?.refusal === undefined ? validateRecords(node, partition.topic, records) : ahead.refusal;
   if (invalid !== null) {
     node.trafficMetrics.refused(partition.topic, records.length, invalid.errorCode);
@@ -310,7 +310,7 @@ function whenDone(
   response: ProduceResponse,
 ): ProduceResponse | Promise<ProduceResponse> {
   const acksAll = request.acks === ALL_IN_SYNC;
-  const open = pending.filter(({ partition, requiredOffset }) => !acksAll || partition.log.highWatermark < requiredOffset);
+  const open = acksAll ? pending.filter(({ partition, requiredOffset }) => partition.log.highWatermark < requiredOffset) : pending;
   if (open.length === 0) return withLeaders(node, response, context);
   return new Promise((resolve) => {
     node.delayed.begin('Produce');

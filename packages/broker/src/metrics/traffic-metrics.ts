@@ -39,11 +39,8 @@ export class TrafficMetrics {
 
   /** Records were appended to a partition. */
   produced(topic: string, bytes: number, messages: number): void {
-    for (const meters of [this.#all, this.#of(topic)]) {
-      meters.TotalProduceRequestsPerSec.mark();
-      meters.BytesInPerSec.mark(bytes);
-      meters.MessagesInPerSec.mark(messages);
-    }
+    markProduced(this.#all, bytes, messages);
+    markProduced(this.#of(topic), bytes, messages);
   }
 
   /** Records were refused. */
@@ -89,6 +86,12 @@ export class TrafficMetrics {
     if (meters === undefined) this.#byTopic.set(topic, (meters = metersOf(this.#metrics, `,topic=${topic}`)));
     return meters;
   }
+}
+
+function markProduced(meters: TopicMeters, bytes: number, messages: number): void {
+  meters.TotalProduceRequestsPerSec.mark();
+  meters.BytesInPerSec.mark(bytes);
+  meters.MessagesInPerSec.mark(messages);
 }
 
 function metersOf(metrics: Metrics, suffix: string): TopicMeters {

@@ -70,7 +70,7 @@ export class ResponseWriter {
   /** The buffers that are being read into or sent. */
   readonly #lent: Uint8Array[] = [];
   /** Bytes that are sent together with the first ones of the next range, or at the end of the flush. */
-  #small: Uint8Array[] = [];
+  #collected: Uint8Array[] = [];
   #pieceIndex = 0;
   #rangeOffset = 0;
   #blocked = false;
@@ -137,19 +137,14 @@ export class ResponseWriter {
   flush(): void {
     if (this.#blocked || this.#reading || this.#closed) return;
     if (this.#lent.length > 0 && this.#socket.bufferedBytes === 0) this.#returnBuffers();
-    while (this.#slots.length > 0 && this.#slots[0]!.done) {
-      const slot = this.#slots[0]!;
-      slot.times?.sending();
-      if (!this.#writeSlot(slot)) return;
-      slot.times?.sent();
-      if (slot.bytes > 0) this.#traffic.sent(slot.bytes);
-      this.#slots.shift();
-      this.#pieceIndex = 0;
-      this.#pendingBytes -= slot.bytes;
-      this.#pendingMemoryBytes -= slot.memoryBytes;
+    const written: ResponseSlot[] = [];
+    const isComplete = this.#writeFinished(written);
+    // Only now, so that the client need not wait for the metrics.
+    for (const { times, bytes } of written) {
+      times?.sent();
+      if (bytes > 0) this.#traffic.sent(bytes);
     }
-    if (this.#small.length > 0) this.#send(this.#small.splice(0));
-    this.#onSent();
+    if (isComplete) this.#onSent();
   }
 
   drained(): void {
@@ -162,9 +157,23 @@ export class ResponseWriter {
     this.#closed = true;
     for (const slot of this.#slots.splice(0)) release(slot.pieces);
     for (const buffer of this.#lent.splice(0)) this.#pool.forget(buffer);
-    this.#small = [];
+    this.#collected = [];
     this.#pendingBytes = 0;
     this.#pendingMemoryBytes = 0;
+  }
+
+  /** Moves slots to `written`. Returns false if it stops within a response. */
+  #writeFinished(written: ResponseSlot[]): boolean {
+    for (let slot = this.#slots[0]; slot?.done === true; slot = this.#slots[0]) {
+      slot.times?.sending();
+      if (!this.#writeSlot(slot)) return false;
+      this.#slots.shift();
+      this.#pendingBytes -= slot.bytes;
+      this.#pendingMemoryBytes -= slot.memoryBytes;
+      written.push(slot);
+    }
+    if (this.#collected.length > 0) this.#sendCollected();
+    return true;
   }
 
   /** Returns false if the socket is full or a range is still being read. The slot then continues from `#pieceIndex`. */
@@ -173,12 +182,13 @@ export class ResponseWriter {
     while (this.#pieceIndex < pieces.length) {
       const piece = pieces[this.#pieceIndex]!;
       if (piece instanceof Uint8Array) {
-        this.#small.push(piece);
+        this.#collected.push(piece);
         this.#pieceIndex++;
         continue;
       }
       if (!this.#writeRange(piece)) return false;
     }
+    this.#pieceIndex = 0;
     return true;
   }
 
@@ -232,14 +242,11 @@ export class ResponseWriter {
       return false;
     }
     this.#rangeOffset += read;
-    const bytes = read === buffer.length ? buffer : buffer.subarray(0, read);
-    if (this.#small.length === 0 ? this.#socket.write(bytes) : this.#socket.writeAll([...this.#small.splice(0), bytes])) {
-      // Return the buffers early: the system's socket buffers can hold megabytes, which need not be kept here too.
-      if (this.#socket.bufferedBytes === 0) this.#returnBuffers();
-      return true;
-    }
-    this.#blocked = true;
-    return false;
+    this.#collected.push(read === buffer.length ? buffer : buffer.subarray(0, read));
+    if (!this.#sendCollected()) return false;
+    // Return the buffers early: the system's socket buffers can hold megabytes, which need not be kept here too.
+    if (this.#socket.bufferedBytes === 0) this.#returnBuffers();
+    return true;
   }
 
   #finishRange(range: ReadableRange): void {
@@ -253,7 +260,9 @@ export class ResponseWriter {
     this.#lent.length = 0;
   }
 
-  #send(buffers: Uint8Array[]): boolean {
+  #sendCollected(): boolean {
+    const buffers = this.#collected;
+    this.#collected = [];
     if (this.#socket.writeAll(buffers)) return true;
     this.#blocked = true;
     return false;

@@ -21,11 +21,13 @@ const API_VERSIONS = 18;
 const MAX_ELEMENTS = 250_000;
 /** The largest memory that several responses share. */
 const MAX_SHARED_BYTES = 4096;
+const unlimited = new Access(null, { user: '', host: '', api: '' });
 
-/** What the response must match. */
-interface RequestId {
+/** A request on its way through the router. */
+interface Exchange extends RequestContext {
   readonly correlationId: number;
-  readonly apiVersion: number;
+  readonly respond: Respond;
+  readonly times: RequestTimes;
 }
 
 interface Throttled {
@@ -36,8 +38,9 @@ export class Router implements RequestRunner {
   readonly #node: BrokerServices;
   readonly #kind: ListenerKind;
   readonly #logger: Logger;
-  /** Loaded handlers by API key. */
-  readonly #handlers = new Map<number, AnyHandler>();
+  /** Both by API key. A handler is missing until it is loaded. */
+  readonly #apis: (ApiRow | undefined)[] = [];
+  readonly #handlers: (AnyHandler | undefined)[] = [];
   /** Shared by all responses, because memory of its own costs a small one more than its encoding. */
   #writer = new Writer();
 
@@ -45,40 +48,55 @@ export class Router implements RequestRunner {
     this.#node = node;
     this.#kind = kind;
     this.#logger = node.platform.logger;
+    for (const api of servedApis(kind).values()) this.#apis[api.key] = api;
   }
 
   /** Loads every handler. Otherwise each one is loaded by its first request. */
   async preload(): Promise<void> {
-    for (const api of servedApis(this.#kind).values()) this.#handlers.set(api.key, await api.load());
+    for (const api of servedApis(this.#kind).values()) await this.#load(api);
   }
 
   run(connection: ClientConnection, frame: Uint8Array, respond: Respond, memory: FrameMemory | null): 'at-once' | 'after-response' {
+    const { authorizer, platform, requestMetrics } = this.#node;
     const reader = new Reader(frame, 0, frame.length, MAX_ELEMENTS);
-    const header = decodeRequestHeader(reader);
-    const apiVersion = header.requestApiVersion;
-    const api = servedApis(this.#kind).get(header.requestApiKey);
-    if (api === undefined) throw new CloseConnection(`API key ${header.requestApiKey} is not supported on this listener`);
-    const id: RequestId = { correlationId: header.correlationId, apiVersion };
-    if (apiVersion < api.minVersion || apiVersion > api.maxVersion) return this.#refuseVersion(connection, id, api, respond);
-    const context: RequestContext = {
+    const { requestApiKey: apiKey, requestApiVersion: apiVersion, correlationId, clientId } = decodeRequestHeader(reader);
+    const api = this.#apis[apiKey];
+    if (api === undefined) throw new CloseConnection(`API key ${apiKey} is not supported on this listener`);
+    if (apiVersion < api.minVersion || apiVersion > api.maxVersion)
+      return this.#refuseVersion(connection, correlationId, apiVersion, api, respond);
+    const { user } = connection;
+    const clientHost = connection.socket.remoteHost;
+    const exchange: Exchange = {
       connection,
-      apiKey: api.key,
+      apiKey,
       apiVersion,
-      user: connection.user,
-      access: new Access(this.#node.authorizer, { user: connection.user, host: connection.socket.remoteHost, api: api.name }),
-      clientId: header.clientId ?? '',
-      clientHost: connection.socket.remoteHost,
+      user,
+      access: authorizer === null ? unlimited : new Access(authorizer, { user, host: clientHost, api: api.name }),
+      clientId: clientId ?? '',
+      clientHost,
       requestBytes: frame.length,
       memory,
       listenerName: connection.listenerName,
-      receivedMs: this.#node.platform.clock.now(),
+      receivedMs: platform.clock.now(),
       computeMs: 0,
+      correlationId,
+      respond,
+      times: requestMetrics.begin(api.name, apiVersion, frame.length, connection.queuedMs),
     };
-    const times = this.#node.requestMetrics.begin(api.name, apiVersion, frame.length, connection.queuedMs);
-    const handler = this.#handlers.get(api.key);
-    if (handler !== undefined) return this.#handle(handler, id, reader, context, respond, times);
+    const handler = this.#handlers[apiKey];
+    return handler === undefined ? this.#loadAndHandle(api, reader, exchange) : this.#handle(handler, reader, exchange);
+  }
+
+  #loadAndHandle(api: ApiRow, reader: Reader, exchange: Exchange): 'after-response' {
+    const { connection, respond } = exchange;
     void this.#load(api).then(
-      (loaded) => this.#guard(connection, respond, () => this.#handle(loaded, id, reader, context, respond, times)),
+      (handler) => {
+        try {
+          this.#handle(handler, reader, exchange);
+        } catch (error) {
+          this.#close(connection, respond, error);
+        }
+      },
       (error: unknown) => this.#close(connection, respond, `the handler of ${api.name} cannot be loaded: ${String(error)}`),
     );
     return 'after-response';
@@ -86,16 +104,8 @@ export class Router implements RequestRunner {
 
   async #load(api: ApiRow): Promise<AnyHandler> {
     const handler = await api.load();
-    this.#handlers.set(api.key, handler);
+    this.#handlers[api.key] = handler;
     return handler;
-  }
-
-  #guard(connection: ClientConnection, respond: Respond, run: () => void): void {
-    try {
-      run();
-    } catch (error) {
-      this.#close(connection, respond, error);
-    }
   }
 
   #close(connection: ClientConnection, respond: Respond, reason: unknown): void {
@@ -103,38 +113,45 @@ export class Router implements RequestRunner {
     respond(null);
   }
 
-  #handle(
-    handler: AnyHandler,
-    id: RequestId,
-    reader: Reader,
-    context: RequestContext,
-    respond: Respond,
-    times: RequestTimes,
-  ): 'at-once' | 'after-response' {
+  #handle(handler: AnyHandler, reader: Reader, exchange: Exchange): 'at-once' | 'after-response' {
+    const node = this.#node;
+    const { access, apiKey, apiVersion, times } = exchange;
     // Ignore bytes after the message, as Kafka does.
-    const request = handler.request.decode(reader, id.apiVersion);
-    const isOfBroker = handler.isOfBroker?.(request as never) === true;
-    if (context.apiKey === FETCH && this.#kind === 'broker')
-      this.#node.requestMetrics.fetch(times, id.apiVersion, context.requestBytes, isOfBroker);
-    const hasQuotas = this.#kind === 'broker' && this.#node.image.clientQuotas.size > 0 && !isOfBroker;
-    const begunMs = hasQuotas ? this.#node.platform.clock.monotonic() : 0;
-    const run = (allowed: unknown): unknown => handler.handle(this.#node, allowed as never, context);
-    const guardContext = { node: this.#node, apiVersion: id.apiVersion };
-    const response = runAllowed(context.access, this.#kind, context.apiKey, request, guardContext, run);
+    const request = handler.request.decode(reader, apiVersion) as never;
+    const isOfBroker = handler.isOfBroker?.(request) === true;
+    if (apiKey === FETCH && this.#kind === 'broker') node.requestMetrics.fetch(times, apiVersion, exchange.requestBytes, isOfBroker);
+    const hasQuotas = this.#kind === 'broker' && node.image.clientQuotas.size > 0 && !isOfBroker;
+    const begunMs = hasQuotas ? node.platform.clock.monotonic() : 0;
+    const response = access.isUnlimited ? handler.handle(node, request, exchange) : this.#handleAllowed(handler, request, exchange);
     times.handled();
-    const busyMs = hasQuotas ? this.#node.platform.clock.monotonic() - begunMs : 0;
-    const finish = (ready: unknown): void => {
-      if (hasQuotas) this.#applyQuotas(context, busyMs + context.computeMs, ready as Throttled | null);
-      times.ready(ready as object | null);
-      respond(this.#encode(handler, id, ready), times);
-    };
+    const busyMs = hasQuotas ? node.platform.clock.monotonic() - begunMs : null;
     if (response instanceof Promise) {
       response.then(
-        (ready) => this.#guard(context.connection, respond, () => finish(ready)),
-        (error: unknown) => this.#onFailure(handler, context, respond, error),
+        (ready) => {
+          try {
+            this.#finish(handler, exchange, busyMs, ready);
+          } catch (error) {
+            this.#close(exchange.connection, exchange.respond, error);
+          }
+        },
+        (error: unknown) => this.#onFailure(handler, exchange, error),
       );
-    } else finish(response);
+    } else this.#finish(handler, exchange, busyMs, response);
     return handler.next === 'after-effect' ? 'at-once' : 'after-response';
+  }
+
+  #handleAllowed(handler: AnyHandler, request: unknown, context: RequestContext): unknown {
+    const node = this.#node;
+    const run = (allowed: unknown): unknown => handler.handle(node, allowed as never, context);
+    return runAllowed(context.access, this.#kind, context.apiKey, request, { node, apiVersion: context.apiVersion }, run);
+  }
+
+  /** @param busyMs how long the handler has run; null if no quota applies */
+  #finish(handler: AnyHandler, exchange: Exchange, busyMs: number | null, response: unknown): void {
+    const { correlationId, apiVersion, times } = exchange;
+    if (busyMs !== null) this.#applyQuotas(exchange, busyMs + exchange.computeMs, response as Throttled | null);
+    times.ready(response as object | null);
+    exchange.respond(this.#encode(handler, correlationId, apiVersion, response), times);
   }
 
   /** Fetch and the controller count by themselves, and have put the time into the response. */
@@ -151,34 +168,34 @@ export class Router implements RequestRunner {
     context.connection.throttle(waitMs, platform.clock.monotonic());
   }
 
-  #encode(handler: AnyHandler, id: RequestId, response: unknown): readonly Piece[] | null {
+  #encode(handler: AnyHandler, correlationId: number, apiVersion: number, response: unknown): readonly Piece[] | null {
     if (response === null) return null;
     // The external records of a response are always log slices, which are readable ranges.
-    const pieces = encodeResponseFrame(id.correlationId, handler.response, response, id.apiVersion, this.#writer) as readonly Piece[];
+    const pieces = encodeResponseFrame(correlationId, handler.response, response, apiVersion, this.#writer) as readonly Piece[];
     // Otherwise the next small responses, which may wait for slow clients, would keep the memory of a large one.
     if (this.#writer.capacity > MAX_SHARED_BYTES) this.#writer = new Writer();
     return pieces;
   }
 
-  #onFailure(handler: AnyHandler, context: RequestContext, respond: Respond, error: unknown): void {
+  #onFailure(handler: AnyHandler, { connection, respond }: Exchange, error: unknown): void {
     if (!(error instanceof CloseConnection)) {
       this.#logger.error(`${handler.request.name} failed`, {
         error: error instanceof Error ? (error.stack ?? error.message) : String(error),
       });
     }
-    this.#close(context.connection, respond, error);
+    this.#close(connection, respond, error);
   }
 
   /** Only ApiVersions responds to an unknown version: in version 0, with its own version range (KIP-511). */
-  #refuseVersion(connection: ClientConnection, id: RequestId, api: ApiRow, respond: Respond): 'at-once' | 'after-response' {
+  #refuseVersion(connection: ClientConnection, correlationId: number, apiVersion: number, api: ApiRow, respond: Respond): 'after-response' {
     if (api.key !== API_VERSIONS) {
-      throw new CloseConnection(`${api.name} v${id.apiVersion} is not supported, only v${api.minVersion} to v${api.maxVersion}`);
+      throw new CloseConnection(`${api.name} v${apiVersion} is not supported, only v${api.minVersion} to v${api.maxVersion}`);
     }
     void this.#load(api).then(
       (handler) => {
         const apiKeys = [{ apiKey: API_VERSIONS, minVersion: api.minVersion, maxVersion: api.maxVersion }];
         const response = { errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys };
-        respond(this.#encode(handler, { ...id, apiVersion: 0 }, response));
+        respond(this.#encode(handler, correlationId, 0, response));
       },
       (error: unknown) => this.#close(connection, respond, error),
     );

@@ -1,5 +1,5 @@
 /** Validates the records of a batch against their schemas before it is appended, for topics that require it (KIP-467). */
-import { ConfigResourceType } from '@millrace/metadata';
+import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
 import { ErrorCode, MAX_LISTED_RECORDS, ProtocolError, RecordReader, type RecordView } from '@millrace/protocol';
 import { decompressTask } from '@millrace/storage';
 import type { BrokerServices } from '../node/broker-services.js';
@@ -74,9 +74,7 @@ export async function validateLargeRecords(node: BrokerServices, topic: string, 
 
 /** Returns null if the topic requires no validation, and an error if it is impossible. */
 function validationOf(node: BrokerServices, topic: string): Validation | RecordsRefused | null {
-  const settings = node.image.configValues(ConfigResourceType.TOPIC, topic);
-  if (settings.size === 0) return null;
-  const rules = rulesOf(settings);
+  const rules = rulesOf(node.image, topic);
   if (rules.length === 0) return null;
   const { recordValidator: validator } = node;
   if (validator === null)
@@ -84,6 +82,7 @@ function validationOf(node: BrokerServices, topic: string): Validation | Records
       ErrorCode.INVALID_CONFIG,
       `Topic ${topic} requires schema validation, but this broker has no schema registry. Set confluent.schema.registry.url.`,
     );
+  const settings = node.image.configValues(ConfigResourceType.TOPIC, topic);
   const maxDecompressedBytes = Number(
     settings.get('max.decompressed.message.bytes') ?? node.dynamicConfig.broker.int('max.decompressed.message.bytes'),
   );
@@ -91,15 +90,18 @@ function validationOf(node: BrokerServices, topic: string): Validation | Records
 }
 
 /** The settings of an image never change, and every batch needs the rules of its topic. */
-const knownRules = new WeakMap<ReadonlyMap<string, string>, Rule[]>();
+const knownRules = new WeakMap<MetadataImage, Map<string, Rule[]>>();
 
-function rulesOf(settings: ReadonlyMap<string, string>): Rule[] {
-  let rules = knownRules.get(settings);
+function rulesOf(image: MetadataImage, topic: string): Rule[] {
+  let byTopic = knownRules.get(image);
+  if (byTopic === undefined) knownRules.set(image, (byTopic = new Map()));
+  let rules = byTopic.get(topic);
   if (rules === undefined) {
+    const settings = image.configValues(ConfigResourceType.TOPIC, topic);
     rules = parts
       .filter((part) => settings.get(`confluent.${part}.schema.validation`)?.toLowerCase() === 'true')
       .map((part) => ({ part, strategy: settings.get(`confluent.${part}.subject.name.strategy`) }));
-    knownRules.set(settings, rules);
+    byTopic.set(topic, rules);
   }
   return rules;
 }

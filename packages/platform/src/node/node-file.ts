@@ -92,6 +92,7 @@ export class NodeFile implements File {
   }
 
   writevSync(sources: readonly Uint8Array[], position: number): number {
+    if (sources.length === 1) return this.writeSync(sources[0]!, 0, sources[0]!.length, position);
     return this.#now('write', (descriptor) => fs.writevSync(descriptor, sources, position));
   }
 

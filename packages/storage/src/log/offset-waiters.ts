@@ -14,9 +14,11 @@ export class OffsetWaiters<F> {
 
   /** Calls `run` once: when the log reaches the offset, or never will. */
   add(offset: number, run: (failure: F | null) => void): void {
-    const before = this.#waiters.findLastIndex((waiter) => waiter.offset <= offset);
-    if (before === this.#waiters.length - 1) this.#waiters.push({ offset, run });
-    else this.#waiters.splice(before + 1, 0, { offset, run });
+    const waiters = this.#waiters;
+    let at = waiters.length;
+    while (at > 0 && waiters[at - 1]!.offset > offset) at--;
+    if (at === waiters.length) waiters.push({ offset, run });
+    else waiters.splice(at, 0, { offset, run });
   }
 
   /** The log has everything before `offset`. */
