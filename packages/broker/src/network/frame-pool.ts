@@ -9,6 +9,9 @@ const LARGEST_BITS = 21;
 /** The sizes of frames that get their memory here. */
 export const minPooledBytes: number = 2 ** SMALLEST_BITS;
 export const maxPooledBytes: number = 2 ** LARGEST_BITS;
+/** There are four sizes for each power of two, because a batch of a round size makes a frame that is just above it. */
+const STEP_BITS = 2;
+const CLASSES = ((LARGEST_BITS - SMALLEST_BITS) << STEP_BITS) + 1;
 const MAX_BYTES = 128 * 1024 * 1024;
 /** Buffers that were not needed for this long are left to the garbage collector. */
 const TRIM_MS = 10_000;
@@ -38,7 +41,7 @@ export class FrameMemory {
 export class FramePool {
   readonly #timers: Timers;
   /** Unused buffers by size class. */
-  readonly #idle: Uint8Array[][] = Array.from({ length: LARGEST_BITS - SMALLEST_BITS + 1 }, () => []);
+  readonly #idle: Uint8Array[][] = Array.from({ length: CLASSES }, () => []);
   /** The fewest unused buffers of each class since the last trim. */
   readonly #fewest: number[] = this.#idle.map(() => 0);
   #willTrim = false;
@@ -56,7 +59,7 @@ export class FramePool {
   take(size: number): FrameMemory | null {
     const index = classOf(size);
     const idle = this.#idle[index]!;
-    const bytes = idle.pop() ?? this.#make(2 ** (SMALLEST_BITS + index));
+    const bytes = idle.pop() ?? this.#make(sizeOf(index));
     this.#fewest[index] = Math.min(this.#fewest[index]!, idle.length);
     return bytes === null ? null : new FrameMemory(this, bytes);
   }
@@ -92,6 +95,14 @@ export class FramePool {
   }
 }
 
+function sizeOf(index: number): number {
+  const steps = 1 << STEP_BITS;
+  return (steps + (index % steps)) << (SMALLEST_BITS - STEP_BITS + (index >> STEP_BITS));
+}
+
+/** The smallest class that has this size or more. */
 function classOf(size: number): number {
-  return Math.max(0, 32 - Math.clz32(size - 1) - SMALLEST_BITS);
+  const power = 31 - Math.clz32(size - 1);
+  const step = ((size - 1) >> (power - STEP_BITS)) - (1 << STEP_BITS);
+  return Math.max(0, ((power - SMALLEST_BITS) << STEP_BITS) + step + 1);
 }

@@ -17,11 +17,19 @@ test('memory is used again only after the request and each of its batches have r
   expect(pool.take(minPooledBytes)!.bytes).toBe(first.bytes);
 });
 
-test.each([minPooledBytes, minPooledBytes + 1, 66_657, 2 ** 20, 2 ** 20 + 1, maxPooledBytes])('a frame of %i bytes fits', (size) => {
+test('a frame gets at most a quarter more memory than it needs, and that memory is used again', () => {
   const pool = new FramePool({ schedule: () => ({ cancel: () => {} }) } as never);
-  const { bytes } = pool.take(size)!;
-  expect(bytes.length).toBeGreaterThanOrEqual(size);
-  expect(bytes.length).toBeLessThan(2 * size);
+  for (let round = minPooledBytes; round <= maxPooledBytes; round += 2 ** Math.floor(Math.log2(round) - 3)) {
+    for (const size of [round - 1, round, round + 1].filter((size) => size >= minPooledBytes && size <= maxPooledBytes)) {
+      const memory = pool.take(size)!;
+      expect(memory.bytes.length).toBeGreaterThanOrEqual(size);
+      expect(memory.bytes.length).toBeLessThan(1.25 * size);
+      memory.release();
+      const again = pool.take(size)!;
+      expect(again.bytes === memory.bytes).toBe(true);
+      again.release();
+    }
+  }
 });
 
 test('requests of all sizes at once reach the disk unchanged, also while it is slow', () =>
