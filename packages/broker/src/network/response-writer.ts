@@ -1,6 +1,7 @@
 /**
  * Sends responses in the order of their requests. A response is a list of pieces: bytes, or ranges of a log. Ranges are read
- * in steps as the socket drains, so a slow client holds one step in memory instead of a whole response.
+ * in steps as the socket drains, so a slow client holds one step in memory instead of a whole response. A step is one write, with all
+ * pieces that fit: each further write is a system call, and can wake the client once more.
  */
 import type { ConnectionTraffic } from '@millrace/network-client';
 import type { Connection } from '@millrace/platform';
@@ -67,10 +68,13 @@ export class ResponseWriter {
   readonly #onSent: () => void;
   readonly #traffic: ConnectionTraffic;
   readonly #slots: ResponseSlot[] = [];
-  /** The buffers that are being read into or sent. */
+  /** The buffers that the socket may still use. */
   readonly #lent: Uint8Array[] = [];
-  /** Bytes that are sent together with the first ones of the next range, or at the end of the flush. */
+  /** The bytes of the next write. */
   #collected: Uint8Array[] = [];
+  /** The buffer for the ranges among them, and how much of it they take. */
+  #step: Uint8Array | null = null;
+  #stepBytes = 0;
   #pieceIndex = 0;
   #rangeOffset = 0;
   #blocked = false;
@@ -149,7 +153,7 @@ export class ResponseWriter {
 
   drained(): void {
     this.#blocked = false;
-    if (!this.#reading) this.#returnBuffers();
+    this.#returnBuffers();
     this.flush();
   }
 
@@ -157,6 +161,8 @@ export class ResponseWriter {
     this.#closed = true;
     for (const slot of this.#slots.splice(0)) release(slot.pieces);
     for (const buffer of this.#lent.splice(0)) this.#pool.forget(buffer);
+    if (this.#step !== null) this.#pool.forget(this.#step);
+    this.#step = null;
     this.#collected = [];
     this.#pendingBytes = 0;
     this.#pendingMemoryBytes = 0;
@@ -194,39 +200,39 @@ export class ResponseWriter {
 
   #writeRange(range: ReadableRange): boolean {
     while (this.#rangeOffset < range.byteLength) {
+      if (this.#stepBytes === this.#step?.length && !this.#sendCollected()) return false;
       const left = range.byteLength - this.#rangeOffset;
-      const buffer = this.#pool.take(left);
-      this.#lent.push(buffer);
-      const length = Math.min(buffer.length, left);
-      const read = this.#read(range, buffer, length);
+      this.#step ??= this.#pool.take(left);
+      const length = Math.min(this.#step.length - this.#stepBytes, left);
+      const read = this.#read(range, length);
       if (read === null) return false;
       if (typeof read !== 'number') {
         this.#reading = true;
-        this.#continueAfter(read, buffer, length);
+        this.#continueAfter(read, length);
         return false;
       }
-      if (!this.#sendStep(buffer, read, length)) return false;
+      if (!this.#collect(read, length)) return false;
     }
     this.#finishRange(range);
     return true;
   }
 
   /** Returns null if the range can no longer be read (truncated log, failed disk). The response is already begun, so the connection is closed. */
-  #read(range: ReadableRange, buffer: Uint8Array, length: number): number | Promise<number> | null {
+  #read(range: ReadableRange, length: number): number | Promise<number> | null {
     try {
-      return range.readInto(buffer, 0, this.#rangeOffset, length);
+      return range.readInto(this.#step!, this.#stepBytes, this.#rangeOffset, length);
     } catch (error) {
       this.#socket.destroy(error instanceof Error ? error : new Error(String(error)));
       return null;
     }
   }
 
-  #continueAfter(reading: Promise<number>, buffer: Uint8Array, length: number): void {
+  #continueAfter(reading: Promise<number>, length: number): void {
     reading.then(
       (read) => {
         this.#reading = false;
         if (this.#closed) return;
-        if (this.#sendStep(buffer, read, length)) this.flush();
+        if (this.#collect(read, length)) this.flush();
       },
       (error: unknown) => {
         this.#reading = false;
@@ -235,17 +241,15 @@ export class ResponseWriter {
     );
   }
 
-  #sendStep(buffer: Uint8Array, read: number, length: number): boolean {
+  #collect(read: number, length: number): boolean {
     if (read < length) {
       // The log was truncated after the length of the response was sent.
       this.#socket.destroy(new Error(`read ${read} of ${length} bytes of a log range`));
       return false;
     }
     this.#rangeOffset += read;
-    this.#collected.push(read === buffer.length ? buffer : buffer.subarray(0, read));
-    if (!this.#sendCollected()) return false;
-    // Return the buffers early: the system's socket buffers can hold megabytes, which need not be kept here too.
-    if (this.#socket.bufferedBytes === 0) this.#returnBuffers();
+    this.#collected.push(this.#step!.subarray(this.#stepBytes, this.#stepBytes + read));
+    this.#stepBytes += read;
     return true;
   }
 
@@ -263,9 +267,13 @@ export class ResponseWriter {
   #sendCollected(): boolean {
     const buffers = this.#collected;
     this.#collected = [];
-    if (this.#socket.writeAll(buffers)) return true;
-    this.#blocked = true;
-    return false;
+    if (this.#step !== null) this.#lent.push(this.#step);
+    this.#step = null;
+    this.#stepBytes = 0;
+    this.#blocked = !this.#socket.writeAll(buffers);
+    // Return the buffers early: the system's socket buffers can hold megabytes, which need not be kept here too.
+    if (this.#socket.bufferedBytes === 0) this.#returnBuffers();
+    return !this.#blocked && !this.#closed;
   }
 }
 

@@ -1,5 +1,6 @@
 import { Traffic } from '@millrace/network-client';
 import { type Connection, nodeClock } from '@millrace/platform';
+import { seededRandom } from '@millrace/platform/simulated';
 import { expect, test } from 'vitest';
 import { BufferPool, type ReadableRange, ResponseWriter, STEP_BYTES } from '../../src/network/response-writer.js';
 
@@ -64,3 +65,65 @@ test('sends finished responses in one write, and counts them as sent after it', 
   expect(events).toEqual(['sending', 'sending', 'write 2', 'sent', 'sent']);
   expect([writer.pendingResponses, writer.pendingBytes]).toEqual([1, 0]);
 });
+
+/** A range whose bytes all have one value. */
+function rangeOf(value: number, byteLength: number, isCold = false): ReadableRange {
+  const readInto: ReadableRange['readInto'] = (target, targetOffset, _from, length) => {
+    const read = (): number => target.subarray(targetOffset, targetOffset + length).fill(value).length;
+    return isCold ? Promise.resolve().then(read) : read();
+  };
+  return { kind: 'external', byteLength, readInto, release: () => {} };
+}
+
+test('sends the ranges of many partitions and the bytes after them in one write', () => {
+  const writes: number[][] = [];
+  const socket = { bufferedBytes: 0, writeAll: (buffers: Uint8Array[]) => writes.push([...Buffer.concat(buffers)]) > 0 };
+  const writer = new ResponseWriter(socket as unknown as Connection, new BufferPool(), new Traffic(nodeClock()).open(null), () => {});
+  writer.complete(writer.reserve(), [Uint8Array.of(1), rangeOf(2, 2), Uint8Array.of(3), rangeOf(4, 3), Uint8Array.of(5)]);
+  writer.flush();
+  expect(writes).toEqual([[1, 2, 2, 3, 4, 4, 4, 5]]);
+});
+
+test.each([1, 2, 3, 4, 5])(
+  'connections that share buffers get their own bytes, with slow reads and slow clients (seed %i)',
+  async (seed) => {
+    const random = seededRandom(seed);
+    const pool = new BufferPool();
+    const clients = Array.from({ length: 4 }, () => {
+      const unread: Uint8Array[] = [];
+      const read: Uint8Array[] = [];
+      const expected: Uint8Array[] = [];
+      const socket = {
+        get bufferedBytes() {
+          return unread.length;
+        },
+        writeAll: (buffers: Uint8Array[]) => {
+          unread.push(...buffers);
+          if (random.below(2) === 0) take();
+          return unread.length === 0 || random.below(2) === 0;
+        },
+      };
+      const take = (): void => void read.push(Buffer.concat(unread.splice(0)));
+      const writer = new ResponseWriter(socket as unknown as Connection, pool, new Traffic(nodeClock()).open(null), () => {});
+      for (let response = 0; response < 5; response++) {
+        const pieces = Array.from({ length: 8 }, () => {
+          const [value, length] = [random.below(256), 1 + random.below(2 ** random.below(22))];
+          expected.push(new Uint8Array(length).fill(value));
+          return random.below(3) === 0 ? expected.at(-1)! : rangeOf(value, length, random.below(2) === 0);
+        });
+        writer.complete(writer.reserve(), pieces);
+      }
+      return { writer, take, isRight: () => Buffer.concat(read).equals(Buffer.concat(expected)) };
+    });
+    while (clients.some(({ writer }) => writer.pendingResponses > 0)) {
+      const { writer, take } = clients[random.below(clients.length)]!;
+      if (writer.isBlocked) {
+        take();
+        writer.drained();
+      } else writer.flush();
+      await Promise.resolve();
+    }
+    for (const { take } of clients) take();
+    expect(clients.map(({ isRight }) => isRight())).toEqual([true, true, true, true]);
+  },
+);
