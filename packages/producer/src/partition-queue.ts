@@ -53,7 +53,7 @@ export class PartitionQueue {
 
   /** The batch that takes further records. */
   get open(): ProducerBatch | undefined {
-    const last = this.waiting[this.waiting.length - 1];
+    const last = this.waiting.at(-1);
     return last === undefined || last.isClosed ? undefined : last;
   }
 
