@@ -27,6 +27,8 @@ export interface Files {
   makeDirectory(path: string): void;
   /** Renames a file or directory atomically. Replaces an existing file with the new name. */
   rename(from: string, to: string): void;
+  /** The same in the thread pool. Replacing a file can wait for a busy disk. */
+  renameAsync(from: string, to: string): Promise<void>;
   /** Removes a file in the thread pool. Does nothing if it is missing. */
   remove(path: string): Promise<void>;
   /** Removes a small file synchronously. Does nothing if it is missing. */

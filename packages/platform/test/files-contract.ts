@@ -175,6 +175,16 @@ export function filesContract(
         expect(usable).toBeGreaterThan(0);
       }));
 
+    test('renames in the thread pool', () =>
+      perform(async () => {
+        const { files, root } = make();
+        files.replace(`${root}/a`, bytesOf('one'));
+        files.replace(`${root}/b`, bytesOf('two'));
+        await files.renameAsync(`${root}/a`, `${root}/b`);
+        expect([files.list(root), textOf(files.readAll(`${root}/b`))]).toEqual([['b'], 'one']);
+        await expect(files.renameAsync(`${root}/a`, `${root}/b`)).rejects.toMatchObject({ code: 'ENOENT' });
+      }));
+
     test('refuses a second lock on a file', () => {
       const { files, root } = make();
       const lock = files.lock(`${root}/.lock`);

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { defaultLogConfig, formatDirectory, LogManager, type Log, type LogConfig, type LogManagerSettings } from '@millrace/storage';
 import { asClient, batchOf } from './world.js';
@@ -214,4 +214,53 @@ test('reports an empty file of leader epochs only if the log has records, and wi
   expect(logger.lines.filter((line) => line.includes('leader epochs'))).toEqual([
     expect.stringMatching(/WARN rebuilding .* \(error="\/disk\/used-0\/leader-epoch-checkpoint: [^\n]*"\)$/),
   ]);
+});
+
+describe('a busy disk', () => {
+  test('does not block the event loop during checkpoints, the first flush of a log, or the deletion of many', () =>
+    withManager({}, async ({ manager, create, node }) => {
+      const { files, clock } = node.platform;
+      const logs = Array.from({ length: 20 }, (_, index) => create(`t${index}`));
+      const [blockingSyncs, renames, syncs] = (['syncDirectory', 'rename', 'syncDirectoryAsync'] as const).map((name) =>
+        vi.spyOn(files, name),
+      );
+      fill(logs[0]!, 1, clock.now());
+      await logs[0]!.flush();
+      await manager.directories[0]!.checkpointAll();
+      expect(renames!.mock.calls.filter(([from]) => from.startsWith('/disk/recovery'))).toEqual([]);
+      syncs!.mockClear();
+      await Promise.all(logs.map((log) => manager.delete(log)));
+      expect(blockingSyncs).not.toHaveBeenCalled();
+      expect(syncs!.mock.calls.length).toBeLessThan(logs.length);
+    }));
+
+  test('keeps the files of a deleted log until its new name is durable', () =>
+    withManager({ fileDeleteDelayMs: 0 }, async ({ manager, create, node, wait }) => {
+      const directories = (): string[] => node.platform.files.list('/disk').filter((name) => name.startsWith('t-0'));
+      let finishSync = (): void => {};
+      vi.spyOn(node.platform.files, 'syncDirectoryAsync').mockReturnValueOnce(new Promise((resolve) => (finishSync = resolve)));
+      const deleted = manager.delete(create('t'));
+      await wait(1000);
+      expect([directories(), manager.directories[0]!.outgoing]).toEqual([[expect.stringMatching(/-delete$/)], []]);
+      finishSync();
+      await deleted;
+      await wait(1000);
+      expect(directories()).toEqual([]);
+    }));
+
+  test('does not let a late checkpoint give the offsets of a deleted topic to a new one', () =>
+    withManager({}, async ({ manager, create, node, wait }) => {
+      const { files, clock } = node.platform;
+      const log = create('t');
+      fill(log, 1, clock.now());
+      log.updateHighWatermark(1);
+      const rename = files.renameAsync.bind(files);
+      vi.spyOn(files, 'renameAsync').mockImplementationOnce((from, to) => wait(1000).then(() => rename(from, to)));
+      const written = manager.directories[0]!.checkpointHighWatermarks();
+      await wait(500);
+      manager.setAsideAsStray(log);
+      create('t');
+      expect(await written).toBe(true);
+      expect(new TextDecoder().decode(files.readAll('/disk/replication-offset-checkpoint'))).toBe('0\n0\n');
+    }));
 });

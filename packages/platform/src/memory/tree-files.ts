@@ -101,6 +101,10 @@ export class TreeFiles implements Files {
     this.#tree.apply([{ ...this.#tree.parentOf('remove', path), inode: null }]);
   }
 
+  async renameAsync(from: string, to: string): Promise<void> {
+    this.rename(from, to);
+  }
+
   async remove(path: string): Promise<void> {
     this.removeSync(path);
   }

@@ -115,6 +115,7 @@ export function nodeFiles(): Files {
     list: (directory) => call('list', directory, () => fs.readdirSync(directory).toSorted()),
     makeDirectory: (directory) => call('makeDirectory', directory, () => makeDirectory(directory)),
     rename: (from, to) => call('rename', from, () => fs.renameSync(from, to)),
+    renameAsync: (from, to) => callAsync('rename', from, () => fs.promises.rename(from, to)),
     remove: (file) => callAsync('remove', file, () => ignoreMissing(fs.promises.unlink(file))),
     removeSync: (file) =>
       call('remove', file, () => {

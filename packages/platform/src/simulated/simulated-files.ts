@@ -39,6 +39,10 @@ export class SimulatedFiles implements Files {
     this.#calls.now('rename', from, () => this.#files.rename(from, to));
   }
 
+  renameAsync(from: string, to: string): Promise<void> {
+    return this.#calls.later('rename', from, () => this.#files.rename(from, to));
+  }
+
   remove(path: string): Promise<void> {
     return this.#calls.later('remove', path, () => this.#files.removeSync(path));
   }

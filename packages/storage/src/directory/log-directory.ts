@@ -40,8 +40,10 @@ export class LogDirectory {
   readonly #replaced: Map<string, Log> = new Map();
   /** The paths of new logs that found no room. What they left has no topic ID, and the next attempt may use it. */
   readonly #unfinished: Set<string> = new Set();
-  /** Whether a log was created since the directory was synced. */
-  #hasNewNames = false;
+  /** The sync that covers all logs created or deleted so far; null if none was started since the last change. */
+  #namesSynced: Promise<void> | null = Promise.resolve();
+  /** Whether that sync has yet to begin, and so covers further changes. */
+  #isSyncPlanned = false;
   /** Names of partitions that are in the directory but not loaded; null while not even the names are known. */
   #unloaded: Set<string> | null = null;
 
@@ -201,7 +203,7 @@ export class LogDirectory {
       files.makeDirectory(directory);
       writeTopicId(files, directory, topicId);
       hasTopicId = true;
-      this.#hasNewNames = true;
+      this.#noteNewName();
       const log = loadAtOnce(this.#environment, {
         directory,
         topic,
@@ -250,9 +252,24 @@ export class LogDirectory {
     const { files } = this.#environment;
     // A crash can leave a directory without the file. The node sets it aside.
     if (log.topicId !== '') await syncTopicId(files, log.directory);
-    if (!this.#hasNewNames) return;
-    files.syncDirectory(this.path);
-    this.#hasNewNames = false;
+    await this.#syncNames();
+  }
+
+  #noteNewName(): void {
+    if (!this.#isSyncPlanned) this.#namesSynced = null;
+  }
+
+  /** One sync serves all changes of a turn, such as the deletion of a topic with many partitions. */
+  #syncNames(): Promise<void> {
+    if (this.#namesSynced !== null) return this.#namesSynced;
+    this.#isSyncPlanned = true;
+    const synced = Promise.resolve().then(() => {
+      this.#isSyncPlanned = false;
+      return this.#environment.files.syncDirectoryAsync(this.path);
+    });
+    // On a full disk, the caller tries again.
+    synced.catch(() => this.#noteNewName());
+    return (this.#namesSynced = synced);
   }
 
   #add(logs: Map<string, Log>, name: string, log: Log): Log {
@@ -293,6 +310,22 @@ export class LogDirectory {
     return aside;
   }
 
+  /** Like `putAside`, but the event loop does not wait for the disk. The name is free at once. Resolves when the files may be removed. */
+  async putDeletedAside(log: Log): Promise<string> {
+    this.#take(log);
+    log.abandon();
+    const aside = this.#asideOf(log, '-delete');
+    try {
+      this.#move(log, aside);
+      this.#noteNewName();
+      await this.#syncNames();
+    } catch (error) {
+      throw this.fail(asStorageError(error, log.directory));
+    }
+    this.#outgoing.push(aside);
+    return aside;
+  }
+
   /** Like `putAside`, but the readers of the log can finish: it is closed when its files are removed. */
   putReplacedAside(log: Log): string {
     this.#take(log);
@@ -316,15 +349,18 @@ export class LogDirectory {
   }
 
   #rename(log: Log, path: string): void {
-    const { files } = this.#environment;
     try {
-      files.rename(log.directory, path);
-      // A flush that is under way must continue there, not in the directory of the next log with this name.
-      log.movedTo(path);
-      files.syncDirectory(this.path);
+      this.#move(log, path);
+      this.#environment.files.syncDirectory(this.path);
     } catch (error) {
       throw this.fail(asStorageError(error, log.directory));
     }
+  }
+
+  #move(log: Log, path: string): void {
+    this.#environment.files.rename(log.directory, path);
+    // A flush that is under way must continue there, not in the directory of the next log with this name.
+    log.movedTo(path);
   }
 
   /** Removes one of the `outgoing` directories. */

@@ -303,7 +303,10 @@ export class LogManager {
   /** The name is free at once; the files are removed after `fileDeleteDelayMs`. */
   async delete(log: Log): Promise<void> {
     const directory = this.#take(log);
-    this.#removeLater(directory, directory.putAside(log, '-delete'));
+    const aside = await directory.putDeletedAside(log);
+    // The directory may belong to another process by now.
+    if (this.#isStopped) return;
+    this.#removeLater(directory, aside);
     await directory.checkpointAll();
   }
 

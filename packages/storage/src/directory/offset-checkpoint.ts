@@ -4,7 +4,7 @@
  * The file identifies partitions by name, as Kafka's does, but a name can be used again: the offsets of a deleted topic must never
  * apply to a new topic of the same name. So before a partition is created, `forget` removes its name from the file.
  */
-import type { Files, Logger } from '@millrace/platform';
+import { FileError, type Files, type Logger } from '@millrace/platform';
 import { StorageError } from '../storage-error.js';
 import { checkpointNumber, formatCheckpoint, parseCheckpoint } from './checkpoint-text.js';
 
@@ -24,11 +24,17 @@ export class OffsetCheckpoint {
   #next: Promise<void> | null = null;
   /** Counts the writes of `forget`: each one outdates an asynchronous write that began before it. */
   #replacements = 0;
+  #isRenaming = false;
 
   constructor(files: Files, path: string, currentOffsets: () => PartitionOffset[]) {
     this.path = path;
     this.#files = files;
     this.#currentOffsets = currentOffsets;
+  }
+
+  /** Not the name that `Files.replace` uses: `forget` may run while this file is written. */
+  get #temporary(): string {
+    return `${this.path}.next.tmp`;
   }
 
   /** Offsets by directory name. A missing or damaged file has none, as in Kafka: recovery then takes longer, but no record is lost. */
@@ -73,8 +79,7 @@ export class OffsetCheckpoint {
     const offsets = this.#currentOffsets();
     for (const offset of offsets) this.#names.add(nameOf(offset));
     const content = formatOffsets(offsets);
-    // Not the name that `Files.replace` uses: `forget` may run while this file is written.
-    const temporary = `${this.path}.next.tmp`;
+    const temporary = this.#temporary;
     const file = this.#files.open(temporary, 'truncate');
     try {
       for (let done = 0; done < content.length;) done += await file.write(content, done, content.length - done, done);
@@ -86,7 +91,16 @@ export class OffsetCheckpoint {
       this.#files.removeSync(temporary);
       return;
     }
-    this.#files.rename(temporary, this.path);
+    this.#isRenaming = true;
+    try {
+      await this.#files.renameAsync(temporary, this.path);
+    } catch (error) {
+      // `forget` has removed the file.
+      if (this.#replacements !== replacements && error instanceof FileError && error.code === 'ENOENT') return;
+      throw error;
+    } finally {
+      this.#isRenaming = false;
+    }
     await this.#files.syncDirectoryAsync(this.path.slice(0, this.path.lastIndexOf('/')));
     if (this.#replacements === replacements) this.#names = new Set(offsets.map(nameOf));
   }
@@ -95,8 +109,10 @@ export class OffsetCheckpoint {
   forget(name: string): void {
     if (!this.#names.has(name)) return;
     const offsets = this.#currentOffsets().filter((offset) => nameOf(offset) !== name);
-    this.#files.replace(this.path, formatOffsets(offsets));
     this.#replacements++;
+    // Otherwise the rename in the thread pool could come after this one.
+    if (this.#isRenaming) this.#files.removeSync(this.#temporary);
+    this.#files.replace(this.path, formatOffsets(offsets));
     this.#names = new Set(offsets.map(nameOf));
   }
 }
