@@ -15,6 +15,9 @@ import { IN_FLIGHT, KIB, sizeName } from './profile.js';
 import { formatNumber } from './table.js';
 
 const ROUNDS = 5;
+/** The speed of new pages of the page cache changes within seconds. With short rounds, all topics meet the same changes. */
+const SHORT_ROUNDS = 21;
+const shortRound = { warmupMs: 50, durationMs: 150 } as const;
 const CREATED_PARTITIONS = 2_000;
 const SMALL_BATCHES = 100_000;
 const MEMBERS = 1_000;
@@ -31,9 +34,9 @@ interface Node {
 async function partitions({ broker, generator }: Node): Promise<void> {
   const topics = [1, 100, 1_000].map((count) => ({ name: `with-${count}`, count }));
   for (const { name, count } of topics) await createTopic(broker.address, name, count);
-  for (const requestBytes of [KIB, 16 * KIB]) {
-    const outcomes = await inTurns(topics, ROUNDS, async ({ name, count }) =>
-      ratesOf(await generator.run({ ...load, ...broker.address, requestBytes, topic: name, partitions: count })),
+  for (const requestBytes of [KIB, 16 * KIB, 64 * KIB]) {
+    const outcomes = await inTurns(topics, SHORT_ROUNDS, async ({ name, count }) =>
+      ratesOf(await generator.run({ ...load, ...shortRound, ...broker.address, requestBytes, topic: name, partitions: count })),
     );
     const [one, ...many] = outcomes.map((outcome) => medianOf(outcome, 'requests'));
     console.log(
