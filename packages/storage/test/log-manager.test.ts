@@ -1,4 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
+import { FileError } from '@millrace/platform';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { defaultLogConfig, formatDirectory, LogManager, type Log, type LogConfig, type LogManagerSettings } from '@millrace/storage';
 import { asClient, batchOf } from './world.js';
@@ -261,6 +262,25 @@ describe('a busy disk', () => {
       manager.setAsideAsStray(log);
       create('t');
       expect(await written).toBe(true);
-      expect(new TextDecoder().decode(files.readAll('/disk/replication-offset-checkpoint'))).toBe('0\n0\n');
+      expect(new TextDecoder().decode(files.readAll('/disk/replication-offset-checkpoint'))).toBe('0\n1\nt 0 0\n');
+    }));
+
+  test('writes a checkpoint again if a new topic has made it obsolete, but has found no room for its own', () =>
+    withManager({}, async ({ manager, create, node, wait }) => {
+      const { files, clock } = node.platform;
+      const [log, other] = [create('t'), create('other')];
+      fill(other, 1, clock.now());
+      other.updateHighWatermark(1);
+      const rename = files.renameAsync.bind(files);
+      vi.spyOn(files, 'renameAsync').mockImplementationOnce((from, to) => wait(1000).then(() => rename(from, to)));
+      const written = manager.directories[0]!.checkpointHighWatermarks();
+      await wait(500);
+      manager.setAsideAsStray(log);
+      vi.spyOn(files, 'replace').mockImplementationOnce((path) => {
+        throw new FileError('ENOSPC', 'replace', path);
+      });
+      expect(() => create('t')).toThrow('no space');
+      expect(await written).toBe(true);
+      expect(new TextDecoder().decode(files.readAll('/disk/replication-offset-checkpoint'))).toBe('0\n1\nother 0 1\n');
     }));
 });

@@ -87,16 +87,14 @@ export class OffsetCheckpoint {
     } finally {
       file.close();
     }
-    if (this.#replacements !== replacements) {
-      this.#files.removeSync(temporary);
-      return;
-    }
+    // `forget` may have failed, so its write cannot stand for this one.
+    if (this.#replacements !== replacements) return this.#write();
     this.#isRenaming = true;
     try {
       await this.#files.renameAsync(temporary, this.path);
     } catch (error) {
       // `forget` has removed the file.
-      if (this.#replacements !== replacements && error instanceof FileError && error.code === 'ENOENT') return;
+      if (this.#replacements !== replacements && error instanceof FileError && error.code === 'ENOENT') return this.#write();
       throw error;
     } finally {
       this.#isRenaming = false;
