@@ -240,7 +240,7 @@ function appendOne(
   }
   const records = batchOf(data, context.apiVersion);
   if (!(records instanceof Uint8Array)) return records;
-  const ahead = checked === noneChecked ? undefined : checked.get(data);
+  const ahead = checked.get(data);
   const invalid = ahead?.refusal === undefined ? validateRecords(node, partition.topic, records) : ahead.refusal;
   if (invalid !== null) {
     node.trafficMetrics.refused(partition.topic, records.length, invalid.errorCode);
