@@ -8,7 +8,7 @@ const stopRequested = new Promise<void>((resolve) => {
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
 
 /**
- * A request passes through many small functions, and V8 stops inlining them early. With twice its budget, a request takes a tenth less time.
+ * A request passes through many small functions, and V8 stops inlining them early. With twice its budget, a small one takes 5 to 10 % less time.
  * This follows the start, because Node.js has compiled its own modules ahead only for the original flags.
  */
 async function inlineMore(): Promise<void> {
