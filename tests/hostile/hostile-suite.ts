@@ -13,7 +13,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest
 import { BrokerProcess } from '../processes/broker-program.js';
 import { bundleProgram, type Program } from '../processes/program.js';
 import { Bystander } from './bystander.js';
-import { forgetPeak, MEBIBYTE, peakMemory } from './process-memory.js';
+import { forgetPeak, MEBIBYTE, peakMemory, residentMemory } from './process-memory.js';
 import { AT_ONCE, inCrowds, RawClient } from './raw-client.js';
 import { apiVersionsFrame, describeConfigsFrame, fetchFrame, framed, metadataFrame, produceFrame } from './requests.js';
 
@@ -186,6 +186,7 @@ export function testHostileInput(counts: HostileCounts): void {
     ['zstd', 4, 1000],
   ])('a batch that unpacks to very much, %s', async (_name, codec, most) => {
     const batch = batchOf(new Uint8Array(Math.min(most, counts.bombMebibytes) * MEBIBYTE), codec);
+    const before = residentMemory(broker.pid) ?? 0;
     const answers = await Promise.all([1, 2, 3].map(() => produced(batch)));
     // The batch is valid. It must not take the memory that it claims to need.
     for (const { errorCode } of answers) expect(errorCode).toBe(ErrorCode.NONE);
@@ -197,6 +198,8 @@ export function testHostileInput(counts: HostileCounts): void {
     // The bundled program must find the script of its worker threads.
     expect(broker.output).not.toContain('cannot start a worker thread');
     expectBoundedMemory(10);
+    // Memory that stays in the allocator would add to the peak of the next batch. Each thread may keep its heap and some garbage.
+    await expect.poll(() => ((residentMemory(broker.pid) ?? 0) - before) / MEBIBYTE, { timeout: 20_000 }).toBeLessThan(threads * 72);
   });
 
   async function produced(records: Uint8Array, client?: RawClient): Promise<{ errorCode: number; baseOffset: number }> {

@@ -8,6 +8,11 @@ export function peakMemory(pid: number): number | null {
   return statusOf(pid, 'VmHWM');
 }
 
+/** The memory that the process has now. Null without /proc. */
+export function residentMemory(pid: number): number | null {
+  return statusOf(pid, 'VmRSS');
+}
+
 /** Resets the peak to the current memory. */
 export function forgetPeak(pid: number): void {
   const path = `/proc/${pid}/clear_refs`;

@@ -68,6 +68,13 @@ test("both gzip implementations read the other's output", () => {
   }
 });
 
+test('reads all members of a gzip stream, although its end declares only the size of the last one', () => {
+  const gzip = codecById(1);
+  const members = [new Uint8Array(100_000).fill(1), Uint8Array.of(2)];
+  const stream = Buffer.concat(members.map((member) => gzip.compress(member)));
+  expect(Buffer.concat(members).equals(gzip.decompress(stream, MAX_BYTES))).toBe(true);
+});
+
 test('reads snappy without framing', () => {
   // A literal of 5 bytes, and a copy of 5 bytes from 5 bytes back.
   expect(

@@ -1,6 +1,7 @@
 import { ProtocolError } from '../protocol-error.js';
 import type { Codec } from './codec.js';
 import { portableGzip } from './gzip-portable.js';
+import { littleEndian } from './little-endian.js';
 
 /**
  * Gzip with the runtime's zlib if there is one. This is the only file that uses `node:zlib`, and it looks for it at run
@@ -13,6 +14,10 @@ interface Platform {
   readonly process?: { getBuiltinModule?(name: string): Zlib | undefined };
 }
 
+/** Deflate cannot turn one byte into more. */
+const MAX_EXPANSION = 1032;
+const MIN_CHUNK_BYTES = 1024;
+
 const zlib: Zlib | undefined = (globalThis as Platform).process?.getBuiltinModule?.('node:zlib');
 
 export const gzip: Codec = zlib === undefined ? portableGzip : gzipOver(zlib);
@@ -24,12 +29,22 @@ function gzipOver(platform: Zlib): Codec {
     compress: (bytes, level = -1) => plain(platform.gzipSync(bytes, { level: level >= 1 && level <= 9 ? level : -1 })),
     decompress(bytes, maxBytes) {
       try {
-        return plain(platform.gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes) }));
+        return plain(platform.gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes), chunkSize: chunkBytes(bytes, maxBytes) }));
       } catch (cause) {
         throw new ProtocolError('malformed', `gzip: ${cause instanceof Error ? cause.message : 'damaged'}`, 0, { cause });
       }
     },
   };
+}
+
+/**
+ * Room for the whole result, by the size that the stream declares at its end. Otherwise zlib fills chunks of 16 KiB and joins them: that
+ * takes twice the memory, and the allocator does not return small chunks to the operating system. A wrong size only changes the chunks.
+ */
+function chunkBytes(bytes: Uint8Array, maxBytes: number): number {
+  const declared = bytes.length < 4 ? 0 : littleEndian(bytes, bytes.length - 4, 4);
+  // zlib takes another chunk after a full one.
+  return Math.max(MIN_CHUNK_BYTES, bytes.length, 1 + Math.min(declared, bytes.length * MAX_EXPANSION, maxBytes));
 }
 
 /** Returns a plain Uint8Array, because `slice` and JSON work differently on a Buffer. */
