@@ -3,7 +3,7 @@
  * a start reads only what it needs. As a program it bundles the app of the current directory, into dist or into its argument.
  * With `--library` it bundles the package there.
  */
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -24,8 +24,21 @@ const common = {
   logLevel: 'warning',
 };
 
-export function bundle(app, outdir = `${app}/dist`) {
-  return bundleProgram({ [basename(app)]: `${app}/src/main.ts` }, outdir);
+/** Native modules, modules that are loaded by name at run time, and modules that serve files of their own. */
+const external = [
+  'fs-native-extensions',
+  '@millrace/connect-sqlite/driver',
+  '@photostructure/sqlite',
+  'pino',
+  'fastify',
+  '@fastify/swagger',
+  '@fastify/swagger-ui',
+  'prom-client',
+];
+
+export async function bundle(app, outdir = `${app}/dist`) {
+  await bundleProgram({ [basename(app)]: `${app}/src/main.ts` }, outdir);
+  if (basename(app) === 'millrace-broker') await bundleScript(`${app}/src/run-broker.ts`, `${outdir}/chunks/run-broker.cjs`);
 }
 
 export async function bundleProgram(entryPoints, outdir) {
@@ -36,21 +49,38 @@ export async function bundleProgram(entryPoints, outdir) {
     entryPoints: { ...entryPoints, ...workers },
     outdir,
     chunkNames: 'chunks/[name]-[hash]',
-    // Native modules, modules that are loaded by name at run time, and modules that serve files of their own.
-    external: [
-      'fs-native-extensions',
-      '@millrace/connect-sqlite/driver',
-      '@photostructure/sqlite',
-      'pino',
-      'fastify',
-      '@fastify/swagger',
-      '@fastify/swagger-ui',
-      'prom-client',
-    ],
+    external,
     banner: { js: "import { createRequire as bundleRequire } from 'node:module'; const require = bundleRequire(import.meta.url);" },
     // Puts constants where they are used. A bundle has them as variables, which the compiler of V8 must read each time.
     minifySyntax: true,
   });
+}
+
+/**
+ * Bundles a module as one script, because Node.js 20 has a code cache only for scripts. The value of the script is a function that returns
+ * the module's exports. It takes what a script lacks: `require`, the script's URL, and `import` as a function.
+ */
+async function bundleScript(entry, outfile) {
+  const { outputFiles } = await build({
+    ...common,
+    entryPoints: [entry],
+    format: 'cjs',
+    splitting: false,
+    sourcemap: false,
+    write: false,
+    external,
+    define: { 'import.meta.url': 'scriptUrl' },
+    minifySyntax: true,
+  });
+  const code = outputFiles[0].text
+    .replaceAll('await import(', 'await importModule(')
+    // With one other character, even in a comment, V8 would keep two bytes for each.
+    .replaceAll(/[\u0080-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  // Comments and the start code of worker threads may have it.
+  const remaining = /^(?!\s*\/?\*).*\bimport\((?!\$\{).*/m.exec(code);
+  if (remaining !== null) throw new Error(`${entry}: a script can use import() only directly after await: ${remaining[0].trim()}`);
+  const head = "(function (require, scriptUrl, importModule) { 'use strict'; const module = {}, exports = {};";
+  writeFileSync(outfile, `${head}\n${code}\nreturn module.exports; })\n`);
 }
 
 /**

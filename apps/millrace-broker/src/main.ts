@@ -1,4 +1,12 @@
-import { runBroker } from './run-broker.js';
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import { runCached } from './code-cache.js';
+import type * as Broker from './run-broker.js';
+
+/** The value of `chunks/run-broker.cjs`: see scripts/bundle.mjs. */
+type BundledScript = (require: NodeJS.Require, url: string, importModule: (specifier: string) => Promise<unknown>) => typeof Broker;
+
+const isBareNode = !('bun' in process.versions) && !('deno' in process.versions);
 
 const stopRequested = new Promise<void>((resolve) => {
   process.on('SIGINT', () => resolve()).on('SIGTERM', () => resolve());
@@ -7,20 +15,36 @@ const stopRequested = new Promise<void>((resolve) => {
 // The broker keeps serving when nobody reads its log any more.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
 
+/** The bundle has the broker twice: as modules, and as one script, which starts in half the time once it has a code cache. */
+async function loadBroker(): Promise<{ broker: typeof Broker; saveCache?: () => void }> {
+  const isSource = import.meta.url.endsWith('.ts');
+  if (isSource || !isBareNode || process.sourceMapsEnabled || process.env['NODE_DISABLE_COMPILE_CACHE'] !== undefined)
+    return { broker: await import('./run-broker.js') };
+  const url = new URL('chunks/run-broker.cjs', import.meta.url);
+  const script = runCached(fileURLToPath(url));
+  const broker = (script.value as BundledScript)(createRequire(url), url.href, (specifier) => import(specifier));
+  return { broker, saveCache: () => script.save() };
+}
+
 /**
  * A request passes through many small functions, and V8 stops inlining them early. With twice its budget, a small one takes 5 to 10 % less time.
  * This follows the start, because Node.js has compiled its own modules ahead only for the original flags.
  */
 async function inlineMore(): Promise<void> {
-  if ('bun' in process.versions || 'deno' in process.versions) return;
+  if (!isBareNode) return;
   const { setFlagsFromString } = await import('node:v8');
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=2000');
 }
 
-process.exitCode = await runBroker(process.argv.slice(2), {
+const { broker, saveCache } = await loadBroker();
+
+process.exitCode = await broker.runBroker(process.argv.slice(2), {
   environment: process.env,
   out: (line) => console.log(line),
   err: (line) => console.error(line),
   stopRequested,
-  onStarted: () => void inlineMore(),
+  onStarted() {
+    saveCache?.();
+    void inlineMore();
+  },
 });
