@@ -1,11 +1,11 @@
 /**
- * Decides when the logs of a node write what was appended: after the first turn of the event loop that appends nothing more. So one write and
- * one response serve several requests of a client, which sends them one after the other.
+ * Decides when the logs of a node write what was appended: after the first turn of the event loop that appends nothing more, or that has enough
+ * batches. So one write and one response serve several requests of a client, which sends them one after the other.
  */
 import type { LogEnvironment } from './log-config.js';
 
-/** With this many batches there is little to gain from more. */
-const ENOUGH_BATCHES = 8;
+/** Fewer than the five requests that a producer has in flight, so that it gets responses while the broker still has work. */
+const ENOUGH_BATCHES = 3;
 
 interface Writer {
   endTurn(othersWait: boolean): void;
