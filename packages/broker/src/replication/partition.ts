@@ -203,7 +203,7 @@ export class Partition {
   /** Calls `run` when this leader's own log has all records before `offset`. This is what acks=1 waits for. */
   whenWritten(offset: number, run: (errorCode: number) => void): void {
     if (!this.isLeader) run(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    else if (this.#ownOffset >= offset) run(ErrorCode.NONE);
+    else if (this.#ownOffset() >= offset) run(ErrorCode.NONE);
     else if (this.isOffline) run(ErrorCode.KAFKA_STORAGE_ERROR);
     else this.#writtenWaiters.add(offset, (failure) => run(failure ?? ErrorCode.NONE));
   }
@@ -306,7 +306,7 @@ export class Partition {
   async whenStored(): Promise<void> {
     const { log } = this;
     const end = log.logEndOffset;
-    if (this.#ownOffset < end) await (log.config.flushMessages === 1 ? log.whenFlushed(end) : log.whenWritten(end));
+    if (this.#ownOffset() < end) await (log.config.flushMessages === 1 ? log.whenFlushed(end) : log.whenWritten(end));
   }
 
   /** Truncates this log to its common part with the leader's, whose records of `epoch` end at `endOffset` (KIP-101, KIP-279). */
@@ -336,7 +336,7 @@ export class Partition {
     const replicas = this.#replicas;
     const { log } = this;
     if (replicas === null || replicas.isr.length < this.#minIsr(replicas)) return;
-    if (!log.updateHighWatermark(Math.min(replicas.highWatermark(this.#ownOffset), log.logEndOffset))) return;
+    if (!log.updateHighWatermark(Math.min(replicas.highWatermark(this.#ownOffset()), log.logEndOffset))) return;
     this.#committedWaiters.reached(log.highWatermark);
     this.notifyData();
   }
@@ -382,7 +382,7 @@ export class Partition {
   #handOver(replicas: InSyncReplicas, now: number): void {
     const { maxLagMs, nodeId } = this.#node;
     if (this.isOffline || replicas.hasPendingChange || replicas.isr.length <= this.#minIsr(replicas)) return;
-    if (this.log.highWatermark < this.#ownOffset || now - this.#handedOverMs < maxLagMs) return;
+    if (this.log.highWatermark < this.#ownOffset() || now - this.#handedOverMs < maxLagMs) return;
     const others = replicas.isr.filter((id) => id !== nodeId);
     // A dead successor would take the partition offline, and after a power failure it may lack acknowledged records. The controller
     // fences it only after seconds, so only a new fetch shows that it runs.
@@ -406,13 +406,13 @@ export class Partition {
   }
 
   /** The end of what counts as stored on this node: the written records, or the flushed ones with flush.messages=1. */
-  get #ownOffset(): number {
+  #ownOffset(): number {
     return this.log.config.flushMessages === 1 ? this.log.flushedOffset : this.log.writtenOffset;
   }
 
   #written(): void {
     if (this.#isClosed || this.#replicas === null) return;
-    this.#writtenWaiters.reached(this.#ownOffset);
+    this.#writtenWaiters.reached(this.#ownOffset());
     this.advanceHighWatermark();
     // Followers read up to the end of the log, not only what is committed.
     if (this.#replicas.all.length > 1) this.notifyData();
@@ -421,8 +421,8 @@ export class Partition {
   /** Producers get the error at once. Coordinators wait for room: an error would close them, and their requests have a time-out. */
   #onDiskFull(): void {
     if (isInternalTopic(this.topic)) return;
-    this.#committedWaiters.fail(this.#ownOffset, ErrorCode.KAFKA_STORAGE_ERROR);
-    this.#writtenWaiters.fail(this.#ownOffset, ErrorCode.KAFKA_STORAGE_ERROR);
+    this.#committedWaiters.fail(this.#ownOffset(), ErrorCode.KAFKA_STORAGE_ERROR);
+    this.#writtenWaiters.fail(this.#ownOffset(), ErrorCode.KAFKA_STORAGE_ERROR);
   }
 
   /** The high watermark of a failed log does not move any more, also not over records that were written but never flushed. */
