@@ -34,6 +34,8 @@ export interface BenchOptions {
   directory: string | null;
   /** Runs the broker from its TypeScript sources even if it is built. */
   source: boolean;
+  /** Whether pages of memory are used and freed before each round that writes: see `warmPages`. */
+  warmPages: boolean;
 }
 
 /** Wrong arguments. The message is one line for the user. */
@@ -56,6 +58,7 @@ export const usage = `npm run bench -- [options]
   --broker HOST:PORT      measure this running broker in place of starting one
   --broker-pid PID        its process, for its memory
   --directory DIR         for the files of broker and limits; put it on the disk that matters
+  --warm-pages            use and free memory before each round that writes; for virtual machines that return free memory to their host
   --source                run the broker from sources even if it is built
   --help                  this text
 `;
@@ -76,6 +79,7 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
     brokerPid: null,
     directory: null,
     source: false,
+    warmPages: false,
   };
   let only: string | null = null;
   for (let i = 0; i < argv.length; i++) {
@@ -88,6 +92,7 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
     if (attached !== undefined && !takesValue(name)) throw new ArgumentError(`${name} takes no value`);
     if (name === '--quick') options.quick = true;
     else if (name === '--source') options.source = true;
+    else if (name === '--warm-pages') options.warmPages = true;
     else if (name === '--help') options.help = true;
     else if (name === '--only') only = value();
     else if (name === '--cluster') options.cluster = clusterParts;
@@ -105,6 +110,7 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
   if (only !== null && options.cluster !== null) options.cluster = parseParts(only, clusterParts);
   if (options.cluster !== null && (options.compare ?? options.broker) !== null)
     throw new ArgumentError('--cluster starts its own brokers: leave out --broker and --compare');
+  if (options.warmPages && options.cluster !== null) throw new ArgumentError('--warm-pages cannot be used with --cluster');
   if (options.rounds !== null && options.cluster === null) throw new ArgumentError('--rounds needs --cluster');
   if (options.chart !== null && options.compare === null) throw new ArgumentError('--chart needs --compare');
   if (options.comparePid !== null && options.compare === null) throw new ArgumentError('--compare-pid needs --compare');

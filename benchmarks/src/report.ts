@@ -14,6 +14,7 @@ const lowerIsBetter: ReadonlySet<string> = new Set(['ms', 'MB']);
 export interface Results {
   takenAt: string;
   machine: Machine;
+  warmPages: boolean;
   /** How the broker was started, and the name of the profile. */
   broker: string;
   profile: string;

@@ -28,7 +28,7 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
   const parts = options.broker === null ? options.only : options.only.filter((part) => part !== 'start' && part !== 'tls');
   const plan = planOf(parts, profile, options.compare === null ? 1 : 2);
   const seconds = Math.ceil(plan.reduce((sum, { estimatedMs }) => sum + estimatedMs, 0) / 1000);
-  print(`Machine: ${machineLine(machine)}`);
+  print(`Machine: ${machineLine(machine)}${options.warmPages ? ', with warm pages' : ''}`);
   print(`Plan, about ${seconds} s: ${plan.map(({ part, what }) => `${part} (${what})`).join('; ')}\n`);
   const directory = workDirectory(options.directory);
   const generator = new LoadGenerator();
@@ -49,6 +49,7 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
       machine,
       broker,
       profile: options.quick ? 'quick' : 'full',
+      warmPages: options.warmPages,
       targets,
       limits,
       micro,

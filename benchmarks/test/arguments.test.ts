@@ -40,6 +40,7 @@ describe('the command line', () => {
   test.each([
     [['--fast'], 'unknown argument --fast; --help lists them'],
     [['produce'], 'unknown argument produce; --help lists them'],
+    [['--cluster', '--warm-pages'], '--warm-pages cannot be used with --cluster'],
     [['--json'], '--json needs a value'],
     [['--json='], '--json needs a value'],
     [['--quick=yes'], '--quick takes no value'],

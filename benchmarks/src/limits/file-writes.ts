@@ -5,6 +5,7 @@ import { join } from 'node:path';
 /** Starts again at the beginning after this size, so that the disk does not fill up. */
 const LARGEST_FILE = 512 * 1024 * 1024;
 const SMALL_WRITE = 4096;
+const WARMING_WRITE = 1024 * 1024;
 
 /** Bytes per second of sequential writes of this size to the page cache. */
 export function measureWrite(directory: string, writeBytes: number, durationMs: number): number {
@@ -19,6 +20,22 @@ export function measureSyncedWrite(directory: string, writeBytes: number, durati
 /** Number of 4 KiB writes per second if each is synced. */
 export function measureSyncs(directory: string, durationMs: number): number {
   return measureSyncedWrite(directory, SMALL_WRITE, durationMs) / SMALL_WRITE;
+}
+
+/**
+ * Writes a file and deletes it, so that the next writes of this size get pages that the machine has just used. Many virtual machines return free
+ * pages to their host within seconds, and a write to such a page takes several times as long. Which kind a round gets is otherwise left to chance.
+ */
+export function warmPages(directory: string, bytes: number): void {
+  const path = join(directory, 'warm-pages');
+  const fd = openSync(path, 'w');
+  const piece = new Uint8Array(WARMING_WRITE);
+  try {
+    for (let written = 0; written < bytes;) written += writeSync(fd, piece);
+  } finally {
+    closeSync(fd);
+    rmSync(path);
+  }
 }
 
 function writing(directory: string, writeBytes: number, durationMs: number, after: (fd: number) => void): number {

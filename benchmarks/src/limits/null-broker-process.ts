@@ -1,7 +1,8 @@
 /**
  * A broker that does nothing. It splits the stream into frames and sends a prepared response to each. The same load on it
  * shows the limit of the loopback and the load generator. A second port discards everything it receives. A third one also appends
- * what it receives to a file in the directory of its argument, unchecked, before it responds.
+ * what it receives to a file in the directory of its first argument, unchecked, before it responds. The second argument is how many
+ * milliseconds the file outlives its connection.
  */
 import { closeSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,9 +17,6 @@ import { LIMIT_TOPIC } from './limit-topic.js';
 const PRODUCE = 0;
 /** Only this part of a prepared response is copied, to insert the correlation ID. The rest is shared. */
 const COPIED_BYTES = 64;
-
-/** As `file.delete.delay.ms`. Writing into pages that were just freed can be three times as fast as a broker could. */
-const KEEP_FILE_MS = 60_000;
 
 const produceResponseFrame = madeProduceResponse();
 const fetchResponses = new Map<number, Uint8Array>();
@@ -77,7 +75,7 @@ function serveAndWrite(connection: Connection): void {
   serve(
     connection,
     (bytes) => writeSync(file, bytes),
-    () => setTimeout(() => closeSync(file), KEEP_FILE_MS),
+    () => setTimeout(() => closeSync(file), Number(process.argv[3])),
   );
 }
 

@@ -17,8 +17,9 @@ export class NullBroker {
     this.ports = ports;
   }
 
-  static async start(directory: string): Promise<NullBroker> {
-    const child = new ChildModule(fileURLToPath(new URL('./null-broker-process.ts', import.meta.url)), [directory]);
+  /** @param keepFileMs as `log.segment.delete.delay.ms`. Writing into pages that were just freed can be three times as fast. */
+  static async start(directory: string, keepFileMs = 60_000): Promise<NullBroker> {
+    const child = new ChildModule(fileURLToPath(new URL('./null-broker-process.ts', import.meta.url)), [directory, String(keepFileMs)]);
     return new NullBroker(child, (await child.request()) as NullBrokerPorts);
   }
 

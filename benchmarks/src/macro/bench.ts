@@ -1,8 +1,9 @@
 /** What every measurement of brokers needs. */
 import { randomBytes } from 'node:crypto';
+import { warmPages } from '../limits/file-writes.js';
 import type { MachineLimits } from '../limits/measure-limits.js';
 import type { LoadGenerator } from '../load/load-generator.js';
-import type { Profile } from '../profile.js';
+import { MIB, type Profile } from '../profile.js';
 import { createTopic, deleteTopic } from './broker-calls.js';
 import type { Target } from './target.js';
 
@@ -13,8 +14,19 @@ export interface Bench {
   profile: Profile;
   /** For files, on the disk of the brokers. */
   directory: string;
+  /** `--warm-pages` */
+  warmsPages: boolean;
   /** Shows what is being measured. */
   progress(text: string): void;
+}
+
+/** More than a round writes on two cores. */
+const MAX_ROUND_BYTES = 3072 * MIB;
+const MAX_ROUND_REQUESTS = 500_000;
+
+/** Call it before each round that writes requests of this size. */
+export function beforeWrites({ warmsPages, directory }: Bench, requestBytes: number): void {
+  if (warmsPages) warmPages(directory, Math.min(MAX_ROUND_BYTES, requestBytes * MAX_ROUND_REQUESTS));
 }
 
 const run = randomBytes(4).toString('hex');

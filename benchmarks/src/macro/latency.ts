@@ -1,7 +1,7 @@
 /** Latency of small Produce requests at a fixed rate, measured from when they were due. */
 import { connectionCounts, IN_FLIGHT, LATENCY_REQUEST_BYTES, sizeName } from '../profile.js';
 import { row, type Row } from '../rows.js';
-import { type Bench, connectionsName, onNewTopic, ratesOf } from './bench.js';
+import { beforeWrites, type Bench, connectionsName, onNewTopic, ratesOf } from './bench.js';
 import { inTurns } from './target.js';
 
 const percentiles = [
@@ -35,16 +35,19 @@ export async function measureLatency(bench: Bench): Promise<Row[]> {
 }
 
 /** Each broker gets half of what it can take, so the faster one has more to do. */
-async function atHalfRate({ targets, generator, profile, progress }: Bench, connections: number): Promise<Row> {
+async function atHalfRate(bench: Bench, connections: number): Promise<Row> {
+  const { targets, generator, profile, progress } = bench;
   const name = `latency p99 at half of the highest rate, ${connectionsName(connections)}`;
   progress(name);
   const { warmupMs, durationMs, latencyMs, rounds } = profile;
   const outcomes = await inTurns(targets, rounds, (target) =>
     onNewTopic(target, 1, async (topic) => {
       const load = { ...target.address, topic, connections, requestBytes: LATENCY_REQUEST_BYTES, acks: 1, warmupMs };
+      beforeWrites(bench, LATENCY_REQUEST_BYTES);
       const highest = ratesOf(await generator.run({ ...load, kind: 'produce', partitions: 1, inFlight: IN_FLIGHT, durationMs }))[
         'requests'
       ]!;
+      beforeWrites(bench, LATENCY_REQUEST_BYTES);
       const { latency } = await generator.run({ ...load, kind: 'rate', ratePerSecond: Math.ceil(highest / 2), durationMs: latencyMs });
       return { ...latency };
     }),

@@ -58,7 +58,9 @@ async function measureWith(run: BrokersRun, compared: readonly Target[]): Promis
     const target = { name: 'Millrace', address: options.broker, pid: options.brokerPid };
     return { targets, rows: [...rows, ...(await underLoad(run, [target, ...compared]))] };
   }
-  const broker = await startMillrace(command, join(directory, 'broker'), [], { hasTls: parts.includes('tls') });
+  // The pages of a deleted topic can then serve the next round.
+  const settings = options.warmPages ? ['log.segment.delete.delay.ms=1000'] : [];
+  const broker = await startMillrace(command, join(directory, 'broker'), settings, { hasTls: parts.includes('tls') });
   try {
     const target = { ...broker, name: 'Millrace' };
     return { targets, rows: [...rows, ...(await underLoad(run, [target, ...compared]))] };
@@ -73,7 +75,7 @@ function comparedTarget({ compare, comparePid }: BenchOptions): Target[] {
 
 async function underLoad(run: BrokersRun, targets: readonly Target[]): Promise<Row[]> {
   const { parts } = run;
-  const bench: Bench = { ...run, targets };
+  const bench: Bench = { ...run, targets, warmsPages: run.options.warmPages };
   const rows: Row[] = [];
   if (parts.includes('memory')) rows.push(idleMemory(bench));
   await warmUp(bench);

@@ -4,14 +4,14 @@ import { loadKey } from '../limits/measure-limits.js';
 import { NullBroker } from '../limits/null-broker.js';
 import { IN_FLIGHT, KIB, type Producers, produceSizes, sizeName } from '../profile.js';
 import { lowestLimit, row, type Limit, type Row } from '../rows.js';
-import { type Bench, connectionsName, onNewTopic, ratesOf } from './bench.js';
+import { beforeWrites, type Bench, connectionsName, onNewTopic, ratesOf } from './bench.js';
 import { inTurns, type Target } from './target.js';
 
 const MEGABYTE = 1e6;
 
 /** In a comparison a broker that only writes takes turns with the others: what the page cache accepts changes from second to second. */
 export async function measureProduce(bench: Bench): Promise<Row[]> {
-  const nullBroker = bench.targets.length > 1 ? await NullBroker.start(bench.directory) : null;
+  const nullBroker = bench.targets.length > 1 ? await NullBroker.start(bench.directory, bench.warmsPages ? 0 : undefined) : null;
   const writer = nullBroker && { name: 'only writing', address: { host: '127.0.0.1', port: nullBroker.ports.writingPort }, pid: null };
   const rows: Row[] = [];
   try {
@@ -34,8 +34,10 @@ async function measureLoad(bench: Bench, load: Producers & { requestBytes: numbe
   const name = `produce ${sizeName(requestBytes)}, acks ${acks === -1 ? 'all' : acks}, ${where}`;
   bench.progress(name);
   const job = { kind: 'produce', connections, requestBytes, acks, inFlight: IN_FLIGHT, warmupMs, durationMs } as const;
-  const measure = async ({ address }: Target, topic: string): Promise<Record<string, number>> =>
-    ratesOf(await generator.run({ ...job, ...(partitions === 1 && { partitions }), ...address, topic }));
+  const measure = async ({ address }: Target, topic: string): Promise<Record<string, number>> => {
+    beforeWrites(bench, requestBytes);
+    return ratesOf(await generator.run({ ...job, ...(partitions === 1 && { partitions }), ...address, topic }));
+  };
   const outcomes = await inTurns(writer === null ? targets : [...targets, writer], rounds, (target) =>
     target === writer ? measure(target, LIMIT_TOPIC) : onNewTopic(target, partitions, (topic) => measure(target, topic)),
   );
