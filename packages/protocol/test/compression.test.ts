@@ -75,6 +75,15 @@ test('reads all members of a gzip stream, although its end declares only the siz
   expect(Buffer.concat(members).equals(gzip.decompress(stream, MAX_BYTES))).toBe(true);
 });
 
+test.each([
+  ['a true size', []],
+  ['a false size after its end', [...new Uint8Array(10_000), 0xff, 0xff, 0xff, 0xff]],
+])('a small result of gzip with %s keeps no other memory', (_name, trailer) => {
+  const gzip = codecById(1);
+  const result = gzip.decompress(Uint8Array.from([...gzip.compress(Uint8Array.of(1, 2, 3)), ...trailer]), MAX_BYTES);
+  expect([...new Uint8Array(result.buffer).subarray(0, 4)]).toEqual([1, 2, 3]);
+});
+
 test('reads snappy without framing', () => {
   // A literal of 5 bytes, and a copy of 5 bytes from 5 bytes back.
   expect(

@@ -14,7 +14,7 @@ export interface Codec {
   /** Returns the compressed bytes. Uses the default level if `level` is not supported. */
   compress(bytes: Uint8Array, level?: number): Uint8Array;
   /**
-   * Returns the decompressed bytes, at most `maxBytes`. Does not trust sizes in headers when it allocates memory.
+   * Returns the decompressed bytes, at most `maxBytes`. Allocates no more than the input could decompress to, whatever size it declares.
    * @throws ProtocolError `malformed` if the input is damaged or the output too large
    */
   decompress(bytes: Uint8Array, maxBytes: number): Uint8Array;

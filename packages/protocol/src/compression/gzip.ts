@@ -29,7 +29,9 @@ function gzipOver(platform: Zlib): Codec {
     compress: (bytes, level = -1) => plain(platform.gzipSync(bytes, { level: level >= 1 && level <= 9 ? level : -1 })),
     decompress(bytes, maxBytes) {
       try {
-        return plain(platform.gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes), chunkSize: chunkBytes(bytes, maxBytes) }));
+        const result = platform.gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes), chunkSize: chunkBytes(bytes, maxBytes) });
+        // Records are views of the result. They must not keep a chunk that was too large, or the pool that small Buffers share.
+        return result.length * 2 < result.buffer.byteLength ? new Uint8Array(result) : plain(result);
       } catch (cause) {
         throw new ProtocolError('malformed', `gzip: ${cause instanceof Error ? cause.message : 'damaged'}`, 0, { cause });
       }
@@ -39,7 +41,8 @@ function gzipOver(platform: Zlib): Codec {
 
 /**
  * Room for the whole result, by the size that the stream declares at its end. Otherwise zlib fills chunks of 16 KiB and joins them: that
- * takes twice the memory, and the allocator does not return small chunks to the operating system. A wrong size only changes the chunks.
+ * takes twice the memory, and the allocator does not return small chunks to the operating system. A false size takes no more
+ * memory than a true one could.
  */
 function chunkBytes(bytes: Uint8Array, maxBytes: number): number {
   const declared = bytes.length < 4 ? 0 : littleEndian(bytes, bytes.length - 4, 4);
