@@ -53,6 +53,11 @@ test('the first start writes the cache, and the second one uses it', async () =>
   expect(identityOfCache()).toBe(written);
 });
 
+test('lets only its owner write the cache, whatever the umask', async () => {
+  await serve({ runBy: ['sh', '-c', 'umask 0; exec "$@"', 'sh'] });
+  expect(statSync(cache).mode & 0o777).toBe(0o644);
+});
+
 test.each([
   ['damaged', (bytes: Buffer) => bytes.fill(0x55, 1000)],
   ['empty', (bytes: Buffer) => bytes.subarray(0, 0)],

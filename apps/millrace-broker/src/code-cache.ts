@@ -49,7 +49,7 @@ function writeCache(path: string, origin: number, script: Script): void {
   const temporary = `${path}.${process.pid}`;
   try {
     // This fails in a read-only installation, before the cache is made.
-    writeFileSync(temporary, '');
+    writeFileSync(temporary, '', { mode: 0o644 });
   } catch {
     return;
   }
