@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { residentMemory } from '../hostile/process-memory.js';
 import { patiently, type Journal } from './journal.js';
 
 /** Linux counts processor time in these units. */
@@ -25,10 +26,11 @@ export interface Usage {
 /** From Linux's /proc. Null if the process has ended. */
 export function usageOf(pid: number): Usage | null {
   try {
-    const resident = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
+    const residentBytes = residentMemory(pid);
+    if (residentBytes === null) return null;
     const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)!.split(' ').slice(11, 13).map(Number);
     const openFiles = readdirSync(`/proc/${pid}/fd`).length;
-    return resident && { residentBytes: Number(resident[1]) * 1024, openFiles, processorSeconds: (user! + system!) / TICKS_PER_SECOND };
+    return { residentBytes, openFiles, processorSeconds: (user! + system!) / TICKS_PER_SECOND };
   } catch {
     return null;
   }
