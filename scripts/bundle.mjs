@@ -74,7 +74,7 @@ async function bundleScript(entry, outfile) {
   });
   const code = outputFiles[0].text
     .replaceAll('await import(', 'await importModule(')
-    // With one other character, even in a comment, V8 would keep two bytes for each.
+    // The script is read as Latin-1, so that V8 keeps one byte for each character.
     .replaceAll(/[\u0080-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
   // Comments and the start code of worker threads may have it.
   const remaining = /^(?!\s*\/?\*).*\bimport\((?!\$\{).*/m.exec(code);

@@ -405,7 +405,10 @@ export class Partition {
     return Math.min(this.log.config.minInSyncReplicas, replicas.all.length);
   }
 
-  /** The end of what counts as stored on this node: the written records, or the flushed ones with flush.messages=1. */
+  /**
+   * The end of what counts as stored on this node: the written records, or the flushed ones with flush.messages=1. It is a method because
+   * private getters are slow in Node.js 20.
+   */
   #ownOffset(): number {
     return this.log.config.flushMessages === 1 ? this.log.flushedOffset : this.log.writtenOffset;
   }
