@@ -285,7 +285,7 @@ describe.skipIf(!hasOpenssl)('a registry over TLS', () => {
     [
       'another password of the key',
       () => ({ 'ssl.keystore.location': certificates.encrypted('d.pem', server, 'secret'), 'ssl.key.password': 'guess' }),
-      /^ssl\.keystore\.location=\S+d\.pem: ssl\.key\.password is not the password of the private key$/,
+      /^ssl\.keystore\.location=\S+d\.pem: ssl\.key\.password is not the password of the private key, or the key is damaged$/,
     ],
     [
       'no key',

@@ -22,9 +22,10 @@ export function pemPrivateKey(text: string, password: Password): KeyObject {
     return createPrivateKey({ key, ...(isEncrypted && { passphrase: password.text ?? '' }) });
   } catch (error) {
     const { message } = error as Error;
+    // One of 256 wrong passwords leaves a valid padding. Then it is the decoder that fails, as it does for a damaged key.
     throw new KeyStoreError(
-      isEncrypted && /decrypt|interrupted|passphrase/i.test(message)
-        ? `${password.setting} is not the password of the private key`
+      isEncrypted && /decrypt|decoder|asn1|interrupted|passphrase/i.test(message)
+        ? `${password.setting} is not the password of the private key, or the key is damaged`
         : `its private key cannot be read: ${message}`,
       { cause: error },
     );

@@ -169,6 +169,14 @@ describe('says what is wrong', () => {
     );
   });
 
+  test('names the password also if a wrong one leaves a valid padding', () => {
+    // One of 256 wrong passwords does that. This form of a key is decrypted quickly, and its salt is new each time.
+    const key = createPrivateKey(text('server.key')).export({ type: 'sec1', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'keypass' });
+    const settings = { ...inline('server.key'), 'ssl.keystore.key': key.toString() };
+    for (let guess = 0; guess < 2000; guess++)
+      expect(() => read({ ...settings, 'ssl.key.password': `guess${guess}` })).toThrow('ssl.key.password is not the password');
+  });
+
   test('names the missing file', () => {
     expect(() => read(keystore('none.jks'))).toThrow(/^ssl\.keystore\.location=none\.jks: .*no such file/i);
   });
