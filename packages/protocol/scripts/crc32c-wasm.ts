@@ -1,152 +1,185 @@
 /**
- * Assembles the WebAssembly module of CRC-32C that src/crc/crc32c-wasm-bytes.ts holds.
+ * Assembles the WebAssembly module that src/crc/crc32c-wasm-bytes.ts holds: CRC-32C, and a walk over the records whose CRC is computed.
  *
  * A CRC is the remainder of the message divided by the polynomial P, so adding multiples of P to the message does not
  * change it. x^1672 + x^1152 + x^432 + x^312 + x^112 + 1 is such a multiple (found by search) whose exponents are whole
  * bytes: adding byte i to the bytes at i + 65, 155, 170, 195 and 209 eliminates it. The square of a multiple is a multiple
  * too, so the same works with 16 times these distances, where all loads are aligned. Seen from the other side, each vector
- * adds the five vectors before it at those distances. That takes six loads, five xors and one store for sixteen bytes, and
- * no table.
- *
- *     (func $fold (param $at i32) (param $end i32)      ;; one function for 16 times the distances, one for the distances
- *       (loop $next                                     ;; four vectors per iteration
- *         (v128.store (local.get $at) (v128.xor (v128.load (local.get $at)) … (v128.load offset -distance …)))
- *         (br_if $next (i32.lt_u (local.tee $at (i32.add (local.get $at) (i32.const 64))) (local.get $end))))
- *       (call $tail (local.get $end) (i32.const distance)) …)   ;; adds the last eliminated bytes to those after $end
- *     (func $tail (param $end i32) (param $distance i32)        ;; m[end, end + distance) ^= m[end - distance, end)
- *       …)
- *
- * The bytes before $at must be zero for the length of the largest distance.
+ * adds the five vectors before it at those distances. That takes six loads, five xors and one store for sixteen bytes. Tables
+ * process what is left after both folds.
  */
-const distances: readonly number[] = [65, 155, 170, 195, 209];
-const VECTORS_A_TURN = 4;
-// One page for the input, after one page for the zeros.
-const PAGES = 2;
-const I32 = 0x7f;
-const TAIL = 2;
+import loadWabt from 'wabt';
+import {
+  CHUNK,
+  CHUNK_BYTES,
+  FAR_BYTES,
+  FAR_REST,
+  NEAR_BYTES,
+  NEAR_REST,
+  PAGES,
+  TABLES,
+  TURN_BYTES,
+  WALK,
+  Walk,
+} from '../src/crc/crc32c-wasm-memory.ts';
 
-const get = (local: number): number[] => [0x20, local];
-const set = (local: number): number[] => [0x21, local];
-const tee = (local: number): number[] => [0x22, local];
-const i32 = (value: number): number[] => [0x41, ...signed(value)];
-const ADD = 0x6a;
-const SUBTRACT = 0x6b;
-const LESS_UNSIGNED = 0x49;
-const load128 = (align: number, offset: number): number[] => [0xfd, 0x00, align, ...unsigned(offset)];
-const store128 = (align: number, offset: number): number[] => [0xfd, 0x0b, align, ...unsigned(offset)];
-const xor128: readonly number[] = [0xfd, 0x51];
-const END = 0x0b;
-const loop = (body: readonly number[]): number[] => [0x03, 0x40, ...body, END];
-const branchIf = (depth: number): number[] => [0x0d, depth];
-const call = (index: number): number[] => [0x10, index];
+const distances = [65, 155, 170, 195, NEAR_BYTES];
 
-/** `$fold` with the distances multiplied by `unit`. Local 2 points to the byte at the largest distance, so that all offsets are constants. */
-function fold(unit: number): number[] {
-  const greatest = distances.at(-1)! * unit;
-  const align = unit === 16 ? 4 : 0;
-  const turn: number[] = [];
-  for (let vector = 0; vector < VECTORS_A_TURN; vector++) {
-    const at = greatest + 16 * vector;
-    turn.push(...get(2), ...get(2), ...load128(align, at));
-    for (const distance of distances) turn.push(...get(2), ...load128(align, at - distance * unit), ...xor128);
-    turn.push(...store128(align, at));
-  }
-  turn.push(...get(2), ...i32(16 * VECTORS_A_TURN), ADD, ...tee(2), ...i32(greatest), ADD, ...get(1), LESS_UNSIGNED, ...branchIf(0));
-  const tails = distances.flatMap((distance) => [...get(1), ...i32(distance * unit), ...call(TAIL)]);
-  return code([1, I32], [...get(0), ...i32(greatest), SUBTRACT, ...set(2), ...loop(turn), ...tails]);
+const get = (local: string): string => `(local.get $${local})`;
+const int = (value: number): string => `(i32.const ${value})`;
+const increase = (local: string, by: string): string => `(local.set $${local} (i32.add ${get(local)} ${by}))`;
+const each = (count: number, text: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => text(index)).join('\n');
+
+/** The sum of a vector and those at the distances before it. `$base` is the largest distance before the vector, as offsets cannot be negative. */
+function sum(unit: number, offset: number): string {
+  const load = (distance: number): string => `(v128.load offset=${(NEAR_BYTES - distance) * unit + offset} ${get('base')})`;
+  return distances.reduce((rest, distance) => `(v128.xor ${rest} ${load(distance)})`, load(0));
 }
 
-/** `$tail`. Local 2 is the target and local 3 its end. Processes vectors first, then single bytes. */
-function tail(): number[] {
-  const source = [...get(2), ...get(1), SUBTRACT];
-  const vectors = loop([
-    ...get(2),
-    ...get(2),
-    ...load128(0, 0),
-    ...source,
-    ...load128(0, 0),
-    ...xor128,
-    ...store128(0, 0),
-    ...get(2),
-    ...i32(16),
-    ADD,
-    ...tee(2),
-    ...i32(16),
-    ADD,
-    ...get(3),
-    ...i32(1),
-    ADD,
-    LESS_UNSIGNED,
-    ...branchIf(0),
-  ]);
-  const singles = loop([
-    ...get(2),
-    ...get(3),
-    LESS_UNSIGNED,
-    0x04,
-    0x40,
-    ...get(2),
-    ...get(2),
-    0x2d,
-    0,
-    0,
-    ...source,
-    0x2d,
-    0,
-    0,
-    0x73,
-    0x3a,
-    0,
-    0,
-    ...get(2),
-    ...i32(1),
-    ADD,
-    ...set(2),
-    0x0c,
-    1,
-    END,
-  ]);
-  return code([2, I32], [...get(0), ...set(2), ...get(0), ...get(1), ADD, ...set(3), ...vectors, ...singles]);
+/**
+ * `$fold` eliminates whole turns from `$at` on. Before `$at` must be what was eliminated earlier, or zeros. `$rest` moves the bytes after the
+ * eliminated ones to `$to`, with the eliminated ones added.
+ */
+function folds(unit: number): string {
+  const reach = NEAR_BYTES * unit;
+  const loop = (step: number, body: string): string => `
+    (local $base i32) (local $stop i32)
+    (local.set $base (i32.sub ${get('at')} ${int(reach)}))
+    (local.set $stop (i32.add ${get('base')} ${get('length')}))
+    (loop $next
+      ${body}
+      ${increase('base', int(step))}
+      (br_if $next (i32.lt_u ${get('base')} ${get('stop')})))`;
+  const turn = each(TURN_BYTES / 16, (vector) => `(v128.store offset=${reach + 16 * vector} ${get('base')} ${sum(unit, 16 * vector)})`);
+  const move = `
+    (v128.store ${get('to')} ${sum(unit, 0)})
+    (v128.store offset=${reach} ${get('base')} (v128.const i64x2 0 0))
+    ${increase('to', int(16))}`;
+  return `
+    (func $fold${unit} (param $at i32) (param $length i32) ${loop(TURN_BYTES, turn)})
+    (func $rest${unit} (param $at i32) (param $length i32) (param $to i32) ${loop(16, move)})`;
 }
 
-function code(locals: readonly number[], body: readonly number[]): number[] {
-  const whole = [1, ...locals, ...body, END];
-  return [...unsigned(whole.length), ...whole];
+/** Shortens the `$length` bytes at `$at` to a rest at `to`, if they are enough for a turn. */
+function shorten(unit: number, to: number): string {
+  return `
+    (local.set $folded (i32.and (i32.sub ${get('length')} ${int(NEAR_BYTES * unit)}) ${int(-TURN_BYTES)}))
+    (if (i32.gt_s ${get('folded')} ${int(0)}) (then
+      (call $fold${unit} ${get('at')} ${get('folded')})
+      (local.set $length (i32.sub ${get('length')} ${get('folded')}))
+      (call $rest${unit} (i32.add ${get('at')} ${get('folded')}) ${get('length')} ${int(to)})
+      (local.set $at ${int(to)})))`;
 }
 
-function section(id: number, body: readonly number[]): number[] {
-  return [id, ...unsigned(body.length), ...body];
+const entry = (table: number, index: string): string => `(i32.load offset=${TABLES + 1024 * table} (i32.shl ${index} ${int(2)}))`;
+const byteOfCrc = (index: number): string => `(i32.and (i32.shr_u ${get('crc')} ${int(8 * index)}) ${int(0xff)})`;
+const byteAt = (offset: number): string => `(i32.load8_u offset=${offset} ${get('at')})`;
+const eightBytes = [7, 6, 5, 4, 3, 2, 1, 0]
+  .map((index) => entry(7 - index, index < 4 ? byteOfCrc(index) : byteAt(index)))
+  .reduce((rest, term) => `(i32.xor ${rest} ${term})`);
+
+const crc = `
+  ${folds(16)}
+  ${folds(1)}
+
+  ;; Eliminates a chunk that is not the last one, and keeps its end for the next.
+  (func (export "advance")
+    (call $fold16 ${int(CHUNK)} ${int(CHUNK_BYTES)})
+    (memory.copy ${int(CHUNK - FAR_BYTES)} ${int(CHUNK + CHUNK_BYTES - FAR_BYTES)} ${int(FAR_BYTES)}))
+
+  ;; Returns the register after the last chunk. If there were others, it must be long enough for the first fold.
+  (func (export "finish") (param $length i32) (result i32)
+    (local $at i32) (local $folded i32) (local $crc i32) (local $end i32)
+    (local.set $at ${int(CHUNK)})
+    ${shorten(16, FAR_REST)}
+    ${shorten(1, NEAR_REST)}
+    (local.set $end (i32.add ${get('at')} ${get('length')}))
+    (loop $next (if (i32.le_u (i32.add ${get('at')} ${int(8)}) ${get('end')}) (then
+      (local.set $crc (i32.xor ${get('crc')} (i32.load ${get('at')})))
+      (local.set $crc ${eightBytes})
+      ${increase('at', int(8))}
+      (br $next))))
+    (loop $next (if (i32.lt_u ${get('at')} ${get('end')}) (then
+      (local.set $crc (i32.xor ${entry(0, `(i32.xor ${byteOfCrc(0)} ${byteAt(0)})`)} (i32.shr_u ${get('crc')} ${int(8)})))
+      ${increase('at', int(1))}
+      (br $next))))
+    ${get('crc')})`;
+
+const failIf = (condition: string): string => `(br_if $unusual ${condition})`;
+const isNegative = (local: string): string => `(i32.and ${get(local)} ${int(1)})`;
+const halfOf = (local: string): string => `(i32.shr_u ${get(local)} ${int(1)})`;
+const read = (word: number): string => `(i32.load offset=${WALK + 4 * word} ${int(0)})`;
+const write = (word: number, value: string): string => `(i32.store offset=${WALK + 4 * word} ${int(0)} ${value})`;
+
+/** Reads a varint of up to three bytes in its zigzag form, in the way of `walkRecords`. */
+function varint(local: string, byte = 0): string {
+  if (byte === 3) return '(br $unusual)';
+  const value = byte === 0 ? byteAt(0) : `(i32.xor ${get(local)} (i32.shl (i32.xor ${byteAt(byte)} ${int(1)}) ${int(7 * byte)}))`;
+  return `
+    (if (i32.lt_u (local.tee $${local} ${value}) ${int(0x80 << (7 * byte))})
+      (then ${increase('at', int(byte + 1))})
+      (else ${varint(local, byte + 1)}))`;
 }
 
-function name(text: string): number[] {
-  return [text.length, ...Buffer.from(text)];
+/** Skips a key or a value, and stays within the record. */
+function skipBytes(ifNull: string): string {
+  return `
+    ${varint('number')}
+    (if ${isNegative('number')} (then ${ifNull}) (else ${increase('at', halfOf('number'))}))
+    ${failIf(`(i32.gt_u ${get('at')} ${get('end')})`)}`;
 }
 
-function unsigned(value: number): number[] {
-  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...unsigned(value >>> 7)];
-}
+const walk = `
+  ;; Checks the records that begin from $at on and before $stop. They must end at or before $limit, and their offset deltas must be contiguous.
+  ;; Returns the position after them, or -1. It reads a few bytes after $limit, but accepts no record that includes them.
+  (func (export "walk") (param $at i32) (param $stop i32) (param $limit i32) (result i32)
+    (local $offset i32) (local $lastTime i32) (local $end i32) (local $number i32) (local $fields i32)
+    (local.set $offset (i32.shl ${read(Walk.count)} ${int(1)}))
+    (local.set $lastTime ${int(-1)})
+    (block $unusual
+      (loop $record (if (i32.lt_u ${get('at')} ${get('stop')}) (then
+        ${varint('number')}
+        ${failIf(isNegative('number'))}
+        ${failIf(`(i32.gt_u (local.tee $end (i32.add ${get('at')} ${halfOf('number')})) ${get('limit')})`)}
+        ;; The attributes of a record are not used.
+        ${increase('at', int(1))}
+        ${varint('number')}
+        (if (i32.ne ${get('number')} ${get('lastTime')}) (then
+          (local.set $lastTime ${get('number')})
+          (local.set $number (i32.xor ${halfOf('number')} (i32.sub ${int(0)} ${isNegative('number')})))
+          (if (i32.lt_s ${get('number')} ${read(Walk.least)}) (then ${write(Walk.least, get('number'))}))
+          (if (i32.gt_s ${get('number')} ${read(Walk.greatest)}) (then
+            ${write(Walk.greatest, get('number'))}
+            ${write(Walk.greatestAt, halfOf('offset'))}))))
+        ${varint('number')}
+        ${failIf(`(i32.ne ${get('number')} ${get('offset')})`)}
+        ${skipBytes(write(Walk.lacksKeys, int(1)))}
+        ${skipBytes('')}
+        ;; In zigzag form, the number of headers is that of their keys and values together.
+        (local.set $fields ${byteAt(0)})
+        ${increase('at', int(1))}
+        (if ${get('fields')} (then
+          ${failIf(`(i32.and ${get('fields')} ${int(0x81)})`)}
+          (loop $header
+            ${skipBytes('(br $unusual)')}
+            ${skipBytes('')}
+            (br_if $header (local.tee $fields (i32.sub ${get('fields')} ${int(2)}))))))
+        ${failIf(`(i32.ne ${get('at')} ${get('end')})`)}
+        (local.set $at ${get('end')})
+        ${increase('offset', int(2))}
+        (br $record))))
+      ${write(Walk.count, halfOf('offset'))}
+      (return ${get('at')}))
+    ${int(-1)})`;
 
-function signed(value: number): number[] {
-  return value >= -64 && value < 64 ? [value & 0x7f] : [(value & 0x7f) | 0x80, ...signed(value >> 7)];
-}
+const wabt = await loadWabt();
 
 /** The bytes of the module. */
 export function assembleCrc32c(): number[] {
-  return [
-    0,
-    0x61,
-    0x73,
-    0x6d,
-    1,
-    0,
-    0,
-    0,
-    ...section(1, [1, 0x60, 2, I32, I32, 0]),
-    ...section(3, [3, 0, 0, 0]),
-    ...section(5, [1, 1, PAGES, PAGES]),
-    ...section(7, [3, ...name('memory'), 2, 0, ...name('fold16'), 0, 0, ...name('fold1'), 0, 1]),
-    ...section(10, [3, ...fold(16), ...fold(1), ...tail()]),
-  ];
+  const module = wabt.parseWat('crc32c.wat', `(module (memory (export "memory") ${PAGES} ${PAGES}) ${crc} ${walk})`);
+  module.validate();
+  return [...module.toBinary({}).buffer];
 }
 
 /** The text of src/crc/crc32c-wasm-bytes.ts. */

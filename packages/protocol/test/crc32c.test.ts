@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { assembleCrc32c } from '../scripts/crc32c-wasm.ts';
 import { advanceCrc32cByTable } from '../src/crc/crc32c-table.ts';
 import { crc32cModule } from '../src/crc/crc32c-wasm-bytes.ts';
-import { loadCrc32cWasm } from '../src/crc/crc32c-wasm.ts';
+import { CHUNK_BYTES, FAR_BYTES, LOOK_AHEAD_BYTES } from '../src/crc/crc32c-wasm-memory.ts';
+import { Crc32cWasm } from '../src/crc/crc32c-wasm.ts';
 import { crc32c } from '../src/crc/crc32c.ts';
 
 const known = JSON.parse(readFileSync(new URL('data/crc32c.json', import.meta.url), 'utf8')) as { data: string; crc32c: number }[];
@@ -19,34 +20,30 @@ test('returns the known checksums of known bytes', () => {
 });
 
 test('SIMD and tables give the same result for every length around a boundary and every alignment', () => {
-  const wasm = loadCrc32cWasm();
-  expect(wasm).toBeDefined();
+  const wasm = Crc32cWasm.load()!;
   const bytes = noise(300_000);
-  const lengths = [
-    ...Array(1200).keys(),
-    3343,
-    3344,
-    3407,
-    3408,
-    3409,
-    4096,
-    16_384,
-    65_537,
-    126_975,
-    126_976,
-    126_977,
-    127_500,
-    300_000 - 7,
-  ];
+  const around = (length: number): number[] => Array.from({ length: 160 }, (_, index) => length - 80 + index);
+  const boundaries = [FAR_BYTES, CHUNK_BYTES, CHUNK_BYTES + LOOK_AHEAD_BYTES, 3 * CHUNK_BYTES + LOOK_AHEAD_BYTES];
+  // The short ones come last, so that they meet what the long ones have left in the memory.
+  const lengths = [300_000 - 7, ...boundaries.flatMap(around), ...Array.from({ length: 1200 }, (_, index) => index + 4)];
   for (const length of lengths) {
-    const start = length % 7;
-    expect([length, wasm!(-1, bytes, start, start + length)]).toEqual([length, advanceCrc32cByTable(-1, bytes, start, start + length)]);
+    const [start, register] = [length % 7, Math.imul(length, 0x9e3779b9)];
+    const expected = advanceCrc32cByTable(register, bytes, start, start + length);
+    expect([length, wasm.advance(register, bytes, start, start + length)]).toEqual([length, expected]);
   }
 });
 
 test('checking in pieces gives the checksum of the whole', () => {
   const bytes = noise(10_000);
   for (const cut of [0, 1, 511, 5000, 9999]) expect(crc32c(bytes, cut, bytes.length, crc32c(bytes, 0, cut))).toBe(crc32c(bytes));
+});
+
+test('a range that leaves the buffer does not get the bytes of the previous call', () => {
+  const after = (previous: Uint8Array): number => {
+    crc32c(previous);
+    return crc32c(noise(100), 0, 200);
+  };
+  expect(after(noise(200))).toBe(after(new Uint8Array(200)));
 });
 
 test('the committed WebAssembly module is up to date', () => {

@@ -1,5 +1,7 @@
-/** Where the quick walk says that all is well, the cursor must say the same. */
+/** Where a quick walk says that all is well, the cursor must say the same. */
 import { expect, test } from 'vitest';
+import { CHUNK_BYTES, LOOK_AHEAD_BYTES } from '../src/crc/crc32c-wasm-memory.js';
+import { Crc32cWasm } from '../src/crc/crc32c-wasm.js';
 import { BATCH_HEADER_BYTES, RecordBatchBuilder } from '../src/index.js';
 import { RecordCursor } from '../src/records/record-cursor.js';
 import { RecordWalk, walkRecords } from '../src/records/walk-records.js';
@@ -27,7 +29,19 @@ function walkSlowly(records: Uint8Array, count: number): RecordWalk | null {
   return { ...result, end: cursor.position, lastOffsetDelta: cursor.offsetDelta };
 }
 
-test('the quick walk accepts only what the cursor accepts, with the same timestamps', () => {
+const wasm = Crc32cWasm.load()!;
+
+function walkInWasm(bytes: Uint8Array, position: number, limit: number, count: number, result: RecordWalk): boolean {
+  wasm.advance(-1, bytes, 0, limit, position);
+  return wasm.takeWalk(count, result);
+}
+
+const walks = [
+  ['JavaScript', walkRecords],
+  ['WebAssembly', walkInWasm],
+] as const;
+
+test.each(walks)('the walk in %s accepts only what the cursor accepts, with the same timestamps', (_, walk) => {
   const bytes = (most: number): Uint8Array => Uint8Array.from({ length: below(most) }, () => below(256));
   const seen = { quick: 0, slow: 0, damaged: 0 };
   for (let round = 0; round < 30_000; round++) {
@@ -50,7 +64,7 @@ test('the quick walk accepts only what the cursor accepts, with the same timesta
     for (let changes = below(3); changes > 0; changes--) records[below(Math.min(40, records.length))] = below(below(2) === 0 ? 256 : 8);
     const result = new RecordWalk();
     const expected = walkSlowly(records, count);
-    if (walkRecords(records, 0, records.length, count, result)) {
+    if (walk(records, 0, records.length, count, result)) {
       expect(result).toEqual(expected);
       seen.quick++;
     } else if (expected === null) seen.damaged++;
@@ -59,7 +73,7 @@ test('the quick walk accepts only what the cursor accepts, with the same timesta
   expect(Math.min(...Object.values(seen)), JSON.stringify(seen)).toBeGreaterThan(200);
 });
 
-test('ordinary batches take the quick way', () => {
+test.each(walks)('ordinary batches take the quick way in %s', (_, walk) => {
   const builder = new RecordBatchBuilder();
   for (let index = 0; index < 1_000; index++)
     builder.append(
@@ -70,7 +84,7 @@ test('ordinary batches take the quick way', () => {
     );
   const records = builder.build().slice(BATCH_HEADER_BYTES);
   const result = new RecordWalk();
-  expect(walkRecords(records, 0, records.length, 1_000, result)).toBe(true);
+  expect(walk(records, 0, records.length, 1_000, result)).toBe(true);
   expect(result).toEqual({
     end: records.length,
     least: 0,
@@ -80,4 +94,34 @@ test('ordinary batches take the quick way', () => {
     isContiguous: true,
     hasAllKeys: false,
   });
+});
+
+test('the walk in WebAssembly finds damage wherever a record lies in its chunks', () => {
+  const seen = { quick: 0, damaged: 0 };
+  for (let round = 0; round < 40; round++) {
+    const builder = new RecordBatchBuilder();
+    const count = 3_000;
+    for (let index = 0; index < count; index++)
+      builder.append(NOW_MS + below(1000), new Uint8Array(below(3)), new Uint8Array(below(6)), [{ key: 'h', value: null }]);
+    const batch = builder.build();
+    for (let changes = 0; changes < 100; changes++) {
+      const damaged = batch.slice();
+      damaged[(1 + below(2)) * CHUNK_BYTES + below(2) * LOOK_AHEAD_BYTES + below(40) - 20] = below(256);
+      const expected = walkSlowly(damaged.subarray(BATCH_HEADER_BYTES), count);
+      const result = new RecordWalk();
+      if (walkInWasm(damaged, BATCH_HEADER_BYTES, damaged.length, count, result)) {
+        expect({ ...result, end: result.end - BATCH_HEADER_BYTES }).toEqual(expected);
+        seen.quick++;
+      } else if (expected === null) seen.damaged++;
+    }
+  }
+  expect(Math.min(...Object.values(seen)), JSON.stringify(seen)).toBeGreaterThan(200);
+});
+
+test('the walk in WebAssembly refuses another number of records, and bytes after them', () => {
+  const builder = new RecordBatchBuilder();
+  for (let index = 0; index < 3; index++) builder.append(NOW_MS, null, new Uint8Array(9), []);
+  const records = Uint8Array.of(...builder.build().subarray(BATCH_HEADER_BYTES), 0);
+  const accepts = (end: number, count: number): boolean => walkInWasm(records, 0, records.length + end, count, new RecordWalk());
+  expect([accepts(-1, 3), accepts(-1, 2), accepts(-1, 4), accepts(0, 3), accepts(-2, 3)]).toEqual([true, false, false, false, false]);
 });

@@ -1,7 +1,7 @@
-/** CRC-32C (Castagnoli) with tables, eight bytes per step, for runtimes without WebAssembly SIMD. */
+/** CRC-32C (Castagnoli) with tables, eight bytes per step, for short input and for runtimes without WebAssembly SIMD. */
 
 const REVERSED_POLYNOMIAL = 0x82f63b78;
-const crcTables: Int32Array = makeTables();
+export const crcTables: Int32Array = makeTables();
 
 /**
  * Updates a raw CRC register with `bytes[start, end)`. The caller inverts the register before and after; see `crc32c`.

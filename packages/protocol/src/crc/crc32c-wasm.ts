@@ -1,77 +1,104 @@
-import { advanceCrc32cByTable } from './crc32c-table.js';
-import { crc32cModule } from './crc32c-wasm-bytes.js';
-
 /**
- * CRC-32C with WebAssembly SIMD. The input is copied in chunks into a memory of fixed size, because growing it would detach
- * the view. There the vectors are folded forward until about 209 bytes are left, which the tables process. See
- * scripts/crc32c-wasm.ts for the mathematics.
+ * CRC-32C with WebAssembly SIMD; scripts/crc32c-wasm.ts has the code and the mathematics. The input must be copied into the module's memory.
+ * While a batch is there, the module can also walk over its records, in half the time that JavaScript needs.
  */
+import type { RecordWalk } from '../records/walk-records.js';
+import { crcTables } from './crc32c-table.js';
+import { crc32cModule } from './crc32c-wasm-bytes.js';
+import { CHUNK, CHUNK_BYTES, FAR_BYTES, LOOK_AHEAD_BYTES, TABLES, WALK, Walk } from './crc32c-wasm-memory.js';
 
-type Fold = (at: number, end: number) => void;
+interface Exports {
+  memory: { buffer: ArrayBuffer };
+  advance: () => void;
+  finish: (length: number) => number;
+  walk: (at: number, stop: number, limit: number) => number;
+}
 
 // Declared here because the package compiles without the types of the browser and of Node.js.
 interface WebAssemblyApi {
   Module: new (bytes: Uint8Array) => object;
-  Instance: new (module: object) => { exports: { memory: { buffer: ArrayBuffer }; fold16: Fold; fold1: Fold } };
+  Instance: new (module: object) => { exports: Exports };
 }
 
-/** Updates a raw CRC register, like `advanceCrc32cByTable`. */
-export type AdvanceCrc32c = (register: number, bytes: Uint8Array, start: number, end: number) => number;
+const NO_WALK = -1;
 
-const CHUNK_START = 4096;
-const MEMORY_BYTES = 131_072;
-const TURN_BYTES = 64;
-const GREATEST_DISTANCE = 209;
-// For shorter input the tables are as fast.
-const LEAST_BYTES = 512;
+export class Crc32cWasm {
+  readonly #exports: Exports;
+  readonly #bytes: Uint8Array;
+  readonly #view: DataView;
+  /** The position after the records of the last input; NO_WALK if it had none, or unusual ones. */
+  #walkedTo = NO_WALK;
 
-/** Returns undefined if the runtime has no WebAssembly SIMD. */
-export function loadCrc32cWasm(): AdvanceCrc32c | undefined {
-  const api = (globalThis as { WebAssembly?: WebAssemblyApi }).WebAssembly;
-  if (api === undefined) return undefined;
-  try {
-    const { memory, fold16, fold1 } = new api.Instance(new api.Module(Uint8Array.from(crc32cModule))).exports;
-    return overMemory(new Uint8Array(memory.buffer), fold16, fold1);
-  } catch {
-    // Without SIMD, or if compiling is forbidden, the tables are used.
-    return undefined;
+  private constructor(exports: Exports) {
+    this.#exports = exports;
+    this.#bytes = new Uint8Array(exports.memory.buffer);
+    this.#view = new DataView(exports.memory.buffer);
+    for (let index = 0; index < crcTables.length; index++) this.#view.setInt32(TABLES + 4 * index, crcTables[index]!, true);
   }
-}
 
-function overMemory(memory: Uint8Array, fold16: Fold, fold1: Fold): AdvanceCrc32c {
-  return (register, bytes, start, end) => {
-    let crc = register;
-    let at = start;
-    while (end - at >= LEAST_BYTES) {
-      const length = Math.min(MEMORY_BYTES - CHUNK_START, end - at);
-      memory.set(bytes.subarray(at, at + length), CHUNK_START);
-      crc = advanceChunk(memory, crc, length, fold16, fold1);
-      at += length;
+  /** Returns undefined if the runtime has no WebAssembly SIMD, or forbids compiling. */
+  static load(): Crc32cWasm | undefined {
+    const api = (globalThis as { WebAssembly?: WebAssemblyApi }).WebAssembly;
+    try {
+      return api && new Crc32cWasm(new api.Instance(new api.Module(Uint8Array.from(crc32cModule))).exports);
+    } catch {
+      return undefined;
     }
-    return advanceCrc32cByTable(crc, bytes, at, end);
-  };
-}
-
-function advanceChunk(memory: Uint8Array, register: number, length: number, fold16: Fold, fold1: Fold): number {
-  // Starting with a register is the same as adding its four bytes to the first four of the message.
-  memory[CHUNK_START]! ^= register;
-  memory[CHUNK_START + 1]! ^= register >>> 8;
-  memory[CHUNK_START + 2]! ^= register >>> 16;
-  memory[CHUNK_START + 3]! ^= register >>> 24;
-  const end = CHUNK_START + length;
-  let at = CHUNK_START;
-  const far = at + wholeTurns(length - 16 * GREATEST_DISTANCE);
-  if (far > at) {
-    fold16(at, far);
-    at = far;
-    // Clear the eliminated bytes: the second fold needs zeros before its start.
-    memory.fill(0, at - GREATEST_DISTANCE, at);
   }
-  const near = at + wholeTurns(end - at - GREATEST_DISTANCE);
-  fold1(at, near);
-  return advanceCrc32cByTable(0, memory, near, end);
-}
 
-function wholeTurns(bytes: number): number {
-  return bytes < TURN_BYTES ? 0 : bytes - (bytes % TURN_BYTES);
+  /**
+   * Updates a raw CRC register, like `advanceCrc32cByTable`, with at least four bytes.
+   * @param firstRecord the position of the first record, if `takeWalk` will follow
+   */
+  advance(register: number, bytes: Uint8Array, start: number, end: number, firstRecord: number = NO_WALK): number {
+    const { advance, finish, walk } = this.#exports;
+    let record = firstRecord;
+    if (record !== NO_WALK) this.#beginWalk();
+    for (let at = start; ; at += CHUNK_BYTES) {
+      const length = Math.min(end - at, CHUNK_BYTES + LOOK_AHEAD_BYTES);
+      const isLast = at + length === end;
+      this.#bytes.set(bytes.subarray(at, at + length), CHUNK);
+      if (record !== NO_WALK) {
+        const next = walk(CHUNK + record - at, CHUNK + (isLast ? length : CHUNK_BYTES), CHUNK + length);
+        record = next < 0 ? NO_WALK : at + next - CHUNK;
+      }
+      // Starting with a register is the same as adding its four bytes to the first four of the message.
+      if (at === start) this.#view.setInt32(CHUNK, this.#view.getInt32(CHUNK, true) ^ register, true);
+      if (isLast) {
+        const result = finish(length);
+        if (at > start) this.#bytes.fill(0, CHUNK - FAR_BYTES, CHUNK);
+        this.#walkedTo = record;
+        return result;
+      }
+      advance();
+    }
+  }
+
+  /** As `walkRecords`, for the records of the last `advance`. Returns false unless exactly `count` records fill that input. */
+  takeWalk(count: number, result: RecordWalk): boolean {
+    if (this.#walkedTo === NO_WALK || this.#word(Walk.count) !== count) return false;
+    result.end = this.#walkedTo;
+    result.least = this.#word(Walk.least);
+    result.greatest = this.#word(Walk.greatest);
+    result.greatestAt = this.#word(Walk.greatestAt);
+    result.lastOffsetDelta = count - 1;
+    result.isContiguous = true;
+    result.hasAllKeys = this.#word(Walk.lacksKeys) === 0;
+    return true;
+  }
+
+  #beginWalk(): void {
+    this.#setWord(Walk.count, 0);
+    this.#setWord(Walk.least, 0x7fff_ffff);
+    this.#setWord(Walk.greatest, -0x7fff_ffff);
+    this.#setWord(Walk.lacksKeys, 0);
+  }
+
+  #word(index: number): number {
+    return this.#view.getInt32(WALK + 4 * index, true);
+  }
+
+  #setWord(index: number, value: number): void {
+    this.#view.setInt32(WALK + 4 * index, value, true);
+  }
 }

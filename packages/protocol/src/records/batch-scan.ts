@@ -28,12 +28,12 @@ export function nextBatchSize(buffer: Uint8Array, position: number, limit: numbe
 }
 
 /** What is wrong with the length or checksum of the whole batch at `position`; empty if nothing is. */
-export function batchDamage(buffer: Uint8Array, position: number): string {
+export function batchDamage(buffer: Uint8Array, position: number, computeCrc: typeof computeBatchCrc = computeBatchCrc): string {
   if (batchMagic(buffer, position) < 2) return legacyMessageDamage(buffer, position);
   const size = BATCH_LOG_OVERHEAD + readInt32(buffer, position + 8);
   if (size < BATCH_HEADER_BYTES) return `record batch of ${size} bytes is smaller than its header of ${BATCH_HEADER_BYTES}`;
   const stored = batchCrc(buffer, position);
-  const computed = computeBatchCrc(buffer, position);
+  const computed = computeCrc(buffer, position);
   return stored === computed ? '' : `record batch has crc ${stored}, its bytes have ${computed}`;
 }
 

@@ -1,7 +1,9 @@
 import { ZSTD } from '../compression/codec.js';
+import { crc32cWithWalk } from '../crc/crc32c.js';
 import { ErrorCode } from '../error-code.js';
 import { ProtocolError } from '../protocol-error.js';
 import {
+  BATCH_CRC_START,
   BATCH_HEADER_BYTES,
   batchBaseOffset,
   batchBaseSequence,
@@ -16,6 +18,7 @@ import {
   isControlBatch,
   timestampType,
 } from './batch-header.js';
+import { computeBatchCrc } from './batch-header-writes.js';
 import { batchDamage, nextBatchSize } from './batch-scan.js';
 import type { BatchRules, BatchValidation } from './batch-validation.js';
 import { decompressBatch } from './decompress-batch.js';
@@ -59,7 +62,7 @@ export function validateBatch(buffer: Uint8Array, position: number, rules: Batch
   result.clear();
   const magic = batchMagic(buffer, position);
   if (magic !== 2) return result.fail(ErrorCode.INVALID_RECORD, `record batch has magic ${magic}, only 2 is kept`);
-  const damage = batchDamage(buffer, position);
+  const damage = batchDamage(buffer, position, computeCrcAndWalk);
   if (damage !== '') return result.fail(ErrorCode.CORRUPT_MESSAGE, damage);
   if (!validateHeader(buffer, position, rules, result)) return false;
   try {
@@ -70,6 +73,14 @@ export function validateBatch(buffer: Uint8Array, position: number, rules: Batch
     // Let go of the bytes.
     sharedCursor.reset(noBytes, 0, 0);
   }
+}
+
+/** Afterwards `walk.end` is -1 unless WebAssembly has walked over the records. */
+function computeCrcAndWalk(buffer: Uint8Array, position: number): number {
+  walk.end = -1;
+  if (batchCodec(buffer, position) !== 0) return computeBatchCrc(buffer, position);
+  const end = position + batchSizeInBytes(buffer, position);
+  return crc32cWithWalk(buffer, position + BATCH_CRC_START, end, position + BATCH_HEADER_BYTES, batchRecordCount(buffer, position), walk);
 }
 
 function validateHeader(buffer: Uint8Array, position: number, rules: BatchRules, result: BatchValidation): boolean {
@@ -106,7 +117,7 @@ function validateRecords(buffer: Uint8Array, position: number, rules: BatchRules
   const stampedByClient = appended && rules.timestampType === 'LogAppendTime' && rules.fromClient !== false;
   const contiguous = compressed || rules.strictOffsets === true;
   const [earliest, latest] = timestampLimits(rules);
-  if (!appended && walkRecords(cursor.buffer, cursor.position, cursor.limit, count, walk)) {
+  if (!appended && (walk.end >= 0 || walkRecords(cursor.buffer, cursor.position, cursor.limit, count, walk))) {
     const isInOrder = walk.end === cursor.limit && walk.isContiguous && (walk.hasAllKeys || !keyed);
     const greatest = base + walk.greatest;
     if (isInOrder && base + walk.least >= earliest && greatest <= latest && greatest >= 0) {
