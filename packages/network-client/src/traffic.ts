@@ -55,8 +55,9 @@ export class ApiTraffic {
 
 /** What one connection reports. */
 export interface ConnectionTraffic {
-  sent(bytes: number): void;
-  received(bytes: number): void;
+  /** @param nowMs the monotonic time, if the caller has just read it */
+  sent(bytes: number, nowMs?: number): void;
+  received(bytes: number, nowMs?: number): void;
   /** A response was received. */
   responded(api: string, latencyMs: number, throttleMs: number): void;
   /** @param isRenewal whether the connection was logged in before */
@@ -127,13 +128,13 @@ export class Traffic {
     this.openConnections++;
     this.#opened.record(1);
     return {
-      sent(bytes) {
-        all.sent.record(bytes);
-        node?.sent.record(bytes);
+      sent(bytes, nowMs) {
+        all.sent.record(bytes, nowMs);
+        node?.sent.record(bytes, nowMs);
       },
-      received(bytes) {
-        all.received.record(bytes);
-        node?.received.record(bytes);
+      received(bytes, nowMs) {
+        all.received.record(bytes, nowMs);
+        node?.received.record(bytes, nowMs);
       },
       responded: (api, latencyMs, throttleMs) => {
         node?.latencyMs.record(latencyMs);

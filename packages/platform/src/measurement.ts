@@ -24,8 +24,9 @@ export class Measurement {
     this.#earlier.startMs = this.#startMs;
   }
 
-  record(value: number): void {
-    this.#turn();
+  /** @param nowMs the monotonic time, if the caller has just read it */
+  record(value: number, nowMs?: number): void {
+    this.#turn(nowMs);
     this.total += value;
     this.count++;
     this.last = value;
@@ -72,9 +73,11 @@ export class Measurement {
     return (now + earlier) / seconds;
   }
 
-  #turn(): void {
-    const now = this.#clock.monotonic();
-    if (now - this.#startMs < WINDOW_MS) return;
+  #turn(now: number = this.#clock.monotonic()): void {
+    if (now - this.#startMs >= WINDOW_MS) this.#beginWindow(now);
+  }
+
+  #beginWindow(now: number): void {
     const isRecent = now - this.#startMs < 2 * WINDOW_MS;
     this.#earlier = isRecent
       ? { startMs: this.#startMs, sum: this.#sum, events: this.#events, min: this.#min, max: this.#max }

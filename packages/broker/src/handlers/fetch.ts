@@ -196,7 +196,7 @@ function openSession(node: BrokerServices, request: Decoded<FetchRequest>, conte
       partitions: [...partitions.values()],
       forgotten,
     },
-    context.receivedMs,
+    node.platform.clock.now(),
   );
 }
 

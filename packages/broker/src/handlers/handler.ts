@@ -21,8 +21,6 @@ export interface RequestContext {
   /** The pooled buffer that contains the request; null if it is not pooled. Call `hold` to use the request's bytes after the response. */
   readonly memory: FrameMemory | null;
   readonly listenerName: string;
-  /** Wall-clock time in ms at which the request was received. */
-  readonly receivedMs: number;
   /** How long other threads worked on the request. The quota of request_percentage counts it. */
   computeMs: number;
 }

@@ -134,7 +134,7 @@ function* checkSteps(
       const batch = batchOf(data, context.apiVersion);
       const partition = findIn(node, topic, data.index, context);
       if (!(batch instanceof Uint8Array) || typeof partition === 'number') continue;
-      const result = partition.checkAhead(batch, context.receivedMs);
+      const result = partition.checkAhead(batch, node.platform.clock.now());
       if (result instanceof Promise) {
         const both = Promise.all([result, validateLargeRecords(node, partition.topic, batch)]);
         const noted = both.then(([done, refusal]) => checked.set(data, { batch: done, refusal }));
@@ -252,7 +252,6 @@ function appendOne(
   const { memory } = context;
   memory?.hold();
   const more = { checked: ahead?.batch, onStored: memory?.release };
-  // Not the time when the request was received: others may have appended later records since.
   const appended = partition.append(records, 'client', node.platform.clock.now(), more);
   if (appended.errorCode !== ErrorCode.NONE || appended.duplicate) memory?.release();
   if (appended.errorCode !== ErrorCode.NONE) {

@@ -53,11 +53,11 @@ export class RequestTimes {
   #sendingMs = 0;
   #throttleMs = 0;
 
-  constructor(clock: Clock, api: OfApi, queuedMs: number) {
+  constructor(clock: Clock, api: OfApi, queuedMs: number, begunMs: number) {
     this.#clock = clock;
     this.#api = api;
     this.#queuedMs = queuedMs;
-    this.#begunMs = clock.monotonic();
+    this.#begunMs = begunMs;
   }
 
   countAlsoAs(api: OfApi): void {
@@ -77,13 +77,12 @@ export class RequestTimes {
     this.#countErrors(response);
   }
 
-  /** Earlier responses are sent, and the socket takes this one. */
-  sending(): void {
-    if (this.#sendingMs === 0) this.#sendingMs = this.#clock.monotonic();
+  /** The write that includes this response begins. */
+  sending(now: number): void {
+    if (this.#sendingMs === 0) this.#sendingMs = now;
   }
 
-  sent(): void {
-    const now = this.#clock.monotonic();
+  sent(now: number): void {
     this.#record(this.#api.times, now);
     if (this.#alsoAs !== null) this.#record(this.#alsoAs.times, now);
   }
@@ -113,11 +112,15 @@ export class RequestMetrics {
     this.#clock = clock;
   }
 
-  /** Counts a request. @param queuedMs how long it has waited for earlier requests of its connection */
-  begin(api: string, version: number, bytes: number, queuedMs: number): RequestTimes {
+  /**
+   * Counts a request.
+   * @param queuedMs how long it has waited for earlier requests of its connection
+   * @param begunMs the monotonic time at which it began to run
+   */
+  begin(api: string, version: number, bytes: number, queuedMs: number, begunMs: number): RequestTimes {
     const of = this.#of(api);
     of.request(version, bytes);
-    return new RequestTimes(this.#clock, of, queuedMs);
+    return new RequestTimes(this.#clock, of, queuedMs, begunMs);
   }
 
   /** A Fetch was decoded. */

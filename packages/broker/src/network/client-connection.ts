@@ -77,6 +77,8 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
   software: { readonly name: string; readonly version: string } = unknownSoftware;
   /** How long the request that runs now has waited for earlier ones. */
   queuedMs = 0;
+  /** The monotonic time at which it began to run. */
+  begunMs = 0;
   /** Larger for a connection that has received bytes later. */
   lastUse: number = ++useCount;
   /** Runs when the connection closes, so that a waiting request (Fetch) can release what it holds. */
@@ -120,7 +122,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
       pool: options.frames,
     });
     this.#gate = new Gate(() => this.#pump());
-    this.#writer = new ResponseWriter(socket, options.pool, options.traffic, () => this.#onResponsesSent());
+    this.#writer = new ResponseWriter(socket, options.pool, options.clock, options.traffic, () => this.#onResponsesSent());
     this.#watchIdle();
   }
 
@@ -293,7 +295,8 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
 
   #start(frame: Uint8Array, memory: FrameMemory | null): void {
     this.#reservedBytes = 0;
-    this.#options.traffic.received(frame.length + SIZE_PREFIX_BYTES);
+    this.begunMs = this.#options.clock.monotonic();
+    this.#options.traffic.received(frame.length + SIZE_PREFIX_BYTES, this.begunMs);
     const slot = this.#writer.reserve();
     if (this.#writer.pendingResponses >= MAX_PENDING_RESPONSES) this.#gate.shut(ShutReason.pendingResponses);
     const reservedIn = this.#requestMemory;

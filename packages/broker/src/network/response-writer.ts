@@ -4,7 +4,7 @@
  * pieces that fit: each further write is a system call, and can wake the client once more.
  */
 import type { ConnectionTraffic } from '@millrace/network-client';
-import type { Connection } from '@millrace/platform';
+import type { Clock, Connection } from '@millrace/platform';
 import type { ExternalRecords } from '@millrace/protocol';
 
 /** Size of the buffers that ranges are read into. */
@@ -46,10 +46,10 @@ export interface ReadableRange extends ExternalRecords {
 }
 export type Piece = Uint8Array | ReadableRange;
 
-/** Observes when a response is sent. */
+/** Observes when a response is sent. The times are monotonic. */
 export interface ResponseTimes {
-  sending(): void;
-  sent(): void;
+  sending(nowMs: number): void;
+  sent(nowMs: number): void;
 }
 
 /** The place of one response in the order. If `pieces` is null, no response is sent (acks=0). */
@@ -65,6 +65,7 @@ export interface ResponseSlot {
 export class ResponseWriter {
   readonly #socket: Connection;
   readonly #pool: BufferPool;
+  readonly #clock: Clock;
   readonly #onSent: () => void;
   readonly #traffic: ConnectionTraffic;
   readonly #slots: ResponseSlot[] = [];
@@ -83,9 +84,10 @@ export class ResponseWriter {
   #pendingBytes = 0;
   #pendingMemoryBytes = 0;
 
-  constructor(socket: Connection, pool: BufferPool, traffic: ConnectionTraffic, onSent: () => void) {
+  constructor(socket: Connection, pool: BufferPool, clock: Clock, traffic: ConnectionTraffic, onSent: () => void) {
     this.#socket = socket;
     this.#pool = pool;
+    this.#clock = clock;
     this.#traffic = traffic;
     this.#onSent = onSent;
   }
@@ -144,9 +146,10 @@ export class ResponseWriter {
     const written: ResponseSlot[] = [];
     const isComplete = this.#writeFinished(written);
     // Only now, so that the client need not wait for the metrics.
+    const nowMs = this.#clock.monotonic();
     for (const { times, bytes } of written) {
-      times?.sent();
-      if (bytes > 0) this.#traffic.sent(bytes);
+      times?.sent(nowMs);
+      if (bytes > 0) this.#traffic.sent(bytes, nowMs);
     }
     if (isComplete) this.#onSent();
   }
@@ -170,8 +173,9 @@ export class ResponseWriter {
 
   /** Moves slots to `written`. Returns false if it stops within a response. */
   #writeFinished(written: ResponseSlot[]): boolean {
+    const nowMs = this.#clock.monotonic();
     for (let slot = this.#slots[0]; slot?.done === true; slot = this.#slots[0]) {
-      slot.times?.sending();
+      slot.times?.sending(nowMs);
       if (!this.#writeSlot(slot)) return false;
       this.#slots.shift();
       this.#pendingBytes -= slot.bytes;

@@ -57,7 +57,7 @@ export class Router implements RequestRunner {
   }
 
   run(connection: ClientConnection, frame: Uint8Array, respond: Respond, memory: FrameMemory | null): 'at-once' | 'after-response' {
-    const { authorizer, platform, requestMetrics } = this.#node;
+    const { authorizer, requestMetrics } = this.#node;
     const reader = new Reader(frame, 0, frame.length, MAX_ELEMENTS);
     const { requestApiKey: apiKey, requestApiVersion: apiVersion, correlationId, clientId } = decodeRequestHeader(reader);
     const api = this.#apis[apiKey];
@@ -77,11 +77,10 @@ export class Router implements RequestRunner {
       requestBytes: frame.length,
       memory,
       listenerName: connection.listenerName,
-      receivedMs: platform.clock.now(),
       computeMs: 0,
       correlationId,
       respond,
-      times: requestMetrics.begin(api.name, apiVersion, frame.length, connection.queuedMs),
+      times: requestMetrics.begin(api.name, apiVersion, frame.length, connection.queuedMs, connection.begunMs),
     };
     const handler = this.#handlers[apiKey];
     return handler === undefined ? this.#loadAndHandle(api, reader, exchange) : this.#handle(handler, reader, exchange);

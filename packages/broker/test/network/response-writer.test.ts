@@ -26,7 +26,7 @@ test('reuses one buffer for all steps of a range while the socket accepts them a
       return true;
     },
   } as unknown as Connection; // The writer uses nothing else.
-  const writer = new ResponseWriter(socket, new BufferPool(), new Traffic(nodeClock()).open(null), () => {});
+  const writer = new ResponseWriter(socket, new BufferPool(), nodeClock(), new Traffic(nodeClock()).open(null), () => {});
   writer.complete(writer.reserve(), [range]);
   writer.flush();
   expect([sent, released]).toEqual([range.byteLength, true]);
@@ -38,7 +38,7 @@ test('gives large buffers to 16 clients that do not read, small ones to further 
   const steps: number[] = [];
   const stall = (): ResponseWriter => {
     const socket = { bufferedBytes: 1, writeAll: ([bytes]: Uint8Array[]) => steps.push(bytes!.length) < 0 } as unknown as Connection;
-    const writer = new ResponseWriter(socket, pool, new Traffic(nodeClock()).open(null), () => {});
+    const writer = new ResponseWriter(socket, pool, nodeClock(), new Traffic(nodeClock()).open(null), () => {});
     const range: ReadableRange = {
       kind: 'external',
       byteLength: 20 * STEP_BYTES,
@@ -57,12 +57,13 @@ test('gives large buffers to 16 clients that do not read, small ones to further 
 test('sends finished responses in one write, and counts them as sent after it', () => {
   const events: string[] = [];
   const socket = { writeAll: (buffers: Uint8Array[]) => events.push(`write ${buffers.length}`) > 0 } as unknown as Connection;
-  const writer = new ResponseWriter(socket, new BufferPool(), new Traffic(nodeClock()).open(null), () => {});
-  const times = { sending: () => events.push('sending'), sent: () => events.push('sent') };
+  const clock = { now: () => 0, monotonic: () => events.length };
+  const writer = new ResponseWriter(socket, new BufferPool(), clock, new Traffic(clock).open(null), () => {});
+  const times = { sending: (ms: number) => events.push(`sending at ${ms}`), sent: (ms: number) => events.push(`sent at ${ms}`) };
   for (const slot of [writer.reserve(), writer.reserve()]) writer.complete(slot, [new Uint8Array(10)], times);
   writer.reserve();
   writer.flush();
-  expect(events).toEqual(['sending', 'sending', 'write 2', 'sent', 'sent']);
+  expect(events).toEqual(['sending at 0', 'sending at 0', 'write 2', 'sent at 3', 'sent at 3']);
   expect([writer.pendingResponses, writer.pendingBytes]).toEqual([1, 0]);
 });
 
@@ -78,7 +79,13 @@ function rangeOf(value: number, byteLength: number, isCold = false): ReadableRan
 test('sends the ranges of many partitions and the bytes after them in one write', () => {
   const writes: number[][] = [];
   const socket = { bufferedBytes: 0, writeAll: (buffers: Uint8Array[]) => writes.push([...Buffer.concat(buffers)]) > 0 };
-  const writer = new ResponseWriter(socket as unknown as Connection, new BufferPool(), new Traffic(nodeClock()).open(null), () => {});
+  const writer = new ResponseWriter(
+    socket as unknown as Connection,
+    new BufferPool(),
+    nodeClock(),
+    new Traffic(nodeClock()).open(null),
+    () => {},
+  );
   writer.complete(writer.reserve(), [Uint8Array.of(1), rangeOf(2, 2), Uint8Array.of(3), rangeOf(4, 3), Uint8Array.of(5)]);
   writer.flush();
   expect(writes).toEqual([[1, 2, 2, 3, 4, 4, 4, 5]]);
@@ -104,7 +111,7 @@ test.each([1, 2, 3, 4, 5])(
         },
       };
       const take = (): void => void read.push(Buffer.concat(unread.splice(0)));
-      const writer = new ResponseWriter(socket as unknown as Connection, pool, new Traffic(nodeClock()).open(null), () => {});
+      const writer = new ResponseWriter(socket as unknown as Connection, pool, nodeClock(), new Traffic(nodeClock()).open(null), () => {});
       for (let response = 0; response < 5; response++) {
         const pieces = Array.from({ length: 8 }, () => {
           const [value, length] = [random.below(256), 1 + random.below(2 ** random.below(22))];
