@@ -53,6 +53,14 @@ test('the first start writes the cache, and the second one uses it', async () =>
   expect(identityOfCache()).toBe(written);
 });
 
+test('brokers that start for the first time together leave one cache that can be used', async () => {
+  await Promise.all([serve(), serve(), serve()]);
+  const written = identityOfCache();
+  await serve();
+  expect(identityOfCache()).toBe(written);
+  expect(readdirSync(dirname(cache)).filter((name) => name.includes('.cache.'))).toEqual([]);
+});
+
 test('lets only its owner write the cache, whatever the umask', async () => {
   await serve({ runBy: ['sh', '-c', 'umask 0; exec "$@"', 'sh'] });
   expect(statSync(cache).mode & 0o777).toBe(0o644);
