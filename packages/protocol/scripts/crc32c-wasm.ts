@@ -28,8 +28,6 @@ const distances = [65, 155, 170, 195, NEAR_BYTES];
 const get = (local: string): string => `(local.get $${local})`;
 const int = (value: number): string => `(i32.const ${value})`;
 const increase = (local: string, by: string): string => `(local.set $${local} (i32.add ${get(local)} ${by}))`;
-const each = (count: number, text: (index: number) => string): string =>
-  Array.from({ length: count }, (_, index) => text(index)).join('\n');
 
 /** The sum of a vector and those at the distances before it. `$base` is the largest distance before the vector, as offsets cannot be negative. */
 function sum(unit: number, offset: number): string {
@@ -51,7 +49,8 @@ function folds(unit: number): string {
       ${body}
       ${increase('base', int(step))}
       (br_if $next (i32.lt_u ${get('base')} ${get('stop')})))`;
-  const turn = each(TURN_BYTES / 16, (vector) => `(v128.store offset=${reach + 16 * vector} ${get('base')} ${sum(unit, 16 * vector)})`);
+  const store = (offset: number): string => `(v128.store offset=${reach + offset} ${get('base')} ${sum(unit, offset)})`;
+  const turn = Array.from({ length: TURN_BYTES / 16 }, (_, vector) => store(16 * vector)).join('\n');
   const move = `
     (v128.store ${get('to')} ${sum(unit, 0)})
     (v128.store offset=${reach} ${get('base')} (v128.const i64x2 0 0))
@@ -112,20 +111,20 @@ const halfOf = (local: string): string => `(i32.shr_u ${get(local)} ${int(1)})`;
 const read = (word: number): string => `(i32.load offset=${WALK + 4 * word} ${int(0)})`;
 const write = (word: number, value: string): string => `(i32.store offset=${WALK + 4 * word} ${int(0)} ${value})`;
 
-/** Reads a varint of up to three bytes in its zigzag form, in the way of `walkRecords`. */
-function varint(local: string, byte = 0): string {
+/** Reads a varint of up to three bytes into `$number`, in its zigzag form, in the way of `walkRecords`. */
+function varint(byte = 0): string {
   if (byte === 3) return '(br $unusual)';
-  const value = byte === 0 ? byteAt(0) : `(i32.xor ${get(local)} (i32.shl (i32.xor ${byteAt(byte)} ${int(1)}) ${int(7 * byte)}))`;
+  const value = byte === 0 ? byteAt(0) : `(i32.xor ${get('number')} (i32.shl (i32.xor ${byteAt(byte)} ${int(1)}) ${int(7 * byte)}))`;
   return `
-    (if (i32.lt_u (local.tee $${local} ${value}) ${int(0x80 << (7 * byte))})
+    (if (i32.lt_u (local.tee $number ${value}) ${int(0x80 << (7 * byte))})
       (then ${increase('at', int(byte + 1))})
-      (else ${varint(local, byte + 1)}))`;
+      (else ${varint(byte + 1)}))`;
 }
 
 /** Skips a key or a value, and stays within the record. */
 function skipBytes(ifNull: string): string {
   return `
-    ${varint('number')}
+    ${varint()}
     (if ${isNegative('number')} (then ${ifNull}) (else ${increase('at', halfOf('number'))}))
     ${failIf(`(i32.gt_u ${get('at')} ${get('end')})`)}`;
 }
@@ -139,12 +138,12 @@ const walk = `
     (local.set $lastTime ${int(-1)})
     (block $unusual
       (loop $record (if (i32.lt_u ${get('at')} ${get('stop')}) (then
-        ${varint('number')}
+        ${varint()}
         ${failIf(isNegative('number'))}
         ${failIf(`(i32.gt_u (local.tee $end (i32.add ${get('at')} ${halfOf('number')})) ${get('limit')})`)}
         ;; The attributes of a record are not used.
         ${increase('at', int(1))}
-        ${varint('number')}
+        ${varint()}
         (if (i32.ne ${get('number')} ${get('lastTime')}) (then
           (local.set $lastTime ${get('number')})
           (local.set $number (i32.xor ${halfOf('number')} (i32.sub ${int(0)} ${isNegative('number')})))
@@ -152,7 +151,7 @@ const walk = `
           (if (i32.gt_s ${get('number')} ${read(Walk.greatest)}) (then
             ${write(Walk.greatest, get('number'))}
             ${write(Walk.greatestAt, halfOf('offset'))}))))
-        ${varint('number')}
+        ${varint()}
         ${failIf(`(i32.ne ${get('number')} ${get('offset')})`)}
         ${skipBytes(write(Walk.lacksKeys, int(1)))}
         ${skipBytes('')}
@@ -166,6 +165,7 @@ const walk = `
             ${skipBytes('')}
             (br_if $header (local.tee $fields (i32.sub ${get('fields')} ${int(2)}))))))
         ${failIf(`(i32.ne ${get('at')} ${get('end')})`)}
+        ;; They are equal, but $end is known earlier, so the processor can begin the next record before this one is checked.
         (local.set $at ${get('end')})
         ${increase('offset', int(2))}
         (br $record))))

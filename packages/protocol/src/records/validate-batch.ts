@@ -77,8 +77,10 @@ export function validateBatch(buffer: Uint8Array, position: number, rules: Batch
 
 /** Afterwards `walk.end` is -1 unless WebAssembly has walked over the records. */
 function computeCrcAndWalk(buffer: Uint8Array, position: number): number {
-  walk.end = -1;
-  if (batchCodec(buffer, position) !== 0) return computeBatchCrc(buffer, position);
+  if (batchCodec(buffer, position) !== 0) {
+    walk.end = -1;
+    return computeBatchCrc(buffer, position);
+  }
   const end = position + batchSizeInBytes(buffer, position);
   return crc32cWithWalk(buffer, position + BATCH_CRC_START, end, position + BATCH_HEADER_BYTES, batchRecordCount(buffer, position), walk);
 }
