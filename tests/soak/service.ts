@@ -7,6 +7,8 @@ import { patiently, type Journal } from './journal.js';
 
 /** Linux counts processor time in these units. */
 const TICKS_PER_SECOND = 100;
+/** A failure shows the end of the log, because the file may be on a machine that is gone. */
+const SHOWN_LINES = 10;
 
 export interface ServiceOptions {
   readonly name: string;
@@ -65,7 +67,9 @@ export class Service {
     this.#ended = new Promise((resolve) => child.once('close', (code, signal) => resolve(code ?? signal)));
     const started = new Promise<void>((resolve, reject) => {
       child.once('error', reject);
+      let lastLines: string[] = [];
       const note = (line: string): void => {
+        lastLines = [...lastLines, line].slice(-SHOWN_LINES);
         appendFileSync(logFile, `${line}\n`);
         if (ready.test(line)) resolve();
         if (/\bERROR\b|Warning: /.test(line)) this.#journal.errors.add(`log of ${name}: ${line}`);
@@ -73,7 +77,7 @@ export class Service {
       for (const input of [child.stdout, child.stderr]) createInterface({ input }).on('line', note);
       void this.#ended.then((status) => {
         this.#child = null;
-        const problem = `${name} has ended by itself with ${String(status)}: see ${logFile}`;
+        const problem = `${name} has ended by itself with ${String(status)}. ${logFile} ends with:\n${lastLines.join('\n')}`;
         if (!this.#isEnding) this.#journal.fail(problem);
         reject(new Error(problem));
       });
