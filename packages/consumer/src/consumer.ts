@@ -38,7 +38,7 @@ import { Positions } from './positions.js';
 import { RecordRunner } from './run/record-runner.js';
 import { runSettings, type RunOptions, type RunSettings } from './run/run-options.js';
 import { ensureTopic, ensureTopics, matchingTopics, subscribedTopics, type Subscription, type TopicPattern } from './subscription.js';
-import { TopicRefresher } from './topic-refresher.js';
+import { partitionsOf, TopicRefresher } from './topic-refresher.js';
 
 /** The longest wait inside `poll`. Each round tells the group that the consumer still polls. */
 const LONGEST_SLEEP_MS = 1_000;
@@ -364,14 +364,14 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     return this.#listOffsets('endOffsets', partitions, () => offsetTimestamps.latest);
   }
 
-  /** The partitions of a topic. @throws KafkaError UNKNOWN_TOPIC_OR_PARTITION */
+  /**
+   * The partitions of a topic. Waits up to five seconds for an unknown one, because a new topic reaches some brokers late.
+   * @throws KafkaError UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED or INVALID_TOPIC_EXCEPTION
+   */
   async partitionsFor(topic: string): Promise<TopicPartition[]> {
     this.#ensureOpen('partitionsFor');
     ensureTopic('partitionsFor', topic);
-    const counts = await this.#client.retry('partitionsFor', this.#settings.defaultApiTimeoutMs, () => this.#partitionCounts([topic]));
-    const count = counts.get(topic) ?? 0;
-    if (count === 0) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `topic '${topic}' does not exist`);
-    return Array.from({ length: count }, (_, partition) => ({ topic, partition }));
+    return partitionsOf(this.#client, topic, this.#settings.defaultApiTimeoutMs);
   }
 
   /** The number of offsets between the position and the end of the partition in the last fetch; null if unknown. */

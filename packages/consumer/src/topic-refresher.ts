@@ -36,11 +36,7 @@ export class TopicRefresher {
   refreshIfNeeded(): void {
     const { metadata } = this.#client;
     if (metadata.isStale || this.#hasMissingTopics()) this.refresh();
-    for (const topic of this.#topics()) {
-      const errorCode = metadata.view.topics.get(topic)?.errorCode ?? ErrorCode.NONE;
-      if (errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION || errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-        throw new KafkaError(errorCode, `topic '${topic}': ${errorMessage(errorCode)}`);
-    }
+    for (const topic of this.#topics()) throwIfRefused(this.#client, topic);
   }
 
   refresh(): void {
@@ -86,4 +82,22 @@ export class TopicRefresher {
     this.#warnings.add(what);
     this.#client.platform.logger.warn(`${what}, waiting until it is created`);
   }
+}
+
+/** Asks again if the topic is unknown, for as long as `NetworkClient.retry` does. @throws KafkaError, NetworkError */
+export function partitionsOf(client: NetworkClient, topic: string, timeoutMs: number): Promise<TopicPartition[]> {
+  const { metadata } = client;
+  const count = (): number => metadata.view.topics.get(topic)?.partitions.length ?? 0;
+  return client.retry('partitionsFor', timeoutMs, async () => {
+    if (metadata.watch(topic) || metadata.isStale || count() === 0) await metadata.refresh();
+    throwIfRefused(client, topic);
+    if (count() === 0) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `topic '${topic}' does not exist`);
+    return Array.from({ length: count() }, (_, partition) => ({ topic, partition }));
+  });
+}
+
+function throwIfRefused({ metadata }: NetworkClient, topic: string): void {
+  const errorCode = metadata.view.topics.get(topic)?.errorCode;
+  if (errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION || errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+    throw new KafkaError(errorCode, `topic '${topic}': ${errorMessage(errorCode)}`);
 }

@@ -288,7 +288,9 @@ test.each([ErrorCode.INVALID_TOPIC_EXCEPTION, ErrorCode.TOPIC_AUTHORIZATION_FAIL
       const polls = async (): Promise<void> => {
         for (let count = 0; count < 10; count++) await consumer.poll({ timeoutMs: 500 });
       };
-      await expect(polls()).rejects.toMatchObject({ code: errorCode, message: expect.stringContaining("topic 't': ") as string });
+      const refusal = { code: errorCode, message: expect.stringContaining("topic 't': ") as string };
+      await expect(polls()).rejects.toMatchObject(refusal);
+      await expect(consumer.partitionsFor('t')).rejects.toMatchObject(refusal);
       refused = false;
       await world.wait(5000);
       await consumer.poll().catch(() => {});
