@@ -1,3 +1,5 @@
+import type { File } from './files.js';
+
 /** TCP connections. Every failure is a `NetworkError`. */
 export interface Network {
   /** Port 0 picks a free port. `accept` is called for each connection and must call its `start`. */
@@ -83,6 +85,13 @@ export interface Connection {
   write(bytes: Uint8Array): boolean;
   /** Writes several buffers, in one system call where possible. */
   writeAll(buffers: readonly Uint8Array[]): boolean;
+  /**
+   * Writes `before`, and then as many bytes of the file as the system takes at once, without copying them. A change of the file can still
+   * change these bytes until the peer has read them. Their end may be held back until the next `writeAll`, which can be empty.
+   * Returns their number, which is also 0 after an error: the caller finds it when it reads and writes the rest.
+   * Returns null, and writes nothing, if this file or connection does not allow it now.
+   */
+  sendFile?(before: readonly Uint8Array[], file: File, position: number, length: number): number | null;
   /** Bytes that were written but not yet passed to the system. */
   readonly bufferedBytes: number;
   /** Stops the calls of `onBytes` until `resume`. */

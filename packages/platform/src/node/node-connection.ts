@@ -4,9 +4,12 @@
  */
 import { writeSync, writevSync } from 'node:fs';
 import type net from 'node:net';
+import type { File } from '../files.js';
 import { NetworkError, type Connection, type ConnectionHandler } from '../network.js';
 import type { BusyPoll } from './busy-poll.js';
 import { networkFailure } from './failures.js';
+import { NodeFile } from './node-file.js';
+import { loadSendfile } from './sendfile.js';
 
 /** Copying this much takes less time than passing several buffers to the system. */
 const MAX_JOINED_BYTES = 2048;
@@ -40,6 +43,7 @@ export class NodeConnection implements Connection {
   /** Of a plain TCP socket, where the runtime shows it; otherwise -1. */
   readonly #descriptor: number;
   #isClosedHere = false;
+  #isCorked = false;
 
   constructor(wire: Wire) {
     const { socket } = wire;
@@ -85,9 +89,34 @@ export class NodeConnection implements Connection {
   }
 
   writeAll(buffers: readonly Uint8Array[]): boolean {
+    const hasRoom = this.#write(buffers);
+    // The descriptor of a closed socket may belong to another one.
+    if (this.#isCorked && !this.#wire.socket.destroyed) loadSendfile()!.cork(this.#descriptor, false);
+    this.#isCorked = false;
+    return hasRoom;
+  }
+
+  sendFile(before: readonly Uint8Array[], file: File, position: number, length: number): number | null {
+    const sendfile = file instanceof NodeFile && this.#isIdle ? loadSendfile() : null;
+    if (sendfile === null) return null;
+    const { descriptor } = file as NodeFile;
+    // Otherwise the bytes before and after the file would each be a packet, and wake the peer.
+    if (!this.#isCorked) sendfile.cork(this.#descriptor, true);
+    this.#isCorked = true;
+    this.#write(before);
+    return this.#isIdle ? sendfile.send(this.#descriptor, descriptor, position, length) : 0;
+  }
+
+  /** Whether bytes can go to the system directly, without passing any that wait in the stream. */
+  get #isIdle(): boolean {
+    const { socket } = this.#wire;
+    return this.#descriptor >= 0 && socket.writable && socket.writableLength === 0;
+  }
+
+  #write(buffers: readonly Uint8Array[]): boolean {
     const { socket } = this.#wire;
     // A write to a closing socket is not an error of the caller, who learns about the close in onClose.
-    if (!socket.writable) return true;
+    if (!socket.writable || buffers.length === 0) return true;
     let length = 0;
     for (const bytes of buffers) length += bytes.length;
     const pieces = buffers.length > 1 && length <= MAX_JOINED_BYTES ? [Buffer.concat(buffers, length)] : buffers;

@@ -38,6 +38,12 @@ export class NodeFile implements File {
     this.#descriptor = descriptor;
   }
 
+  /** Valid until the next `await`. @throws FileError EBADF if the file is closed */
+  get descriptor(): number {
+    this.#check('read');
+    return this.#descriptor;
+  }
+
   size(): number {
     return this.#now('size', (descriptor) => fs.fstatSync(descriptor).size);
   }
