@@ -13,6 +13,8 @@ const MAX_IDLE_BUFFERS = 16;
 /** Large fetches are faster in large steps. Only a few connections at a time get such a buffer, because a slow client keeps it. */
 const LARGE_STEP_BYTES = 1_048_576;
 const MAX_LARGE_BUFFERS = 16;
+/** Copying fewer bytes takes less time than the system calls of `sendFile`. */
+const MIN_UNCOPIED_BYTES = 32_768;
 
 /** Buffers for reuse by all connections. */
 export class BufferPool {
@@ -42,6 +44,8 @@ export class BufferPool {
 /** A range of a file that can be read in steps. The file stays readable until `release`. */
 export interface ReadableRange extends ExternalRecords {
   readInto(target: Uint8Array, targetOffset: number, from: number, length: number): number | Promise<number>;
+  /** As `Connection.sendFile`. */
+  sendTo?(connection: Connection, before: readonly Uint8Array[], from: number, length: number): number | null;
   release(): void;
 }
 export type Piece = Uint8Array | ReadableRange;
@@ -80,6 +84,8 @@ export class ResponseWriter {
   #rangeOffset = 0;
   #blocked = false;
   #reading = false;
+  /** The socket holds back the end of a range until the next write. */
+  #owesWrite = false;
   #closed = false;
   #pendingBytes = 0;
   #pendingMemoryBytes = 0;
@@ -182,7 +188,7 @@ export class ResponseWriter {
       this.#pendingMemoryBytes -= slot.memoryBytes;
       written.push(slot);
     }
-    if (this.#collected.length > 0) this.#sendCollected();
+    if (this.#collected.length > 0 || this.#owesWrite) this.#sendCollected();
     return true;
   }
 
@@ -206,7 +212,10 @@ export class ResponseWriter {
     while (this.#rangeOffset < range.byteLength) {
       if (this.#stepBytes === this.#step?.length && !this.#sendCollected()) return false;
       const left = range.byteLength - this.#rangeOffset;
-      this.#step ??= this.#pool.take(left);
+      const sent = left < MIN_UNCOPIED_BYTES ? null : this.#sendUncopied(range, Math.min(left, LARGE_STEP_BYTES));
+      if (sent !== null && sent > 0) continue;
+      // If the socket is full, only a write that waits in it tells when it has room again.
+      this.#step ??= this.#pool.take(sent === 0 ? 0 : left);
       const length = Math.min(this.#step.length - this.#stepBytes, left);
       const read = this.#read(range, length);
       if (read === null) return false;
@@ -219,6 +228,22 @@ export class ResponseWriter {
     }
     this.#finishRange(range);
     return true;
+  }
+
+  /** Returns the number of bytes sent, or null if they must be read. */
+  #sendUncopied(range: ReadableRange, length: number): number | null {
+    let sent: number | null;
+    try {
+      sent = range.sendTo?.(this.#socket, this.#collected, this.#rangeOffset, length) ?? null;
+    } catch {
+      // Reading fails for the same reason, and reports it.
+      return null;
+    }
+    if (sent === null) return null;
+    this.#lendCollected();
+    this.#owesWrite = true;
+    this.#rangeOffset += sent;
+    return sent;
   }
 
   /** Returns null if the range can no longer be read (truncated log, failed disk). The response is already begun, so the connection is closed. */
@@ -269,15 +294,20 @@ export class ResponseWriter {
   }
 
   #sendCollected(): boolean {
-    const buffers = this.#collected;
+    this.#blocked = !this.#socket.writeAll(this.#collected);
+    this.#owesWrite = false;
+    this.#lendCollected();
+    return !this.#blocked && !this.#closed;
+  }
+
+  /** Call it when the socket has got the collected bytes. */
+  #lendCollected(): void {
     this.#collected = [];
     if (this.#step !== null) this.#lent.push(this.#step);
     this.#step = null;
     this.#stepBytes = 0;
-    this.#blocked = !this.#socket.writeAll(buffers);
     // Return the buffers early: the system's socket buffers can hold megabytes, which need not be kept here too.
     if (this.#socket.bufferedBytes === 0) this.#returnBuffers();
-    return !this.#blocked && !this.#closed;
   }
 }
 

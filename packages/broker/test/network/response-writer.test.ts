@@ -91,6 +91,29 @@ test('sends the ranges of many partitions and the bytes after them in one write'
   expect(writes).toEqual([[1, 2, 2, 3, 4, 4, 4, 5]]);
 });
 
+test('sends a large range without a copy, copies only while the socket is full, and ends with a write', () => {
+  const calls: string[] = [];
+  const room = [100_000, 0, 2_000_000, 2_000_000, 2_000_000];
+  const lengthsOf = (buffers: readonly Uint8Array[]): string => `[${buffers.map(({ length }) => length).join()}]`;
+  const socket = { bufferedBytes: 0, writeAll: (buffers: Uint8Array[]) => calls.push(`write ${lengthsOf(buffers)}`) > 0 };
+  const sendTo: ReadableRange['sendTo'] = (_connection, before, from, length) => {
+    calls.push(`send ${lengthsOf(before)} and ${length} from ${from}`);
+    return Math.min(length, room.shift()!);
+  };
+  const traffic = new Traffic(nodeClock()).open(null);
+  const writer = new ResponseWriter(socket as unknown as Connection, new BufferPool(), nodeClock(), traffic, () => {});
+  writer.complete(writer.reserve(), [new Uint8Array(8), { ...rangeOf(1, 30_000), sendTo }, { ...rangeOf(2, 1_500_000), sendTo }]);
+  writer.flush();
+  expect(calls).toEqual([
+    'send [8,30000] and 1048576 from 0',
+    'send [] and 1048576 from 100000',
+    'write [262144]',
+    'send [] and 1048576 from 362144',
+    'send [] and 89280 from 1410720',
+    'write []',
+  ]);
+});
+
 test.each([1, 2, 3, 4, 5])(
   'connections that share buffers get their own bytes, with slow reads and slow clients (seed %i)',
   async (seed) => {
@@ -111,12 +134,21 @@ test.each([1, 2, 3, 4, 5])(
         },
       };
       const take = (): void => void read.push(Buffer.concat(unread.splice(0)));
+      const sending =
+        (value: number): NonNullable<ReadableRange['sendTo']> =>
+        (_connection, before, _from, length) => {
+          if (unread.length > 0 || random.below(4) === 0) return null;
+          socket.writeAll([...before]);
+          const count = unread.length > 0 ? 0 : [0, random.below(length), length][random.below(3)]!;
+          read.push(new Uint8Array(count).fill(value));
+          return count;
+        };
       const writer = new ResponseWriter(socket as unknown as Connection, pool, nodeClock(), new Traffic(nodeClock()).open(null), () => {});
       for (let response = 0; response < 5; response++) {
         const pieces = Array.from({ length: 8 }, () => {
           const [value, length] = [random.below(256), 1 + random.below(2 ** random.below(22))];
           expected.push(new Uint8Array(length).fill(value));
-          return random.below(3) === 0 ? expected.at(-1)! : rangeOf(value, length, random.below(2) === 0);
+          return random.below(3) === 0 ? expected.at(-1)! : { ...rangeOf(value, length, random.below(2) === 0), sendTo: sending(value) };
         });
         writer.complete(writer.reserve(), pieces);
       }

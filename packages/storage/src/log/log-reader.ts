@@ -16,7 +16,7 @@ export interface ReadOptions {
 }
 
 /** Records in a segment file, or from remote storage in memory. */
-export type RecordsSlice = Pick<LogSlice, 'kind' | 'byteLength' | 'readInto' | 'release'>;
+export type RecordsSlice = Pick<LogSlice, 'kind' | 'byteLength' | 'readInto' | 'release'> & Partial<Pick<LogSlice, 'sendTo'>>;
 
 export interface LogRead {
   /** 0, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR, or CORRUPT_MESSAGE if a damaged header hides the batches after it. */
@@ -73,7 +73,7 @@ function readWhole(log: Log, offset: number, maxBytes: number, options: ReadOpti
     length === end - position || options.upTo !== 'lastStable'
       ? Math.min(bound, log.segments.endOffsetOf(place.index, log.logEndOffset))
       : Math.min(bound, upperBoundOf(log, place, length));
-  return readResult(log, 0, new LogSlice(segment, position, length, log.readPace), upperBound);
+  return readResult(log, 0, new LogSlice(segment, position, length, log.readPace, options.upTo !== 'logEnd'), upperBound);
 }
 
 /** The result for a log whose files have failed. */

@@ -1,4 +1,5 @@
 /** A range of a segment file, read piece by piece as the socket drains. It keeps the file open until it is released. */
+import type { Connection } from '@millrace/platform';
 import type { ExternalRecords } from '@millrace/protocol';
 import type { LogSegment } from '../segment/log-segment.js';
 import { StorageError } from '../storage-error.js';
@@ -11,13 +12,16 @@ export class LogSlice implements ExternalRecords {
   readonly #position: number;
   readonly #truncations: number;
   readonly #pace: ReadPace;
+  readonly #isCommitted: boolean;
   #isReleased = false;
 
-  constructor(segment: LogSegment, position: number, byteLength: number, pace: ReadPace) {
+  /** @param isCommitted whether the range ends at or below the high watermark */
+  constructor(segment: LogSegment, position: number, byteLength: number, pace: ReadPace, isCommitted: boolean) {
     this.#segment = segment;
     this.#position = position;
     this.byteLength = byteLength;
     this.#pace = pace;
+    this.#isCommitted = isCommitted;
     this.#truncations = segment.truncations;
     segment.held.hold();
     pace.readers++;
@@ -28,9 +32,7 @@ export class LogSlice implements ExternalRecords {
    * Throws or rejects with a `StorageError` if the log was truncated meanwhile.
    */
   readInto(target: Uint8Array, targetOffset: number, from: number, length: number): number | Promise<number> {
-    if (from < 0 || length < 0 || from + length > this.byteLength)
-      throw new RangeError(`bytes ${from} to ${from + length} of a slice of ${this.byteLength}`);
-    this.#check();
+    this.#checkRange(from, length);
     const segment = this.#segment;
     const position = this.#position + from;
     if (position + length > segment.writtenSize || segment.warm.contains(position, length)) {
@@ -44,6 +46,22 @@ export class LogSlice implements ExternalRecords {
     return this.#readCold(target, targetOffset, length, position);
   }
 
+  /**
+   * Sends bytes without copying them; parameters and result are those of `Connection.sendFile`. Also returns null for bytes that may not be
+   * in the page cache, and for those above the high watermark: a truncation would change them while they wait in the socket.
+   */
+  sendTo(connection: Connection, before: readonly Uint8Array[], from: number, length: number): number | null {
+    this.#checkRange(from, length);
+    const segment = this.#segment;
+    const position = this.#position + from;
+    if (connection.sendFile === undefined || !this.#isCommitted || position + length > segment.writtenSize) return null;
+    if (segment.warm.contains(position, length)) return connection.sendFile(before, segment.held.file, position, length);
+    if (!this.#pace.isCached) return null;
+    const count = this.#pace.readNow(() => connection.sendFile!(before, segment.held.file, position, length));
+    if (count !== null) segment.warm.add(position, count);
+    return count;
+  }
+
   async #readCold(target: Uint8Array, targetOffset: number, length: number, position: number): Promise<number> {
     const count = await this.#pace.readInPool(this.#segment.held.file.read(target, targetOffset, length, position));
     this.#check();
@@ -54,6 +72,12 @@ export class LogSlice implements ExternalRecords {
   #complete(count: number, length: number, position: number): number {
     if (count < length) throw this.#segment.corrupt(`read ${count} bytes, expected ${length}`, position);
     return count;
+  }
+
+  #checkRange(from: number, length: number): void {
+    if (from < 0 || length < 0 || from + length > this.byteLength)
+      throw new RangeError(`bytes ${from} to ${from + length} of a slice of ${this.byteLength}`);
+    this.#check();
   }
 
   #check(): void {
