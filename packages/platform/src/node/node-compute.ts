@@ -1,5 +1,4 @@
 /** Runs tasks in worker threads. They start when they are needed and end when they are idle, so nothing has to close them. */
-import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { Worker } from 'node:worker_threads';
@@ -138,10 +137,9 @@ function runHere({ task, input, resolve, reject }: Job): void {
 
 function newWorker(script: URL): Worker {
   if (!import.meta.url.endsWith('.ts')) return new Worker(script);
-  // The loaders of tsx and vitest do not reach into threads.
-  const loader = createRequire(import.meta.url)
-    .resolve('tsx/esm/api')
-    .replace('.cjs', '.mjs');
+  // The loaders of tsx and vitest do not reach into threads. With an imported `createRequire`, webpack would fail where tsx is missing.
+  const requireHere = process.getBuiltinModule('node:module').createRequire(import.meta.url);
+  const loader = requireHere.resolve('tsx/esm/api').replace('.cjs', '.mjs');
   const source = script.href.replace(/\.js$/, '.ts');
   const start = `import(${JSON.stringify(loader)}).then(({ register }) => (register(), import(${JSON.stringify(source)})))`;
   return new Worker(start, { eval: true, execArgv: ['--conditions=@millrace/source'] });

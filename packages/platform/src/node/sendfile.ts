@@ -2,7 +2,6 @@
  * sendfile(2) of Linux, which Node.js does not offer. Koffi calls it in the C library. Only Koffi's prebuilt packages are installed, because
  * its main package compiles where none of them fits.
  */
-import { createRequire } from 'node:module';
 
 export interface Sendfile {
   /** Returns the number of bytes that the socket has taken, and 0 after any error. */
@@ -29,7 +28,9 @@ export function loadSendfile(): Sendfile | null {
 
 function load(): Sendfile | null {
   try {
-    const library = (createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`) as Koffi).load(null);
+    // With an imported `createRequire`, webpack would try to bundle the binaries.
+    const requireHere = process.getBuiltinModule('node:module').createRequire(import.meta.url);
+    const library = (requireHere(`@koromix/koffi-linux-${process.arch}`) as Koffi).load(null);
     const sendfile = library.func('long sendfile(int socket, int file, int64_t *position, size_t length)');
     const setsockopt = library.func('int setsockopt(int socket, int level, int name, int *value, uint32_t length)');
     const [offset, flag] = [new BigInt64Array(1), new Int32Array(1)];
