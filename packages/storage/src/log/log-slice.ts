@@ -47,8 +47,8 @@ export class LogSlice implements ExternalRecords {
   }
 
   /**
-   * Sends bytes without copying them; parameters and result are those of `Connection.sendFile`. Also returns null for bytes that may not be
-   * in the page cache, and for those above the high watermark: a truncation would change them while they wait in the socket.
+   * Sends bytes without copying them; parameters and result are those of `Connection.sendFile`. Also returns null for bytes that
+   * `readInto` would read in the thread pool, and for those above the high watermark: a truncation would change them while they wait in the socket.
    */
   sendTo(connection: Connection, before: readonly Uint8Array[], from: number, length: number): number | null {
     this.#checkRange(from, length);
@@ -56,7 +56,7 @@ export class LogSlice implements ExternalRecords {
     const position = this.#position + from;
     if (connection.sendFile === undefined || !this.#isCommitted || position + length > segment.writtenSize) return null;
     if (segment.warm.contains(position, length)) return connection.sendFile(before, segment.held.file, position, length);
-    if (!this.#pace.isCached) return null;
+    if (!this.#pace.isQuick(length)) return null;
     const count = this.#pace.readNow(() => connection.sendFile!(before, segment.held.file, position, length));
     if (count !== null) segment.warm.add(position, count);
     return count;

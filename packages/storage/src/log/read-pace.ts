@@ -31,21 +31,16 @@ export class ReadPace {
     return pace;
   }
 
-  /** Whether the page cache probably has the bytes of the next read. */
-  get isCached(): boolean {
-    return this.#left > 0;
-  }
-
   /** Whether the next read of this many bytes may block the event loop. */
   isQuick(length: number): boolean {
-    return this.isCached && (length <= SMALL_BYTES || this.readers <= FEW_READERS);
+    return this.#left > 0 && (length <= SMALL_BYTES || this.readers <= FEW_READERS);
   }
 
-  /** Runs a read that blocks the event loop. */
+  /** Runs a read that blocks the event loop. It returns null if it has read nothing. */
   readNow<Count>(read: () => Count): Count {
     const begunMs = this.#clock.monotonic();
     const count = read();
-    this.#left = this.#clock.monotonic() - begunMs > SLOW_MS ? 0 : this.#left - 1;
+    if (count !== null) this.#left = this.#clock.monotonic() - begunMs > SLOW_MS ? 0 : this.#left - 1;
     return count;
   }
 
