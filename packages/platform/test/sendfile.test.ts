@@ -1,9 +1,10 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeFiles, nodeNetwork, nodeTimers, type Connection } from '../src/index.js';
 import { memoryFiles } from '../src/memory/index.js';
+import { loadSendfile } from '../src/node/sendfile.js';
 import { listenOn, type Ear } from './network-contract.js';
 
 const base = fs.mkdtempSync(path.join(os.tmpdir(), 'millrace-sendfile-'));
@@ -35,6 +36,16 @@ describe.skipIf(process.platform !== 'linux' || !/^(x|arm)64$/.test(process.arch
     expect(server.sendFile!([], file, content.length - 2, 10)).toBe(2);
     server.writeAll([Buffer.from('>')]);
     expect(String(await clientEar.has(8))).toBe(`<<cde${String(content.subarray(-2))}>`);
+  });
+
+  test('holds back packets from the first range to the next write', async () => {
+    const { server } = await connected();
+    const cork = vi.spyOn(loadSendfile()!, 'cork');
+    onTestFinished(() => cork.mockRestore());
+    for (const position of [0, 1]) server.sendFile!([Buffer.from('<')], file, position, 1);
+    expect(cork.mock.calls.map(([, isCorked]) => isCorked)).toEqual([true]);
+    for (let writes = 0; writes < 2; writes++) server.writeAll([]);
+    expect(cork.mock.calls.map(([, isCorked]) => isCorked)).toEqual([true, false]);
   });
 
   test('reads from a position above 4 GiB', async () => {

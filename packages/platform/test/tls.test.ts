@@ -1,8 +1,18 @@
 /** TLS on the real machine. The certificates are those of the tests of key-stores. */
 import { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { type Connection, type ListenerTls, type Network, nodeNetwork, nodeTimers, type Timers, type Tls } from '../src/index.js';
+import {
+  type Connection,
+  type ListenerTls,
+  type Network,
+  nodeFiles,
+  nodeNetwork,
+  nodeTimers,
+  type Timers,
+  type Tls,
+} from '../src/index.js';
 import { listenOn, networkContract } from './network-contract.js';
 
 const pem = (name: string): string => fs.readFileSync(new URL(`../../key-stores/test/stores/${name}`, import.meta.url), 'utf8');
@@ -185,4 +195,17 @@ test('closes a connection that does not finish its handshake in time', async () 
     await listenOn(connection).closed;
     expect(await world.refusal()).toBe('the client did not finish the TLS handshake in time');
   });
+});
+
+test('sends no file past the encryption', async () => {
+  const world = new World(server);
+  const file = nodeFiles().open(fileURLToPath(import.meta.url), 'read');
+  await world.serve(async () => {
+    const connection = await world.network.connect({ host: HOST, port: world.port, tls: trusting });
+    connection.write(Buffer.from('hello'));
+    await listenOn(connection).has(5);
+    expect([connection, world.accepted[0]!].map((end) => end.sendFile!([], file, 0, 10))).toEqual([null, null]);
+    connection.destroy();
+  });
+  file.close();
 });
