@@ -136,7 +136,7 @@ export class NodeConnection implements Connection {
 
   /** Returns the number of bytes that the system has taken at once. The way through the stream costs as much as a small request. */
   #writeNow(pieces: readonly Uint8Array[]): number {
-    if (this.#descriptor < 0 || this.#wire.socket.writableLength > 0) return 0;
+    if (!this.#isIdle) return 0;
     try {
       return pieces.length === 1 ? writeSync(this.#descriptor, pieces[0]!) : writevSync(this.#descriptor, pieces);
     } catch (error) {
