@@ -2,7 +2,7 @@
 import { memoryFiles } from '@millrace/platform/memory';
 import { setBaseOffset } from '@millrace/protocol';
 import { openLog, type Log } from '@millrace/storage';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { asClient, batchOf, environmentOver, logOptions, valuesFrom } from './world.js';
 
 const options = logOptions({ markedSegmentBytes: 1 });
@@ -88,4 +88,22 @@ test('removes the mark together with its segment', async () => {
   log.deleteRecordsBefore(2);
   log.applyRetention(0);
   expect(files.exists(`${FIRST}.unsynced.deleted`)).toBe(false);
+});
+
+test('syncs only the full segment after a roll, because a sync delays the writes to its file', async () => {
+  const { log, finishSyncs } = await rolledLog();
+  const sync = vi.spyOn(log.segments.active.held.file, 'sync');
+  finishSyncs();
+  await expect.poll(() => log.recoveryPoint).toBeGreaterThan(1);
+  expect([log.recoveryPoint, sync.mock.calls.length]).toEqual([2, 0]);
+});
+
+test('writes a third segment while the first one is still synced', async () => {
+  const { log, reopen } = await rolledLog();
+  await expect.poll(() => log.segments.active.isCoveredByMark).toBe(true);
+  log.roll();
+  log.append(batchOf(['d']), asClient);
+  await log.whenWritten(4);
+  expect(log.flushedOffset).toBe(1);
+  expect(await valuesFrom(await reopen(), 0)).toEqual(['a', 'b', 'c', 'd']);
 });

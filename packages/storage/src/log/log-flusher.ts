@@ -12,6 +12,9 @@ export class LogFlusher {
   readonly #log: Log;
   #running: Promise<void> | null = null;
   #next: Promise<void> | null = null;
+  /** Whether the next round must include the active segment. */
+  #wantsActive = false;
+  #isMarking = false;
 
   constructor(log: Log) {
     this.#log = log;
@@ -23,6 +26,12 @@ export class LogFlusher {
 
   /** Resolves when everything that was appended before the call is durable. */
   flush(): Promise<void> {
+    this.#wantsActive = true;
+    return this.flushAfterRoll();
+  }
+
+  /** Leaves out the new segment once it has records, as Kafka does: a sync stops the writes to its file for up to several 100 ms. */
+  flushAfterRoll(): Promise<void> {
     if (this.#running === null) return this.#start();
     // The current round began too early for this call. One more round serves all callers that come before it starts.
     this.#next ??= this.#running.then(
@@ -37,22 +46,25 @@ export class LogFlusher {
    * durable. As in Kafka, nothing else syncs a segment before it is full.
    */
   tryToMark(segment: LogSegment): boolean {
-    if (this.isRunning || !this.#needsMark(segment)) return true;
-    if (!segment.isNew || segment.truncations > 0) return false;
-    // After an error the log has failed, and has told those who wait.
-    this.#start(() => this.#mark(segment)).catch(() => {});
+    if (this.#isMarking || !this.#needsMark(segment)) return true;
+    if (!segment.isNew || segment.truncations > 0) return this.isRunning;
+    // It does not wait for a round, which can take as long as it takes to fill this segment.
+    void this.#mark(segment);
     return true;
   }
 
   async #mark(segment: LogSegment): Promise<void> {
     const log = this.#log;
+    this.#isMarking = true;
     try {
       segment.mark();
       await log.files.syncDirectoryAsync(log.directory);
-      segment.markedTruncations = 0;
+      if (segment.hasMark && segment.truncations === 0) segment.markedTruncations = 0;
     } catch (error) {
       // The segment is safe without a mark. The next write tries again.
-      if (!isDiskFull(error)) throw log.fail(error);
+      if (!isDiskFull(error)) return void log.fail(error);
+    } finally {
+      this.#isMarking = false;
     }
     log.writer.drain();
   }
@@ -63,9 +75,9 @@ export class LogFlusher {
   }
 
   /** `#running` stays set until the next round begins, so that no caller can start a round between the two. */
-  #start(round = (): Promise<void> => this.#round()): Promise<void> {
+  #start(): Promise<void> {
     this.#next = null;
-    this.#running = round().finally(() => {
+    this.#running = this.#round().finally(() => {
       if (this.#next === null) this.#running = null;
     });
     return this.#running;
@@ -73,6 +85,8 @@ export class LogFlusher {
 
   async #round(): Promise<void> {
     const log = this.#log;
+    const wantsActive = this.#wantsActive;
+    this.#wantsActive = false;
     for (;;) {
       const target = log.logEndOffset;
       const truncations = log.truncations;
@@ -80,6 +94,8 @@ export class LogFlusher {
       await this.#flushSealed();
       // The log was truncated meanwhile: `target` may now lie in a segment that only another round can write.
       if (log.truncations !== truncations) continue;
+      // The producer snapshot of the roll is still missing if the full segment needed no sync.
+      if (!wantsActive && log.segments.active.writtenSize > 0) return this.#sync([]);
       await this.#written(target);
       await this.#sync(log.segments.all);
       const isDone = log.truncations === truncations;

@@ -422,7 +422,8 @@ export class Log {
       baseOffset,
       segmentBytes: config.segmentBytes,
     });
-    this.#flushInBackground();
+    // After an error the log has failed, and has told those who wait.
+    this.#flusher.flushAfterRoll().catch(() => {});
   }
 
   /** Adds an empty segment, which becomes the active one. */
