@@ -107,3 +107,21 @@ test('writes a third segment while the first one is still synced', async () => {
   expect(log.flushedOffset).toBe(1);
   expect(await valuesFrom(await reopen(), 0)).toEqual(['a', 'b', 'c', 'd']);
 });
+
+test('moves the recovery point to the new segment also if an earlier flush has synced the full one', async () => {
+  const log = await openLog(environmentOver(memoryFiles()), options);
+  log.append(batchOf(['a']), asClient);
+  await log.flush();
+  log.append(batchOf(['b']), asClient);
+  void log.flush();
+  log.append(batchOf(['c']), asClient);
+  log.roll();
+  log.append(batchOf(['d']), asClient);
+  await expect.poll(() => log.recoveryPoint).toBe(3);
+});
+
+test('syncs the name of the new segment in the background, so that retention need not block for it', async () => {
+  const { log, finishSyncs } = await rolledLog();
+  finishSyncs();
+  await expect.poll(() => log.segments.active.hasNewName).toBe(false);
+});

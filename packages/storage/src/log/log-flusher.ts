@@ -94,8 +94,7 @@ export class LogFlusher {
       await this.#flushSealed();
       // The log was truncated meanwhile: `target` may now lie in a segment that only another round can write.
       if (log.truncations !== truncations) continue;
-      // The producer snapshot of the roll is still missing if the full segment needed no sync.
-      if (!wantsActive && log.segments.active.writtenSize > 0) return this.#sync([]);
+      if (!wantsActive && log.segments.active.writtenSize > 0) return this.#finishRoll();
       await this.#written(target);
       await this.#sync(log.segments.all);
       const isDone = log.truncations === truncations;
@@ -104,6 +103,18 @@ export class LogFlusher {
       // After a truncation these offsets may have other batches.
       if (isDone) return;
     }
+  }
+
+  /** Syncs the name of the new segment. If another round has synced the full one, its producer snapshot and recovery point are left too. */
+  async #finishRoll(): Promise<void> {
+    const log = this.#log;
+    const { truncations } = log;
+    const { active, all } = log.segments;
+    const firstUnsynced = all.find((segment) => !segment.isDurable) ?? active;
+    if (active.hasNewName) log.hasNewNames = true;
+    await this.#sync([]);
+    active.hasNewName = false;
+    if (log.truncations === truncations) log.onFlushed(Math.min(log.writtenOffset, firstUnsynced.baseOffset));
   }
 
   /** A truncation also ends the wait. */
