@@ -1,3 +1,4 @@
+import { FileError } from '@millrace/platform';
 import { expect, test, vi } from 'vitest';
 import { openLog } from '../src/index.js';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
@@ -36,4 +37,20 @@ test('continues a write of several batches where the system has stopped it', asy
   for (const value of values) log.append(batchOf([value]), asClient);
   await log.whenWritten(3);
   expect(await valuesFrom(log, 0)).toEqual(values);
+});
+
+test('writes each batch once if a slow write is followed by a mark that finds no room', async () => {
+  const environment = memoryEnvironment();
+  const log = await openLog(environment, logOptions({ markedSegmentBytes: 1 }));
+  const { active } = log.segments;
+  vi.spyOn(active, 'mark').mockImplementation(() => {
+    throw new FileError('ENOSPC', 'open', 'mark');
+  });
+  let nowMs = 0;
+  vi.spyOn(environment.clock, 'monotonic').mockImplementation(() => (nowMs += 30));
+  const pooled = vi.spyOn(active.held.file, 'writev');
+  // A write takes 512 batches at most.
+  for (let count = 0; count < 600; count++) log.append(batchOf(['a']), asClient);
+  await log.whenWritten(600);
+  expect(pooled).toHaveBeenCalledOnce();
 });

@@ -104,7 +104,8 @@ export class LogWriter {
         this.#inFlight = { segment, truncations: segment.truncations, ended: this.#writePooled(segment) };
         return;
       }
-      if (!this.#writeNow(segment)) return;
+      // `onWritten` may have called `drain`.
+      if (!this.#writeNow(segment) || this.#inFlight !== null) return;
     }
   }
 
