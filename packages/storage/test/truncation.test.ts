@@ -184,6 +184,7 @@ function truncate(log: Log, model: Model, random: Random): void {
   const isShorter = offset < model.end;
   expect(log.truncateTo(offset)).toBe(isShorter);
   model.truncateTo(offset);
+  model.followStart(log);
   model.truncatingTo = Infinity;
   // The leader that made the follower truncate has a later epoch.
   model.epoch++;
