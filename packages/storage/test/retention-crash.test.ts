@@ -1,8 +1,8 @@
 /** A crash while retention deletes all segments. The remaining files must still say where the log ends. */
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
-import { defaultLogConfig, formatDirectory, LogManager, type LogConfig } from '@millrace/storage';
+import { defaultLogConfig, formatDirectory, LogManager, makeDurableDirectory, openLog, type LogConfig } from '@millrace/storage';
 import { expect, test } from 'vitest';
-import { asClient, batchOf } from './world.js';
+import { asClient, batchOf, logOptions } from './world.js';
 
 const config: LogConfig = { ...defaultLogConfig, retentionMs: 0, fileDeleteDelayMs: 1 };
 const properties = { version: 1, clusterId: 'cluster', nodeId: 1, directoryId: 'AAAAAAAAAAAAAAAAAAAAAg' } as const;
@@ -78,4 +78,27 @@ test('a log that lost the records before its start continues there, also after a
   node.crash({ powerLost: true });
   const again = await simulation.complete(open(node.restart()));
   expect(again.get('orders', 0)?.logEndOffset).toBe(3);
+});
+
+test('keeps the last sequence of a producer whose records were all deleted just before a loss of power', async () => {
+  const options = logOptions({ producerIdExpirationMs: 2 ** 63 });
+  for (let seed = 1; seed <= 60; seed++) {
+    const simulation = new Simulation(seed);
+    const node = simulation.node('node');
+    makeDurableDirectory(node.platform.files, '/data/orders-0');
+    const run = async (): Promise<void> => {
+      const log = await openLog(node.platform, options);
+      for (const baseSequence of [0, 1]) {
+        log.append(batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence }), asClient);
+        await log.flush();
+        log.updateHighWatermark(log.logEndOffset);
+        log.deleteRecordsBefore(log.logEndOffset);
+        log.applyRetention(0);
+      }
+    };
+    await simulation.complete(run());
+    node.crash({ powerLost: true });
+    const again = await simulation.complete(openLog(node.restart(), options));
+    expect([seed, again.activeProducers()[0]?.lastSequence]).toEqual([seed, 1]);
+  }
 });

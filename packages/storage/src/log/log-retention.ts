@@ -58,7 +58,7 @@ function deleteWhile(log: Log, maxSegments: number, mayDelete: MayDelete): numbe
   if (count === log.segments.all.length) log.roll();
   // The name of the first remaining segment may be all that says where the log ends, so it must be durable before the others are removed.
   const first = log.segments.at(count)!;
-  if (first.hasNewName && !tryToMakeNameDurable(first)) return 0;
+  if (first.hasNewName && !tryToMakeStartDurable(log, first)) return 0;
   const start = first.baseOffset;
   for (const segment of log.segments.removeFirst(count)) {
     log.removals.remove(segment, log.config.fileDeleteDelayMs);
@@ -70,7 +70,9 @@ function deleteWhile(log: Log, maxSegments: number, mayDelete: MayDelete): numbe
 }
 
 /** Returns false if the disk has no room even for an empty file. */
-function tryToMakeNameDurable(segment: LogSegment): boolean {
+function tryToMakeStartDurable(log: Log, segment: LogSegment): boolean {
+  // Without the deleted records, an older snapshot would make the next batch of a producer look out of order.
+  if (log.activeProducers().length > 0) log.producerState.snapshots.syncNow(segment.baseOffset);
   try {
     segment.makeNameDurable();
     return true;

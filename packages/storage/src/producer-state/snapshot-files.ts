@@ -81,6 +81,17 @@ export class SnapshotFiles {
     return taken;
   }
 
+  /** Blocks until the content of this snapshot is durable. Does nothing if it has no file. */
+  syncNow(offset: number): void {
+    if (!this.#offsets.includes(offset) || this.#unwritten.has(offset)) return;
+    const file = this.#files.open(this.pathOf(offset), 'readWrite');
+    try {
+      file.syncSync();
+    } finally {
+      file.close();
+    }
+  }
+
   remove(offset: number): void {
     this.#offsets = this.#offsets.filter((candidate) => candidate !== offset);
     this.#unwritten.delete(offset);
