@@ -178,8 +178,9 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the controller elects leaders that are not in sync',
-    // A leader without the latest records can also keep producers waiting before anybody reads the gap.
-    found: new RegExp(`${lost.source}|not acknowledged within`),
+    // A leader without the latest records can also keep producers waiting before anybody reads the gap, or have a high watermark
+    // beyond what it has written.
+    found: new RegExp(`${lost.source}|not acknowledged within|offsets are not in order`),
     plant: () =>
       inControllers((controller) => {
         const alter = controller.alterPartition.bind(controller);
