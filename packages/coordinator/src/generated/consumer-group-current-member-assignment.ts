@@ -100,14 +100,14 @@ function readConsumerGroupCurrentMemberAssignmentValue(reader: Reader, version: 
     field = 'state';
     const state = reader.readInt8();
     field = 'assignedPartitions';
-    const assignedPartitions: Decoded<ConsumerGroupCurrentMemberAssignmentValueTopicPartitions>[] = [];
     const assignedPartitionsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < assignedPartitionsLength; index++) assignedPartitions.push(readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version));
+    const assignedPartitions: Decoded<ConsumerGroupCurrentMemberAssignmentValueTopicPartitions>[] = new Array(assignedPartitionsLength);
+    for (index = 0; index < assignedPartitionsLength; index++) assignedPartitions[index] = readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version);
     index = -1;
     field = 'partitionsPendingRevocation';
-    const partitionsPendingRevocation: Decoded<ConsumerGroupCurrentMemberAssignmentValueTopicPartitions>[] = [];
     const partitionsPendingRevocationLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < partitionsPendingRevocationLength; index++) partitionsPendingRevocation.push(readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version));
+    const partitionsPendingRevocation: Decoded<ConsumerGroupCurrentMemberAssignmentValueTopicPartitions>[] = new Array(partitionsPendingRevocationLength);
+    for (index = 0; index < partitionsPendingRevocationLength; index++) partitionsPendingRevocation[index] = readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -124,9 +124,9 @@ function readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader: Re
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     let assignmentEpochs: number[] | null = [];
     let unknownTags: UnknownTag[] | undefined;
@@ -139,8 +139,8 @@ function readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader: Re
         case 0: {
           field = 'assignmentEpochs';
           const assignmentEpochsLength = reader.readCompactNullableArrayLength(4);
-          const assignmentEpochsList: number[] = [];
-          for (index = 0; index < assignmentEpochsLength; index++) assignmentEpochsList.push(reader.readInt32());
+          const assignmentEpochsList: number[] = new Array(Math.max(0, assignmentEpochsLength));
+          for (index = 0; index < assignmentEpochsLength; index++) assignmentEpochsList[index] = reader.readInt32();
           index = -1;
           assignmentEpochs = assignmentEpochsLength < 0 ? null : assignmentEpochsList;
           reader.endTag(tag, end);

@@ -117,9 +117,9 @@ function readConsumerGroupMemberMetadataValue(reader: Reader, version: number): 
     field = 'clientHost';
     const clientHost = reader.readCompactString();
     field = 'subscribedTopicNames';
-    const subscribedTopicNames: string[] = [];
     const subscribedTopicNamesLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNames.push(reader.readCompactString());
+    const subscribedTopicNames: string[] = new Array(subscribedTopicNamesLength);
+    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNames[index] = reader.readCompactString();
     index = -1;
     field = 'subscribedTopicRegex';
     const subscribedTopicRegex = reader.readCompactNullableString();
@@ -158,9 +158,9 @@ function readConsumerGroupMemberMetadataValueClassicMemberMetadata(reader: Reade
     field = 'sessionTimeoutMs';
     const sessionTimeoutMs = reader.readInt32();
     field = 'supportedProtocols';
-    const supportedProtocols: Decoded<ConsumerGroupMemberMetadataValueClassicProtocol>[] = [];
     const supportedProtocolsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < supportedProtocolsLength; index++) supportedProtocols.push(readConsumerGroupMemberMetadataValueClassicProtocol(reader, version));
+    const supportedProtocols: Decoded<ConsumerGroupMemberMetadataValueClassicProtocol>[] = new Array(supportedProtocolsLength);
+    for (index = 0; index < supportedProtocolsLength; index++) supportedProtocols[index] = readConsumerGroupMemberMetadataValueClassicProtocol(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

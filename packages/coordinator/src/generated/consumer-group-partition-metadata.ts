@@ -90,9 +90,9 @@ function readConsumerGroupPartitionMetadataValue(reader: Reader, version: number
   let index = -1;
   try {
     field = 'topics';
-    const topics: Decoded<ConsumerGroupPartitionMetadataValueTopicMetadata>[] = [];
     const topicsLength = reader.readCompactArrayLength(23);
-    for (index = 0; index < topicsLength; index++) topics.push(readConsumerGroupPartitionMetadataValueTopicMetadata(reader, version));
+    const topics: Decoded<ConsumerGroupPartitionMetadataValueTopicMetadata>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readConsumerGroupPartitionMetadataValueTopicMetadata(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -113,9 +113,9 @@ function readConsumerGroupPartitionMetadataValueTopicMetadata(reader: Reader, ve
     field = 'numPartitions';
     const numPartitions = reader.readInt32();
     field = 'partitionMetadata';
-    const partitionMetadata: Decoded<ConsumerGroupPartitionMetadataValuePartitionMetadata>[] = [];
     const partitionMetadataLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < partitionMetadataLength; index++) partitionMetadata.push(readConsumerGroupPartitionMetadataValuePartitionMetadata(reader, version));
+    const partitionMetadata: Decoded<ConsumerGroupPartitionMetadataValuePartitionMetadata>[] = new Array(partitionMetadataLength);
+    for (index = 0; index < partitionMetadataLength; index++) partitionMetadata[index] = readConsumerGroupPartitionMetadataValuePartitionMetadata(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -132,9 +132,9 @@ function readConsumerGroupPartitionMetadataValuePartitionMetadata(reader: Reader
     field = 'partition';
     const partition = reader.readInt32();
     field = 'racks';
-    const racks: string[] = [];
     const racksLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < racksLength; index++) racks.push(reader.readCompactString());
+    const racks: string[] = new Array(racksLength);
+    for (index = 0; index < racksLength; index++) racks[index] = reader.readCompactString();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

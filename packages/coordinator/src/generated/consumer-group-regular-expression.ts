@@ -79,9 +79,9 @@ function readConsumerGroupRegularExpressionValue(reader: Reader, _version: numbe
   let index = -1;
   try {
     field = 'topics';
-    const topics: string[] = [];
     const topicsLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < topicsLength; index++) topics.push(reader.readCompactString());
+    const topics: string[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = reader.readCompactString();
     index = -1;
     field = 'version';
     const versionValue = reader.readInt64();

@@ -84,9 +84,9 @@ function readConsumerGroupTargetAssignmentMemberValue(reader: Reader, version: n
   let index = -1;
   try {
     field = 'topicPartitions';
-    const topicPartitions: Decoded<ConsumerGroupTargetAssignmentMemberValueTopicPartition>[] = [];
     const topicPartitionsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicPartitionsLength; index++) topicPartitions.push(readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader, version));
+    const topicPartitions: Decoded<ConsumerGroupTargetAssignmentMemberValueTopicPartition>[] = new Array(topicPartitionsLength);
+    for (index = 0; index < topicPartitionsLength; index++) topicPartitions[index] = readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -103,9 +103,9 @@ function readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader: Read
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -113,9 +113,9 @@ function readGroupMetadataValue(reader: Reader, version: number): Decoded<GroupM
       currentStateTimestamp = reader.readInt64();
     }
     field = 'members';
-    const members: Decoded<GroupMetadataValueMemberMetadata>[] = [];
     const membersLength = flexible ? reader.readCompactArrayLength(15) : reader.readArrayLength(15);
-    for (index = 0; index < membersLength; index++) members.push(readGroupMetadataValueMemberMetadata(reader, version));
+    const members: Decoded<GroupMetadataValueMemberMetadata>[] = new Array(membersLength);
+    for (index = 0; index < membersLength; index++) members[index] = readGroupMetadataValueMemberMetadata(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

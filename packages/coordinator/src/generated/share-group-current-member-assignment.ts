@@ -96,9 +96,9 @@ function readShareGroupCurrentMemberAssignmentValue(reader: Reader, version: num
     field = 'state';
     const state = reader.readInt8();
     field = 'assignedPartitions';
-    const assignedPartitions: Decoded<ShareGroupCurrentMemberAssignmentValueTopicPartitions>[] = [];
     const assignedPartitionsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < assignedPartitionsLength; index++) assignedPartitions.push(readShareGroupCurrentMemberAssignmentValueTopicPartitions(reader, version));
+    const assignedPartitions: Decoded<ShareGroupCurrentMemberAssignmentValueTopicPartitions>[] = new Array(assignedPartitionsLength);
+    for (index = 0; index < assignedPartitionsLength; index++) assignedPartitions[index] = readShareGroupCurrentMemberAssignmentValueTopicPartitions(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -115,9 +115,9 @@ function readShareGroupCurrentMemberAssignmentValueTopicPartitions(reader: Reade
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -87,9 +87,9 @@ function readShareGroupMemberMetadataValue(reader: Reader, _version: number): De
     field = 'clientHost';
     const clientHost = reader.readCompactString();
     field = 'subscribedTopicNames';
-    const subscribedTopicNames: string[] = [];
     const subscribedTopicNamesLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNames.push(reader.readCompactString());
+    const subscribedTopicNames: string[] = new Array(subscribedTopicNamesLength);
+    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNames[index] = reader.readCompactString();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

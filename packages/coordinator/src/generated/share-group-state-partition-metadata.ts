@@ -92,19 +92,19 @@ function readShareGroupStatePartitionMetadataValue(reader: Reader, version: numb
   let index = -1;
   try {
     field = 'initializingTopics';
-    const initializingTopics: Decoded<ShareGroupStatePartitionMetadataValueTopicPartitionsInfo>[] = [];
     const initializingTopicsLength = reader.readCompactArrayLength(19);
-    for (index = 0; index < initializingTopicsLength; index++) initializingTopics.push(readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version));
+    const initializingTopics: Decoded<ShareGroupStatePartitionMetadataValueTopicPartitionsInfo>[] = new Array(initializingTopicsLength);
+    for (index = 0; index < initializingTopicsLength; index++) initializingTopics[index] = readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version);
     index = -1;
     field = 'initializedTopics';
-    const initializedTopics: Decoded<ShareGroupStatePartitionMetadataValueTopicPartitionsInfo>[] = [];
     const initializedTopicsLength = reader.readCompactArrayLength(19);
-    for (index = 0; index < initializedTopicsLength; index++) initializedTopics.push(readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version));
+    const initializedTopics: Decoded<ShareGroupStatePartitionMetadataValueTopicPartitionsInfo>[] = new Array(initializedTopicsLength);
+    for (index = 0; index < initializedTopicsLength; index++) initializedTopics[index] = readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version);
     index = -1;
     field = 'deletingTopics';
-    const deletingTopics: Decoded<ShareGroupStatePartitionMetadataValueTopicInfo>[] = [];
     const deletingTopicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < deletingTopicsLength; index++) deletingTopics.push(readShareGroupStatePartitionMetadataValueTopicInfo(reader, version));
+    const deletingTopics: Decoded<ShareGroupStatePartitionMetadataValueTopicInfo>[] = new Array(deletingTopicsLength);
+    for (index = 0; index < deletingTopicsLength; index++) deletingTopics[index] = readShareGroupStatePartitionMetadataValueTopicInfo(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -138,9 +138,9 @@ function readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader: Re
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

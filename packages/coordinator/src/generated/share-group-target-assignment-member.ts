@@ -84,9 +84,9 @@ function readShareGroupTargetAssignmentMemberValue(reader: Reader, version: numb
   let index = -1;
   try {
     field = 'topicPartitions';
-    const topicPartitions: Decoded<ShareGroupTargetAssignmentMemberValueTopicPartition>[] = [];
     const topicPartitionsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicPartitionsLength; index++) topicPartitions.push(readShareGroupTargetAssignmentMemberValueTopicPartition(reader, version));
+    const topicPartitions: Decoded<ShareGroupTargetAssignmentMemberValueTopicPartition>[] = new Array(topicPartitionsLength);
+    for (index = 0; index < topicPartitionsLength; index++) topicPartitions[index] = readShareGroupTargetAssignmentMemberValueTopicPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -103,9 +103,9 @@ function readShareGroupTargetAssignmentMemberValueTopicPartition(reader: Reader,
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

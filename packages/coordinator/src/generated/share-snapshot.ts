@@ -122,9 +122,9 @@ function readShareSnapshotValue(reader: Reader, version: number): Decoded<ShareS
     field = 'writeTimestamp';
     const writeTimestamp = reader.readInt64();
     field = 'stateBatches';
-    const stateBatches: Decoded<ShareSnapshotValueStateBatch>[] = [];
     const stateBatchesLength = reader.readCompactArrayLength(20);
-    for (index = 0; index < stateBatchesLength; index++) stateBatches.push(readShareSnapshotValueStateBatch(reader, version));
+    const stateBatches: Decoded<ShareSnapshotValueStateBatch>[] = new Array(stateBatchesLength);
+    for (index = 0; index < stateBatchesLength; index++) stateBatches[index] = readShareSnapshotValueStateBatch(reader, version);
     index = -1;
     let unknownTags: UnknownTag[] | undefined;
     field = 'unknownTags';

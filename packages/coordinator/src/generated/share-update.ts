@@ -110,9 +110,9 @@ function readShareUpdateValue(reader: Reader, version: number): Decoded<ShareUpd
     const startOffset = reader.readInt64();
     let deliveryCompleteCount: number = -1;
     field = 'stateBatches';
-    const stateBatches: Decoded<ShareUpdateValueStateBatch>[] = [];
     const stateBatchesLength = reader.readCompactArrayLength(20);
-    for (index = 0; index < stateBatchesLength; index++) stateBatches.push(readShareUpdateValueStateBatch(reader, version));
+    const stateBatches: Decoded<ShareUpdateValueStateBatch>[] = new Array(stateBatchesLength);
+    for (index = 0; index < stateBatchesLength; index++) stateBatches[index] = readShareUpdateValueStateBatch(reader, version);
     index = -1;
     let unknownTags: UnknownTag[] | undefined;
     field = 'unknownTags';

@@ -126,9 +126,9 @@ function readStreamsGroupMemberMetadataValue(reader: Reader, version: number): D
     let userEndpoint: Decoded<StreamsGroupMemberMetadataValueEndpoint> | null;
     userEndpoint = reader.readPresence() ? readStreamsGroupMemberMetadataValueEndpoint(reader, version) : null;
     field = 'clientTags';
-    const clientTags: Decoded<StreamsGroupMemberMetadataValueKeyValue>[] = [];
     const clientTagsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < clientTagsLength; index++) clientTags.push(readStreamsGroupMemberMetadataValueKeyValue(reader, version));
+    const clientTags: Decoded<StreamsGroupMemberMetadataValueKeyValue>[] = new Array(clientTagsLength);
+    for (index = 0; index < clientTagsLength; index++) clientTags[index] = readStreamsGroupMemberMetadataValueKeyValue(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -110,8 +110,8 @@ function readStreamsGroupMetadataValue(reader: Reader, version: number): Decoded
         case 1: {
           field = 'lastAssignmentConfigs';
           const lastAssignmentConfigsLength = reader.readCompactNullableArrayLength(3);
-          const lastAssignmentConfigsList: Decoded<StreamsGroupMetadataValueLastAssignmentConfig>[] = [];
-          for (index = 0; index < lastAssignmentConfigsLength; index++) lastAssignmentConfigsList.push(readStreamsGroupMetadataValueLastAssignmentConfig(reader, version));
+          const lastAssignmentConfigsList: Decoded<StreamsGroupMetadataValueLastAssignmentConfig>[] = new Array(Math.max(0, lastAssignmentConfigsLength));
+          for (index = 0; index < lastAssignmentConfigsLength; index++) lastAssignmentConfigsList[index] = readStreamsGroupMetadataValueLastAssignmentConfig(reader, version);
           index = -1;
           lastAssignmentConfigs = lastAssignmentConfigsLength < 0 ? null : lastAssignmentConfigsList;
           reader.endTag(tag, end);

@@ -88,19 +88,19 @@ function readStreamsGroupTargetAssignmentMemberValue(reader: Reader, version: nu
   let index = -1;
   try {
     field = 'activeTasks';
-    const activeTasks: Decoded<StreamsGroupTargetAssignmentMemberValueTaskIds>[] = [];
     const activeTasksLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < activeTasksLength; index++) activeTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version));
+    const activeTasks: Decoded<StreamsGroupTargetAssignmentMemberValueTaskIds>[] = new Array(activeTasksLength);
+    for (index = 0; index < activeTasksLength; index++) activeTasks[index] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version);
     index = -1;
     field = 'standbyTasks';
-    const standbyTasks: Decoded<StreamsGroupTargetAssignmentMemberValueTaskIds>[] = [];
     const standbyTasksLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < standbyTasksLength; index++) standbyTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version));
+    const standbyTasks: Decoded<StreamsGroupTargetAssignmentMemberValueTaskIds>[] = new Array(standbyTasksLength);
+    for (index = 0; index < standbyTasksLength; index++) standbyTasks[index] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version);
     index = -1;
     field = 'warmupTasks';
-    const warmupTasks: Decoded<StreamsGroupTargetAssignmentMemberValueTaskIds>[] = [];
     const warmupTasksLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < warmupTasksLength; index++) warmupTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version));
+    const warmupTasks: Decoded<StreamsGroupTargetAssignmentMemberValueTaskIds>[] = new Array(warmupTasksLength);
+    for (index = 0; index < warmupTasksLength; index++) warmupTasks[index] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -117,9 +117,9 @@ function readStreamsGroupTargetAssignmentMemberValueTaskIds(reader: Reader, _ver
     field = 'subtopologyId';
     const subtopologyId = reader.readCompactString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -111,8 +111,8 @@ function readTransactionLogValue(reader: Reader, version: number): Decoded<Trans
     field = 'transactionPartitions';
     let transactionPartitions: Decoded<TransactionLogValuePartitionsSchema>[] | null;
     const transactionPartitionsLength = flexible ? reader.readCompactNullableArrayLength(3) : reader.readNullableArrayLength(3);
-    const transactionPartitionsList: Decoded<TransactionLogValuePartitionsSchema>[] = [];
-    for (index = 0; index < transactionPartitionsLength; index++) transactionPartitionsList.push(readTransactionLogValuePartitionsSchema(reader, version));
+    const transactionPartitionsList: Decoded<TransactionLogValuePartitionsSchema>[] = new Array(Math.max(0, transactionPartitionsLength));
+    for (index = 0; index < transactionPartitionsLength; index++) transactionPartitionsList[index] = readTransactionLogValuePartitionsSchema(reader, version);
     index = -1;
     transactionPartitions = transactionPartitionsLength < 0 ? null : transactionPartitionsList;
     field = 'transactionLastUpdateTimestampMs';
@@ -171,9 +171,9 @@ function readTransactionLogValuePartitionsSchema(reader: Reader, version: number
     field = 'topic';
     const topic = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitionIds';
-    const partitionIds: number[] = [];
     const partitionIdsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < partitionIdsLength; index++) partitionIds.push(reader.readInt32());
+    const partitionIds: number[] = new Array(partitionIdsLength);
+    for (index = 0; index < partitionIdsLength; index++) partitionIds[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -69,8 +69,10 @@ function readBrokerRegistrationChangeRecord(reader: Reader, version: number): De
           field = 'logDirs';
           logDirs = [];
           const logDirsLength = reader.readCompactArrayLength(16);
-          for (index = 0; index < logDirsLength; index++) logDirs.push(reader.readUuid());
+          const logDirsList: string[] = new Array(logDirsLength);
+          for (index = 0; index < logDirsLength; index++) logDirsList[index] = reader.readUuid();
           index = -1;
+          logDirs = logDirsList;
           reader.endTag(tag, end);
           break;
         }
@@ -78,8 +80,8 @@ function readBrokerRegistrationChangeRecord(reader: Reader, version: number): De
           if (!(version === 3)) reader.refuseTag(tag, version);
           field = 'cordonedLogDirs';
           const cordonedLogDirsLength = reader.readCompactNullableArrayLength(16);
-          const cordonedLogDirsList: string[] = [];
-          for (index = 0; index < cordonedLogDirsLength; index++) cordonedLogDirsList.push(reader.readUuid());
+          const cordonedLogDirsList: string[] = new Array(Math.max(0, cordonedLogDirsLength));
+          for (index = 0; index < cordonedLogDirsLength; index++) cordonedLogDirsList[index] = reader.readUuid();
           index = -1;
           cordonedLogDirs = cordonedLogDirsLength < 0 ? null : cordonedLogDirsList;
           reader.endTag(tag, end);

@@ -42,9 +42,9 @@ function readClientQuotaRecord(reader: Reader, version: number): Decoded<ClientQ
   let index = -1;
   try {
     field = 'entity';
-    const entity: Decoded<ClientQuotaRecordEntityData>[] = [];
     const entityLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < entityLength; index++) entity.push(readClientQuotaRecordEntityData(reader, version));
+    const entity: Decoded<ClientQuotaRecordEntityData>[] = new Array(entityLength);
+    for (index = 0; index < entityLength; index++) entity[index] = readClientQuotaRecordEntityData(reader, version);
     index = -1;
     field = 'key';
     const key = reader.readCompactString();

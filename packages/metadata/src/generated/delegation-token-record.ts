@@ -43,9 +43,9 @@ function readDelegationTokenRecord(reader: Reader, _version: number): Decoded<De
     field = 'requester';
     const requester = reader.readCompactString();
     field = 'renewers';
-    const renewers: string[] = [];
     const renewersLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < renewersLength; index++) renewers.push(reader.readCompactString());
+    const renewers: string[] = new Array(renewersLength);
+    for (index = 0; index < renewersLength; index++) renewers[index] = reader.readCompactString();
     index = -1;
     field = 'issueTimestamp';
     const issueTimestamp = reader.readInt64();

@@ -69,8 +69,8 @@ function readPartitionChangeRecord(reader: Reader, version: number): Decoded<Par
         case 0: {
           field = 'isr';
           const isrLength = reader.readCompactNullableArrayLength(4);
-          const isrList: number[] = [];
-          for (index = 0; index < isrLength; index++) isrList.push(reader.readInt32());
+          const isrList: number[] = new Array(Math.max(0, isrLength));
+          for (index = 0; index < isrLength; index++) isrList[index] = reader.readInt32();
           index = -1;
           isr = isrLength < 0 ? null : isrList;
           reader.endTag(tag, end);
@@ -85,8 +85,8 @@ function readPartitionChangeRecord(reader: Reader, version: number): Decoded<Par
         case 2: {
           field = 'replicas';
           const replicasLength = reader.readCompactNullableArrayLength(4);
-          const replicasList: number[] = [];
-          for (index = 0; index < replicasLength; index++) replicasList.push(reader.readInt32());
+          const replicasList: number[] = new Array(Math.max(0, replicasLength));
+          for (index = 0; index < replicasLength; index++) replicasList[index] = reader.readInt32();
           index = -1;
           replicas = replicasLength < 0 ? null : replicasList;
           reader.endTag(tag, end);
@@ -95,8 +95,8 @@ function readPartitionChangeRecord(reader: Reader, version: number): Decoded<Par
         case 3: {
           field = 'removingReplicas';
           const removingReplicasLength = reader.readCompactNullableArrayLength(4);
-          const removingReplicasList: number[] = [];
-          for (index = 0; index < removingReplicasLength; index++) removingReplicasList.push(reader.readInt32());
+          const removingReplicasList: number[] = new Array(Math.max(0, removingReplicasLength));
+          for (index = 0; index < removingReplicasLength; index++) removingReplicasList[index] = reader.readInt32();
           index = -1;
           removingReplicas = removingReplicasLength < 0 ? null : removingReplicasList;
           reader.endTag(tag, end);
@@ -105,8 +105,8 @@ function readPartitionChangeRecord(reader: Reader, version: number): Decoded<Par
         case 4: {
           field = 'addingReplicas';
           const addingReplicasLength = reader.readCompactNullableArrayLength(4);
-          const addingReplicasList: number[] = [];
-          for (index = 0; index < addingReplicasLength; index++) addingReplicasList.push(reader.readInt32());
+          const addingReplicasList: number[] = new Array(Math.max(0, addingReplicasLength));
+          for (index = 0; index < addingReplicasLength; index++) addingReplicasList[index] = reader.readInt32();
           index = -1;
           addingReplicas = addingReplicasLength < 0 ? null : addingReplicasList;
           reader.endTag(tag, end);
@@ -122,8 +122,8 @@ function readPartitionChangeRecord(reader: Reader, version: number): Decoded<Par
           if (!(version === 2)) reader.refuseTag(tag, version);
           field = 'eligibleLeaderReplicas';
           const eligibleLeaderReplicasLength = reader.readCompactNullableArrayLength(4);
-          const eligibleLeaderReplicasList: number[] = [];
-          for (index = 0; index < eligibleLeaderReplicasLength; index++) eligibleLeaderReplicasList.push(reader.readInt32());
+          const eligibleLeaderReplicasList: number[] = new Array(Math.max(0, eligibleLeaderReplicasLength));
+          for (index = 0; index < eligibleLeaderReplicasLength; index++) eligibleLeaderReplicasList[index] = reader.readInt32();
           index = -1;
           eligibleLeaderReplicas = eligibleLeaderReplicasLength < 0 ? null : eligibleLeaderReplicasList;
           reader.endTag(tag, end);
@@ -133,8 +133,8 @@ function readPartitionChangeRecord(reader: Reader, version: number): Decoded<Par
           if (!(version === 2)) reader.refuseTag(tag, version);
           field = 'lastKnownElr';
           const lastKnownElrLength = reader.readCompactNullableArrayLength(4);
-          const lastKnownElrList: number[] = [];
-          for (index = 0; index < lastKnownElrLength; index++) lastKnownElrList.push(reader.readInt32());
+          const lastKnownElrList: number[] = new Array(Math.max(0, lastKnownElrLength));
+          for (index = 0; index < lastKnownElrLength; index++) lastKnownElrList[index] = reader.readInt32();
           index = -1;
           lastKnownElr = lastKnownElrLength < 0 ? null : lastKnownElrList;
           reader.endTag(tag, end);
@@ -144,8 +144,8 @@ function readPartitionChangeRecord(reader: Reader, version: number): Decoded<Par
           if (!(version >= 1)) reader.refuseTag(tag, version);
           field = 'directories';
           const directoriesLength = reader.readCompactNullableArrayLength(16);
-          const directoriesList: string[] = [];
-          for (index = 0; index < directoriesLength; index++) directoriesList.push(reader.readUuid());
+          const directoriesList: string[] = new Array(Math.max(0, directoriesLength));
+          for (index = 0; index < directoriesLength; index++) directoriesList[index] = reader.readUuid();
           index = -1;
           directories = directoriesLength < 0 ? null : directoriesList;
           reader.endTag(tag, end);

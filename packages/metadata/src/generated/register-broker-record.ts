@@ -82,14 +82,14 @@ function readRegisterBrokerRecord(reader: Reader, version: number): Decoded<Regi
     field = 'brokerEpoch';
     const brokerEpoch = reader.readInt64();
     field = 'endPoints';
-    const endPoints: Decoded<RegisterBrokerRecordBrokerEndpoint>[] = [];
     const endPointsLength = reader.readCompactArrayLength(7);
-    for (index = 0; index < endPointsLength; index++) endPoints.push(readRegisterBrokerRecordBrokerEndpoint(reader, version));
+    const endPoints: Decoded<RegisterBrokerRecordBrokerEndpoint>[] = new Array(endPointsLength);
+    for (index = 0; index < endPointsLength; index++) endPoints[index] = readRegisterBrokerRecordBrokerEndpoint(reader, version);
     index = -1;
     field = 'features';
-    const features: Decoded<RegisterBrokerRecordBrokerFeature>[] = [];
     const featuresLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < featuresLength; index++) features.push(readRegisterBrokerRecordBrokerFeature(reader, version));
+    const features: Decoded<RegisterBrokerRecordBrokerFeature>[] = new Array(featuresLength);
+    for (index = 0; index < featuresLength; index++) features[index] = readRegisterBrokerRecordBrokerFeature(reader, version);
     index = -1;
     field = 'rack';
     const rack = reader.readCompactNullableString();
@@ -114,8 +114,10 @@ function readRegisterBrokerRecord(reader: Reader, version: number): Decoded<Regi
           field = 'logDirs';
           logDirs = [];
           const logDirsLength = reader.readCompactArrayLength(16);
-          for (index = 0; index < logDirsLength; index++) logDirs.push(reader.readUuid());
+          const logDirsList: string[] = new Array(logDirsLength);
+          for (index = 0; index < logDirsLength; index++) logDirsList[index] = reader.readUuid();
           index = -1;
+          logDirs = logDirsList;
           reader.endTag(tag, end);
           break;
         }
@@ -123,8 +125,8 @@ function readRegisterBrokerRecord(reader: Reader, version: number): Decoded<Regi
           if (!(version === 4)) reader.refuseTag(tag, version);
           field = 'cordonedLogDirs';
           const cordonedLogDirsLength = reader.readCompactNullableArrayLength(16);
-          const cordonedLogDirsList: string[] = [];
-          for (index = 0; index < cordonedLogDirsLength; index++) cordonedLogDirsList.push(reader.readUuid());
+          const cordonedLogDirsList: string[] = new Array(Math.max(0, cordonedLogDirsLength));
+          for (index = 0; index < cordonedLogDirsLength; index++) cordonedLogDirsList[index] = reader.readUuid();
           index = -1;
           cordonedLogDirs = cordonedLogDirsLength < 0 ? null : cordonedLogDirsList;
           reader.endTag(tag, end);

@@ -65,14 +65,14 @@ function readRegisterControllerRecord(reader: Reader, version: number): Decoded<
     field = 'zkMigrationReady';
     const zkMigrationReady = reader.readBoolean();
     field = 'endPoints';
-    const endPoints: Decoded<RegisterControllerRecordControllerEndpoint>[] = [];
     const endPointsLength = reader.readCompactArrayLength(7);
-    for (index = 0; index < endPointsLength; index++) endPoints.push(readRegisterControllerRecordControllerEndpoint(reader, version));
+    const endPoints: Decoded<RegisterControllerRecordControllerEndpoint>[] = new Array(endPointsLength);
+    for (index = 0; index < endPointsLength; index++) endPoints[index] = readRegisterControllerRecordControllerEndpoint(reader, version);
     index = -1;
     field = 'features';
-    const features: Decoded<RegisterControllerRecordControllerFeature>[] = [];
     const featuresLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < featuresLength; index++) features.push(readRegisterControllerRecordControllerFeature(reader, version));
+    const features: Decoded<RegisterControllerRecordControllerFeature>[] = new Array(featuresLength);
+    for (index = 0; index < featuresLength; index++) features[index] = readRegisterControllerRecordControllerFeature(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -36,16 +36,12 @@ function readField(message: Message, field: Field, known: Versions): string[] {
   const mark = `field = '${field.name}';`;
   if (when === true) {
     if (!field.array && field.struct === null) return [mark, `const ${localName(field)} = ${readValue(message, field, there)};`];
-    return [
-      mark,
-      `let ${localName(field)}: ${type}${field.array && field.nullable === null ? ' = []' : ''};`,
-      ...readInto(message, field, there),
-    ].map((line) => line.replace(/^let (\w+): (.*) = \[\];$/, 'const $1: $2 = [];'));
+    if (field.array && field.nullable === null) return [mark, ...readArray(message, field, there, localName(field))];
+    return [mark, `let ${localName(field)}: ${type};`, ...readInto(message, field, there)];
   }
   const inner = readInto(message, field, there);
-  const keyword = field.array && field.nullable === null ? 'const' : 'let';
   return [
-    `${keyword} ${localName(field)}: ${type} = ${defaultValue(field)};`,
+    `let ${localName(field)}: ${type} = ${defaultValue(field)};`,
     `if (${String(when)}) {`,
     `  ${mark}`,
     ...inner.map((line) => `  ${line}`),
@@ -55,7 +51,10 @@ function readField(message: Message, field: Field, known: Versions): string[] {
 
 /** Statements that read the field's value into its local variable. */
 function readInto(message: Message, field: Field, there: Versions, tagged = false): string[] {
-  if (field.array) return readArray(message, field, there);
+  if (field.array) {
+    const [name, list] = [localName(field), `${localName(field)}List`];
+    return [...readArray(message, field, there, list), `${name} = ${field.nullable === null ? '' : `${name}Length < 0 ? null : `}${list};`];
+  }
   if (field.struct === null) return [`${localName(field)} = ${readValue(message, field, there)};`];
   const read = `read${field.struct.name}(reader, version)`;
   if (field.nullable === null) return [`${localName(field)} = ${read};`];
@@ -63,7 +62,8 @@ function readInto(message: Message, field: Field, there: Versions, tagged = fals
   return [`${localName(field)} = ${presence} ? ${read} : null;`];
 }
 
-function readArray(message: Message, field: Field, there: Versions): string[] {
+/** Declares `target`. It gets its whole length at once, because the first `push` would allocate room for 17 elements. */
+function readArray(message: Message, field: Field, there: Versions, target: string): string[] {
   const size = elementSize(message, field, there);
   const length = byVersion(
     message,
@@ -75,15 +75,11 @@ function readArray(message: Message, field: Field, there: Versions): string[] {
   const one = { ...field, nullable: null };
   const element = field.struct === null ? readValue(message, one, there) : `read${field.struct.name}(reader, version)`;
   const count = `${localName(field)}Length`;
-  const loop = (target: string): string => `for (index = 0; index < ${count}; index++) ${target}.push(${element});`;
-  if (field.nullable === null) return [`const ${count} = ${length};`, loop(localName(field)), 'index = -1;'];
-  const list = `${localName(field)}List`;
   return [
     `const ${count} = ${length};`,
-    `const ${list}: ${decodedType(one)} = [];`,
-    loop(list),
+    `const ${target}: ${decodedType(one)} = new Array(${field.nullable === null ? count : `Math.max(0, ${count})`});`,
+    `for (index = 0; index < ${count}; index++) ${target}[index] = ${element};`,
     'index = -1;',
-    `${localName(field)} = ${count} < 0 ? null : ${list};`,
   ];
 }
 

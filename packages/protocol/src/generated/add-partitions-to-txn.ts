@@ -64,12 +64,14 @@ function readAddPartitionsToTxnRequest(reader: Reader, version: number): Decoded
   let field = '';
   let index = -1;
   try {
-    const transactions: Decoded<AddPartitionsToTxnRequestAddPartitionsToTxnTransaction>[] = [];
+    let transactions: Decoded<AddPartitionsToTxnRequestAddPartitionsToTxnTransaction>[] = [];
     if (version >= 4) {
       field = 'transactions';
       const transactionsLength = reader.readCompactArrayLength(14);
-      for (index = 0; index < transactionsLength; index++) transactions.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader, version));
+      const transactionsList: Decoded<AddPartitionsToTxnRequestAddPartitionsToTxnTransaction>[] = new Array(transactionsLength);
+      for (index = 0; index < transactionsLength; index++) transactionsList[index] = readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader, version);
       index = -1;
+      transactions = transactionsList;
     }
     let v3AndBelowTransactionalId: string = '';
     if (version <= 3) {
@@ -86,12 +88,14 @@ function readAddPartitionsToTxnRequest(reader: Reader, version: number): Decoded
       field = 'v3AndBelowProducerEpoch';
       v3AndBelowProducerEpoch = reader.readInt16();
     }
-    const v3AndBelowTopics: Decoded<AddPartitionsToTxnRequestAddPartitionsToTxnTopic>[] = [];
+    let v3AndBelowTopics: Decoded<AddPartitionsToTxnRequestAddPartitionsToTxnTopic>[] = [];
     if (version <= 3) {
       field = 'v3AndBelowTopics';
       const v3AndBelowTopicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-      for (index = 0; index < v3AndBelowTopicsLength; index++) v3AndBelowTopics.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version));
+      const v3AndBelowTopicsList: Decoded<AddPartitionsToTxnRequestAddPartitionsToTxnTopic>[] = new Array(v3AndBelowTopicsLength);
+      for (index = 0; index < v3AndBelowTopicsLength; index++) v3AndBelowTopicsList[index] = readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version);
       index = -1;
+      v3AndBelowTopics = v3AndBelowTopicsList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -109,9 +113,9 @@ function readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader: Reader, ve
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -134,9 +138,9 @@ function readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader: Read
     field = 'verifyOnly';
     const verifyOnly = reader.readBoolean();
     field = 'topics';
-    const topics: Decoded<AddPartitionsToTxnRequestAddPartitionsToTxnTopic>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version));
+    const topics: Decoded<AddPartitionsToTxnRequestAddPartitionsToTxnTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -334,19 +338,23 @@ function readAddPartitionsToTxnResponse(reader: Reader, version: number): Decode
       field = 'errorCode';
       errorCode = reader.readInt16();
     }
-    const resultsByTransaction: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnResult>[] = [];
+    let resultsByTransaction: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnResult>[] = [];
     if (version >= 4) {
       field = 'resultsByTransaction';
       const resultsByTransactionLength = reader.readCompactArrayLength(3);
-      for (index = 0; index < resultsByTransactionLength; index++) resultsByTransaction.push(readAddPartitionsToTxnResponseAddPartitionsToTxnResult(reader, version));
+      const resultsByTransactionList: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnResult>[] = new Array(resultsByTransactionLength);
+      for (index = 0; index < resultsByTransactionLength; index++) resultsByTransactionList[index] = readAddPartitionsToTxnResponseAddPartitionsToTxnResult(reader, version);
       index = -1;
+      resultsByTransaction = resultsByTransactionList;
     }
-    const resultsByTopicV3AndBelow: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult>[] = [];
+    let resultsByTopicV3AndBelow: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult>[] = [];
     if (version <= 3) {
       field = 'resultsByTopicV3AndBelow';
       const resultsByTopicV3AndBelowLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-      for (index = 0; index < resultsByTopicV3AndBelowLength; index++) resultsByTopicV3AndBelow.push(readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version));
+      const resultsByTopicV3AndBelowList: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult>[] = new Array(resultsByTopicV3AndBelowLength);
+      for (index = 0; index < resultsByTopicV3AndBelowLength; index++) resultsByTopicV3AndBelowList[index] = readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version);
       index = -1;
+      resultsByTopicV3AndBelow = resultsByTopicV3AndBelowList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -380,9 +388,9 @@ function readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader: Rea
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'resultsByPartition';
-    const resultsByPartition: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult>[] = [];
     const resultsByPartitionLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < resultsByPartitionLength; index++) resultsByPartition.push(readAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(reader, version));
+    const resultsByPartition: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult>[] = new Array(resultsByPartitionLength);
+    for (index = 0; index < resultsByPartitionLength; index++) resultsByPartition[index] = readAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -399,9 +407,9 @@ function readAddPartitionsToTxnResponseAddPartitionsToTxnResult(reader: Reader, 
     field = 'transactionalId';
     const transactionalId = reader.readCompactString();
     field = 'topicResults';
-    const topicResults: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult>[] = [];
     const topicResultsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicResultsLength; index++) topicResults.push(readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version));
+    const topicResults: Decoded<AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult>[] = new Array(topicResultsLength);
+    for (index = 0; index < topicResultsLength; index++) topicResults[index] = readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

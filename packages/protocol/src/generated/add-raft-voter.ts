@@ -61,9 +61,9 @@ function readAddRaftVoterRequest(reader: Reader, version: number): Decoded<AddRa
     field = 'voterDirectoryId';
     const voterDirectoryId = reader.readUuid();
     field = 'listeners';
-    const listeners: Decoded<AddRaftVoterRequestListener>[] = [];
     const listenersLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < listenersLength; index++) listeners.push(readAddRaftVoterRequestListener(reader, version));
+    const listeners: Decoded<AddRaftVoterRequestListener>[] = new Array(listenersLength);
+    for (index = 0; index < listenersLength; index++) listeners[index] = readAddRaftVoterRequestListener(reader, version);
     index = -1;
     let ackWhenCommitted: boolean = true;
     if (version === 1) {

@@ -64,9 +64,9 @@ function readAlterClientQuotasRequest(reader: Reader, version: number): Decoded<
   let index = -1;
   try {
     field = 'entries';
-    const entries: Decoded<AlterClientQuotasRequestEntryData>[] = [];
     const entriesLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < entriesLength; index++) entries.push(readAlterClientQuotasRequestEntryData(reader, version));
+    const entries: Decoded<AlterClientQuotasRequestEntryData>[] = new Array(entriesLength);
+    for (index = 0; index < entriesLength; index++) entries[index] = readAlterClientQuotasRequestEntryData(reader, version);
     index = -1;
     field = 'validateOnly';
     const validateOnly = reader.readBoolean();
@@ -84,14 +84,14 @@ function readAlterClientQuotasRequestEntryData(reader: Reader, version: number):
   let index = -1;
   try {
     field = 'entity';
-    const entity: Decoded<AlterClientQuotasRequestEntityData>[] = [];
     const entityLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < entityLength; index++) entity.push(readAlterClientQuotasRequestEntityData(reader, version));
+    const entity: Decoded<AlterClientQuotasRequestEntityData>[] = new Array(entityLength);
+    for (index = 0; index < entityLength; index++) entity[index] = readAlterClientQuotasRequestEntityData(reader, version);
     index = -1;
     field = 'ops';
-    const ops: Decoded<AlterClientQuotasRequestOpData>[] = [];
     const opsLength = flexible ? reader.readCompactArrayLength(11) : reader.readArrayLength(11);
-    for (index = 0; index < opsLength; index++) ops.push(readAlterClientQuotasRequestOpData(reader, version));
+    const ops: Decoded<AlterClientQuotasRequestOpData>[] = new Array(opsLength);
+    for (index = 0; index < opsLength; index++) ops[index] = readAlterClientQuotasRequestOpData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -289,9 +289,9 @@ function readAlterClientQuotasResponse(reader: Reader, version: number): Decoded
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'entries';
-    const entries: Decoded<AlterClientQuotasResponseEntryData>[] = [];
     const entriesLength = flexible ? reader.readCompactArrayLength(5) : reader.readArrayLength(5);
-    for (index = 0; index < entriesLength; index++) entries.push(readAlterClientQuotasResponseEntryData(reader, version));
+    const entries: Decoded<AlterClientQuotasResponseEntryData>[] = new Array(entriesLength);
+    for (index = 0; index < entriesLength; index++) entries[index] = readAlterClientQuotasResponseEntryData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -311,9 +311,9 @@ function readAlterClientQuotasResponseEntryData(reader: Reader, version: number)
     field = 'errorMessage';
     const errorMessage = flexible ? reader.readCompactNullableString() : reader.readNullableString();
     field = 'entity';
-    const entity: Decoded<AlterClientQuotasResponseEntityData>[] = [];
     const entityLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < entityLength; index++) entity.push(readAlterClientQuotasResponseEntityData(reader, version));
+    const entity: Decoded<AlterClientQuotasResponseEntityData>[] = new Array(entityLength);
+    for (index = 0; index < entityLength; index++) entity[index] = readAlterClientQuotasResponseEntityData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -55,9 +55,9 @@ function readAlterConfigsRequest(reader: Reader, version: number): Decoded<Alter
   let index = -1;
   try {
     field = 'resources';
-    const resources: Decoded<AlterConfigsRequestAlterConfigsResource>[] = [];
     const resourcesLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < resourcesLength; index++) resources.push(readAlterConfigsRequestAlterConfigsResource(reader, version));
+    const resources: Decoded<AlterConfigsRequestAlterConfigsResource>[] = new Array(resourcesLength);
+    for (index = 0; index < resourcesLength; index++) resources[index] = readAlterConfigsRequestAlterConfigsResource(reader, version);
     index = -1;
     field = 'validateOnly';
     const validateOnly = reader.readBoolean();
@@ -79,9 +79,9 @@ function readAlterConfigsRequestAlterConfigsResource(reader: Reader, version: nu
     field = 'resourceName';
     const resourceName = flexible ? reader.readCompactString() : reader.readString();
     field = 'configs';
-    const configs: Decoded<AlterConfigsRequestAlterableConfig>[] = [];
     const configsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < configsLength; index++) configs.push(readAlterConfigsRequestAlterableConfig(reader, version));
+    const configs: Decoded<AlterConfigsRequestAlterableConfig>[] = new Array(configsLength);
+    for (index = 0; index < configsLength; index++) configs[index] = readAlterConfigsRequestAlterableConfig(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -228,9 +228,9 @@ function readAlterConfigsResponse(reader: Reader, version: number): Decoded<Alte
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'responses';
-    const responses: Decoded<AlterConfigsResponseAlterConfigsResourceResponse>[] = [];
     const responsesLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < responsesLength; index++) responses.push(readAlterConfigsResponseAlterConfigsResourceResponse(reader, version));
+    const responses: Decoded<AlterConfigsResponseAlterConfigsResourceResponse>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readAlterConfigsResponseAlterConfigsResourceResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -61,9 +61,9 @@ function readAlterPartitionReassignmentsRequest(reader: Reader, version: number)
       allowReplicationFactorChange = reader.readBoolean();
     }
     field = 'topics';
-    const topics: Decoded<AlterPartitionReassignmentsRequestReassignableTopic>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readAlterPartitionReassignmentsRequestReassignableTopic(reader, version));
+    const topics: Decoded<AlterPartitionReassignmentsRequestReassignableTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readAlterPartitionReassignmentsRequestReassignableTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -80,9 +80,9 @@ function readAlterPartitionReassignmentsRequestReassignableTopic(reader: Reader,
     field = 'name';
     const name = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<AlterPartitionReassignmentsRequestReassignablePartition>[] = [];
     const partitionsLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readAlterPartitionReassignmentsRequestReassignablePartition(reader, version));
+    const partitions: Decoded<AlterPartitionReassignmentsRequestReassignablePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readAlterPartitionReassignmentsRequestReassignablePartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -101,8 +101,8 @@ function readAlterPartitionReassignmentsRequestReassignablePartition(reader: Rea
     field = 'replicas';
     let replicas: number[] | null;
     const replicasLength = reader.readCompactNullableArrayLength(4);
-    const replicasList: number[] = [];
-    for (index = 0; index < replicasLength; index++) replicasList.push(reader.readInt32());
+    const replicasList: number[] = new Array(Math.max(0, replicasLength));
+    for (index = 0; index < replicasLength; index++) replicasList[index] = reader.readInt32();
     index = -1;
     replicas = replicasLength < 0 ? null : replicasList;
     field = 'unknownTags';
@@ -261,9 +261,9 @@ function readAlterPartitionReassignmentsResponse(reader: Reader, version: number
     field = 'errorMessage';
     const errorMessage = reader.readCompactNullableString();
     field = 'responses';
-    const responses: Decoded<AlterPartitionReassignmentsResponseReassignableTopicResponse>[] = [];
     const responsesLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < responsesLength; index++) responses.push(readAlterPartitionReassignmentsResponseReassignableTopicResponse(reader, version));
+    const responses: Decoded<AlterPartitionReassignmentsResponseReassignableTopicResponse>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readAlterPartitionReassignmentsResponseReassignableTopicResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -280,9 +280,9 @@ function readAlterPartitionReassignmentsResponseReassignableTopicResponse(reader
     field = 'name';
     const name = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<AlterPartitionReassignmentsResponseReassignablePartitionResponse>[] = [];
     const partitionsLength = reader.readCompactArrayLength(8);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readAlterPartitionReassignmentsResponseReassignablePartitionResponse(reader, version));
+    const partitions: Decoded<AlterPartitionReassignmentsResponseReassignablePartitionResponse>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readAlterPartitionReassignmentsResponseReassignablePartitionResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

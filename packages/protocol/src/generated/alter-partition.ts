@@ -75,9 +75,9 @@ function readAlterPartitionRequest(reader: Reader, version: number): Decoded<Alt
     field = 'brokerEpoch';
     const brokerEpoch = reader.readInt64();
     field = 'topics';
-    const topics: Decoded<AlterPartitionRequestTopicData>[] = [];
     const topicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicsLength; index++) topics.push(readAlterPartitionRequestTopicData(reader, version));
+    const topics: Decoded<AlterPartitionRequestTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readAlterPartitionRequestTopicData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -94,9 +94,9 @@ function readAlterPartitionRequestTopicData(reader: Reader, version: number): De
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<AlterPartitionRequestPartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(15);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readAlterPartitionRequestPartitionData(reader, version));
+    const partitions: Decoded<AlterPartitionRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readAlterPartitionRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -114,19 +114,23 @@ function readAlterPartitionRequestPartitionData(reader: Reader, version: number)
     const partitionIndex = reader.readInt32();
     field = 'leaderEpoch';
     const leaderEpoch = reader.readInt32();
-    const newIsr: number[] = [];
+    let newIsr: number[] = [];
     if (version === 2) {
       field = 'newIsr';
       const newIsrLength = reader.readCompactArrayLength(4);
-      for (index = 0; index < newIsrLength; index++) newIsr.push(reader.readInt32());
+      const newIsrList: number[] = new Array(newIsrLength);
+      for (index = 0; index < newIsrLength; index++) newIsrList[index] = reader.readInt32();
       index = -1;
+      newIsr = newIsrList;
     }
-    const newIsrWithEpochs: Decoded<AlterPartitionRequestBrokerState>[] = [];
+    let newIsrWithEpochs: Decoded<AlterPartitionRequestBrokerState>[] = [];
     if (version === 3) {
       field = 'newIsrWithEpochs';
       const newIsrWithEpochsLength = reader.readCompactArrayLength(13);
-      for (index = 0; index < newIsrWithEpochsLength; index++) newIsrWithEpochs.push(readAlterPartitionRequestBrokerState(reader, version));
+      const newIsrWithEpochsList: Decoded<AlterPartitionRequestBrokerState>[] = new Array(newIsrWithEpochsLength);
+      for (index = 0; index < newIsrWithEpochsLength; index++) newIsrWithEpochsList[index] = readAlterPartitionRequestBrokerState(reader, version);
       index = -1;
+      newIsrWithEpochs = newIsrWithEpochsList;
     }
     field = 'leaderRecoveryState';
     const leaderRecoveryState = reader.readInt8();
@@ -335,9 +339,9 @@ function readAlterPartitionResponse(reader: Reader, version: number): Decoded<Al
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'topics';
-    const topics: Decoded<AlterPartitionResponseTopicData>[] = [];
     const topicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicsLength; index++) topics.push(readAlterPartitionResponseTopicData(reader, version));
+    const topics: Decoded<AlterPartitionResponseTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readAlterPartitionResponseTopicData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -354,9 +358,9 @@ function readAlterPartitionResponseTopicData(reader: Reader, version: number): D
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<AlterPartitionResponsePartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(21);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readAlterPartitionResponsePartitionData(reader, version));
+    const partitions: Decoded<AlterPartitionResponsePartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readAlterPartitionResponsePartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -379,9 +383,9 @@ function readAlterPartitionResponsePartitionData(reader: Reader, _version: numbe
     field = 'leaderEpoch';
     const leaderEpoch = reader.readInt32();
     field = 'isr';
-    const isr: number[] = [];
     const isrLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < isrLength; index++) isr.push(reader.readInt32());
+    const isr: number[] = new Array(isrLength);
+    for (index = 0; index < isrLength; index++) isr[index] = reader.readInt32();
     index = -1;
     field = 'leaderRecoveryState';
     const leaderRecoveryState = reader.readInt8();

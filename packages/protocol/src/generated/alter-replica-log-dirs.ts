@@ -51,9 +51,9 @@ function readAlterReplicaLogDirsRequest(reader: Reader, version: number): Decode
   let index = -1;
   try {
     field = 'dirs';
-    const dirs: Decoded<AlterReplicaLogDirsRequestAlterReplicaLogDir>[] = [];
     const dirsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < dirsLength; index++) dirs.push(readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader, version));
+    const dirs: Decoded<AlterReplicaLogDirsRequestAlterReplicaLogDir>[] = new Array(dirsLength);
+    for (index = 0; index < dirsLength; index++) dirs[index] = readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -71,9 +71,9 @@ function readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader: Reader, versio
     field = 'path';
     const path = flexible ? reader.readCompactString() : reader.readString();
     field = 'topics';
-    const topics: Decoded<AlterReplicaLogDirsRequestAlterReplicaLogDirTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(reader, version));
+    const topics: Decoded<AlterReplicaLogDirsRequestAlterReplicaLogDirTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -91,9 +91,9 @@ function readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(reader: Reader, v
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -230,9 +230,9 @@ function readAlterReplicaLogDirsResponse(reader: Reader, version: number): Decod
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'results';
-    const results: Decoded<AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult>[] = [];
     const resultsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < resultsLength; index++) results.push(readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(reader, version));
+    const results: Decoded<AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -250,9 +250,9 @@ function readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(reader: Re
     field = 'topicName';
     const topicName = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(reader, version));
+    const partitions: Decoded<AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

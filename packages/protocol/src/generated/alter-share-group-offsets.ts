@@ -54,9 +54,9 @@ function readAlterShareGroupOffsetsRequest(reader: Reader, version: number): Dec
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<AlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestTopic>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readAlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestTopic(reader, version));
+    const topics: Decoded<AlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readAlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -73,9 +73,9 @@ function readAlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestTopic(rea
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<AlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestPartition>[] = [];
     const partitionsLength = reader.readCompactArrayLength(13);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readAlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestPartition(reader, version));
+    const partitions: Decoded<AlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readAlterShareGroupOffsetsRequestAlterShareGroupOffsetsRequestPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -225,9 +225,9 @@ function readAlterShareGroupOffsetsResponse(reader: Reader, version: number): De
     field = 'errorMessage';
     const errorMessage = reader.readCompactNullableString();
     field = 'responses';
-    const responses: Decoded<AlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponseTopic>[] = [];
     const responsesLength = reader.readCompactArrayLength(19);
-    for (index = 0; index < responsesLength; index++) responses.push(readAlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponseTopic(reader, version));
+    const responses: Decoded<AlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponseTopic>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readAlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponseTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -246,9 +246,9 @@ function readAlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponseTopic(r
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<AlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponsePartition>[] = [];
     const partitionsLength = reader.readCompactArrayLength(8);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readAlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponsePartition(reader, version));
+    const partitions: Decoded<AlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponsePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readAlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponsePartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -58,14 +58,14 @@ function readAlterUserScramCredentialsRequest(reader: Reader, version: number): 
   let index = -1;
   try {
     field = 'deletions';
-    const deletions: Decoded<AlterUserScramCredentialsRequestScramCredentialDeletion>[] = [];
     const deletionsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < deletionsLength; index++) deletions.push(readAlterUserScramCredentialsRequestScramCredentialDeletion(reader, version));
+    const deletions: Decoded<AlterUserScramCredentialsRequestScramCredentialDeletion>[] = new Array(deletionsLength);
+    for (index = 0; index < deletionsLength; index++) deletions[index] = readAlterUserScramCredentialsRequestScramCredentialDeletion(reader, version);
     index = -1;
     field = 'upsertions';
-    const upsertions: Decoded<AlterUserScramCredentialsRequestScramCredentialUpsertion>[] = [];
     const upsertionsLength = reader.readCompactArrayLength(9);
-    for (index = 0; index < upsertionsLength; index++) upsertions.push(readAlterUserScramCredentialsRequestScramCredentialUpsertion(reader, version));
+    const upsertions: Decoded<AlterUserScramCredentialsRequestScramCredentialUpsertion>[] = new Array(upsertionsLength);
+    for (index = 0; index < upsertionsLength; index++) upsertions[index] = readAlterUserScramCredentialsRequestScramCredentialUpsertion(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -225,9 +225,9 @@ function readAlterUserScramCredentialsResponse(reader: Reader, version: number):
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'results';
-    const results: Decoded<AlterUserScramCredentialsResponseAlterUserScramCredentialsResult>[] = [];
     const resultsLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < resultsLength; index++) results.push(readAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(reader, version));
+    const results: Decoded<AlterUserScramCredentialsResponseAlterUserScramCredentialsResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

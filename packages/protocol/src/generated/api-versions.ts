@@ -173,9 +173,9 @@ function readApiVersionsResponse(reader: Reader, version: number): Decoded<ApiVe
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'apiKeys';
-    const apiKeys: Decoded<ApiVersionsResponseApiVersion>[] = [];
     const apiKeysLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < apiKeysLength; index++) apiKeys.push(readApiVersionsResponseApiVersion(reader, version));
+    const apiKeys: Decoded<ApiVersionsResponseApiVersion>[] = new Array(apiKeysLength);
+    for (index = 0; index < apiKeysLength; index++) apiKeys[index] = readApiVersionsResponseApiVersion(reader, version);
     index = -1;
     let throttleTimeMs: number = 0;
     if (version >= 1) {
@@ -198,8 +198,10 @@ function readApiVersionsResponse(reader: Reader, version: number): Decoded<ApiVe
             field = 'supportedFeatures';
             supportedFeatures = [];
             const supportedFeaturesLength = reader.readCompactArrayLength(6);
-            for (index = 0; index < supportedFeaturesLength; index++) supportedFeatures.push(readApiVersionsResponseSupportedFeatureKey(reader, version));
+            const supportedFeaturesList: Decoded<ApiVersionsResponseSupportedFeatureKey>[] = new Array(supportedFeaturesLength);
+            for (index = 0; index < supportedFeaturesLength; index++) supportedFeaturesList[index] = readApiVersionsResponseSupportedFeatureKey(reader, version);
             index = -1;
+            supportedFeatures = supportedFeaturesList;
             reader.endTag(tag, end);
             break;
           }
@@ -213,8 +215,10 @@ function readApiVersionsResponse(reader: Reader, version: number): Decoded<ApiVe
             field = 'finalizedFeatures';
             finalizedFeatures = [];
             const finalizedFeaturesLength = reader.readCompactArrayLength(6);
-            for (index = 0; index < finalizedFeaturesLength; index++) finalizedFeatures.push(readApiVersionsResponseFinalizedFeatureKey(reader, version));
+            const finalizedFeaturesList: Decoded<ApiVersionsResponseFinalizedFeatureKey>[] = new Array(finalizedFeaturesLength);
+            for (index = 0; index < finalizedFeaturesLength; index++) finalizedFeaturesList[index] = readApiVersionsResponseFinalizedFeatureKey(reader, version);
             index = -1;
+            finalizedFeatures = finalizedFeaturesList;
             reader.endTag(tag, end);
             break;
           }

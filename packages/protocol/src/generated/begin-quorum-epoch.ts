@@ -80,16 +80,18 @@ function readBeginQuorumEpochRequest(reader: Reader, version: number): Decoded<B
       voterId = reader.readInt32();
     }
     field = 'topics';
-    const topics: Decoded<BeginQuorumEpochRequestTopicData>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readBeginQuorumEpochRequestTopicData(reader, version));
+    const topics: Decoded<BeginQuorumEpochRequestTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readBeginQuorumEpochRequestTopicData(reader, version);
     index = -1;
-    const leaderEndpoints: Decoded<BeginQuorumEpochRequestLeaderEndpoint>[] = [];
+    let leaderEndpoints: Decoded<BeginQuorumEpochRequestLeaderEndpoint>[] = [];
     if (version === 1) {
       field = 'leaderEndpoints';
       const leaderEndpointsLength = reader.readCompactArrayLength(5);
-      for (index = 0; index < leaderEndpointsLength; index++) leaderEndpoints.push(readBeginQuorumEpochRequestLeaderEndpoint(reader, version));
+      const leaderEndpointsList: Decoded<BeginQuorumEpochRequestLeaderEndpoint>[] = new Array(leaderEndpointsLength);
+      for (index = 0; index < leaderEndpointsLength; index++) leaderEndpointsList[index] = readBeginQuorumEpochRequestLeaderEndpoint(reader, version);
       index = -1;
+      leaderEndpoints = leaderEndpointsList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -124,9 +126,9 @@ function readBeginQuorumEpochRequestTopicData(reader: Reader, version: number): 
     field = 'topicName';
     const topicName = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<BeginQuorumEpochRequestPartitionData>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(12) : reader.readArrayLength(12);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readBeginQuorumEpochRequestPartitionData(reader, version));
+    const partitions: Decoded<BeginQuorumEpochRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readBeginQuorumEpochRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -343,9 +345,9 @@ function readBeginQuorumEpochResponse(reader: Reader, version: number): Decoded<
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'topics';
-    const topics: Decoded<BeginQuorumEpochResponseTopicData>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readBeginQuorumEpochResponseTopicData(reader, version));
+    const topics: Decoded<BeginQuorumEpochResponseTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readBeginQuorumEpochResponseTopicData(reader, version);
     index = -1;
     let nodeEndpoints: Decoded<BeginQuorumEpochResponseNodeEndpoint>[] = [];
     let unknownTags: UnknownTag[] | undefined;
@@ -360,8 +362,10 @@ function readBeginQuorumEpochResponse(reader: Reader, version: number): Decoded<
             field = 'nodeEndpoints';
             nodeEndpoints = [];
             const nodeEndpointsLength = reader.readCompactArrayLength(8);
-            for (index = 0; index < nodeEndpointsLength; index++) nodeEndpoints.push(readBeginQuorumEpochResponseNodeEndpoint(reader, version));
+            const nodeEndpointsList: Decoded<BeginQuorumEpochResponseNodeEndpoint>[] = new Array(nodeEndpointsLength);
+            for (index = 0; index < nodeEndpointsLength; index++) nodeEndpointsList[index] = readBeginQuorumEpochResponseNodeEndpoint(reader, version);
             index = -1;
+            nodeEndpoints = nodeEndpointsList;
             reader.endTag(tag, end);
             break;
           }
@@ -401,9 +405,9 @@ function readBeginQuorumEpochResponseTopicData(reader: Reader, version: number):
     field = 'topicName';
     const topicName = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<BeginQuorumEpochResponsePartitionData>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(14) : reader.readArrayLength(14);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readBeginQuorumEpochResponsePartitionData(reader, version));
+    const partitions: Decoded<BeginQuorumEpochResponsePartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readBeginQuorumEpochResponsePartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

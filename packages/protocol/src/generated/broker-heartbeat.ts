@@ -67,8 +67,10 @@ function readBrokerHeartbeatRequest(reader: Reader, version: number): Decoded<Br
           field = 'offlineLogDirs';
           offlineLogDirs = [];
           const offlineLogDirsLength = reader.readCompactArrayLength(16);
-          for (index = 0; index < offlineLogDirsLength; index++) offlineLogDirs.push(reader.readUuid());
+          const offlineLogDirsList: string[] = new Array(offlineLogDirsLength);
+          for (index = 0; index < offlineLogDirsLength; index++) offlineLogDirsList[index] = reader.readUuid();
           index = -1;
+          offlineLogDirs = offlineLogDirsList;
           reader.endTag(tag, end);
           break;
         }
@@ -76,8 +78,8 @@ function readBrokerHeartbeatRequest(reader: Reader, version: number): Decoded<Br
           if (!(version === 2)) reader.refuseTag(tag, version);
           field = 'cordonedLogDirs';
           const cordonedLogDirsLength = reader.readCompactNullableArrayLength(16);
-          const cordonedLogDirsList: string[] = [];
-          for (index = 0; index < cordonedLogDirsLength; index++) cordonedLogDirsList.push(reader.readUuid());
+          const cordonedLogDirsList: string[] = new Array(Math.max(0, cordonedLogDirsLength));
+          for (index = 0; index < cordonedLogDirsLength; index++) cordonedLogDirsList[index] = reader.readUuid();
           index = -1;
           cordonedLogDirs = cordonedLogDirsLength < 0 ? null : cordonedLogDirsList;
           reader.endTag(tag, end);

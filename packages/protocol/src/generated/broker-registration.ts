@@ -78,14 +78,14 @@ function readBrokerRegistrationRequest(reader: Reader, version: number): Decoded
     field = 'incarnationId';
     const incarnationId = reader.readUuid();
     field = 'listeners';
-    const listeners: Decoded<BrokerRegistrationRequestListener>[] = [];
     const listenersLength = reader.readCompactArrayLength(7);
-    for (index = 0; index < listenersLength; index++) listeners.push(readBrokerRegistrationRequestListener(reader, version));
+    const listeners: Decoded<BrokerRegistrationRequestListener>[] = new Array(listenersLength);
+    for (index = 0; index < listenersLength; index++) listeners[index] = readBrokerRegistrationRequestListener(reader, version);
     index = -1;
     field = 'features';
-    const features: Decoded<BrokerRegistrationRequestFeature>[] = [];
     const featuresLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < featuresLength; index++) features.push(readBrokerRegistrationRequestFeature(reader, version));
+    const features: Decoded<BrokerRegistrationRequestFeature>[] = new Array(featuresLength);
+    for (index = 0; index < featuresLength; index++) features[index] = readBrokerRegistrationRequestFeature(reader, version);
     index = -1;
     field = 'rack';
     const rack = reader.readCompactNullableString();
@@ -94,12 +94,14 @@ function readBrokerRegistrationRequest(reader: Reader, version: number): Decoded
       field = 'isMigratingZkBroker';
       isMigratingZkBroker = reader.readBoolean();
     }
-    const logDirs: string[] = [];
+    let logDirs: string[] = [];
     if (version >= 2) {
       field = 'logDirs';
       const logDirsLength = reader.readCompactArrayLength(16);
-      for (index = 0; index < logDirsLength; index++) logDirs.push(reader.readUuid());
+      const logDirsList: string[] = new Array(logDirsLength);
+      for (index = 0; index < logDirsLength; index++) logDirsList[index] = reader.readUuid();
       index = -1;
+      logDirs = logDirsList;
     }
     let previousBrokerEpoch: number = -1;
     if (version >= 3) {

@@ -34,9 +34,9 @@ function readConsumerGroupDescribeRequest(reader: Reader, _version: number): Dec
   let index = -1;
   try {
     field = 'groupIds';
-    const groupIds: string[] = [];
     const groupIdsLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < groupIdsLength; index++) groupIds.push(reader.readCompactString());
+    const groupIds: string[] = new Array(groupIdsLength);
+    for (index = 0; index < groupIdsLength; index++) groupIds[index] = reader.readCompactString();
     index = -1;
     field = 'includeAuthorizedOperations';
     const includeAuthorizedOperations = reader.readBoolean();
@@ -170,9 +170,9 @@ function readConsumerGroupDescribeResponse(reader: Reader, version: number): Dec
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'groups';
-    const groups: Decoded<ConsumerGroupDescribeResponseDescribedGroup>[] = [];
     const groupsLength = reader.readCompactArrayLength(20);
-    for (index = 0; index < groupsLength; index++) groups.push(readConsumerGroupDescribeResponseDescribedGroup(reader, version));
+    const groups: Decoded<ConsumerGroupDescribeResponseDescribedGroup>[] = new Array(groupsLength);
+    for (index = 0; index < groupsLength; index++) groups[index] = readConsumerGroupDescribeResponseDescribedGroup(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -187,9 +187,9 @@ function readConsumerGroupDescribeResponseAssignment(reader: Reader, version: nu
   let index = -1;
   try {
     field = 'topicPartitions';
-    const topicPartitions: Decoded<ConsumerGroupDescribeResponseTopicPartitions>[] = [];
     const topicPartitionsLength = reader.readCompactArrayLength(19);
-    for (index = 0; index < topicPartitionsLength; index++) topicPartitions.push(readConsumerGroupDescribeResponseTopicPartitions(reader, version));
+    const topicPartitions: Decoded<ConsumerGroupDescribeResponseTopicPartitions>[] = new Array(topicPartitionsLength);
+    for (index = 0; index < topicPartitionsLength; index++) topicPartitions[index] = readConsumerGroupDescribeResponseTopicPartitions(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -208,9 +208,9 @@ function readConsumerGroupDescribeResponseTopicPartitions(reader: Reader, _versi
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -239,9 +239,9 @@ function readConsumerGroupDescribeResponseDescribedGroup(reader: Reader, version
     field = 'assignorName';
     const assignorName = reader.readCompactString();
     field = 'members';
-    const members: Decoded<ConsumerGroupDescribeResponseMember>[] = [];
     const membersLength = reader.readCompactArrayLength(16);
-    for (index = 0; index < membersLength; index++) members.push(readConsumerGroupDescribeResponseMember(reader, version));
+    const members: Decoded<ConsumerGroupDescribeResponseMember>[] = new Array(membersLength);
+    for (index = 0; index < membersLength; index++) members[index] = readConsumerGroupDescribeResponseMember(reader, version);
     index = -1;
     field = 'authorizedOperations';
     const authorizedOperations = reader.readInt32();
@@ -270,9 +270,9 @@ function readConsumerGroupDescribeResponseMember(reader: Reader, version: number
     field = 'clientHost';
     const clientHost = reader.readCompactString();
     field = 'subscribedTopicNames';
-    const subscribedTopicNames: string[] = [];
     const subscribedTopicNamesLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNames.push(reader.readCompactString());
+    const subscribedTopicNames: string[] = new Array(subscribedTopicNamesLength);
+    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNames[index] = reader.readCompactString();
     index = -1;
     field = 'subscribedTopicRegex';
     const subscribedTopicRegex = reader.readCompactNullableString();

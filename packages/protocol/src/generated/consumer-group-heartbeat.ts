@@ -73,8 +73,8 @@ function readConsumerGroupHeartbeatRequest(reader: Reader, version: number): Dec
     field = 'subscribedTopicNames';
     let subscribedTopicNames: string[] | null;
     const subscribedTopicNamesLength = reader.readCompactNullableArrayLength(1);
-    const subscribedTopicNamesList: string[] = [];
-    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNamesList.push(reader.readCompactString());
+    const subscribedTopicNamesList: string[] = new Array(Math.max(0, subscribedTopicNamesLength));
+    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNamesList[index] = reader.readCompactString();
     index = -1;
     subscribedTopicNames = subscribedTopicNamesLength < 0 ? null : subscribedTopicNamesList;
     let subscribedTopicRegex: string | null = null;
@@ -87,8 +87,8 @@ function readConsumerGroupHeartbeatRequest(reader: Reader, version: number): Dec
     field = 'topicPartitions';
     let topicPartitions: Decoded<ConsumerGroupHeartbeatRequestTopicPartitions>[] | null;
     const topicPartitionsLength = reader.readCompactNullableArrayLength(18);
-    const topicPartitionsList: Decoded<ConsumerGroupHeartbeatRequestTopicPartitions>[] = [];
-    for (index = 0; index < topicPartitionsLength; index++) topicPartitionsList.push(readConsumerGroupHeartbeatRequestTopicPartitions(reader, version));
+    const topicPartitionsList: Decoded<ConsumerGroupHeartbeatRequestTopicPartitions>[] = new Array(Math.max(0, topicPartitionsLength));
+    for (index = 0; index < topicPartitionsLength; index++) topicPartitionsList[index] = readConsumerGroupHeartbeatRequestTopicPartitions(reader, version);
     index = -1;
     topicPartitions = topicPartitionsLength < 0 ? null : topicPartitionsList;
     field = 'unknownTags';
@@ -106,9 +106,9 @@ function readConsumerGroupHeartbeatRequestTopicPartitions(reader: Reader, _versi
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -290,9 +290,9 @@ function readConsumerGroupHeartbeatResponseTopicPartitions(reader: Reader, _vers
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -307,9 +307,9 @@ function readConsumerGroupHeartbeatResponseAssignment(reader: Reader, version: n
   let index = -1;
   try {
     field = 'topicPartitions';
-    const topicPartitions: Decoded<ConsumerGroupHeartbeatResponseTopicPartitions>[] = [];
     const topicPartitionsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicPartitionsLength; index++) topicPartitions.push(readConsumerGroupHeartbeatResponseTopicPartitions(reader, version));
+    const topicPartitions: Decoded<ConsumerGroupHeartbeatResponseTopicPartitions>[] = new Array(topicPartitionsLength);
+    for (index = 0; index < topicPartitionsLength; index++) topicPartitions[index] = readConsumerGroupHeartbeatResponseTopicPartitions(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

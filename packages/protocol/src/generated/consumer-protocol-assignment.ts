@@ -38,9 +38,9 @@ function readConsumerProtocolAssignment(reader: Reader, version: number): Decode
   let index = -1;
   try {
     field = 'assignedPartitions';
-    const assignedPartitions: Decoded<ConsumerProtocolAssignmentTopicPartition>[] = [];
     const assignedPartitionsLength = reader.readArrayLength(6);
-    for (index = 0; index < assignedPartitionsLength; index++) assignedPartitions.push(readConsumerProtocolAssignmentTopicPartition(reader, version));
+    const assignedPartitions: Decoded<ConsumerProtocolAssignmentTopicPartition>[] = new Array(assignedPartitionsLength);
+    for (index = 0; index < assignedPartitionsLength; index++) assignedPartitions[index] = readConsumerProtocolAssignmentTopicPartition(reader, version);
     index = -1;
     field = 'userData';
     const userData = reader.readNullableBytes();
@@ -57,9 +57,9 @@ function readConsumerProtocolAssignmentTopicPartition(reader: Reader, _version: 
     field = 'topic';
     const topic = reader.readString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     return { topic, partitions };
   } catch (error) {

@@ -44,18 +44,20 @@ function readConsumerProtocolSubscription(reader: Reader, version: number): Deco
   let index = -1;
   try {
     field = 'topics';
-    const topics: string[] = [];
     const topicsLength = reader.readArrayLength(2);
-    for (index = 0; index < topicsLength; index++) topics.push(reader.readString());
+    const topics: string[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = reader.readString();
     index = -1;
     field = 'userData';
     const userData = reader.readNullableBytes();
-    const ownedPartitions: Decoded<ConsumerProtocolSubscriptionTopicPartition>[] = [];
+    let ownedPartitions: Decoded<ConsumerProtocolSubscriptionTopicPartition>[] = [];
     if (version >= 1) {
       field = 'ownedPartitions';
       const ownedPartitionsLength = reader.readArrayLength(6);
-      for (index = 0; index < ownedPartitionsLength; index++) ownedPartitions.push(readConsumerProtocolSubscriptionTopicPartition(reader, version));
+      const ownedPartitionsList: Decoded<ConsumerProtocolSubscriptionTopicPartition>[] = new Array(ownedPartitionsLength);
+      for (index = 0; index < ownedPartitionsLength; index++) ownedPartitionsList[index] = readConsumerProtocolSubscriptionTopicPartition(reader, version);
       index = -1;
+      ownedPartitions = ownedPartitionsList;
     }
     let generationId: number = -1;
     if (version >= 2) {
@@ -80,9 +82,9 @@ function readConsumerProtocolSubscriptionTopicPartition(reader: Reader, _version
     field = 'topic';
     const topic = reader.readString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     return { topic, partitions };
   } catch (error) {

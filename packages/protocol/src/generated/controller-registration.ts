@@ -70,14 +70,14 @@ function readControllerRegistrationRequest(reader: Reader, version: number): Dec
     field = 'zkMigrationReady';
     const zkMigrationReady = reader.readBoolean();
     field = 'listeners';
-    const listeners: Decoded<ControllerRegistrationRequestListener>[] = [];
     const listenersLength = reader.readCompactArrayLength(7);
-    for (index = 0; index < listenersLength; index++) listeners.push(readControllerRegistrationRequestListener(reader, version));
+    const listeners: Decoded<ControllerRegistrationRequestListener>[] = new Array(listenersLength);
+    for (index = 0; index < listenersLength; index++) listeners[index] = readControllerRegistrationRequestListener(reader, version);
     index = -1;
     field = 'features';
-    const features: Decoded<ControllerRegistrationRequestFeature>[] = [];
     const featuresLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < featuresLength; index++) features.push(readControllerRegistrationRequestFeature(reader, version));
+    const features: Decoded<ControllerRegistrationRequestFeature>[] = new Array(featuresLength);
+    for (index = 0; index < featuresLength; index++) features[index] = readControllerRegistrationRequestFeature(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

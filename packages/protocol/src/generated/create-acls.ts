@@ -52,9 +52,9 @@ function readCreateAclsRequest(reader: Reader, version: number): Decoded<CreateA
   let index = -1;
   try {
     field = 'creations';
-    const creations: Decoded<CreateAclsRequestAclCreation>[] = [];
     const creationsLength = flexible ? reader.readCompactArrayLength(8) : reader.readArrayLength(8);
-    for (index = 0; index < creationsLength; index++) creations.push(readCreateAclsRequestAclCreation(reader, version));
+    const creations: Decoded<CreateAclsRequestAclCreation>[] = new Array(creationsLength);
+    for (index = 0; index < creationsLength; index++) creations[index] = readCreateAclsRequestAclCreation(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -189,9 +189,9 @@ function readCreateAclsResponse(reader: Reader, version: number): Decoded<Create
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'results';
-    const results: Decoded<CreateAclsResponseAclCreationResult>[] = [];
     const resultsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < resultsLength; index++) results.push(readCreateAclsResponseAclCreationResult(reader, version));
+    const results: Decoded<CreateAclsResponseAclCreationResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readCreateAclsResponseAclCreationResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -58,9 +58,9 @@ function readCreateDelegationTokenRequest(reader: Reader, version: number): Deco
       ownerPrincipalName = reader.readCompactNullableString();
     }
     field = 'renewers';
-    const renewers: Decoded<CreateDelegationTokenRequestCreatableRenewers>[] = [];
     const renewersLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < renewersLength; index++) renewers.push(readCreateDelegationTokenRequestCreatableRenewers(reader, version));
+    const renewers: Decoded<CreateDelegationTokenRequestCreatableRenewers>[] = new Array(renewersLength);
+    for (index = 0; index < renewersLength; index++) renewers[index] = readCreateDelegationTokenRequestCreatableRenewers(reader, version);
     index = -1;
     field = 'maxLifetimeMs';
     const maxLifetimeMs = reader.readInt64();

@@ -55,9 +55,9 @@ function readCreatePartitionsRequest(reader: Reader, version: number): Decoded<C
   let index = -1;
   try {
     field = 'topics';
-    const topics: Decoded<CreatePartitionsRequestCreatePartitionsTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(7) : reader.readArrayLength(7);
-    for (index = 0; index < topicsLength; index++) topics.push(readCreatePartitionsRequestCreatePartitionsTopic(reader, version));
+    const topics: Decoded<CreatePartitionsRequestCreatePartitionsTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readCreatePartitionsRequestCreatePartitionsTopic(reader, version);
     index = -1;
     field = 'timeoutMs';
     const timeoutMs = reader.readInt32();
@@ -83,8 +83,8 @@ function readCreatePartitionsRequestCreatePartitionsTopic(reader: Reader, versio
     field = 'assignments';
     let assignments: Decoded<CreatePartitionsRequestCreatePartitionsAssignment>[] | null;
     const assignmentsLength = flexible ? reader.readCompactNullableArrayLength(2) : reader.readNullableArrayLength(2);
-    const assignmentsList: Decoded<CreatePartitionsRequestCreatePartitionsAssignment>[] = [];
-    for (index = 0; index < assignmentsLength; index++) assignmentsList.push(readCreatePartitionsRequestCreatePartitionsAssignment(reader, version));
+    const assignmentsList: Decoded<CreatePartitionsRequestCreatePartitionsAssignment>[] = new Array(Math.max(0, assignmentsLength));
+    for (index = 0; index < assignmentsLength; index++) assignmentsList[index] = readCreatePartitionsRequestCreatePartitionsAssignment(reader, version);
     index = -1;
     assignments = assignmentsLength < 0 ? null : assignmentsList;
     field = 'unknownTags';
@@ -101,9 +101,9 @@ function readCreatePartitionsRequestCreatePartitionsAssignment(reader: Reader, v
   let index = -1;
   try {
     field = 'brokerIds';
-    const brokerIds: number[] = [];
     const brokerIdsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < brokerIdsLength; index++) brokerIds.push(reader.readInt32());
+    const brokerIds: number[] = new Array(brokerIdsLength);
+    for (index = 0; index < brokerIdsLength; index++) brokerIds[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -243,9 +243,9 @@ function readCreatePartitionsResponse(reader: Reader, version: number): Decoded<
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'results';
-    const results: Decoded<CreatePartitionsResponseCreatePartitionsTopicResult>[] = [];
     const resultsLength = flexible ? reader.readCompactArrayLength(5) : reader.readArrayLength(5);
-    for (index = 0; index < resultsLength; index++) results.push(readCreatePartitionsResponseCreatePartitionsTopicResult(reader, version));
+    const results: Decoded<CreatePartitionsResponseCreatePartitionsTopicResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readCreatePartitionsResponseCreatePartitionsTopicResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -71,9 +71,9 @@ function readCreateTopicsRequest(reader: Reader, version: number): Decoded<Creat
   let index = -1;
   try {
     field = 'topics';
-    const topics: Decoded<CreateTopicsRequestCreatableTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(10) : reader.readArrayLength(10);
-    for (index = 0; index < topicsLength; index++) topics.push(readCreateTopicsRequestCreatableTopic(reader, version));
+    const topics: Decoded<CreateTopicsRequestCreatableTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readCreateTopicsRequestCreatableTopic(reader, version);
     index = -1;
     field = 'timeoutMs';
     const timeoutMs = reader.readInt32();
@@ -99,14 +99,14 @@ function readCreateTopicsRequestCreatableTopic(reader: Reader, version: number):
     field = 'replicationFactor';
     const replicationFactor = reader.readInt16();
     field = 'assignments';
-    const assignments: Decoded<CreateTopicsRequestCreatableReplicaAssignment>[] = [];
     const assignmentsLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < assignmentsLength; index++) assignments.push(readCreateTopicsRequestCreatableReplicaAssignment(reader, version));
+    const assignments: Decoded<CreateTopicsRequestCreatableReplicaAssignment>[] = new Array(assignmentsLength);
+    for (index = 0; index < assignmentsLength; index++) assignments[index] = readCreateTopicsRequestCreatableReplicaAssignment(reader, version);
     index = -1;
     field = 'configs';
-    const configs: Decoded<CreateTopicsRequestCreatableTopicConfig>[] = [];
     const configsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < configsLength; index++) configs.push(readCreateTopicsRequestCreatableTopicConfig(reader, version));
+    const configs: Decoded<CreateTopicsRequestCreatableTopicConfig>[] = new Array(configsLength);
+    for (index = 0; index < configsLength; index++) configs[index] = readCreateTopicsRequestCreatableTopicConfig(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -140,9 +140,9 @@ function readCreateTopicsRequestCreatableReplicaAssignment(reader: Reader, versi
     field = 'partitionIndex';
     const partitionIndex = reader.readInt32();
     field = 'brokerIds';
-    const brokerIds: number[] = [];
     const brokerIdsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < brokerIdsLength; index++) brokerIds.push(reader.readInt32());
+    const brokerIds: number[] = new Array(brokerIdsLength);
+    for (index = 0; index < brokerIdsLength; index++) brokerIds[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -338,9 +338,9 @@ function readCreateTopicsResponse(reader: Reader, version: number): Decoded<Crea
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'topics';
-    const topics: Decoded<CreateTopicsResponseCreatableTopicResult>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < topicsLength; index++) topics.push(readCreateTopicsResponseCreatableTopicResult(reader, version));
+    const topics: Decoded<CreateTopicsResponseCreatableTopicResult>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readCreateTopicsResponseCreatableTopicResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -381,8 +381,8 @@ function readCreateTopicsResponseCreatableTopicResult(reader: Reader, version: n
     if (version >= 5) {
       field = 'configs';
       const configsLength = reader.readCompactNullableArrayLength(6);
-      const configsList: Decoded<CreateTopicsResponseCreatableTopicConfigs>[] = [];
-      for (index = 0; index < configsLength; index++) configsList.push(readCreateTopicsResponseCreatableTopicConfigs(reader, version));
+      const configsList: Decoded<CreateTopicsResponseCreatableTopicConfigs>[] = new Array(Math.max(0, configsLength));
+      for (index = 0; index < configsLength; index++) configsList[index] = readCreateTopicsResponseCreatableTopicConfigs(reader, version);
       index = -1;
       configs = configsLength < 0 ? null : configsList;
     }

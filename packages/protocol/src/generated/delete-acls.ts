@@ -52,9 +52,9 @@ function readDeleteAclsRequest(reader: Reader, version: number): Decoded<DeleteA
   let index = -1;
   try {
     field = 'filters';
-    const filters: Decoded<DeleteAclsRequestDeleteAclsFilter>[] = [];
     const filtersLength = flexible ? reader.readCompactArrayLength(8) : reader.readArrayLength(8);
-    for (index = 0; index < filtersLength; index++) filters.push(readDeleteAclsRequestDeleteAclsFilter(reader, version));
+    const filters: Decoded<DeleteAclsRequestDeleteAclsFilter>[] = new Array(filtersLength);
+    for (index = 0; index < filtersLength; index++) filters[index] = readDeleteAclsRequestDeleteAclsFilter(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -214,9 +214,9 @@ function readDeleteAclsResponse(reader: Reader, version: number): Decoded<Delete
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'filterResults';
-    const filterResults: Decoded<DeleteAclsResponseDeleteAclsFilterResult>[] = [];
     const filterResultsLength = flexible ? reader.readCompactArrayLength(5) : reader.readArrayLength(5);
-    for (index = 0; index < filterResultsLength; index++) filterResults.push(readDeleteAclsResponseDeleteAclsFilterResult(reader, version));
+    const filterResults: Decoded<DeleteAclsResponseDeleteAclsFilterResult>[] = new Array(filterResultsLength);
+    for (index = 0; index < filterResultsLength; index++) filterResults[index] = readDeleteAclsResponseDeleteAclsFilterResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -236,9 +236,9 @@ function readDeleteAclsResponseDeleteAclsFilterResult(reader: Reader, version: n
     field = 'errorMessage';
     const errorMessage = flexible ? reader.readCompactNullableString() : reader.readNullableString();
     field = 'matchingAcls';
-    const matchingAcls: Decoded<DeleteAclsResponseDeleteAclsMatchingAcl>[] = [];
     const matchingAclsLength = flexible ? reader.readCompactArrayLength(11) : reader.readArrayLength(11);
-    for (index = 0; index < matchingAclsLength; index++) matchingAcls.push(readDeleteAclsResponseDeleteAclsMatchingAcl(reader, version));
+    const matchingAcls: Decoded<DeleteAclsResponseDeleteAclsMatchingAcl>[] = new Array(matchingAclsLength);
+    for (index = 0; index < matchingAclsLength; index++) matchingAcls[index] = readDeleteAclsResponseDeleteAclsMatchingAcl(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -33,9 +33,9 @@ function readDeleteGroupsRequest(reader: Reader, version: number): Decoded<Delet
   let index = -1;
   try {
     field = 'groupsNames';
-    const groupsNames: string[] = [];
     const groupsNamesLength = flexible ? reader.readCompactArrayLength(1) : reader.readArrayLength(1);
-    for (index = 0; index < groupsNamesLength; index++) groupsNames.push(flexible ? reader.readCompactString() : reader.readString());
+    const groupsNames: string[] = new Array(groupsNamesLength);
+    for (index = 0; index < groupsNamesLength; index++) groupsNames[index] = flexible ? reader.readCompactString() : reader.readString();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -111,9 +111,9 @@ function readDeleteGroupsResponse(reader: Reader, version: number): Decoded<Dele
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'results';
-    const results: Decoded<DeleteGroupsResponseDeletableGroupResult>[] = [];
     const resultsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < resultsLength; index++) results.push(readDeleteGroupsResponseDeletableGroupResult(reader, version));
+    const results: Decoded<DeleteGroupsResponseDeletableGroupResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readDeleteGroupsResponseDeletableGroupResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

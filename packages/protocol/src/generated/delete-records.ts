@@ -53,9 +53,9 @@ function readDeleteRecordsRequest(reader: Reader, version: number): Decoded<Dele
   let index = -1;
   try {
     field = 'topics';
-    const topics: Decoded<DeleteRecordsRequestDeleteRecordsTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readDeleteRecordsRequestDeleteRecordsTopic(reader, version));
+    const topics: Decoded<DeleteRecordsRequestDeleteRecordsTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDeleteRecordsRequestDeleteRecordsTopic(reader, version);
     index = -1;
     field = 'timeoutMs';
     const timeoutMs = reader.readInt32();
@@ -75,9 +75,9 @@ function readDeleteRecordsRequestDeleteRecordsTopic(reader: Reader, version: num
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<DeleteRecordsRequestDeleteRecordsPartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(12) : reader.readArrayLength(12);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDeleteRecordsRequestDeleteRecordsPartition(reader, version));
+    const partitions: Decoded<DeleteRecordsRequestDeleteRecordsPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDeleteRecordsRequestDeleteRecordsPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -228,9 +228,9 @@ function readDeleteRecordsResponse(reader: Reader, version: number): Decoded<Del
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'topics';
-    const topics: Decoded<DeleteRecordsResponseDeleteRecordsTopicResult>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readDeleteRecordsResponseDeleteRecordsTopicResult(reader, version));
+    const topics: Decoded<DeleteRecordsResponseDeleteRecordsTopicResult>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDeleteRecordsResponseDeleteRecordsTopicResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -248,9 +248,9 @@ function readDeleteRecordsResponseDeleteRecordsTopicResult(reader: Reader, versi
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<DeleteRecordsResponseDeleteRecordsPartitionResult>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(14) : reader.readArrayLength(14);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDeleteRecordsResponseDeleteRecordsPartitionResult(reader, version));
+    const partitions: Decoded<DeleteRecordsResponseDeleteRecordsPartitionResult>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDeleteRecordsResponseDeleteRecordsPartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -43,9 +43,9 @@ function readDeleteShareGroupOffsetsRequest(reader: Reader, version: number): De
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<DeleteShareGroupOffsetsRequestDeleteShareGroupOffsetsRequestTopic>[] = [];
     const topicsLength = reader.readCompactArrayLength(2);
-    for (index = 0; index < topicsLength; index++) topics.push(readDeleteShareGroupOffsetsRequestDeleteShareGroupOffsetsRequestTopic(reader, version));
+    const topics: Decoded<DeleteShareGroupOffsetsRequestDeleteShareGroupOffsetsRequestTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDeleteShareGroupOffsetsRequestDeleteShareGroupOffsetsRequestTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -157,9 +157,9 @@ function readDeleteShareGroupOffsetsResponse(reader: Reader, version: number): D
     field = 'errorMessage';
     const errorMessage = reader.readCompactNullableString();
     field = 'responses';
-    const responses: Decoded<DeleteShareGroupOffsetsResponseDeleteShareGroupOffsetsResponseTopic>[] = [];
     const responsesLength = reader.readCompactArrayLength(21);
-    for (index = 0; index < responsesLength; index++) responses.push(readDeleteShareGroupOffsetsResponseDeleteShareGroupOffsetsResponseTopic(reader, version));
+    const responses: Decoded<DeleteShareGroupOffsetsResponseDeleteShareGroupOffsetsResponseTopic>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readDeleteShareGroupOffsetsResponseDeleteShareGroupOffsetsResponseTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -52,9 +52,9 @@ function readDeleteShareGroupStateRequest(reader: Reader, version: number): Deco
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<DeleteShareGroupStateRequestDeleteStateData>[] = [];
     const topicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicsLength; index++) topics.push(readDeleteShareGroupStateRequestDeleteStateData(reader, version));
+    const topics: Decoded<DeleteShareGroupStateRequestDeleteStateData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDeleteShareGroupStateRequestDeleteStateData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -71,9 +71,9 @@ function readDeleteShareGroupStateRequestDeleteStateData(reader: Reader, version
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<DeleteShareGroupStateRequestPartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDeleteShareGroupStateRequestPartitionData(reader, version));
+    const partitions: Decoded<DeleteShareGroupStateRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDeleteShareGroupStateRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -204,9 +204,9 @@ function readDeleteShareGroupStateResponse(reader: Reader, version: number): Dec
   let index = -1;
   try {
     field = 'results';
-    const results: Decoded<DeleteShareGroupStateResponseDeleteStateResult>[] = [];
     const resultsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < resultsLength; index++) results.push(readDeleteShareGroupStateResponseDeleteStateResult(reader, version));
+    const results: Decoded<DeleteShareGroupStateResponseDeleteStateResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readDeleteShareGroupStateResponseDeleteStateResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -223,9 +223,9 @@ function readDeleteShareGroupStateResponseDeleteStateResult(reader: Reader, vers
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<DeleteShareGroupStateResponsePartitionResult>[] = [];
     const partitionsLength = reader.readCompactArrayLength(8);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDeleteShareGroupStateResponsePartitionResult(reader, version));
+    const partitions: Decoded<DeleteShareGroupStateResponsePartitionResult>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDeleteShareGroupStateResponsePartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -46,19 +46,23 @@ function readDeleteTopicsRequest(reader: Reader, version: number): Decoded<Delet
   let field = '';
   let index = -1;
   try {
-    const topics: Decoded<DeleteTopicsRequestDeleteTopicState>[] = [];
+    let topics: Decoded<DeleteTopicsRequestDeleteTopicState>[] = [];
     if (version === 6) {
       field = 'topics';
       const topicsLength = reader.readCompactArrayLength(18);
-      for (index = 0; index < topicsLength; index++) topics.push(readDeleteTopicsRequestDeleteTopicState(reader, version));
+      const topicsList: Decoded<DeleteTopicsRequestDeleteTopicState>[] = new Array(topicsLength);
+      for (index = 0; index < topicsLength; index++) topicsList[index] = readDeleteTopicsRequestDeleteTopicState(reader, version);
       index = -1;
+      topics = topicsList;
     }
-    const topicNames: string[] = [];
+    let topicNames: string[] = [];
     if (version <= 5) {
       field = 'topicNames';
       const topicNamesLength = flexible ? reader.readCompactArrayLength(1) : reader.readArrayLength(1);
-      for (index = 0; index < topicNamesLength; index++) topicNames.push(flexible ? reader.readCompactString() : reader.readString());
+      const topicNamesList: string[] = new Array(topicNamesLength);
+      for (index = 0; index < topicNamesLength; index++) topicNamesList[index] = flexible ? reader.readCompactString() : reader.readString();
       index = -1;
+      topicNames = topicNamesList;
     }
     field = 'timeoutMs';
     const timeoutMs = reader.readInt32();
@@ -188,9 +192,9 @@ function readDeleteTopicsResponse(reader: Reader, version: number): Decoded<Dele
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'responses';
-    const responses: Decoded<DeleteTopicsResponseDeletableTopicResult>[] = [];
     const responsesLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < responsesLength; index++) responses.push(readDeleteTopicsResponseDeletableTopicResult(reader, version));
+    const responses: Decoded<DeleteTopicsResponseDeletableTopicResult>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readDeleteTopicsResponseDeletableTopicResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

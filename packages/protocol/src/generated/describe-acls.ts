@@ -165,9 +165,9 @@ function readDescribeAclsResponse(reader: Reader, version: number): Decoded<Desc
     field = 'errorMessage';
     const errorMessage = flexible ? reader.readCompactNullableString() : reader.readNullableString();
     field = 'resources';
-    const resources: Decoded<DescribeAclsResponseDescribeAclsResource>[] = [];
     const resourcesLength = flexible ? reader.readCompactArrayLength(5) : reader.readArrayLength(5);
-    for (index = 0; index < resourcesLength; index++) resources.push(readDescribeAclsResponseDescribeAclsResource(reader, version));
+    const resources: Decoded<DescribeAclsResponseDescribeAclsResource>[] = new Array(resourcesLength);
+    for (index = 0; index < resourcesLength; index++) resources[index] = readDescribeAclsResponseDescribeAclsResource(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -189,9 +189,9 @@ function readDescribeAclsResponseDescribeAclsResource(reader: Reader, version: n
     field = 'patternType';
     const patternType = reader.readInt8();
     field = 'acls';
-    const acls: Decoded<DescribeAclsResponseAclDescription>[] = [];
     const aclsLength = flexible ? reader.readCompactArrayLength(5) : reader.readArrayLength(5);
-    for (index = 0; index < aclsLength; index++) acls.push(readDescribeAclsResponseAclDescription(reader, version));
+    const acls: Decoded<DescribeAclsResponseAclDescription>[] = new Array(aclsLength);
+    for (index = 0; index < aclsLength; index++) acls[index] = readDescribeAclsResponseAclDescription(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -46,9 +46,9 @@ function readDescribeClientQuotasRequest(reader: Reader, version: number): Decod
   let index = -1;
   try {
     field = 'components';
-    const components: Decoded<DescribeClientQuotasRequestComponentData>[] = [];
     const componentsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < componentsLength; index++) components.push(readDescribeClientQuotasRequestComponentData(reader, version));
+    const components: Decoded<DescribeClientQuotasRequestComponentData>[] = new Array(componentsLength);
+    for (index = 0; index < componentsLength; index++) components[index] = readDescribeClientQuotasRequestComponentData(reader, version);
     index = -1;
     field = 'strict';
     const strict = reader.readBoolean();
@@ -196,8 +196,8 @@ function readDescribeClientQuotasResponse(reader: Reader, version: number): Deco
     field = 'entries';
     let entries: Decoded<DescribeClientQuotasResponseEntryData>[] | null;
     const entriesLength = flexible ? reader.readCompactNullableArrayLength(3) : reader.readNullableArrayLength(3);
-    const entriesList: Decoded<DescribeClientQuotasResponseEntryData>[] = [];
-    for (index = 0; index < entriesLength; index++) entriesList.push(readDescribeClientQuotasResponseEntryData(reader, version));
+    const entriesList: Decoded<DescribeClientQuotasResponseEntryData>[] = new Array(Math.max(0, entriesLength));
+    for (index = 0; index < entriesLength; index++) entriesList[index] = readDescribeClientQuotasResponseEntryData(reader, version);
     index = -1;
     entries = entriesLength < 0 ? null : entriesList;
     field = 'unknownTags';
@@ -214,14 +214,14 @@ function readDescribeClientQuotasResponseEntryData(reader: Reader, version: numb
   let index = -1;
   try {
     field = 'entity';
-    const entity: Decoded<DescribeClientQuotasResponseEntityData>[] = [];
     const entityLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < entityLength; index++) entity.push(readDescribeClientQuotasResponseEntityData(reader, version));
+    const entity: Decoded<DescribeClientQuotasResponseEntityData>[] = new Array(entityLength);
+    for (index = 0; index < entityLength; index++) entity[index] = readDescribeClientQuotasResponseEntityData(reader, version);
     index = -1;
     field = 'values';
-    const values: Decoded<DescribeClientQuotasResponseValueData>[] = [];
     const valuesLength = flexible ? reader.readCompactArrayLength(10) : reader.readArrayLength(10);
-    for (index = 0; index < valuesLength; index++) values.push(readDescribeClientQuotasResponseValueData(reader, version));
+    const values: Decoded<DescribeClientQuotasResponseValueData>[] = new Array(valuesLength);
+    for (index = 0; index < valuesLength; index++) values[index] = readDescribeClientQuotasResponseValueData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -152,9 +152,9 @@ function readDescribeClusterResponse(reader: Reader, version: number): Decoded<D
     field = 'controllerId';
     const controllerId = reader.readInt32();
     field = 'brokers';
-    const brokers: Decoded<DescribeClusterResponseDescribeClusterBroker>[] = [];
     const brokersLength = reader.readCompactArrayLength(11);
-    for (index = 0; index < brokersLength; index++) brokers.push(readDescribeClusterResponseDescribeClusterBroker(reader, version));
+    const brokers: Decoded<DescribeClusterResponseDescribeClusterBroker>[] = new Array(brokersLength);
+    for (index = 0; index < brokersLength; index++) brokers[index] = readDescribeClusterResponseDescribeClusterBroker(reader, version);
     index = -1;
     field = 'clusterAuthorizedOperations';
     const clusterAuthorizedOperations = reader.readInt32();

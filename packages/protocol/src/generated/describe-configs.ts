@@ -48,9 +48,9 @@ function readDescribeConfigsRequest(reader: Reader, version: number): Decoded<De
   let index = -1;
   try {
     field = 'resources';
-    const resources: Decoded<DescribeConfigsRequestDescribeConfigsResource>[] = [];
     const resourcesLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < resourcesLength; index++) resources.push(readDescribeConfigsRequestDescribeConfigsResource(reader, version));
+    const resources: Decoded<DescribeConfigsRequestDescribeConfigsResource>[] = new Array(resourcesLength);
+    for (index = 0; index < resourcesLength; index++) resources[index] = readDescribeConfigsRequestDescribeConfigsResource(reader, version);
     index = -1;
     field = 'includeSynonyms';
     const includeSynonyms = reader.readBoolean();
@@ -79,8 +79,8 @@ function readDescribeConfigsRequestDescribeConfigsResource(reader: Reader, versi
     field = 'configurationKeys';
     let configurationKeys: string[] | null;
     const configurationKeysLength = flexible ? reader.readCompactNullableArrayLength(1) : reader.readNullableArrayLength(1);
-    const configurationKeysList: string[] = [];
-    for (index = 0; index < configurationKeysLength; index++) configurationKeysList.push(flexible ? reader.readCompactString() : reader.readString());
+    const configurationKeysList: string[] = new Array(Math.max(0, configurationKeysLength));
+    for (index = 0; index < configurationKeysLength; index++) configurationKeysList[index] = flexible ? reader.readCompactString() : reader.readString();
     index = -1;
     configurationKeys = configurationKeysLength < 0 ? null : configurationKeysList;
     field = 'unknownTags';
@@ -237,9 +237,9 @@ function readDescribeConfigsResponse(reader: Reader, version: number): Decoded<D
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'results';
-    const results: Decoded<DescribeConfigsResponseDescribeConfigsResult>[] = [];
     const resultsLength = flexible ? reader.readCompactArrayLength(7) : reader.readArrayLength(7);
-    for (index = 0; index < resultsLength; index++) results.push(readDescribeConfigsResponseDescribeConfigsResult(reader, version));
+    const results: Decoded<DescribeConfigsResponseDescribeConfigsResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readDescribeConfigsResponseDescribeConfigsResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -263,9 +263,9 @@ function readDescribeConfigsResponseDescribeConfigsResult(reader: Reader, versio
     field = 'resourceName';
     const resourceName = flexible ? reader.readCompactString() : reader.readString();
     field = 'configs';
-    const configs: Decoded<DescribeConfigsResponseDescribeConfigsResourceResult>[] = [];
     const configsLength = flexible ? reader.readCompactArrayLength(9) : reader.readArrayLength(9);
-    for (index = 0; index < configsLength; index++) configs.push(readDescribeConfigsResponseDescribeConfigsResourceResult(reader, version));
+    const configs: Decoded<DescribeConfigsResponseDescribeConfigsResourceResult>[] = new Array(configsLength);
+    for (index = 0; index < configsLength; index++) configs[index] = readDescribeConfigsResponseDescribeConfigsResourceResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -291,9 +291,9 @@ function readDescribeConfigsResponseDescribeConfigsResourceResult(reader: Reader
     field = 'isSensitive';
     const isSensitive = reader.readBoolean();
     field = 'synonyms';
-    const synonyms: Decoded<DescribeConfigsResponseDescribeConfigsSynonym>[] = [];
     const synonymsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < synonymsLength; index++) synonyms.push(readDescribeConfigsResponseDescribeConfigsSynonym(reader, version));
+    const synonyms: Decoded<DescribeConfigsResponseDescribeConfigsSynonym>[] = new Array(synonymsLength);
+    for (index = 0; index < synonymsLength; index++) synonyms[index] = readDescribeConfigsResponseDescribeConfigsSynonym(reader, version);
     index = -1;
     let configType: number = 0;
     if (version >= 3) {

@@ -44,8 +44,8 @@ function readDescribeDelegationTokenRequest(reader: Reader, version: number): De
     field = 'owners';
     let owners: Decoded<DescribeDelegationTokenRequestDescribeDelegationTokenOwner>[] | null;
     const ownersLength = flexible ? reader.readCompactNullableArrayLength(3) : reader.readNullableArrayLength(3);
-    const ownersList: Decoded<DescribeDelegationTokenRequestDescribeDelegationTokenOwner>[] = [];
-    for (index = 0; index < ownersLength; index++) ownersList.push(readDescribeDelegationTokenRequestDescribeDelegationTokenOwner(reader, version));
+    const ownersList: Decoded<DescribeDelegationTokenRequestDescribeDelegationTokenOwner>[] = new Array(Math.max(0, ownersLength));
+    for (index = 0; index < ownersLength; index++) ownersList[index] = readDescribeDelegationTokenRequestDescribeDelegationTokenOwner(reader, version);
     index = -1;
     owners = ownersLength < 0 ? null : ownersList;
     field = 'unknownTags';
@@ -187,9 +187,9 @@ function readDescribeDelegationTokenResponse(reader: Reader, version: number): D
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'tokens';
-    const tokens: Decoded<DescribeDelegationTokenResponseDescribedDelegationToken>[] = [];
     const tokensLength = flexible ? reader.readCompactArrayLength(30) : reader.readArrayLength(30);
-    for (index = 0; index < tokensLength; index++) tokens.push(readDescribeDelegationTokenResponseDescribedDelegationToken(reader, version));
+    const tokens: Decoded<DescribeDelegationTokenResponseDescribedDelegationToken>[] = new Array(tokensLength);
+    for (index = 0; index < tokensLength; index++) tokens[index] = readDescribeDelegationTokenResponseDescribedDelegationToken(reader, version);
     index = -1;
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
@@ -231,9 +231,9 @@ function readDescribeDelegationTokenResponseDescribedDelegationToken(reader: Rea
     field = 'hmac';
     const hmac = flexible ? reader.readCompactBytes() : reader.readBytes();
     field = 'renewers';
-    const renewers: Decoded<DescribeDelegationTokenResponseDescribedDelegationTokenRenewer>[] = [];
     const renewersLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < renewersLength; index++) renewers.push(readDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(reader, version));
+    const renewers: Decoded<DescribeDelegationTokenResponseDescribedDelegationTokenRenewer>[] = new Array(renewersLength);
+    for (index = 0; index < renewersLength; index++) renewers[index] = readDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

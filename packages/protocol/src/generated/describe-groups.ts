@@ -35,9 +35,9 @@ function readDescribeGroupsRequest(reader: Reader, version: number): Decoded<Des
   let index = -1;
   try {
     field = 'groups';
-    const groups: string[] = [];
     const groupsLength = flexible ? reader.readCompactArrayLength(1) : reader.readArrayLength(1);
-    for (index = 0; index < groupsLength; index++) groups.push(flexible ? reader.readCompactString() : reader.readString());
+    const groups: string[] = new Array(groupsLength);
+    for (index = 0; index < groupsLength; index++) groups[index] = flexible ? reader.readCompactString() : reader.readString();
     index = -1;
     let includeAuthorizedOperations: boolean = false;
     if (version >= 3) {
@@ -155,9 +155,9 @@ function readDescribeGroupsResponse(reader: Reader, version: number): Decoded<De
       throttleTimeMs = reader.readInt32();
     }
     field = 'groups';
-    const groups: Decoded<DescribeGroupsResponseDescribedGroup>[] = [];
     const groupsLength = flexible ? reader.readCompactArrayLength(12) : reader.readArrayLength(12);
-    for (index = 0; index < groupsLength; index++) groups.push(readDescribeGroupsResponseDescribedGroup(reader, version));
+    const groups: Decoded<DescribeGroupsResponseDescribedGroup>[] = new Array(groupsLength);
+    for (index = 0; index < groupsLength; index++) groups[index] = readDescribeGroupsResponseDescribedGroup(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -188,9 +188,9 @@ function readDescribeGroupsResponseDescribedGroup(reader: Reader, version: numbe
     field = 'protocolData';
     const protocolData = flexible ? reader.readCompactString() : reader.readString();
     field = 'members';
-    const members: Decoded<DescribeGroupsResponseDescribedGroupMember>[] = [];
     const membersLength = flexible ? reader.readCompactArrayLength(7) : reader.readArrayLength(7);
-    for (index = 0; index < membersLength; index++) members.push(readDescribeGroupsResponseDescribedGroupMember(reader, version));
+    const members: Decoded<DescribeGroupsResponseDescribedGroupMember>[] = new Array(membersLength);
+    for (index = 0; index < membersLength; index++) members[index] = readDescribeGroupsResponseDescribedGroupMember(reader, version);
     index = -1;
     let authorizedOperations: number = -2147483648;
     if (version >= 3) {

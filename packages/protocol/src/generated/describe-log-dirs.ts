@@ -44,8 +44,8 @@ function readDescribeLogDirsRequest(reader: Reader, version: number): Decoded<De
     field = 'topics';
     let topics: Decoded<DescribeLogDirsRequestDescribableLogDirTopic>[] | null;
     const topicsLength = flexible ? reader.readCompactNullableArrayLength(3) : reader.readNullableArrayLength(3);
-    const topicsList: Decoded<DescribeLogDirsRequestDescribableLogDirTopic>[] = [];
-    for (index = 0; index < topicsLength; index++) topicsList.push(readDescribeLogDirsRequestDescribableLogDirTopic(reader, version));
+    const topicsList: Decoded<DescribeLogDirsRequestDescribableLogDirTopic>[] = new Array(Math.max(0, topicsLength));
+    for (index = 0; index < topicsLength; index++) topicsList[index] = readDescribeLogDirsRequestDescribableLogDirTopic(reader, version);
     index = -1;
     topics = topicsLength < 0 ? null : topicsList;
     field = 'unknownTags';
@@ -64,9 +64,9 @@ function readDescribeLogDirsRequestDescribableLogDirTopic(reader: Reader, versio
     field = 'topic';
     const topic = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -208,9 +208,9 @@ function readDescribeLogDirsResponse(reader: Reader, version: number): Decoded<D
       errorCode = reader.readInt16();
     }
     field = 'results';
-    const results: Decoded<DescribeLogDirsResponseDescribeLogDirsResult>[] = [];
     const resultsLength = flexible ? reader.readCompactArrayLength(5) : reader.readArrayLength(5);
-    for (index = 0; index < resultsLength; index++) results.push(readDescribeLogDirsResponseDescribeLogDirsResult(reader, version));
+    const results: Decoded<DescribeLogDirsResponseDescribeLogDirsResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readDescribeLogDirsResponseDescribeLogDirsResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -230,9 +230,9 @@ function readDescribeLogDirsResponseDescribeLogDirsResult(reader: Reader, versio
     field = 'logDir';
     const logDir = flexible ? reader.readCompactString() : reader.readString();
     field = 'topics';
-    const topics: Decoded<DescribeLogDirsResponseDescribeLogDirsTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readDescribeLogDirsResponseDescribeLogDirsTopic(reader, version));
+    const topics: Decoded<DescribeLogDirsResponseDescribeLogDirsTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDescribeLogDirsResponseDescribeLogDirsTopic(reader, version);
     index = -1;
     let totalBytes: number = -1;
     if (version >= 4) {
@@ -265,9 +265,9 @@ function readDescribeLogDirsResponseDescribeLogDirsTopic(reader: Reader, version
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<DescribeLogDirsResponseDescribeLogDirsPartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(21) : reader.readArrayLength(21);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDescribeLogDirsResponseDescribeLogDirsPartition(reader, version));
+    const partitions: Decoded<DescribeLogDirsResponseDescribeLogDirsPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDescribeLogDirsResponseDescribeLogDirsPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

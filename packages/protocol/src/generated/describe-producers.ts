@@ -41,9 +41,9 @@ function readDescribeProducersRequest(reader: Reader, version: number): Decoded<
   let index = -1;
   try {
     field = 'topics';
-    const topics: Decoded<DescribeProducersRequestTopicRequest>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readDescribeProducersRequestTopicRequest(reader, version));
+    const topics: Decoded<DescribeProducersRequestTopicRequest>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDescribeProducersRequestTopicRequest(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -60,9 +60,9 @@ function readDescribeProducersRequestTopicRequest(reader: Reader, _version: numb
     field = 'name';
     const name = reader.readCompactString();
     field = 'partitionIndexes';
-    const partitionIndexes: number[] = [];
     const partitionIndexesLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionIndexesLength; index++) partitionIndexes.push(reader.readInt32());
+    const partitionIndexes: number[] = new Array(partitionIndexesLength);
+    for (index = 0; index < partitionIndexesLength; index++) partitionIndexes[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -186,9 +186,9 @@ function readDescribeProducersResponse(reader: Reader, version: number): Decoded
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'topics';
-    const topics: Decoded<DescribeProducersResponseTopicResponse>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readDescribeProducersResponseTopicResponse(reader, version));
+    const topics: Decoded<DescribeProducersResponseTopicResponse>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDescribeProducersResponseTopicResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -205,9 +205,9 @@ function readDescribeProducersResponseTopicResponse(reader: Reader, version: num
     field = 'name';
     const name = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<DescribeProducersResponsePartitionResponse>[] = [];
     const partitionsLength = reader.readCompactArrayLength(9);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDescribeProducersResponsePartitionResponse(reader, version));
+    const partitions: Decoded<DescribeProducersResponsePartitionResponse>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDescribeProducersResponsePartitionResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -228,9 +228,9 @@ function readDescribeProducersResponsePartitionResponse(reader: Reader, version:
     field = 'errorMessage';
     const errorMessage = reader.readCompactNullableString();
     field = 'activeProducers';
-    const activeProducers: Decoded<DescribeProducersResponseProducerState>[] = [];
     const activeProducersLength = reader.readCompactArrayLength(37);
-    for (index = 0; index < activeProducersLength; index++) activeProducers.push(readDescribeProducersResponseProducerState(reader, version));
+    const activeProducers: Decoded<DescribeProducersResponseProducerState>[] = new Array(activeProducersLength);
+    for (index = 0; index < activeProducersLength; index++) activeProducers[index] = readDescribeProducersResponseProducerState(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

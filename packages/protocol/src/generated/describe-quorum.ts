@@ -49,9 +49,9 @@ function readDescribeQuorumRequest(reader: Reader, version: number): Decoded<Des
   let index = -1;
   try {
     field = 'topics';
-    const topics: Decoded<DescribeQuorumRequestTopicData>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readDescribeQuorumRequestTopicData(reader, version));
+    const topics: Decoded<DescribeQuorumRequestTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDescribeQuorumRequestTopicData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -68,9 +68,9 @@ function readDescribeQuorumRequestTopicData(reader: Reader, version: number): De
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<DescribeQuorumRequestPartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDescribeQuorumRequestPartitionData(reader, version));
+    const partitions: Decoded<DescribeQuorumRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDescribeQuorumRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -256,16 +256,18 @@ function readDescribeQuorumResponse(reader: Reader, version: number): Decoded<De
       errorMessage = reader.readCompactNullableString();
     }
     field = 'topics';
-    const topics: Decoded<DescribeQuorumResponseTopicData>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readDescribeQuorumResponseTopicData(reader, version));
+    const topics: Decoded<DescribeQuorumResponseTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDescribeQuorumResponseTopicData(reader, version);
     index = -1;
-    const nodes: Decoded<DescribeQuorumResponseNode>[] = [];
+    let nodes: Decoded<DescribeQuorumResponseNode>[] = [];
     if (version === 2) {
       field = 'nodes';
       const nodesLength = reader.readCompactArrayLength(6);
-      for (index = 0; index < nodesLength; index++) nodes.push(readDescribeQuorumResponseNode(reader, version));
+      const nodesList: Decoded<DescribeQuorumResponseNode>[] = new Array(nodesLength);
+      for (index = 0; index < nodesLength; index++) nodesList[index] = readDescribeQuorumResponseNode(reader, version);
       index = -1;
+      nodes = nodesList;
     }
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -312,9 +314,9 @@ function readDescribeQuorumResponseNode(reader: Reader, version: number): Decode
     field = 'nodeId';
     const nodeId = reader.readInt32();
     field = 'listeners';
-    const listeners: Decoded<DescribeQuorumResponseListener>[] = [];
     const listenersLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < listenersLength; index++) listeners.push(readDescribeQuorumResponseListener(reader, version));
+    const listeners: Decoded<DescribeQuorumResponseListener>[] = new Array(listenersLength);
+    for (index = 0; index < listenersLength; index++) listeners[index] = readDescribeQuorumResponseListener(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -348,9 +350,9 @@ function readDescribeQuorumResponseTopicData(reader: Reader, version: number): D
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<DescribeQuorumResponsePartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(25);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDescribeQuorumResponsePartitionData(reader, version));
+    const partitions: Decoded<DescribeQuorumResponsePartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDescribeQuorumResponsePartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -380,14 +382,14 @@ function readDescribeQuorumResponsePartitionData(reader: Reader, version: number
     field = 'highWatermark';
     const highWatermark = reader.readInt64();
     field = 'currentVoters';
-    const currentVoters: Decoded<DescribeQuorumResponseReplicaState>[] = [];
     const currentVotersLength = reader.readCompactArrayLength(13);
-    for (index = 0; index < currentVotersLength; index++) currentVoters.push(readDescribeQuorumResponseReplicaState(reader, version));
+    const currentVoters: Decoded<DescribeQuorumResponseReplicaState>[] = new Array(currentVotersLength);
+    for (index = 0; index < currentVotersLength; index++) currentVoters[index] = readDescribeQuorumResponseReplicaState(reader, version);
     index = -1;
     field = 'observers';
-    const observers: Decoded<DescribeQuorumResponseReplicaState>[] = [];
     const observersLength = reader.readCompactArrayLength(13);
-    for (index = 0; index < observersLength; index++) observers.push(readDescribeQuorumResponseReplicaState(reader, version));
+    const observers: Decoded<DescribeQuorumResponseReplicaState>[] = new Array(observersLength);
+    for (index = 0; index < observersLength; index++) observers[index] = readDescribeQuorumResponseReplicaState(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

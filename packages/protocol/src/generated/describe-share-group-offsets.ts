@@ -50,9 +50,9 @@ function readDescribeShareGroupOffsetsRequest(reader: Reader, version: number): 
   let index = -1;
   try {
     field = 'groups';
-    const groups: Decoded<DescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestGroup>[] = [];
     const groupsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < groupsLength; index++) groups.push(readDescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestGroup(reader, version));
+    const groups: Decoded<DescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestGroup>[] = new Array(groupsLength);
+    for (index = 0; index < groupsLength; index++) groups[index] = readDescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestGroup(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -71,8 +71,8 @@ function readDescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestGro
     field = 'topics';
     let topics: Decoded<DescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestTopic>[] | null;
     const topicsLength = reader.readCompactNullableArrayLength(3);
-    const topicsList: Decoded<DescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestTopic>[] = [];
-    for (index = 0; index < topicsLength; index++) topicsList.push(readDescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestTopic(reader, version));
+    const topicsList: Decoded<DescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestTopic>[] = new Array(Math.max(0, topicsLength));
+    for (index = 0; index < topicsLength; index++) topicsList[index] = readDescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestTopic(reader, version);
     index = -1;
     topics = topicsLength < 0 ? null : topicsList;
     field = 'unknownTags';
@@ -90,9 +90,9 @@ function readDescribeShareGroupOffsetsRequestDescribeShareGroupOffsetsRequestTop
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -246,9 +246,9 @@ function readDescribeShareGroupOffsetsResponse(reader: Reader, version: number):
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'groups';
-    const groups: Decoded<DescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseGroup>[] = [];
     const groupsLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < groupsLength; index++) groups.push(readDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseGroup(reader, version));
+    const groups: Decoded<DescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseGroup>[] = new Array(groupsLength);
+    for (index = 0; index < groupsLength; index++) groups[index] = readDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseGroup(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -265,9 +265,9 @@ function readDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseG
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<DescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseTopic>[] = [];
     const topicsLength = reader.readCompactArrayLength(19);
-    for (index = 0; index < topicsLength; index++) topics.push(readDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseTopic(reader, version));
+    const topics: Decoded<DescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseTopic(reader, version);
     index = -1;
     field = 'errorCode';
     const errorCode = reader.readInt16();
@@ -290,9 +290,9 @@ function readDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponseT
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<DescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponsePartition>[] = [];
     const partitionsLength = reader.readCompactArrayLength(20);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponsePartition(reader, version));
+    const partitions: Decoded<DescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponsePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponsePartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -32,9 +32,9 @@ function readDescribeTransactionsRequest(reader: Reader, _version: number): Deco
   let index = -1;
   try {
     field = 'transactionalIds';
-    const transactionalIds: string[] = [];
     const transactionalIdsLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < transactionalIdsLength; index++) transactionalIds.push(reader.readCompactString());
+    const transactionalIds: string[] = new Array(transactionalIdsLength);
+    for (index = 0; index < transactionalIdsLength; index++) transactionalIds[index] = reader.readCompactString();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -125,9 +125,9 @@ function readDescribeTransactionsResponse(reader: Reader, version: number): Deco
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'transactionStates';
-    const transactionStates: Decoded<DescribeTransactionsResponseTransactionState>[] = [];
     const transactionStatesLength = reader.readCompactArrayLength(28);
-    for (index = 0; index < transactionStatesLength; index++) transactionStates.push(readDescribeTransactionsResponseTransactionState(reader, version));
+    const transactionStates: Decoded<DescribeTransactionsResponseTransactionState>[] = new Array(transactionStatesLength);
+    for (index = 0; index < transactionStatesLength; index++) transactionStates[index] = readDescribeTransactionsResponseTransactionState(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -156,9 +156,9 @@ function readDescribeTransactionsResponseTransactionState(reader: Reader, versio
     field = 'producerEpoch';
     const producerEpoch = reader.readInt16();
     field = 'topics';
-    const topics: Decoded<DescribeTransactionsResponseTopicData>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readDescribeTransactionsResponseTopicData(reader, version));
+    const topics: Decoded<DescribeTransactionsResponseTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readDescribeTransactionsResponseTopicData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -175,9 +175,9 @@ function readDescribeTransactionsResponseTopicData(reader: Reader, _version: num
     field = 'topic';
     const topic = reader.readCompactString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

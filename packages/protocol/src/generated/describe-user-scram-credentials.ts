@@ -41,8 +41,8 @@ function readDescribeUserScramCredentialsRequest(reader: Reader, version: number
     field = 'users';
     let users: Decoded<DescribeUserScramCredentialsRequestUserName>[] | null;
     const usersLength = reader.readCompactNullableArrayLength(2);
-    const usersList: Decoded<DescribeUserScramCredentialsRequestUserName>[] = [];
-    for (index = 0; index < usersLength; index++) usersList.push(readDescribeUserScramCredentialsRequestUserName(reader, version));
+    const usersList: Decoded<DescribeUserScramCredentialsRequestUserName>[] = new Array(Math.max(0, usersLength));
+    for (index = 0; index < usersLength; index++) usersList[index] = readDescribeUserScramCredentialsRequestUserName(reader, version);
     index = -1;
     users = usersLength < 0 ? null : usersList;
     field = 'unknownTags';
@@ -165,9 +165,9 @@ function readDescribeUserScramCredentialsResponse(reader: Reader, version: numbe
     field = 'errorMessage';
     const errorMessage = reader.readCompactNullableString();
     field = 'results';
-    const results: Decoded<DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult>[] = [];
     const resultsLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < resultsLength; index++) results.push(readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(reader, version));
+    const results: Decoded<DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -188,9 +188,9 @@ function readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsRes
     field = 'errorMessage';
     const errorMessage = reader.readCompactNullableString();
     field = 'credentialInfos';
-    const credentialInfos: Decoded<DescribeUserScramCredentialsResponseCredentialInfo>[] = [];
     const credentialInfosLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < credentialInfosLength; index++) credentialInfos.push(readDescribeUserScramCredentialsResponseCredentialInfo(reader, version));
+    const credentialInfos: Decoded<DescribeUserScramCredentialsResponseCredentialInfo>[] = new Array(credentialInfosLength);
+    for (index = 0; index < credentialInfosLength; index++) credentialInfos[index] = readDescribeUserScramCredentialsResponseCredentialInfo(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

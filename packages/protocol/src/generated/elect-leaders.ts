@@ -53,8 +53,8 @@ function readElectLeadersRequest(reader: Reader, version: number): Decoded<Elect
     field = 'topicPartitions';
     let topicPartitions: Decoded<ElectLeadersRequestTopicPartitions>[] | null;
     const topicPartitionsLength = flexible ? reader.readCompactNullableArrayLength(3) : reader.readNullableArrayLength(3);
-    const topicPartitionsList: Decoded<ElectLeadersRequestTopicPartitions>[] = [];
-    for (index = 0; index < topicPartitionsLength; index++) topicPartitionsList.push(readElectLeadersRequestTopicPartitions(reader, version));
+    const topicPartitionsList: Decoded<ElectLeadersRequestTopicPartitions>[] = new Array(Math.max(0, topicPartitionsLength));
+    for (index = 0; index < topicPartitionsLength; index++) topicPartitionsList[index] = readElectLeadersRequestTopicPartitions(reader, version);
     index = -1;
     topicPartitions = topicPartitionsLength < 0 ? null : topicPartitionsList;
     field = 'timeoutMs';
@@ -75,9 +75,9 @@ function readElectLeadersRequestTopicPartitions(reader: Reader, version: number)
     field = 'topic';
     const topic = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -210,9 +210,9 @@ function readElectLeadersResponse(reader: Reader, version: number): Decoded<Elec
       errorCode = reader.readInt16();
     }
     field = 'replicaElectionResults';
-    const replicaElectionResults: Decoded<ElectLeadersResponseReplicaElectionResult>[] = [];
     const replicaElectionResultsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < replicaElectionResultsLength; index++) replicaElectionResults.push(readElectLeadersResponseReplicaElectionResult(reader, version));
+    const replicaElectionResults: Decoded<ElectLeadersResponseReplicaElectionResult>[] = new Array(replicaElectionResultsLength);
+    for (index = 0; index < replicaElectionResultsLength; index++) replicaElectionResults[index] = readElectLeadersResponseReplicaElectionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -230,9 +230,9 @@ function readElectLeadersResponseReplicaElectionResult(reader: Reader, version: 
     field = 'topic';
     const topic = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitionResult';
-    const partitionResult: Decoded<ElectLeadersResponsePartitionResult>[] = [];
     const partitionResultLength = flexible ? reader.readCompactArrayLength(8) : reader.readArrayLength(8);
-    for (index = 0; index < partitionResultLength; index++) partitionResult.push(readElectLeadersResponsePartitionResult(reader, version));
+    const partitionResult: Decoded<ElectLeadersResponsePartitionResult>[] = new Array(partitionResultLength);
+    for (index = 0; index < partitionResultLength; index++) partitionResult[index] = readElectLeadersResponsePartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -84,16 +84,18 @@ function readEndQuorumEpochRequest(reader: Reader, version: number): Decoded<End
     field = 'clusterId';
     const clusterId = flexible ? reader.readCompactNullableString() : reader.readNullableString();
     field = 'topics';
-    const topics: Decoded<EndQuorumEpochRequestTopicData>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readEndQuorumEpochRequestTopicData(reader, version));
+    const topics: Decoded<EndQuorumEpochRequestTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readEndQuorumEpochRequestTopicData(reader, version);
     index = -1;
-    const leaderEndpoints: Decoded<EndQuorumEpochRequestLeaderEndpoint>[] = [];
+    let leaderEndpoints: Decoded<EndQuorumEpochRequestLeaderEndpoint>[] = [];
     if (version === 1) {
       field = 'leaderEndpoints';
       const leaderEndpointsLength = reader.readCompactArrayLength(5);
-      for (index = 0; index < leaderEndpointsLength; index++) leaderEndpoints.push(readEndQuorumEpochRequestLeaderEndpoint(reader, version));
+      const leaderEndpointsList: Decoded<EndQuorumEpochRequestLeaderEndpoint>[] = new Array(leaderEndpointsLength);
+      for (index = 0; index < leaderEndpointsLength; index++) leaderEndpointsList[index] = readEndQuorumEpochRequestLeaderEndpoint(reader, version);
       index = -1;
+      leaderEndpoints = leaderEndpointsList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -128,9 +130,9 @@ function readEndQuorumEpochRequestTopicData(reader: Reader, version: number): De
     field = 'topicName';
     const topicName = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<EndQuorumEpochRequestPartitionData>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(14) : reader.readArrayLength(14);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readEndQuorumEpochRequestPartitionData(reader, version));
+    const partitions: Decoded<EndQuorumEpochRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readEndQuorumEpochRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -151,19 +153,23 @@ function readEndQuorumEpochRequestPartitionData(reader: Reader, version: number)
     const leaderId = reader.readInt32();
     field = 'leaderEpoch';
     const leaderEpoch = reader.readInt32();
-    const preferredSuccessors: number[] = [];
+    let preferredSuccessors: number[] = [];
     if (version === 0) {
       field = 'preferredSuccessors';
       const preferredSuccessorsLength = reader.readArrayLength(4);
-      for (index = 0; index < preferredSuccessorsLength; index++) preferredSuccessors.push(reader.readInt32());
+      const preferredSuccessorsList: number[] = new Array(preferredSuccessorsLength);
+      for (index = 0; index < preferredSuccessorsLength; index++) preferredSuccessorsList[index] = reader.readInt32();
       index = -1;
+      preferredSuccessors = preferredSuccessorsList;
     }
-    const preferredCandidates: Decoded<EndQuorumEpochRequestReplicaInfo>[] = [];
+    let preferredCandidates: Decoded<EndQuorumEpochRequestReplicaInfo>[] = [];
     if (version === 1) {
       field = 'preferredCandidates';
       const preferredCandidatesLength = reader.readCompactArrayLength(21);
-      for (index = 0; index < preferredCandidatesLength; index++) preferredCandidates.push(readEndQuorumEpochRequestReplicaInfo(reader, version));
+      const preferredCandidatesList: Decoded<EndQuorumEpochRequestReplicaInfo>[] = new Array(preferredCandidatesLength);
+      for (index = 0; index < preferredCandidatesLength; index++) preferredCandidatesList[index] = readEndQuorumEpochRequestReplicaInfo(reader, version);
       index = -1;
+      preferredCandidates = preferredCandidatesList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -402,9 +408,9 @@ function readEndQuorumEpochResponse(reader: Reader, version: number): Decoded<En
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'topics';
-    const topics: Decoded<EndQuorumEpochResponseTopicData>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readEndQuorumEpochResponseTopicData(reader, version));
+    const topics: Decoded<EndQuorumEpochResponseTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readEndQuorumEpochResponseTopicData(reader, version);
     index = -1;
     let nodeEndpoints: Decoded<EndQuorumEpochResponseNodeEndpoint>[] = [];
     let unknownTags: UnknownTag[] | undefined;
@@ -419,8 +425,10 @@ function readEndQuorumEpochResponse(reader: Reader, version: number): Decoded<En
             field = 'nodeEndpoints';
             nodeEndpoints = [];
             const nodeEndpointsLength = reader.readCompactArrayLength(8);
-            for (index = 0; index < nodeEndpointsLength; index++) nodeEndpoints.push(readEndQuorumEpochResponseNodeEndpoint(reader, version));
+            const nodeEndpointsList: Decoded<EndQuorumEpochResponseNodeEndpoint>[] = new Array(nodeEndpointsLength);
+            for (index = 0; index < nodeEndpointsLength; index++) nodeEndpointsList[index] = readEndQuorumEpochResponseNodeEndpoint(reader, version);
             index = -1;
+            nodeEndpoints = nodeEndpointsList;
             reader.endTag(tag, end);
             break;
           }
@@ -460,9 +468,9 @@ function readEndQuorumEpochResponseTopicData(reader: Reader, version: number): D
     field = 'topicName';
     const topicName = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<EndQuorumEpochResponsePartitionData>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(14) : reader.readArrayLength(14);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readEndQuorumEpochResponsePartitionData(reader, version));
+    const partitions: Decoded<EndQuorumEpochResponsePartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readEndQuorumEpochResponsePartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

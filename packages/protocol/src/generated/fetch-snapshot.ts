@@ -78,9 +78,9 @@ function readFetchSnapshotRequest(reader: Reader, version: number): Decoded<Fetc
     field = 'maxBytes';
     const maxBytes = reader.readInt32();
     field = 'topics';
-    const topics: Decoded<FetchSnapshotRequestTopicSnapshot>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readFetchSnapshotRequestTopicSnapshot(reader, version));
+    const topics: Decoded<FetchSnapshotRequestTopicSnapshot>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readFetchSnapshotRequestTopicSnapshot(reader, version);
     index = -1;
     let unknownTags: UnknownTag[] | undefined;
     field = 'unknownTags';
@@ -112,9 +112,9 @@ function readFetchSnapshotRequestTopicSnapshot(reader: Reader, version: number):
     field = 'name';
     const name = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<FetchSnapshotRequestPartitionSnapshot>[] = [];
     const partitionsLength = reader.readCompactArrayLength(30);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readFetchSnapshotRequestPartitionSnapshot(reader, version));
+    const partitions: Decoded<FetchSnapshotRequestPartitionSnapshot>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readFetchSnapshotRequestPartitionSnapshot(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -392,9 +392,9 @@ function readFetchSnapshotResponse(reader: Reader, version: number): Decoded<Fet
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'topics';
-    const topics: Decoded<FetchSnapshotResponseTopicSnapshot>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readFetchSnapshotResponseTopicSnapshot(reader, version));
+    const topics: Decoded<FetchSnapshotResponseTopicSnapshot>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readFetchSnapshotResponseTopicSnapshot(reader, version);
     index = -1;
     let nodeEndpoints: Decoded<FetchSnapshotResponseNodeEndpoint>[] = [];
     let unknownTags: UnknownTag[] | undefined;
@@ -409,8 +409,10 @@ function readFetchSnapshotResponse(reader: Reader, version: number): Decoded<Fet
           field = 'nodeEndpoints';
           nodeEndpoints = [];
           const nodeEndpointsLength = reader.readCompactArrayLength(8);
-          for (index = 0; index < nodeEndpointsLength; index++) nodeEndpoints.push(readFetchSnapshotResponseNodeEndpoint(reader, version));
+          const nodeEndpointsList: Decoded<FetchSnapshotResponseNodeEndpoint>[] = new Array(nodeEndpointsLength);
+          for (index = 0; index < nodeEndpointsLength; index++) nodeEndpointsList[index] = readFetchSnapshotResponseNodeEndpoint(reader, version);
           index = -1;
+          nodeEndpoints = nodeEndpointsList;
           reader.endTag(tag, end);
           break;
         }
@@ -448,9 +450,9 @@ function readFetchSnapshotResponseTopicSnapshot(reader: Reader, version: number)
     field = 'name';
     const name = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<FetchSnapshotResponsePartitionSnapshot>[] = [];
     const partitionsLength = reader.readCompactArrayLength(37);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readFetchSnapshotResponsePartitionSnapshot(reader, version));
+    const partitions: Decoded<FetchSnapshotResponsePartitionSnapshot>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readFetchSnapshotResponsePartitionSnapshot(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -134,16 +134,18 @@ function readFetchRequest(reader: Reader, version: number): Decoded<FetchRequest
       sessionEpoch = reader.readInt32();
     }
     field = 'topics';
-    const topics: Decoded<FetchRequestFetchTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readFetchRequestFetchTopic(reader, version));
+    const topics: Decoded<FetchRequestFetchTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readFetchRequestFetchTopic(reader, version);
     index = -1;
-    const forgottenTopicsData: Decoded<FetchRequestForgottenTopic>[] = [];
+    let forgottenTopicsData: Decoded<FetchRequestForgottenTopic>[] = [];
     if (version >= 7) {
       field = 'forgottenTopicsData';
       const forgottenTopicsDataLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-      for (index = 0; index < forgottenTopicsDataLength; index++) forgottenTopicsData.push(readFetchRequestForgottenTopic(reader, version));
+      const forgottenTopicsDataList: Decoded<FetchRequestForgottenTopic>[] = new Array(forgottenTopicsDataLength);
+      for (index = 0; index < forgottenTopicsDataLength; index++) forgottenTopicsDataList[index] = readFetchRequestForgottenTopic(reader, version);
       index = -1;
+      forgottenTopicsData = forgottenTopicsDataList;
     }
     let rackId: string = '';
     if (version >= 11) {
@@ -198,9 +200,9 @@ function readFetchRequestForgottenTopic(reader: Reader, version: number): Decode
       topicId = reader.readUuid();
     }
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -226,9 +228,9 @@ function readFetchRequestFetchTopic(reader: Reader, version: number): Decoded<Fe
       topicId = reader.readUuid();
     }
     field = 'partitions';
-    const partitions: Decoded<FetchRequestFetchPartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(16) : reader.readArrayLength(16);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readFetchRequestFetchPartition(reader, version));
+    const partitions: Decoded<FetchRequestFetchPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readFetchRequestFetchPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -710,9 +712,9 @@ function readFetchResponse(reader: Reader, version: number): Decoded<FetchRespon
       sessionId = reader.readInt32();
     }
     field = 'responses';
-    const responses: Decoded<FetchResponseFetchableTopicResponse>[] = [];
     const responsesLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < responsesLength; index++) responses.push(readFetchResponseFetchableTopicResponse(reader, version));
+    const responses: Decoded<FetchResponseFetchableTopicResponse>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readFetchResponseFetchableTopicResponse(reader, version);
     index = -1;
     let nodeEndpoints: Decoded<FetchResponseNodeEndpoint>[] = [];
     let unknownTags: UnknownTag[] | undefined;
@@ -728,8 +730,10 @@ function readFetchResponse(reader: Reader, version: number): Decoded<FetchRespon
             field = 'nodeEndpoints';
             nodeEndpoints = [];
             const nodeEndpointsLength = reader.readCompactArrayLength(11);
-            for (index = 0; index < nodeEndpointsLength; index++) nodeEndpoints.push(readFetchResponseNodeEndpoint(reader, version));
+            const nodeEndpointsList: Decoded<FetchResponseNodeEndpoint>[] = new Array(nodeEndpointsLength);
+            for (index = 0; index < nodeEndpointsLength; index++) nodeEndpointsList[index] = readFetchResponseNodeEndpoint(reader, version);
             index = -1;
+            nodeEndpoints = nodeEndpointsList;
             reader.endTag(tag, end);
             break;
           }
@@ -779,9 +783,9 @@ function readFetchResponseFetchableTopicResponse(reader: Reader, version: number
       topicId = reader.readUuid();
     }
     field = 'partitions';
-    const partitions: Decoded<FetchResponsePartitionData>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(30) : reader.readArrayLength(30);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readFetchResponsePartitionData(reader, version));
+    const partitions: Decoded<FetchResponsePartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readFetchResponsePartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -815,8 +819,8 @@ function readFetchResponsePartitionData(reader: Reader, version: number): Decode
     field = 'abortedTransactions';
     let abortedTransactions: Decoded<FetchResponseAbortedTransaction>[] | null;
     const abortedTransactionsLength = flexible ? reader.readCompactNullableArrayLength(16) : reader.readNullableArrayLength(16);
-    const abortedTransactionsList: Decoded<FetchResponseAbortedTransaction>[] = [];
-    for (index = 0; index < abortedTransactionsLength; index++) abortedTransactionsList.push(readFetchResponseAbortedTransaction(reader, version));
+    const abortedTransactionsList: Decoded<FetchResponseAbortedTransaction>[] = new Array(Math.max(0, abortedTransactionsLength));
+    for (index = 0; index < abortedTransactionsLength; index++) abortedTransactionsList[index] = readFetchResponseAbortedTransaction(reader, version);
     index = -1;
     abortedTransactions = abortedTransactionsLength < 0 ? null : abortedTransactionsList;
     let preferredReadReplica: number = -1;

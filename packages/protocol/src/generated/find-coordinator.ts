@@ -46,12 +46,14 @@ function readFindCoordinatorRequest(reader: Reader, version: number): Decoded<Fi
       field = 'keyType';
       keyType = reader.readInt8();
     }
-    const coordinatorKeys: string[] = [];
+    let coordinatorKeys: string[] = [];
     if (version >= 4) {
       field = 'coordinatorKeys';
       const coordinatorKeysLength = reader.readCompactArrayLength(1);
-      for (index = 0; index < coordinatorKeysLength; index++) coordinatorKeys.push(reader.readCompactString());
+      const coordinatorKeysList: string[] = new Array(coordinatorKeysLength);
+      for (index = 0; index < coordinatorKeysLength; index++) coordinatorKeysList[index] = reader.readCompactString();
       index = -1;
+      coordinatorKeys = coordinatorKeysList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -188,12 +190,14 @@ function readFindCoordinatorResponse(reader: Reader, version: number): Decoded<F
       field = 'port';
       port = reader.readInt32();
     }
-    const coordinators: Decoded<FindCoordinatorResponseCoordinator>[] = [];
+    let coordinators: Decoded<FindCoordinatorResponseCoordinator>[] = [];
     if (version >= 4) {
       field = 'coordinators';
       const coordinatorsLength = reader.readCompactArrayLength(14);
-      for (index = 0; index < coordinatorsLength; index++) coordinators.push(readFindCoordinatorResponseCoordinator(reader, version));
+      const coordinatorsList: Decoded<FindCoordinatorResponseCoordinator>[] = new Array(coordinatorsLength);
+      for (index = 0; index < coordinatorsLength; index++) coordinatorsList[index] = readFindCoordinatorResponseCoordinator(reader, version);
       index = -1;
+      coordinators = coordinatorsList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

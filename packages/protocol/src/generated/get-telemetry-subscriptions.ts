@@ -104,9 +104,9 @@ function readGetTelemetrySubscriptionsResponse(reader: Reader, _version: number)
     field = 'subscriptionId';
     const subscriptionId = reader.readInt32();
     field = 'acceptedCompressionTypes';
-    const acceptedCompressionTypes: number[] = [];
     const acceptedCompressionTypesLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < acceptedCompressionTypesLength; index++) acceptedCompressionTypes.push(reader.readInt8());
+    const acceptedCompressionTypes: number[] = new Array(acceptedCompressionTypesLength);
+    for (index = 0; index < acceptedCompressionTypesLength; index++) acceptedCompressionTypes[index] = reader.readInt8();
     index = -1;
     field = 'pushIntervalMs';
     const pushIntervalMs = reader.readInt32();
@@ -115,9 +115,9 @@ function readGetTelemetrySubscriptionsResponse(reader: Reader, _version: number)
     field = 'deltaTemporality';
     const deltaTemporality = reader.readBoolean();
     field = 'requestedMetrics';
-    const requestedMetrics: string[] = [];
     const requestedMetricsLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < requestedMetricsLength; index++) requestedMetrics.push(reader.readCompactString());
+    const requestedMetrics: string[] = new Array(requestedMetricsLength);
+    for (index = 0; index < requestedMetricsLength; index++) requestedMetrics[index] = reader.readCompactString();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

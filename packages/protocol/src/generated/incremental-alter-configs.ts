@@ -57,9 +57,9 @@ function readIncrementalAlterConfigsRequest(reader: Reader, version: number): De
   let index = -1;
   try {
     field = 'resources';
-    const resources: Decoded<IncrementalAlterConfigsRequestAlterConfigsResource>[] = [];
     const resourcesLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < resourcesLength; index++) resources.push(readIncrementalAlterConfigsRequestAlterConfigsResource(reader, version));
+    const resources: Decoded<IncrementalAlterConfigsRequestAlterConfigsResource>[] = new Array(resourcesLength);
+    for (index = 0; index < resourcesLength; index++) resources[index] = readIncrementalAlterConfigsRequestAlterConfigsResource(reader, version);
     index = -1;
     field = 'validateOnly';
     const validateOnly = reader.readBoolean();
@@ -81,9 +81,9 @@ function readIncrementalAlterConfigsRequestAlterConfigsResource(reader: Reader, 
     field = 'resourceName';
     const resourceName = flexible ? reader.readCompactString() : reader.readString();
     field = 'configs';
-    const configs: Decoded<IncrementalAlterConfigsRequestAlterableConfig>[] = [];
     const configsLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < configsLength; index++) configs.push(readIncrementalAlterConfigsRequestAlterableConfig(reader, version));
+    const configs: Decoded<IncrementalAlterConfigsRequestAlterableConfig>[] = new Array(configsLength);
+    for (index = 0; index < configsLength; index++) configs[index] = readIncrementalAlterConfigsRequestAlterableConfig(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -235,9 +235,9 @@ function readIncrementalAlterConfigsResponse(reader: Reader, version: number): D
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'responses';
-    const responses: Decoded<IncrementalAlterConfigsResponseAlterConfigsResourceResponse>[] = [];
     const responsesLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < responsesLength; index++) responses.push(readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(reader, version));
+    const responses: Decoded<IncrementalAlterConfigsResponseAlterConfigsResourceResponse>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -56,9 +56,9 @@ function readInitializeShareGroupStateRequest(reader: Reader, version: number): 
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<InitializeShareGroupStateRequestInitializeStateData>[] = [];
     const topicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicsLength; index++) topics.push(readInitializeShareGroupStateRequestInitializeStateData(reader, version));
+    const topics: Decoded<InitializeShareGroupStateRequestInitializeStateData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readInitializeShareGroupStateRequestInitializeStateData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -75,9 +75,9 @@ function readInitializeShareGroupStateRequestInitializeStateData(reader: Reader,
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<InitializeShareGroupStateRequestPartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(17);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readInitializeShareGroupStateRequestPartitionData(reader, version));
+    const partitions: Decoded<InitializeShareGroupStateRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readInitializeShareGroupStateRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -218,9 +218,9 @@ function readInitializeShareGroupStateResponse(reader: Reader, version: number):
   let index = -1;
   try {
     field = 'results';
-    const results: Decoded<InitializeShareGroupStateResponseInitializeStateResult>[] = [];
     const resultsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < resultsLength; index++) results.push(readInitializeShareGroupStateResponseInitializeStateResult(reader, version));
+    const results: Decoded<InitializeShareGroupStateResponseInitializeStateResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readInitializeShareGroupStateResponseInitializeStateResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -237,9 +237,9 @@ function readInitializeShareGroupStateResponseInitializeStateResult(reader: Read
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<InitializeShareGroupStateResponsePartitionResult>[] = [];
     const partitionsLength = reader.readCompactArrayLength(8);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readInitializeShareGroupStateResponsePartitionResult(reader, version));
+    const partitions: Decoded<InitializeShareGroupStateResponsePartitionResult>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readInitializeShareGroupStateResponsePartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -74,9 +74,9 @@ function readJoinGroupRequest(reader: Reader, version: number): Decoded<JoinGrou
     field = 'protocolType';
     const protocolType = flexible ? reader.readCompactString() : reader.readString();
     field = 'protocols';
-    const protocols: Decoded<JoinGroupRequestJoinGroupRequestProtocol>[] = [];
     const protocolsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < protocolsLength; index++) protocols.push(readJoinGroupRequestJoinGroupRequestProtocol(reader, version));
+    const protocols: Decoded<JoinGroupRequestJoinGroupRequestProtocol>[] = new Array(protocolsLength);
+    for (index = 0; index < protocolsLength; index++) protocols[index] = readJoinGroupRequestJoinGroupRequestProtocol(reader, version);
     index = -1;
     let reason: string | null = null;
     if (version >= 8) {
@@ -259,9 +259,9 @@ function readJoinGroupResponse(reader: Reader, version: number): Decoded<JoinGro
     field = 'memberId';
     const memberId = flexible ? reader.readCompactString() : reader.readString();
     field = 'members';
-    const members: Decoded<JoinGroupResponseJoinGroupResponseMember>[] = [];
     const membersLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < membersLength; index++) members.push(readJoinGroupResponseJoinGroupResponseMember(reader, version));
+    const members: Decoded<JoinGroupResponseJoinGroupResponseMember>[] = new Array(membersLength);
+    for (index = 0; index < membersLength; index++) members[index] = readJoinGroupResponseJoinGroupResponseMember(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

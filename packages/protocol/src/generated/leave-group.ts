@@ -54,12 +54,14 @@ function readLeaveGroupRequest(reader: Reader, version: number): Decoded<LeaveGr
       field = 'memberId';
       memberId = reader.readString();
     }
-    const members: Decoded<LeaveGroupRequestMemberIdentity>[] = [];
+    let members: Decoded<LeaveGroupRequestMemberIdentity>[] = [];
     if (version >= 3) {
       field = 'members';
       const membersLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-      for (index = 0; index < membersLength; index++) members.push(readLeaveGroupRequestMemberIdentity(reader, version));
+      const membersList: Decoded<LeaveGroupRequestMemberIdentity>[] = new Array(membersLength);
+      for (index = 0; index < membersLength; index++) membersList[index] = readLeaveGroupRequestMemberIdentity(reader, version);
       index = -1;
+      members = membersList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -201,12 +203,14 @@ function readLeaveGroupResponse(reader: Reader, version: number): Decoded<LeaveG
     }
     field = 'errorCode';
     const errorCode = reader.readInt16();
-    const members: Decoded<LeaveGroupResponseMemberResponse>[] = [];
+    let members: Decoded<LeaveGroupResponseMemberResponse>[] = [];
     if (version >= 3) {
       field = 'members';
       const membersLength = flexible ? reader.readCompactArrayLength(5) : reader.readArrayLength(5);
-      for (index = 0; index < membersLength; index++) members.push(readLeaveGroupResponseMemberResponse(reader, version));
+      const membersList: Decoded<LeaveGroupResponseMemberResponse>[] = new Array(membersLength);
+      for (index = 0; index < membersLength; index++) membersList[index] = readLeaveGroupResponseMemberResponse(reader, version);
       index = -1;
+      members = membersList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

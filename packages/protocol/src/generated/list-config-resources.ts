@@ -31,12 +31,14 @@ function readListConfigResourcesRequest(reader: Reader, version: number): Decode
   let field = '';
   let index = -1;
   try {
-    const resourceTypes: number[] = [];
+    let resourceTypes: number[] = [];
     if (version === 1) {
       field = 'resourceTypes';
       const resourceTypesLength = reader.readCompactArrayLength(1);
-      for (index = 0; index < resourceTypesLength; index++) resourceTypes.push(reader.readInt8());
+      const resourceTypesList: number[] = new Array(resourceTypesLength);
+      for (index = 0; index < resourceTypesLength; index++) resourceTypesList[index] = reader.readInt8();
       index = -1;
+      resourceTypes = resourceTypesList;
     }
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -114,9 +116,9 @@ function readListConfigResourcesResponse(reader: Reader, version: number): Decod
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'configResources';
-    const configResources: Decoded<ListConfigResourcesResponseConfigResource>[] = [];
     const configResourcesLength = reader.readCompactArrayLength(2);
-    for (index = 0; index < configResourcesLength; index++) configResources.push(readListConfigResourcesResponseConfigResource(reader, version));
+    const configResources: Decoded<ListConfigResourcesResponseConfigResource>[] = new Array(configResourcesLength);
+    for (index = 0; index < configResourcesLength; index++) configResources[index] = readListConfigResourcesResponseConfigResource(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -34,19 +34,23 @@ function readListGroupsRequest(reader: Reader, version: number): Decoded<ListGro
   let field = '';
   let index = -1;
   try {
-    const statesFilter: string[] = [];
+    let statesFilter: string[] = [];
     if (version >= 4) {
       field = 'statesFilter';
       const statesFilterLength = reader.readCompactArrayLength(1);
-      for (index = 0; index < statesFilterLength; index++) statesFilter.push(reader.readCompactString());
+      const statesFilterList: string[] = new Array(statesFilterLength);
+      for (index = 0; index < statesFilterLength; index++) statesFilterList[index] = reader.readCompactString();
       index = -1;
+      statesFilter = statesFilterList;
     }
-    const typesFilter: string[] = [];
+    let typesFilter: string[] = [];
     if (version === 5) {
       field = 'typesFilter';
       const typesFilterLength = reader.readCompactArrayLength(1);
-      for (index = 0; index < typesFilterLength; index++) typesFilter.push(reader.readCompactString());
+      const typesFilterList: string[] = new Array(typesFilterLength);
+      for (index = 0; index < typesFilterLength; index++) typesFilterList[index] = reader.readCompactString();
       index = -1;
+      typesFilter = typesFilterList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -148,9 +152,9 @@ function readListGroupsResponse(reader: Reader, version: number): Decoded<ListGr
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'groups';
-    const groups: Decoded<ListGroupsResponseListedGroup>[] = [];
     const groupsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < groupsLength; index++) groups.push(readListGroupsResponseListedGroup(reader, version));
+    const groups: Decoded<ListGroupsResponseListedGroup>[] = new Array(groupsLength);
+    for (index = 0; index < groupsLength; index++) groups[index] = readListGroupsResponseListedGroup(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

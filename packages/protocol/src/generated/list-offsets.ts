@@ -66,9 +66,9 @@ function readListOffsetsRequest(reader: Reader, version: number): Decoded<ListOf
       isolationLevel = reader.readInt8();
     }
     field = 'topics';
-    const topics: Decoded<ListOffsetsRequestListOffsetsTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readListOffsetsRequestListOffsetsTopic(reader, version));
+    const topics: Decoded<ListOffsetsRequestListOffsetsTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readListOffsetsRequestListOffsetsTopic(reader, version);
     index = -1;
     let timeoutMs: number = 0;
     if (version >= 10) {
@@ -91,9 +91,9 @@ function readListOffsetsRequestListOffsetsTopic(reader: Reader, version: number)
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<ListOffsetsRequestListOffsetsPartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(12) : reader.readArrayLength(12);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readListOffsetsRequestListOffsetsPartition(reader, version));
+    const partitions: Decoded<ListOffsetsRequestListOffsetsPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readListOffsetsRequestListOffsetsPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -273,9 +273,9 @@ function readListOffsetsResponse(reader: Reader, version: number): Decoded<ListO
       throttleTimeMs = reader.readInt32();
     }
     field = 'topics';
-    const topics: Decoded<ListOffsetsResponseListOffsetsTopicResponse>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readListOffsetsResponseListOffsetsTopicResponse(reader, version));
+    const topics: Decoded<ListOffsetsResponseListOffsetsTopicResponse>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readListOffsetsResponseListOffsetsTopicResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -293,9 +293,9 @@ function readListOffsetsResponseListOffsetsTopicResponse(reader: Reader, version
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<ListOffsetsResponseListOffsetsPartitionResponse>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(22) : reader.readArrayLength(22);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readListOffsetsResponseListOffsetsPartitionResponse(reader, version));
+    const partitions: Decoded<ListOffsetsResponseListOffsetsPartitionResponse>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readListOffsetsResponseListOffsetsPartitionResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

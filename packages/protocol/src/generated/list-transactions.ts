@@ -38,14 +38,14 @@ function readListTransactionsRequest(reader: Reader, version: number): Decoded<L
   let index = -1;
   try {
     field = 'stateFilters';
-    const stateFilters: string[] = [];
     const stateFiltersLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < stateFiltersLength; index++) stateFilters.push(reader.readCompactString());
+    const stateFilters: string[] = new Array(stateFiltersLength);
+    for (index = 0; index < stateFiltersLength; index++) stateFilters[index] = reader.readCompactString();
     index = -1;
     field = 'producerIdFilters';
-    const producerIdFilters: number[] = [];
     const producerIdFiltersLength = reader.readCompactArrayLength(8);
-    for (index = 0; index < producerIdFiltersLength; index++) producerIdFilters.push(reader.readInt64());
+    const producerIdFilters: number[] = new Array(producerIdFiltersLength);
+    for (index = 0; index < producerIdFiltersLength; index++) producerIdFilters[index] = reader.readInt64();
     index = -1;
     let durationFilter: number = -1;
     if (version >= 1) {
@@ -156,14 +156,14 @@ function readListTransactionsResponse(reader: Reader, version: number): Decoded<
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'unknownStateFilters';
-    const unknownStateFilters: string[] = [];
     const unknownStateFiltersLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < unknownStateFiltersLength; index++) unknownStateFilters.push(reader.readCompactString());
+    const unknownStateFilters: string[] = new Array(unknownStateFiltersLength);
+    for (index = 0; index < unknownStateFiltersLength; index++) unknownStateFilters[index] = reader.readCompactString();
     index = -1;
     field = 'transactionStates';
-    const transactionStates: Decoded<ListTransactionsResponseTransactionState>[] = [];
     const transactionStatesLength = reader.readCompactArrayLength(11);
-    for (index = 0; index < transactionStatesLength; index++) transactionStates.push(readListTransactionsResponseTransactionState(reader, version));
+    const transactionStates: Decoded<ListTransactionsResponseTransactionState>[] = new Array(transactionStatesLength);
+    for (index = 0; index < transactionStatesLength; index++) transactionStates[index] = readListTransactionsResponseTransactionState(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

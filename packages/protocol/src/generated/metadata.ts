@@ -51,8 +51,8 @@ function readMetadataRequest(reader: Reader, version: number): Decoded<MetadataR
     field = 'topics';
     let topics: Decoded<MetadataRequestMetadataRequestTopic>[] | null;
     const topicsLength = flexible ? reader.readCompactNullableArrayLength(2) : (version >= 1 ? reader.readNullableArrayLength(2) : reader.readArrayLength(2));
-    const topicsList: Decoded<MetadataRequestMetadataRequestTopic>[] = [];
-    for (index = 0; index < topicsLength; index++) topicsList.push(readMetadataRequestMetadataRequestTopic(reader, version));
+    const topicsList: Decoded<MetadataRequestMetadataRequestTopic>[] = new Array(Math.max(0, topicsLength));
+    for (index = 0; index < topicsLength; index++) topicsList[index] = readMetadataRequestMetadataRequestTopic(reader, version);
     index = -1;
     topics = topicsLength < 0 ? null : topicsList;
     let allowAutoTopicCreation: boolean = true;
@@ -267,9 +267,9 @@ function readMetadataResponse(reader: Reader, version: number): Decoded<Metadata
       throttleTimeMs = reader.readInt32();
     }
     field = 'brokers';
-    const brokers: Decoded<MetadataResponseMetadataResponseBroker>[] = [];
     const brokersLength = flexible ? reader.readCompactArrayLength(10) : reader.readArrayLength(10);
-    for (index = 0; index < brokersLength; index++) brokers.push(readMetadataResponseMetadataResponseBroker(reader, version));
+    const brokers: Decoded<MetadataResponseMetadataResponseBroker>[] = new Array(brokersLength);
+    for (index = 0; index < brokersLength; index++) brokers[index] = readMetadataResponseMetadataResponseBroker(reader, version);
     index = -1;
     let clusterId: string | null = null;
     if (version >= 2) {
@@ -282,9 +282,9 @@ function readMetadataResponse(reader: Reader, version: number): Decoded<Metadata
       controllerId = reader.readInt32();
     }
     field = 'topics';
-    const topics: Decoded<MetadataResponseMetadataResponseTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(8) : reader.readArrayLength(8);
-    for (index = 0; index < topicsLength; index++) topics.push(readMetadataResponseMetadataResponseTopic(reader, version));
+    const topics: Decoded<MetadataResponseMetadataResponseTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readMetadataResponseMetadataResponseTopic(reader, version);
     index = -1;
     let clusterAuthorizedOperations: number = -2147483648;
     if (version >= 8 && version <= 10) {
@@ -324,9 +324,9 @@ function readMetadataResponseMetadataResponseTopic(reader: Reader, version: numb
       isInternal = reader.readBoolean();
     }
     field = 'partitions';
-    const partitions: Decoded<MetadataResponseMetadataResponsePartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(18) : reader.readArrayLength(18);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readMetadataResponseMetadataResponsePartition(reader, version));
+    const partitions: Decoded<MetadataResponseMetadataResponsePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readMetadataResponseMetadataResponsePartition(reader, version);
     index = -1;
     let topicAuthorizedOperations: number = -2147483648;
     if (version >= 8) {
@@ -358,21 +358,23 @@ function readMetadataResponseMetadataResponsePartition(reader: Reader, version: 
       leaderEpoch = reader.readInt32();
     }
     field = 'replicaNodes';
-    const replicaNodes: number[] = [];
     const replicaNodesLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < replicaNodesLength; index++) replicaNodes.push(reader.readInt32());
+    const replicaNodes: number[] = new Array(replicaNodesLength);
+    for (index = 0; index < replicaNodesLength; index++) replicaNodes[index] = reader.readInt32();
     index = -1;
     field = 'isrNodes';
-    const isrNodes: number[] = [];
     const isrNodesLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < isrNodesLength; index++) isrNodes.push(reader.readInt32());
+    const isrNodes: number[] = new Array(isrNodesLength);
+    for (index = 0; index < isrNodesLength; index++) isrNodes[index] = reader.readInt32();
     index = -1;
-    const offlineReplicas: number[] = [];
+    let offlineReplicas: number[] = [];
     if (version >= 5) {
       field = 'offlineReplicas';
       const offlineReplicasLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-      for (index = 0; index < offlineReplicasLength; index++) offlineReplicas.push(reader.readInt32());
+      const offlineReplicasList: number[] = new Array(offlineReplicasLength);
+      for (index = 0; index < offlineReplicasLength; index++) offlineReplicasList[index] = reader.readInt32();
       index = -1;
+      offlineReplicas = offlineReplicasList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -84,9 +84,9 @@ function readOffsetCommitRequest(reader: Reader, version: number): Decoded<Offse
       retentionTimeMs = reader.readInt64();
     }
     field = 'topics';
-    const topics: Decoded<OffsetCommitRequestOffsetCommitRequestTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readOffsetCommitRequestOffsetCommitRequestTopic(reader, version));
+    const topics: Decoded<OffsetCommitRequestOffsetCommitRequestTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readOffsetCommitRequestOffsetCommitRequestTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -112,9 +112,9 @@ function readOffsetCommitRequestOffsetCommitRequestTopic(reader: Reader, version
       topicId = reader.readUuid();
     }
     field = 'partitions';
-    const partitions: Decoded<OffsetCommitRequestOffsetCommitRequestPartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(14) : reader.readArrayLength(14);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readOffsetCommitRequestOffsetCommitRequestPartition(reader, version));
+    const partitions: Decoded<OffsetCommitRequestOffsetCommitRequestPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readOffsetCommitRequestOffsetCommitRequestPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -308,9 +308,9 @@ function readOffsetCommitResponse(reader: Reader, version: number): Decoded<Offs
       throttleTimeMs = reader.readInt32();
     }
     field = 'topics';
-    const topics: Decoded<OffsetCommitResponseOffsetCommitResponseTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readOffsetCommitResponseOffsetCommitResponseTopic(reader, version));
+    const topics: Decoded<OffsetCommitResponseOffsetCommitResponseTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readOffsetCommitResponseOffsetCommitResponseTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -336,9 +336,9 @@ function readOffsetCommitResponseOffsetCommitResponseTopic(reader: Reader, versi
       topicId = reader.readUuid();
     }
     field = 'partitions';
-    const partitions: Decoded<OffsetCommitResponseOffsetCommitResponsePartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readOffsetCommitResponseOffsetCommitResponsePartition(reader, version));
+    const partitions: Decoded<OffsetCommitResponseOffsetCommitResponsePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readOffsetCommitResponseOffsetCommitResponsePartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -45,9 +45,9 @@ function readOffsetDeleteRequest(reader: Reader, version: number): Decoded<Offse
     field = 'groupId';
     const groupId = reader.readString();
     field = 'topics';
-    const topics: Decoded<OffsetDeleteRequestOffsetDeleteRequestTopic>[] = [];
     const topicsLength = reader.readArrayLength(6);
-    for (index = 0; index < topicsLength; index++) topics.push(readOffsetDeleteRequestOffsetDeleteRequestTopic(reader, version));
+    const topics: Decoded<OffsetDeleteRequestOffsetDeleteRequestTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readOffsetDeleteRequestOffsetDeleteRequestTopic(reader, version);
     index = -1;
     return { groupId, topics };
   } catch (error) {
@@ -62,9 +62,9 @@ function readOffsetDeleteRequestOffsetDeleteRequestTopic(reader: Reader, version
     field = 'name';
     const name = reader.readString();
     field = 'partitions';
-    const partitions: Decoded<OffsetDeleteRequestOffsetDeleteRequestPartition>[] = [];
     const partitionsLength = reader.readArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readOffsetDeleteRequestOffsetDeleteRequestPartition(reader, version));
+    const partitions: Decoded<OffsetDeleteRequestOffsetDeleteRequestPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readOffsetDeleteRequestOffsetDeleteRequestPartition(reader, version);
     index = -1;
     return { name, partitions };
   } catch (error) {
@@ -182,9 +182,9 @@ function readOffsetDeleteResponse(reader: Reader, version: number): Decoded<Offs
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'topics';
-    const topics: Decoded<OffsetDeleteResponseOffsetDeleteResponseTopic>[] = [];
     const topicsLength = reader.readArrayLength(6);
-    for (index = 0; index < topicsLength; index++) topics.push(readOffsetDeleteResponseOffsetDeleteResponseTopic(reader, version));
+    const topics: Decoded<OffsetDeleteResponseOffsetDeleteResponseTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readOffsetDeleteResponseOffsetDeleteResponseTopic(reader, version);
     index = -1;
     return { errorCode, throttleTimeMs, topics };
   } catch (error) {
@@ -199,9 +199,9 @@ function readOffsetDeleteResponseOffsetDeleteResponseTopic(reader: Reader, versi
     field = 'name';
     const name = reader.readString();
     field = 'partitions';
-    const partitions: Decoded<OffsetDeleteResponseOffsetDeleteResponsePartition>[] = [];
     const partitionsLength = reader.readArrayLength(6);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readOffsetDeleteResponseOffsetDeleteResponsePartition(reader, version));
+    const partitions: Decoded<OffsetDeleteResponseOffsetDeleteResponsePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readOffsetDeleteResponseOffsetDeleteResponsePartition(reader, version);
     index = -1;
     return { name, partitions };
   } catch (error) {

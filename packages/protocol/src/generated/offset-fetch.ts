@@ -81,17 +81,19 @@ function readOffsetFetchRequest(reader: Reader, version: number): Decoded<Offset
     if (version <= 7) {
       field = 'topics';
       const topicsLength = flexible ? reader.readCompactNullableArrayLength(3) : (version >= 2 ? reader.readNullableArrayLength(3) : reader.readArrayLength(3));
-      const topicsList: Decoded<OffsetFetchRequestOffsetFetchRequestTopic>[] = [];
-      for (index = 0; index < topicsLength; index++) topicsList.push(readOffsetFetchRequestOffsetFetchRequestTopic(reader, version));
+      const topicsList: Decoded<OffsetFetchRequestOffsetFetchRequestTopic>[] = new Array(Math.max(0, topicsLength));
+      for (index = 0; index < topicsLength; index++) topicsList[index] = readOffsetFetchRequestOffsetFetchRequestTopic(reader, version);
       index = -1;
       topics = topicsLength < 0 ? null : topicsList;
     }
-    const groups: Decoded<OffsetFetchRequestOffsetFetchRequestGroup>[] = [];
+    let groups: Decoded<OffsetFetchRequestOffsetFetchRequestGroup>[] = [];
     if (version >= 8) {
       field = 'groups';
       const groupsLength = reader.readCompactArrayLength(3);
-      for (index = 0; index < groupsLength; index++) groups.push(readOffsetFetchRequestOffsetFetchRequestGroup(reader, version));
+      const groupsList: Decoded<OffsetFetchRequestOffsetFetchRequestGroup>[] = new Array(groupsLength);
+      for (index = 0; index < groupsLength; index++) groupsList[index] = readOffsetFetchRequestOffsetFetchRequestGroup(reader, version);
       index = -1;
+      groups = groupsList;
     }
     let requireStable: boolean = false;
     if (version >= 7) {
@@ -125,8 +127,8 @@ function readOffsetFetchRequestOffsetFetchRequestGroup(reader: Reader, version: 
     field = 'topics';
     let topics: Decoded<OffsetFetchRequestOffsetFetchRequestTopics>[] | null;
     const topicsLength = reader.readCompactNullableArrayLength(3);
-    const topicsList: Decoded<OffsetFetchRequestOffsetFetchRequestTopics>[] = [];
-    for (index = 0; index < topicsLength; index++) topicsList.push(readOffsetFetchRequestOffsetFetchRequestTopics(reader, version));
+    const topicsList: Decoded<OffsetFetchRequestOffsetFetchRequestTopics>[] = new Array(Math.max(0, topicsLength));
+    for (index = 0; index < topicsLength; index++) topicsList[index] = readOffsetFetchRequestOffsetFetchRequestTopics(reader, version);
     index = -1;
     topics = topicsLength < 0 ? null : topicsList;
     field = 'unknownTags';
@@ -152,9 +154,9 @@ function readOffsetFetchRequestOffsetFetchRequestTopics(reader: Reader, version:
       topicId = reader.readUuid();
     }
     field = 'partitionIndexes';
-    const partitionIndexes: number[] = [];
     const partitionIndexesLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionIndexesLength; index++) partitionIndexes.push(reader.readInt32());
+    const partitionIndexes: number[] = new Array(partitionIndexesLength);
+    for (index = 0; index < partitionIndexesLength; index++) partitionIndexes[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -172,9 +174,9 @@ function readOffsetFetchRequestOffsetFetchRequestTopic(reader: Reader, version: 
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitionIndexes';
-    const partitionIndexes: number[] = [];
     const partitionIndexesLength = flexible ? reader.readCompactArrayLength(4) : reader.readArrayLength(4);
-    for (index = 0; index < partitionIndexesLength; index++) partitionIndexes.push(reader.readInt32());
+    const partitionIndexes: number[] = new Array(partitionIndexesLength);
+    for (index = 0; index < partitionIndexesLength; index++) partitionIndexes[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -438,24 +440,28 @@ function readOffsetFetchResponse(reader: Reader, version: number): Decoded<Offse
       field = 'throttleTimeMs';
       throttleTimeMs = reader.readInt32();
     }
-    const topics: Decoded<OffsetFetchResponseOffsetFetchResponseTopic>[] = [];
+    let topics: Decoded<OffsetFetchResponseOffsetFetchResponseTopic>[] = [];
     if (version <= 7) {
       field = 'topics';
       const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-      for (index = 0; index < topicsLength; index++) topics.push(readOffsetFetchResponseOffsetFetchResponseTopic(reader, version));
+      const topicsList: Decoded<OffsetFetchResponseOffsetFetchResponseTopic>[] = new Array(topicsLength);
+      for (index = 0; index < topicsLength; index++) topicsList[index] = readOffsetFetchResponseOffsetFetchResponseTopic(reader, version);
       index = -1;
+      topics = topicsList;
     }
     let errorCode: number = 0;
     if (version >= 2 && version <= 7) {
       field = 'errorCode';
       errorCode = reader.readInt16();
     }
-    const groups: Decoded<OffsetFetchResponseOffsetFetchResponseGroup>[] = [];
+    let groups: Decoded<OffsetFetchResponseOffsetFetchResponseGroup>[] = [];
     if (version >= 8) {
       field = 'groups';
       const groupsLength = reader.readCompactArrayLength(5);
-      for (index = 0; index < groupsLength; index++) groups.push(readOffsetFetchResponseOffsetFetchResponseGroup(reader, version));
+      const groupsList: Decoded<OffsetFetchResponseOffsetFetchResponseGroup>[] = new Array(groupsLength);
+      for (index = 0; index < groupsLength; index++) groupsList[index] = readOffsetFetchResponseOffsetFetchResponseGroup(reader, version);
       index = -1;
+      groups = groupsList;
     }
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -472,9 +478,9 @@ function readOffsetFetchResponseOffsetFetchResponseGroup(reader: Reader, version
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<OffsetFetchResponseOffsetFetchResponseTopics>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readOffsetFetchResponseOffsetFetchResponseTopics(reader, version));
+    const topics: Decoded<OffsetFetchResponseOffsetFetchResponseTopics>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readOffsetFetchResponseOffsetFetchResponseTopics(reader, version);
     index = -1;
     field = 'errorCode';
     const errorCode = reader.readInt16();
@@ -501,9 +507,9 @@ function readOffsetFetchResponseOffsetFetchResponseTopics(reader: Reader, versio
       topicId = reader.readUuid();
     }
     field = 'partitions';
-    const partitions: Decoded<OffsetFetchResponseOffsetFetchResponsePartitions>[] = [];
     const partitionsLength = reader.readCompactArrayLength(20);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readOffsetFetchResponseOffsetFetchResponsePartitions(reader, version));
+    const partitions: Decoded<OffsetFetchResponseOffsetFetchResponsePartitions>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readOffsetFetchResponseOffsetFetchResponsePartitions(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -542,9 +548,9 @@ function readOffsetFetchResponseOffsetFetchResponseTopic(reader: Reader, version
     field = 'name';
     const name = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<OffsetFetchResponseOffsetFetchResponsePartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(16) : reader.readArrayLength(16);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readOffsetFetchResponseOffsetFetchResponsePartition(reader, version));
+    const partitions: Decoded<OffsetFetchResponseOffsetFetchResponsePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readOffsetFetchResponseOffsetFetchResponsePartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -60,9 +60,9 @@ function readOffsetForLeaderEpochRequest(reader: Reader, version: number): Decod
       replicaId = reader.readInt32();
     }
     field = 'topics';
-    const topics: Decoded<OffsetForLeaderEpochRequestOffsetForLeaderTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader, version));
+    const topics: Decoded<OffsetForLeaderEpochRequestOffsetForLeaderTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -80,9 +80,9 @@ function readOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader: Reader, ver
     field = 'topic';
     const topic = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<OffsetForLeaderEpochRequestOffsetForLeaderPartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(12) : reader.readArrayLength(12);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader, version));
+    const partitions: Decoded<OffsetForLeaderEpochRequestOffsetForLeaderPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -242,9 +242,9 @@ function readOffsetForLeaderEpochResponse(reader: Reader, version: number): Deco
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'topics';
-    const topics: Decoded<OffsetForLeaderEpochResponseOffsetForLeaderTopicResult>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader, version));
+    const topics: Decoded<OffsetForLeaderEpochResponseOffsetForLeaderTopicResult>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -262,9 +262,9 @@ function readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader: Read
     field = 'topic';
     const topic = flexible ? reader.readCompactString() : reader.readString();
     field = 'partitions';
-    const partitions: Decoded<OffsetForLeaderEpochResponseEpochEndOffset>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(18) : reader.readArrayLength(18);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readOffsetForLeaderEpochResponseEpochEndOffset(reader, version));
+    const partitions: Decoded<OffsetForLeaderEpochResponseEpochEndOffset>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readOffsetForLeaderEpochResponseEpochEndOffset(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

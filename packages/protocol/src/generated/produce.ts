@@ -67,9 +67,9 @@ function readProduceRequest(reader: Reader, version: number): Decoded<ProduceReq
     field = 'timeoutMs';
     const timeoutMs = reader.readInt32();
     field = 'topicData';
-    const topicData: Decoded<ProduceRequestTopicProduceData>[] = [];
     const topicDataLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicDataLength; index++) topicData.push(readProduceRequestTopicProduceData(reader, version));
+    const topicData: Decoded<ProduceRequestTopicProduceData>[] = new Array(topicDataLength);
+    for (index = 0; index < topicDataLength; index++) topicData[index] = readProduceRequestTopicProduceData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -95,9 +95,9 @@ function readProduceRequestTopicProduceData(reader: Reader, version: number): De
       topicId = reader.readUuid();
     }
     field = 'partitionData';
-    const partitionData: Decoded<ProduceRequestPartitionProduceData>[] = [];
     const partitionDataLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < partitionDataLength; index++) partitionData.push(readProduceRequestPartitionProduceData(reader, version));
+    const partitionData: Decoded<ProduceRequestPartitionProduceData>[] = new Array(partitionDataLength);
+    for (index = 0; index < partitionDataLength; index++) partitionData[index] = readProduceRequestPartitionProduceData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -304,9 +304,9 @@ function readProduceResponse(reader: Reader, version: number): Decoded<ProduceRe
   let index = -1;
   try {
     field = 'responses';
-    const responses: Decoded<ProduceResponseTopicProduceResponse>[] = [];
     const responsesLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < responsesLength; index++) responses.push(readProduceResponseTopicProduceResponse(reader, version));
+    const responses: Decoded<ProduceResponseTopicProduceResponse>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readProduceResponseTopicProduceResponse(reader, version);
     index = -1;
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
@@ -324,8 +324,10 @@ function readProduceResponse(reader: Reader, version: number): Decoded<ProduceRe
             field = 'nodeEndpoints';
             nodeEndpoints = [];
             const nodeEndpointsLength = reader.readCompactArrayLength(11);
-            for (index = 0; index < nodeEndpointsLength; index++) nodeEndpoints.push(readProduceResponseNodeEndpoint(reader, version));
+            const nodeEndpointsList: Decoded<ProduceResponseNodeEndpoint>[] = new Array(nodeEndpointsLength);
+            for (index = 0; index < nodeEndpointsLength; index++) nodeEndpointsList[index] = readProduceResponseNodeEndpoint(reader, version);
             index = -1;
+            nodeEndpoints = nodeEndpointsList;
             reader.endTag(tag, end);
             break;
           }
@@ -375,9 +377,9 @@ function readProduceResponseTopicProduceResponse(reader: Reader, version: number
       topicId = reader.readUuid();
     }
     field = 'partitionResponses';
-    const partitionResponses: Decoded<ProduceResponsePartitionProduceResponse>[] = [];
     const partitionResponsesLength = flexible ? reader.readCompactArrayLength(22) : reader.readArrayLength(22);
-    for (index = 0; index < partitionResponsesLength; index++) partitionResponses.push(readProduceResponsePartitionProduceResponse(reader, version));
+    const partitionResponses: Decoded<ProduceResponsePartitionProduceResponse>[] = new Array(partitionResponsesLength);
+    for (index = 0; index < partitionResponsesLength; index++) partitionResponses[index] = readProduceResponsePartitionProduceResponse(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -405,12 +407,14 @@ function readProduceResponsePartitionProduceResponse(reader: Reader, version: nu
       field = 'logStartOffset';
       logStartOffset = reader.readInt64();
     }
-    const recordErrors: Decoded<ProduceResponseBatchIndexAndErrorMessage>[] = [];
+    let recordErrors: Decoded<ProduceResponseBatchIndexAndErrorMessage>[] = [];
     if (version >= 8) {
       field = 'recordErrors';
       const recordErrorsLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-      for (index = 0; index < recordErrorsLength; index++) recordErrors.push(readProduceResponseBatchIndexAndErrorMessage(reader, version));
+      const recordErrorsList: Decoded<ProduceResponseBatchIndexAndErrorMessage>[] = new Array(recordErrorsLength);
+      for (index = 0; index < recordErrorsLength; index++) recordErrorsList[index] = readProduceResponseBatchIndexAndErrorMessage(reader, version);
       index = -1;
+      recordErrors = recordErrorsList;
     }
     let errorMessage: string | null = null;
     if (version >= 8) {

@@ -54,9 +54,9 @@ function readReadShareGroupStateSummaryRequest(reader: Reader, version: number):
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<ReadShareGroupStateSummaryRequestReadStateSummaryData>[] = [];
     const topicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicsLength; index++) topics.push(readReadShareGroupStateSummaryRequestReadStateSummaryData(reader, version));
+    const topics: Decoded<ReadShareGroupStateSummaryRequestReadStateSummaryData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readReadShareGroupStateSummaryRequestReadStateSummaryData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -73,9 +73,9 @@ function readReadShareGroupStateSummaryRequestReadStateSummaryData(reader: Reade
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<ReadShareGroupStateSummaryRequestPartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(9);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readReadShareGroupStateSummaryRequestPartitionData(reader, version));
+    const partitions: Decoded<ReadShareGroupStateSummaryRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readReadShareGroupStateSummaryRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -219,9 +219,9 @@ function readReadShareGroupStateSummaryResponse(reader: Reader, version: number)
   let index = -1;
   try {
     field = 'results';
-    const results: Decoded<ReadShareGroupStateSummaryResponseReadStateSummaryResult>[] = [];
     const resultsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < resultsLength; index++) results.push(readReadShareGroupStateSummaryResponseReadStateSummaryResult(reader, version));
+    const results: Decoded<ReadShareGroupStateSummaryResponseReadStateSummaryResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readReadShareGroupStateSummaryResponseReadStateSummaryResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -238,9 +238,9 @@ function readReadShareGroupStateSummaryResponseReadStateSummaryResult(reader: Re
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<ReadShareGroupStateSummaryResponsePartitionResult>[] = [];
     const partitionsLength = reader.readCompactArrayLength(24);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readReadShareGroupStateSummaryResponsePartitionResult(reader, version));
+    const partitions: Decoded<ReadShareGroupStateSummaryResponsePartitionResult>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readReadShareGroupStateSummaryResponsePartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -54,9 +54,9 @@ function readReadShareGroupStateRequest(reader: Reader, version: number): Decode
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<ReadShareGroupStateRequestReadStateData>[] = [];
     const topicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicsLength; index++) topics.push(readReadShareGroupStateRequestReadStateData(reader, version));
+    const topics: Decoded<ReadShareGroupStateRequestReadStateData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readReadShareGroupStateRequestReadStateData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -73,9 +73,9 @@ function readReadShareGroupStateRequestReadStateData(reader: Reader, version: nu
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<ReadShareGroupStateRequestPartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(9);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readReadShareGroupStateRequestPartitionData(reader, version));
+    const partitions: Decoded<ReadShareGroupStateRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readReadShareGroupStateRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -230,9 +230,9 @@ function readReadShareGroupStateResponse(reader: Reader, version: number): Decod
   let index = -1;
   try {
     field = 'results';
-    const results: Decoded<ReadShareGroupStateResponseReadStateResult>[] = [];
     const resultsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < resultsLength; index++) results.push(readReadShareGroupStateResponseReadStateResult(reader, version));
+    const results: Decoded<ReadShareGroupStateResponseReadStateResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readReadShareGroupStateResponseReadStateResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -249,9 +249,9 @@ function readReadShareGroupStateResponseReadStateResult(reader: Reader, version:
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<ReadShareGroupStateResponsePartitionResult>[] = [];
     const partitionsLength = reader.readCompactArrayLength(21);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readReadShareGroupStateResponsePartitionResult(reader, version));
+    const partitions: Decoded<ReadShareGroupStateResponsePartitionResult>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readReadShareGroupStateResponsePartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -276,9 +276,9 @@ function readReadShareGroupStateResponsePartitionResult(reader: Reader, version:
     field = 'startOffset';
     const startOffset = reader.readInt64();
     field = 'stateBatches';
-    const stateBatches: Decoded<ReadShareGroupStateResponseStateBatch>[] = [];
     const stateBatchesLength = reader.readCompactArrayLength(20);
-    for (index = 0; index < stateBatchesLength; index++) stateBatches.push(readReadShareGroupStateResponseStateBatch(reader, version));
+    const stateBatches: Decoded<ReadShareGroupStateResponseStateBatch>[] = new Array(stateBatchesLength);
+    for (index = 0; index < stateBatchesLength; index++) stateBatches[index] = readReadShareGroupStateResponseStateBatch(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

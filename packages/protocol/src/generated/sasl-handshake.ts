@@ -74,9 +74,9 @@ function readSaslHandshakeResponse(reader: Reader, _version: number): Decoded<Sa
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'mechanisms';
-    const mechanisms: string[] = [];
     const mechanismsLength = reader.readArrayLength(2);
-    for (index = 0; index < mechanismsLength; index++) mechanisms.push(reader.readString());
+    const mechanisms: string[] = new Array(mechanismsLength);
+    for (index = 0; index < mechanismsLength; index++) mechanisms[index] = reader.readString();
     index = -1;
     return { errorCode, mechanisms };
   } catch (error) {

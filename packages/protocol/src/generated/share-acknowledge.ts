@@ -80,9 +80,9 @@ function readShareAcknowledgeRequest(reader: Reader, version: number): Decoded<S
       isRenewAck = reader.readBoolean();
     }
     field = 'topics';
-    const topics: Decoded<ShareAcknowledgeRequestAcknowledgeTopic>[] = [];
     const topicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicsLength; index++) topics.push(readShareAcknowledgeRequestAcknowledgeTopic(reader, version));
+    const topics: Decoded<ShareAcknowledgeRequestAcknowledgeTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readShareAcknowledgeRequestAcknowledgeTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -99,9 +99,9 @@ function readShareAcknowledgeRequestAcknowledgeTopic(reader: Reader, version: nu
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<ShareAcknowledgeRequestAcknowledgePartition>[] = [];
     const partitionsLength = reader.readCompactArrayLength(6);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readShareAcknowledgeRequestAcknowledgePartition(reader, version));
+    const partitions: Decoded<ShareAcknowledgeRequestAcknowledgePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readShareAcknowledgeRequestAcknowledgePartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -118,9 +118,9 @@ function readShareAcknowledgeRequestAcknowledgePartition(reader: Reader, version
     field = 'partitionIndex';
     const partitionIndex = reader.readInt32();
     field = 'acknowledgementBatches';
-    const acknowledgementBatches: Decoded<ShareAcknowledgeRequestAcknowledgementBatch>[] = [];
     const acknowledgementBatchesLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < acknowledgementBatchesLength; index++) acknowledgementBatches.push(readShareAcknowledgeRequestAcknowledgementBatch(reader, version));
+    const acknowledgementBatches: Decoded<ShareAcknowledgeRequestAcknowledgementBatch>[] = new Array(acknowledgementBatchesLength);
+    for (index = 0; index < acknowledgementBatchesLength; index++) acknowledgementBatches[index] = readShareAcknowledgeRequestAcknowledgementBatch(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -139,9 +139,9 @@ function readShareAcknowledgeRequestAcknowledgementBatch(reader: Reader, _versio
     field = 'lastOffset';
     const lastOffset = reader.readInt64();
     field = 'acknowledgeTypes';
-    const acknowledgeTypes: number[] = [];
     const acknowledgeTypesLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < acknowledgeTypesLength; index++) acknowledgeTypes.push(reader.readInt8());
+    const acknowledgeTypes: number[] = new Array(acknowledgeTypesLength);
+    for (index = 0; index < acknowledgeTypesLength; index++) acknowledgeTypes[index] = reader.readInt8();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -354,14 +354,14 @@ function readShareAcknowledgeResponse(reader: Reader, version: number): Decoded<
       acquisitionLockTimeoutMs = reader.readInt32();
     }
     field = 'responses';
-    const responses: Decoded<ShareAcknowledgeResponseShareAcknowledgeTopicResponse>[] = [];
     const responsesLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < responsesLength; index++) responses.push(readShareAcknowledgeResponseShareAcknowledgeTopicResponse(reader, version));
+    const responses: Decoded<ShareAcknowledgeResponseShareAcknowledgeTopicResponse>[] = new Array(responsesLength);
+    for (index = 0; index < responsesLength; index++) responses[index] = readShareAcknowledgeResponseShareAcknowledgeTopicResponse(reader, version);
     index = -1;
     field = 'nodeEndpoints';
-    const nodeEndpoints: Decoded<ShareAcknowledgeResponseNodeEndpoint>[] = [];
     const nodeEndpointsLength = reader.readCompactArrayLength(11);
-    for (index = 0; index < nodeEndpointsLength; index++) nodeEndpoints.push(readShareAcknowledgeResponseNodeEndpoint(reader, version));
+    const nodeEndpoints: Decoded<ShareAcknowledgeResponseNodeEndpoint>[] = new Array(nodeEndpointsLength);
+    for (index = 0; index < nodeEndpointsLength; index++) nodeEndpoints[index] = readShareAcknowledgeResponseNodeEndpoint(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -397,9 +397,9 @@ function readShareAcknowledgeResponseShareAcknowledgeTopicResponse(reader: Reade
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<ShareAcknowledgeResponsePartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(17);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readShareAcknowledgeResponsePartitionData(reader, version));
+    const partitions: Decoded<ShareAcknowledgeResponsePartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readShareAcknowledgeResponsePartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

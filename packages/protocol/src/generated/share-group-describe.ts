@@ -34,9 +34,9 @@ function readShareGroupDescribeRequest(reader: Reader, _version: number): Decode
   let index = -1;
   try {
     field = 'groupIds';
-    const groupIds: string[] = [];
     const groupIdsLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < groupIdsLength; index++) groupIds.push(reader.readCompactString());
+    const groupIds: string[] = new Array(groupIdsLength);
+    for (index = 0; index < groupIdsLength; index++) groupIds[index] = reader.readCompactString();
     index = -1;
     field = 'includeAuthorizedOperations';
     const includeAuthorizedOperations = reader.readBoolean();
@@ -162,9 +162,9 @@ function readShareGroupDescribeResponse(reader: Reader, version: number): Decode
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'groups';
-    const groups: Decoded<ShareGroupDescribeResponseDescribedGroup>[] = [];
     const groupsLength = reader.readCompactArrayLength(20);
-    for (index = 0; index < groupsLength; index++) groups.push(readShareGroupDescribeResponseDescribedGroup(reader, version));
+    const groups: Decoded<ShareGroupDescribeResponseDescribedGroup>[] = new Array(groupsLength);
+    for (index = 0; index < groupsLength; index++) groups[index] = readShareGroupDescribeResponseDescribedGroup(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -179,9 +179,9 @@ function readShareGroupDescribeResponseAssignment(reader: Reader, version: numbe
   let index = -1;
   try {
     field = 'topicPartitions';
-    const topicPartitions: Decoded<ShareGroupDescribeResponseTopicPartitions>[] = [];
     const topicPartitionsLength = reader.readCompactArrayLength(19);
-    for (index = 0; index < topicPartitionsLength; index++) topicPartitions.push(readShareGroupDescribeResponseTopicPartitions(reader, version));
+    const topicPartitions: Decoded<ShareGroupDescribeResponseTopicPartitions>[] = new Array(topicPartitionsLength);
+    for (index = 0; index < topicPartitionsLength; index++) topicPartitions[index] = readShareGroupDescribeResponseTopicPartitions(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -200,9 +200,9 @@ function readShareGroupDescribeResponseTopicPartitions(reader: Reader, _version:
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -231,9 +231,9 @@ function readShareGroupDescribeResponseDescribedGroup(reader: Reader, version: n
     field = 'assignorName';
     const assignorName = reader.readCompactString();
     field = 'members';
-    const members: Decoded<ShareGroupDescribeResponseMember>[] = [];
     const membersLength = reader.readCompactArrayLength(12);
-    for (index = 0; index < membersLength; index++) members.push(readShareGroupDescribeResponseMember(reader, version));
+    const members: Decoded<ShareGroupDescribeResponseMember>[] = new Array(membersLength);
+    for (index = 0; index < membersLength; index++) members[index] = readShareGroupDescribeResponseMember(reader, version);
     index = -1;
     field = 'authorizedOperations';
     const authorizedOperations = reader.readInt32();
@@ -260,9 +260,9 @@ function readShareGroupDescribeResponseMember(reader: Reader, version: number): 
     field = 'clientHost';
     const clientHost = reader.readCompactString();
     field = 'subscribedTopicNames';
-    const subscribedTopicNames: string[] = [];
     const subscribedTopicNamesLength = reader.readCompactArrayLength(1);
-    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNames.push(reader.readCompactString());
+    const subscribedTopicNames: string[] = new Array(subscribedTopicNamesLength);
+    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNames[index] = reader.readCompactString();
     index = -1;
     field = 'assignment';
     let assignment: Decoded<ShareGroupDescribeResponseAssignment>;

@@ -50,8 +50,8 @@ function readShareGroupHeartbeatRequest(reader: Reader, _version: number): Decod
     field = 'subscribedTopicNames';
     let subscribedTopicNames: string[] | null;
     const subscribedTopicNamesLength = reader.readCompactNullableArrayLength(1);
-    const subscribedTopicNamesList: string[] = [];
-    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNamesList.push(reader.readCompactString());
+    const subscribedTopicNamesList: string[] = new Array(Math.max(0, subscribedTopicNamesLength));
+    for (index = 0; index < subscribedTopicNamesLength; index++) subscribedTopicNamesList[index] = reader.readCompactString();
     index = -1;
     subscribedTopicNames = subscribedTopicNamesLength < 0 ? null : subscribedTopicNamesList;
     field = 'unknownTags';
@@ -181,9 +181,9 @@ function readShareGroupHeartbeatResponseTopicPartitions(reader: Reader, _version
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: number[] = [];
     const partitionsLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionsLength; index++) partitions.push(reader.readInt32());
+    const partitions: number[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -198,9 +198,9 @@ function readShareGroupHeartbeatResponseAssignment(reader: Reader, version: numb
   let index = -1;
   try {
     field = 'topicPartitions';
-    const topicPartitions: Decoded<ShareGroupHeartbeatResponseTopicPartitions>[] = [];
     const topicPartitionsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicPartitionsLength; index++) topicPartitions.push(readShareGroupHeartbeatResponseTopicPartitions(reader, version));
+    const topicPartitions: Decoded<ShareGroupHeartbeatResponseTopicPartitions>[] = new Array(topicPartitionsLength);
+    for (index = 0; index < topicPartitionsLength; index++) topicPartitions[index] = readShareGroupHeartbeatResponseTopicPartitions(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -75,9 +75,9 @@ function readSyncGroupRequest(reader: Reader, version: number): Decoded<SyncGrou
       protocolName = reader.readCompactNullableString();
     }
     field = 'assignments';
-    const assignments: Decoded<SyncGroupRequestSyncGroupRequestAssignment>[] = [];
     const assignmentsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < assignmentsLength; index++) assignments.push(readSyncGroupRequestSyncGroupRequestAssignment(reader, version));
+    const assignments: Decoded<SyncGroupRequestSyncGroupRequestAssignment>[] = new Array(assignmentsLength);
+    for (index = 0; index < assignmentsLength; index++) assignments[index] = readSyncGroupRequestSyncGroupRequestAssignment(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -95,9 +95,9 @@ function readTxnOffsetCommitRequest(reader: Reader, version: number): Decoded<Tx
       groupInstanceId = reader.readCompactNullableString();
     }
     field = 'topics';
-    const topics: Decoded<TxnOffsetCommitRequestTxnOffsetCommitRequestTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readTxnOffsetCommitRequestTxnOffsetCommitRequestTopic(reader, version));
+    const topics: Decoded<TxnOffsetCommitRequestTxnOffsetCommitRequestTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readTxnOffsetCommitRequestTxnOffsetCommitRequestTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -123,9 +123,9 @@ function readTxnOffsetCommitRequestTxnOffsetCommitRequestTopic(reader: Reader, v
       topicId = reader.readUuid();
     }
     field = 'partitions';
-    const partitions: Decoded<TxnOffsetCommitRequestTxnOffsetCommitRequestPartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(14) : reader.readArrayLength(14);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readTxnOffsetCommitRequestTxnOffsetCommitRequestPartition(reader, version));
+    const partitions: Decoded<TxnOffsetCommitRequestTxnOffsetCommitRequestPartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readTxnOffsetCommitRequestTxnOffsetCommitRequestPartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -328,9 +328,9 @@ function readTxnOffsetCommitResponse(reader: Reader, version: number): Decoded<T
     field = 'throttleTimeMs';
     const throttleTimeMs = reader.readInt32();
     field = 'topics';
-    const topics: Decoded<TxnOffsetCommitResponseTxnOffsetCommitResponseTopic>[] = [];
     const topicsLength = flexible ? reader.readCompactArrayLength(3) : reader.readArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readTxnOffsetCommitResponseTxnOffsetCommitResponseTopic(reader, version));
+    const topics: Decoded<TxnOffsetCommitResponseTxnOffsetCommitResponseTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readTxnOffsetCommitResponseTxnOffsetCommitResponseTopic(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;
@@ -356,9 +356,9 @@ function readTxnOffsetCommitResponseTxnOffsetCommitResponseTopic(reader: Reader,
       topicId = reader.readUuid();
     }
     field = 'partitions';
-    const partitions: Decoded<TxnOffsetCommitResponseTxnOffsetCommitResponsePartition>[] = [];
     const partitionsLength = flexible ? reader.readCompactArrayLength(6) : reader.readArrayLength(6);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readTxnOffsetCommitResponseTxnOffsetCommitResponsePartition(reader, version));
+    const partitions: Decoded<TxnOffsetCommitResponseTxnOffsetCommitResponsePartition>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readTxnOffsetCommitResponseTxnOffsetCommitResponsePartition(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = flexible ? reader.readUnknownTags() : undefined;

@@ -51,9 +51,9 @@ function readUpdateFeaturesRequest(reader: Reader, version: number): Decoded<Upd
     field = 'timeoutMs';
     const timeoutMs = reader.readInt32();
     field = 'featureUpdates';
-    const featureUpdates: Decoded<UpdateFeaturesRequestFeatureUpdateKey>[] = [];
     const featureUpdatesLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < featureUpdatesLength; index++) featureUpdates.push(readUpdateFeaturesRequestFeatureUpdateKey(reader, version));
+    const featureUpdates: Decoded<UpdateFeaturesRequestFeatureUpdateKey>[] = new Array(featureUpdatesLength);
+    for (index = 0; index < featureUpdatesLength; index++) featureUpdates[index] = readUpdateFeaturesRequestFeatureUpdateKey(reader, version);
     index = -1;
     let validateOnly: boolean = false;
     if (version >= 1) {
@@ -203,12 +203,14 @@ function readUpdateFeaturesResponse(reader: Reader, version: number): Decoded<Up
     const errorCode = reader.readInt16();
     field = 'errorMessage';
     const errorMessage = reader.readCompactNullableString();
-    const results: Decoded<UpdateFeaturesResponseUpdatableFeatureResult>[] = [];
+    let results: Decoded<UpdateFeaturesResponseUpdatableFeatureResult>[] = [];
     if (version <= 1) {
       field = 'results';
       const resultsLength = reader.readCompactArrayLength(5);
-      for (index = 0; index < resultsLength; index++) results.push(readUpdateFeaturesResponseUpdatableFeatureResult(reader, version));
+      const resultsList: Decoded<UpdateFeaturesResponseUpdatableFeatureResult>[] = new Array(resultsLength);
+      for (index = 0; index < resultsLength; index++) resultsList[index] = readUpdateFeaturesResponseUpdatableFeatureResult(reader, version);
       index = -1;
+      results = resultsList;
     }
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

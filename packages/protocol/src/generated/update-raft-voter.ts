@@ -70,9 +70,9 @@ function readUpdateRaftVoterRequest(reader: Reader, version: number): Decoded<Up
     field = 'voterDirectoryId';
     const voterDirectoryId = reader.readUuid();
     field = 'listeners';
-    const listeners: Decoded<UpdateRaftVoterRequestListener>[] = [];
     const listenersLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < listenersLength; index++) listeners.push(readUpdateRaftVoterRequestListener(reader, version));
+    const listeners: Decoded<UpdateRaftVoterRequestListener>[] = new Array(listenersLength);
+    for (index = 0; index < listenersLength; index++) listeners[index] = readUpdateRaftVoterRequestListener(reader, version);
     index = -1;
     field = 'kRaftVersionFeature';
     let kRaftVersionFeature: Decoded<UpdateRaftVoterRequestKRaftVersionFeature>;

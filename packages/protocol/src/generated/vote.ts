@@ -74,9 +74,9 @@ function readVoteRequest(reader: Reader, version: number): Decoded<VoteRequest> 
       voterId = reader.readInt32();
     }
     field = 'topics';
-    const topics: Decoded<VoteRequestTopicData>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readVoteRequestTopicData(reader, version));
+    const topics: Decoded<VoteRequestTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readVoteRequestTopicData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -93,9 +93,9 @@ function readVoteRequestTopicData(reader: Reader, version: number): Decoded<Vote
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<VoteRequestPartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(25);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readVoteRequestPartitionData(reader, version));
+    const partitions: Decoded<VoteRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readVoteRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -304,9 +304,9 @@ function readVoteResponse(reader: Reader, version: number): Decoded<VoteResponse
     field = 'errorCode';
     const errorCode = reader.readInt16();
     field = 'topics';
-    const topics: Decoded<VoteResponseTopicData>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readVoteResponseTopicData(reader, version));
+    const topics: Decoded<VoteResponseTopicData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readVoteResponseTopicData(reader, version);
     index = -1;
     let nodeEndpoints: Decoded<VoteResponseNodeEndpoint>[] = [];
     let unknownTags: UnknownTag[] | undefined;
@@ -321,8 +321,10 @@ function readVoteResponse(reader: Reader, version: number): Decoded<VoteResponse
           field = 'nodeEndpoints';
           nodeEndpoints = [];
           const nodeEndpointsLength = reader.readCompactArrayLength(8);
-          for (index = 0; index < nodeEndpointsLength; index++) nodeEndpoints.push(readVoteResponseNodeEndpoint(reader, version));
+          const nodeEndpointsList: Decoded<VoteResponseNodeEndpoint>[] = new Array(nodeEndpointsLength);
+          for (index = 0; index < nodeEndpointsLength; index++) nodeEndpointsList[index] = readVoteResponseNodeEndpoint(reader, version);
           index = -1;
+          nodeEndpoints = nodeEndpointsList;
           reader.endTag(tag, end);
           break;
         }
@@ -360,9 +362,9 @@ function readVoteResponseTopicData(reader: Reader, version: number): Decoded<Vot
     field = 'topicName';
     const topicName = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<VoteResponsePartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(16);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readVoteResponsePartitionData(reader, version));
+    const partitions: Decoded<VoteResponsePartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readVoteResponsePartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

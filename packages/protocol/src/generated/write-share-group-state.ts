@@ -75,9 +75,9 @@ function readWriteShareGroupStateRequest(reader: Reader, version: number): Decod
     field = 'groupId';
     const groupId = reader.readCompactString();
     field = 'topics';
-    const topics: Decoded<WriteShareGroupStateRequestWriteStateData>[] = [];
     const topicsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < topicsLength; index++) topics.push(readWriteShareGroupStateRequestWriteStateData(reader, version));
+    const topics: Decoded<WriteShareGroupStateRequestWriteStateData>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readWriteShareGroupStateRequestWriteStateData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -94,9 +94,9 @@ function readWriteShareGroupStateRequestWriteStateData(reader: Reader, version: 
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<WriteShareGroupStateRequestPartitionData>[] = [];
     const partitionsLength = reader.readCompactArrayLength(22);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readWriteShareGroupStateRequestPartitionData(reader, version));
+    const partitions: Decoded<WriteShareGroupStateRequestPartitionData>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readWriteShareGroupStateRequestPartitionData(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -124,9 +124,9 @@ function readWriteShareGroupStateRequestPartitionData(reader: Reader, version: n
       deliveryCompleteCount = reader.readInt32();
     }
     field = 'stateBatches';
-    const stateBatches: Decoded<WriteShareGroupStateRequestStateBatch>[] = [];
     const stateBatchesLength = reader.readCompactArrayLength(20);
-    for (index = 0; index < stateBatchesLength; index++) stateBatches.push(readWriteShareGroupStateRequestStateBatch(reader, version));
+    const stateBatches: Decoded<WriteShareGroupStateRequestStateBatch>[] = new Array(stateBatchesLength);
+    for (index = 0; index < stateBatchesLength; index++) stateBatches[index] = readWriteShareGroupStateRequestStateBatch(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -310,9 +310,9 @@ function readWriteShareGroupStateResponse(reader: Reader, version: number): Deco
   let index = -1;
   try {
     field = 'results';
-    const results: Decoded<WriteShareGroupStateResponseWriteStateResult>[] = [];
     const resultsLength = reader.readCompactArrayLength(18);
-    for (index = 0; index < resultsLength; index++) results.push(readWriteShareGroupStateResponseWriteStateResult(reader, version));
+    const results: Decoded<WriteShareGroupStateResponseWriteStateResult>[] = new Array(resultsLength);
+    for (index = 0; index < resultsLength; index++) results[index] = readWriteShareGroupStateResponseWriteStateResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -329,9 +329,9 @@ function readWriteShareGroupStateResponseWriteStateResult(reader: Reader, versio
     field = 'topicId';
     const topicId = reader.readUuid();
     field = 'partitions';
-    const partitions: Decoded<WriteShareGroupStateResponsePartitionResult>[] = [];
     const partitionsLength = reader.readCompactArrayLength(8);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readWriteShareGroupStateResponsePartitionResult(reader, version));
+    const partitions: Decoded<WriteShareGroupStateResponsePartitionResult>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readWriteShareGroupStateResponsePartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -58,9 +58,9 @@ function readWriteTxnMarkersRequest(reader: Reader, version: number): Decoded<Wr
   let index = -1;
   try {
     field = 'markers';
-    const markers: Decoded<WriteTxnMarkersRequestWritableTxnMarker>[] = [];
     const markersLength = reader.readCompactArrayLength(17);
-    for (index = 0; index < markersLength; index++) markers.push(readWriteTxnMarkersRequestWritableTxnMarker(reader, version));
+    const markers: Decoded<WriteTxnMarkersRequestWritableTxnMarker>[] = new Array(markersLength);
+    for (index = 0; index < markersLength; index++) markers[index] = readWriteTxnMarkersRequestWritableTxnMarker(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -81,9 +81,9 @@ function readWriteTxnMarkersRequestWritableTxnMarker(reader: Reader, version: nu
     field = 'transactionResult';
     const transactionResult = reader.readBoolean();
     field = 'topics';
-    const topics: Decoded<WriteTxnMarkersRequestWritableTxnMarkerTopic>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readWriteTxnMarkersRequestWritableTxnMarkerTopic(reader, version));
+    const topics: Decoded<WriteTxnMarkersRequestWritableTxnMarkerTopic>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readWriteTxnMarkersRequestWritableTxnMarkerTopic(reader, version);
     index = -1;
     field = 'coordinatorEpoch';
     const coordinatorEpoch = reader.readInt32();
@@ -107,9 +107,9 @@ function readWriteTxnMarkersRequestWritableTxnMarkerTopic(reader: Reader, _versi
     field = 'name';
     const name = reader.readCompactString();
     field = 'partitionIndexes';
-    const partitionIndexes: number[] = [];
     const partitionIndexesLength = reader.readCompactArrayLength(4);
-    for (index = 0; index < partitionIndexesLength; index++) partitionIndexes.push(reader.readInt32());
+    const partitionIndexes: number[] = new Array(partitionIndexesLength);
+    for (index = 0; index < partitionIndexesLength; index++) partitionIndexes[index] = reader.readInt32();
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -255,9 +255,9 @@ function readWriteTxnMarkersResponse(reader: Reader, version: number): Decoded<W
   let index = -1;
   try {
     field = 'markers';
-    const markers: Decoded<WriteTxnMarkersResponseWritableTxnMarkerResult>[] = [];
     const markersLength = reader.readCompactArrayLength(10);
-    for (index = 0; index < markersLength; index++) markers.push(readWriteTxnMarkersResponseWritableTxnMarkerResult(reader, version));
+    const markers: Decoded<WriteTxnMarkersResponseWritableTxnMarkerResult>[] = new Array(markersLength);
+    for (index = 0; index < markersLength; index++) markers[index] = readWriteTxnMarkersResponseWritableTxnMarkerResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -274,9 +274,9 @@ function readWriteTxnMarkersResponseWritableTxnMarkerResult(reader: Reader, vers
     field = 'producerId';
     const producerId = reader.readInt64();
     field = 'topics';
-    const topics: Decoded<WriteTxnMarkersResponseWritableTxnMarkerTopicResult>[] = [];
     const topicsLength = reader.readCompactArrayLength(3);
-    for (index = 0; index < topicsLength; index++) topics.push(readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader, version));
+    const topics: Decoded<WriteTxnMarkersResponseWritableTxnMarkerTopicResult>[] = new Array(topicsLength);
+    for (index = 0; index < topicsLength; index++) topics[index] = readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -293,9 +293,9 @@ function readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader: Reader,
     field = 'name';
     const name = reader.readCompactString();
     field = 'partitions';
-    const partitions: Decoded<WriteTxnMarkersResponseWritableTxnMarkerPartitionResult>[] = [];
     const partitionsLength = reader.readCompactArrayLength(7);
-    for (index = 0; index < partitionsLength; index++) partitions.push(readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader, version));
+    const partitions: Decoded<WriteTxnMarkersResponseWritableTxnMarkerPartitionResult>[] = new Array(partitionsLength);
+    for (index = 0; index < partitionsLength; index++) partitions[index] = readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

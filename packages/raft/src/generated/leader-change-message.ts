@@ -46,14 +46,14 @@ function readLeaderChangeMessage(reader: Reader, version: number): Decoded<Leade
     field = 'leaderId';
     const leaderId = reader.readInt32();
     field = 'voters';
-    const voters: Decoded<LeaderChangeMessageVoter>[] = [];
     const votersLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < votersLength; index++) voters.push(readLeaderChangeMessageVoter(reader, version));
+    const voters: Decoded<LeaderChangeMessageVoter>[] = new Array(votersLength);
+    for (index = 0; index < votersLength; index++) voters[index] = readLeaderChangeMessageVoter(reader, version);
     index = -1;
     field = 'grantingVoters';
-    const grantingVoters: Decoded<LeaderChangeMessageVoter>[] = [];
     const grantingVotersLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < grantingVotersLength; index++) grantingVoters.push(readLeaderChangeMessageVoter(reader, version));
+    const grantingVoters: Decoded<LeaderChangeMessageVoter>[] = new Array(grantingVotersLength);
+    for (index = 0; index < grantingVotersLength; index++) grantingVoters[index] = readLeaderChangeMessageVoter(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();

@@ -70,8 +70,8 @@ function readQuorumStateData(reader: Reader, version: number): Decoded<QuorumSta
     if (version === 0) {
       field = 'currentVoters';
       const currentVotersLength = reader.readCompactNullableArrayLength(5);
-      const currentVotersList: Decoded<QuorumStateDataVoter>[] = [];
-      for (index = 0; index < currentVotersLength; index++) currentVotersList.push(readQuorumStateDataVoter(reader, version));
+      const currentVotersList: Decoded<QuorumStateDataVoter>[] = new Array(Math.max(0, currentVotersLength));
+      for (index = 0; index < currentVotersLength; index++) currentVotersList[index] = readQuorumStateDataVoter(reader, version);
       index = -1;
       currentVoters = currentVotersLength < 0 ? null : currentVotersList;
     }

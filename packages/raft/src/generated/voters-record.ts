@@ -64,9 +64,9 @@ function readVotersRecord(reader: Reader, version: number): Decoded<VotersRecord
     field = 'version';
     const versionValue = reader.readInt16();
     field = 'voters';
-    const voters: Decoded<VotersRecordVoter>[] = [];
     const votersLength = reader.readCompactArrayLength(27);
-    for (index = 0; index < votersLength; index++) voters.push(readVotersRecordVoter(reader, version));
+    const voters: Decoded<VotersRecordVoter>[] = new Array(votersLength);
+    for (index = 0; index < votersLength; index++) voters[index] = readVotersRecordVoter(reader, version);
     index = -1;
     field = 'unknownTags';
     const unknownTags = reader.readUnknownTags();
@@ -85,9 +85,9 @@ function readVotersRecordVoter(reader: Reader, version: number): Decoded<VotersR
     field = 'voterDirectoryId';
     const voterDirectoryId = reader.readUuid();
     field = 'endpoints';
-    const endpoints: Decoded<VotersRecordEndpoint>[] = [];
     const endpointsLength = reader.readCompactArrayLength(5);
-    for (index = 0; index < endpointsLength; index++) endpoints.push(readVotersRecordEndpoint(reader, version));
+    const endpoints: Decoded<VotersRecordEndpoint>[] = new Array(endpointsLength);
+    for (index = 0; index < endpointsLength; index++) endpoints[index] = readVotersRecordEndpoint(reader, version);
     index = -1;
     field = 'kRaftVersionFeature';
     let kRaftVersionFeature: Decoded<VotersRecordKRaftVersionFeature>;

@@ -48,9 +48,9 @@ function readProducerSnapshot(reader: Reader, version: number): Decoded<Producer
     field = 'crc';
     const crc = reader.readUint32();
     field = 'producerEntries';
-    const producerEntries: Decoded<ProducerSnapshotProducerEntry>[] = [];
     const producerEntriesLength = reader.readArrayLength(46);
-    for (index = 0; index < producerEntriesLength; index++) producerEntries.push(readProducerSnapshotProducerEntry(reader, version));
+    const producerEntries: Decoded<ProducerSnapshotProducerEntry>[] = new Array(producerEntriesLength);
+    for (index = 0; index < producerEntriesLength; index++) producerEntries[index] = readProducerSnapshotProducerEntry(reader, version);
     index = -1;
     return { crc, producerEntries };
   } catch (error) {

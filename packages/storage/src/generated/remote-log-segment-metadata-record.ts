@@ -89,9 +89,9 @@ function readRemoteLogSegmentMetadataRecord(reader: Reader, version: number): De
     field = 'eventTimestampMs';
     const eventTimestampMs = reader.readInt64();
     field = 'segmentLeaderEpochs';
-    const segmentLeaderEpochs: Decoded<RemoteLogSegmentMetadataRecordSegmentLeaderEpochEntry>[] = [];
     const segmentLeaderEpochsLength = reader.readCompactArrayLength(13);
-    for (index = 0; index < segmentLeaderEpochsLength; index++) segmentLeaderEpochs.push(readRemoteLogSegmentMetadataRecordSegmentLeaderEpochEntry(reader, version));
+    const segmentLeaderEpochs: Decoded<RemoteLogSegmentMetadataRecordSegmentLeaderEpochEntry>[] = new Array(segmentLeaderEpochsLength);
+    for (index = 0; index < segmentLeaderEpochsLength; index++) segmentLeaderEpochs[index] = readRemoteLogSegmentMetadataRecordSegmentLeaderEpochEntry(reader, version);
     index = -1;
     field = 'segmentSizeInBytes';
     const segmentSizeInBytes = reader.readInt32();

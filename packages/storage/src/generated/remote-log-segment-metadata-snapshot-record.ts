@@ -68,9 +68,9 @@ function readRemoteLogSegmentMetadataSnapshotRecord(reader: Reader, version: num
     field = 'eventTimestampMs';
     const eventTimestampMs = reader.readInt64();
     field = 'segmentLeaderEpochs';
-    const segmentLeaderEpochs: Decoded<RemoteLogSegmentMetadataSnapshotRecordSegmentLeaderEpochEntry>[] = [];
     const segmentLeaderEpochsLength = reader.readCompactArrayLength(13);
-    for (index = 0; index < segmentLeaderEpochsLength; index++) segmentLeaderEpochs.push(readRemoteLogSegmentMetadataSnapshotRecordSegmentLeaderEpochEntry(reader, version));
+    const segmentLeaderEpochs: Decoded<RemoteLogSegmentMetadataSnapshotRecordSegmentLeaderEpochEntry>[] = new Array(segmentLeaderEpochsLength);
+    for (index = 0; index < segmentLeaderEpochsLength; index++) segmentLeaderEpochs[index] = readRemoteLogSegmentMetadataSnapshotRecordSegmentLeaderEpochEntry(reader, version);
     index = -1;
     field = 'segmentSizeInBytes';
     const segmentSizeInBytes = reader.readInt32();
