@@ -1,11 +1,11 @@
 import { isExternalRecords, type ExternalRecords, type Records } from './external-records.js';
 import { ProtocolError } from './protocol-error.js';
+import { writeInt64 } from './records/batch-header-writes.js';
 import type { UnknownTag } from './unknown-tag.js';
 import { uuidIntoBytes } from './uuid.js';
 
 const utf8 = new TextEncoder();
 const TWO_63 = 2 ** 63;
-const TWO_32 = 2 ** 32;
 // Longer records become a piece of their own instead of being copied.
 const LARGE_RECORDS = 4096;
 
@@ -17,6 +17,8 @@ export type Piece = Uint8Array | ExternalRecords;
  * into pieces. Reuse a writer by calling `reset`, which does not touch pieces that were returned before.
  */
 export class Writer {
+  /** A view of this costs half as much as `subarray`. */
+  #memory: ArrayBuffer;
   #buffer: Uint8Array;
   #view: DataView;
   /** Start of the current piece, and position of the next byte. */
@@ -27,8 +29,9 @@ export class Writer {
   #handedOut = false;
 
   constructor(capacity = 1024) {
-    this.#buffer = new Uint8Array(capacity);
-    this.#view = new DataView(this.#buffer.buffer);
+    this.#memory = new ArrayBuffer(capacity);
+    this.#buffer = new Uint8Array(this.#memory);
+    this.#view = new DataView(this.#memory);
   }
 
   /** Number of bytes so far, including external records. */
@@ -109,9 +112,7 @@ export class Writer {
   writeInt64(value: number): void {
     if (!Number.isInteger(value) || value > TWO_63 || value < -TWO_63) refuse(value, 'int64');
     const at = this.#take(8);
-    const high = Math.floor(value / TWO_32);
-    this.#view.setInt32(at, value === TWO_63 ? 0x7fff_ffff : high);
-    this.#view.setUint32(at + 4, value === TWO_63 ? 0xffff_ffff : value - high * TWO_32);
+    writeInt64(this.#buffer, at, value);
   }
 
   writeInt64Exact(value: bigint): void {
@@ -278,7 +279,10 @@ export class Writer {
 
   #cut(): void {
     if (this.#offset === this.#start) return;
-    this.#pieces.push(this.#buffer.subarray(this.#start, this.#offset));
+    const piece = new Uint8Array(this.#memory, this.#start, this.#offset - this.#start);
+    // Most frames have one piece, and `push` would allocate room for 17.
+    if (this.#pieces.length === 0) this.#pieces = [piece];
+    else this.#pieces.push(piece);
     this.#piecesLength += this.#offset - this.#start;
     this.#start = this.#offset;
   }
@@ -317,8 +321,9 @@ export class Writer {
     const written = this.#offset - this.#start;
     const grown = new Uint8Array(Math.max(4096, 2 * (written + size)));
     grown.set(this.#buffer.subarray(this.#start, this.#offset));
+    this.#memory = grown.buffer;
     this.#buffer = grown;
-    this.#view = new DataView(grown.buffer);
+    this.#view = new DataView(this.#memory);
     this.#start = 0;
     this.#offset = written;
   }

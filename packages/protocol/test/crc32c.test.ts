@@ -33,6 +33,17 @@ test('SIMD and tables give the same result for every length around a boundary an
   }
 });
 
+test('the bytes before a range that reaches the end of its buffer change neither its checksum nor the next one', () => {
+  const other = noise(5000);
+  for (const length of [300, 5000, CHUNK_BYTES + LOOK_AHEAD_BYTES]) {
+    for (let start = 0; start <= 40; start++) {
+      const bytes = noise(start + length);
+      expect([start, crc32c(bytes, start)]).toEqual([start, ~advanceCrc32cByTable(-1, bytes, start, bytes.length) >>> 0]);
+      expect(crc32c(other, 100, 4900)).toBe(~advanceCrc32cByTable(-1, other, 100, 4900) >>> 0);
+    }
+  }
+});
+
 test('checking in pieces gives the checksum of the whole', () => {
   const bytes = noise(10_000);
   for (const cut of [0, 1, 511, 5000, 9999]) expect(crc32c(bytes, cut, bytes.length, crc32c(bytes, 0, cut))).toBe(crc32c(bytes));

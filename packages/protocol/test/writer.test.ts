@@ -47,6 +47,15 @@ describe('Writer', () => {
     });
   });
 
+  test.each([2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, 2 ** 62 + 2 ** 31].flatMap((value) => [value, -value]))(
+    'writes both halves of the long %d',
+    (value) => {
+      const writer = new Writer();
+      writer.writeInt64(value);
+      expect(new Reader(writer.finish()).readInt64Exact()).toBe(BigInt(value));
+    },
+  );
+
   test('writes 2^63 as the largest long and reads it back', () => {
     const writer = new Writer();
     writer.writeInt64(2 ** 63);

@@ -57,7 +57,7 @@ export class Crc32cWasm {
     for (let at = start; ; at += CHUNK_BYTES) {
       const length = Math.min(end - at, CHUNK_BYTES + LOOK_AHEAD_BYTES);
       const isLast = at + length === end;
-      this.#bytes.set(bytes.subarray(at, at + length), CHUNK);
+      this.#copyIn(bytes, at, at + length, at === start);
       if (record !== NO_WALK) {
         const next = walk(CHUNK + record - at, CHUNK + (isLast ? length : CHUNK_BYTES), CHUNK + length);
         record = next < 0 ? NO_WALK : at + next - CHUNK;
@@ -85,6 +85,13 @@ export class Crc32cWasm {
     result.isContiguous = true;
     result.hasAllKeys = this.#word(Walk.lacksKeys) === 0;
     return true;
+  }
+
+  #copyIn(bytes: Uint8Array, start: number, end: number, isFirst: boolean): void {
+    if (!isFirst || start > 24 || end < bytes.length) return this.#bytes.set(bytes.subarray(start, end), CHUNK);
+    // The range is a whole batch without its first fields. A view of it would cost more than copying them too, and restoring the zeros.
+    this.#bytes.set(bytes, CHUNK - start);
+    for (let at = CHUNK - 24; at < CHUNK; at += 8) this.#view.setFloat64(at, 0);
   }
 
   #beginWalk(): void {

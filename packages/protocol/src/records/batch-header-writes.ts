@@ -49,6 +49,6 @@ export function writeInt64(buffer: Uint8Array, at: number, value: number): void 
     writeInt32(buffer, at + 4, -1);
     return;
   }
-  writeInt32(buffer, at, Math.floor(value / 0x1_0000_0000));
-  writeInt32(buffer, at + 4, value - Math.floor(value / 0x1_0000_0000) * 0x1_0000_0000);
+  writeInt32(buffer, at, Math.floor(value / 0x1_0000_0000) | 0);
+  writeInt32(buffer, at + 4, value | 0);
 }
