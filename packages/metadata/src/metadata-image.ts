@@ -31,6 +31,9 @@ export interface MetadataParts {
 
 export class MetadataImage {
   readonly parts: MetadataParts;
+  /** The topics that were looked up. Most requests name a topic, and `ImmutableMap` hashes each character of a key. */
+  readonly #foundByName = new Map<string, TopicImage>();
+  readonly #foundById = new Map<string, TopicImage>();
 
   constructor(parts: MetadataParts) {
     this.parts = parts;
@@ -106,12 +109,20 @@ export class MetadataImage {
   }
 
   topicByName(name: string): TopicImage | undefined {
+    const known = this.#foundByName.get(name);
+    if (known !== undefined) return known;
     const id = this.parts.topics.idByName.get(name);
-    return id === undefined ? undefined : this.parts.topics.byId.get(id);
+    const topic = id === undefined ? undefined : this.parts.topics.byId.get(id);
+    if (topic !== undefined) this.#foundByName.set(topic.name, topic);
+    return topic;
   }
 
   topicById(id: string): TopicImage | undefined {
-    return this.parts.topics.byId.get(id);
+    const known = this.#foundById.get(id);
+    if (known !== undefined) return known;
+    const topic = this.parts.topics.byId.get(id);
+    if (topic !== undefined) this.#foundById.set(topic.id, topic);
+    return topic;
   }
 
   partition(topicId: string, partitionId: number): PartitionRegistration | undefined {
