@@ -90,6 +90,15 @@ export function filesContract(
       expect(textOf(files.readAll(`${root}/a`))).toBe('one TWO!');
     });
 
+    test.each([8191, 8192, 8193, 100_000])('writes buffers of %d bytes together at their position', (length) => {
+      const { files, root } = make();
+      const content = Uint8Array.from({ length: 5 + length }, (_, index) => (index < 5 ? 0 : index % 251));
+      const file = files.open(`${root}/a`, 'create');
+      expect(file.writevSync([content.subarray(5, 100), content.subarray(100, 100), content.subarray(100)], 5)).toBe(length);
+      file.close();
+      expect(Buffer.compare(files.readAll(`${root}/a`), content)).toBe(0);
+    });
+
     test('also reads, writes and syncs asynchronously', () =>
       perform(async () => {
         const { files, root } = make();

@@ -2,16 +2,15 @@
  * A TCP or TLS connection. Where the runtime allows it, all TCP connections read into one shared buffer; otherwise 'data' events deliver the
  * bytes.
  */
-import { writeSync, writevSync } from 'node:fs';
 import type net from 'node:net';
 import type { File } from '../files.js';
 import { NetworkError, type Connection, type ConnectionHandler } from '../network.js';
 import type { BusyPoll } from './busy-poll.js';
 import { networkFailure } from './failures.js';
-import { NodeFile } from './node-file.js';
+import { NodeFile, writeNow } from './node-file.js';
 import { loadSendfile } from './sendfile.js';
 
-/** Copying this much takes less time than passing several buffers to the system. */
+/** Copying this much takes less time than passing several buffers through the stream. */
 const MAX_JOINED_BYTES = 2048;
 
 /** A socket and how its bytes arrive: `onread` calls `deliver`, or the socket emits 'data'. */
@@ -119,10 +118,10 @@ export class NodeConnection implements Connection {
     if (!socket.writable || buffers.length === 0) return true;
     let length = 0;
     for (const bytes of buffers) length += bytes.length;
-    const pieces = buffers.length > 1 && length <= MAX_JOINED_BYTES ? [Buffer.concat(buffers, length)] : buffers;
-    let written = this.#writeNow(pieces);
+    let written = this.#writeNow(buffers);
     this.#wire.poll?.sent();
     if (written === length) return true;
+    const pieces = buffers.length > 1 && length <= MAX_JOINED_BYTES ? [Buffer.concat(buffers, length)] : buffers;
     if (pieces.length === 1) return socket.write(written > 0 ? pieces[0]!.subarray(written) : pieces[0]!);
     let room = true;
     socket.cork();
@@ -138,7 +137,7 @@ export class NodeConnection implements Connection {
   #writeNow(pieces: readonly Uint8Array[]): number {
     if (!this.#isIdle) return 0;
     try {
-      return pieces.length === 1 ? writeSync(this.#descriptor, pieces[0]!) : writevSync(this.#descriptor, pieces);
+      return writeNow(this.#descriptor, pieces);
     } catch (error) {
       // The system reports a reset only once. Without this, the connection could seem to have ended in order.
       const { code } = error as NodeJS.ErrnoException;

@@ -27,6 +27,24 @@ export function syncInTurn(sync: (descriptor: number, done: Done) => void, descr
   else waitingSyncs.push(start);
 }
 
+const { writeSync, writevSync } = fs;
+/** Copying this much takes less time than passing several buffers to the system. */
+const joined = new Uint8Array(8192);
+
+/** One write to a file or a socket. Returns the number of bytes written. */
+export function writeNow(descriptor: number, sources: readonly Uint8Array[], position?: number): number {
+  if (sources.length === 1) return writeSync(descriptor, sources[0]!, 0, sources[0]!.length, position);
+  let length = 0;
+  for (const source of sources) length += source.length;
+  if (length > joined.length) return writevSync(descriptor, sources, position);
+  let at = 0;
+  for (const source of sources) {
+    joined.set(source, at);
+    at += source.length;
+  }
+  return writeSync(descriptor, joined, 0, length, position);
+}
+
 export class NodeFile implements File {
   readonly path: string;
   readonly #descriptor: number;
@@ -98,8 +116,12 @@ export class NodeFile implements File {
   }
 
   writevSync(sources: readonly Uint8Array[], position: number): number {
-    if (sources.length === 1) return this.writeSync(sources[0]!, 0, sources[0]!.length, position);
-    return this.#now('write', (descriptor) => fs.writevSync(descriptor, sources, position));
+    this.#check('write');
+    try {
+      return writeNow(this.#descriptor, sources, position);
+    } catch (error) {
+      throw fileFailure('write', this.path, error);
+    }
   }
 
   async sync(): Promise<void> {
