@@ -8,7 +8,6 @@ import {
   batchMagic,
   batchMaxTimestamp,
   batchPartitionLeaderEpoch,
-  batchProducerId,
   legacyMessageTimestamp,
 } from '@millrace/protocol';
 import { readRawInt64, type RawInt64 } from '../raw-int64.js';
@@ -43,8 +42,9 @@ export function maxTimestampOf(bytes: Uint8Array, at: number): number {
   return isLegacy(bytes, at) ? legacyMessageTimestamp(bytes, at) : batchMaxTimestamp(bytes, at);
 }
 
-/** As `maxTimestampOf`, bit for bit. Call it only if there is a timestamp. */
+/** As `maxTimestampOf`, bit for bit. */
 export function rawMaxTimestampOf(bytes: Uint8Array, at: number): RawInt64 {
+  if (batchMagic(bytes, at) === 0) return { high: -1, low: 0xffff_ffff };
   return readRawInt64(bytes, at + (isLegacy(bytes, at) ? LEGACY_TIMESTAMP_AT : MAX_TIMESTAMP_AT));
 }
 
@@ -52,8 +52,9 @@ export function leaderEpochOf(bytes: Uint8Array, at: number): number {
   return isLegacy(bytes, at) ? NO_LEADER_EPOCH : batchPartitionLeaderEpoch(bytes, at);
 }
 
+/** The first byte has the sign of the ID. */
 export function hasProducerId(bytes: Uint8Array, at: number): boolean {
-  return !isLegacy(bytes, at) && batchProducerId(bytes, at) >= 0;
+  return !isLegacy(bytes, at) && bytes[at + PRODUCER_ID_AT]! < 0x80;
 }
 
 /** The sequence number `steps` before this one. Sequence numbers wrap from 2^31-1 to 0. */

@@ -158,10 +158,8 @@ export class LogSegment {
 
   #noteTimestamp(bytes: Uint8Array, at: number): void {
     const max = this.maxTimestamp;
-    const timestamp = maxTimestampOf(bytes, at);
-    if (timestamp <= NO_TIMESTAMP || (max !== null && timestamp < numberOfRaw(max))) return;
     const raw = rawMaxTimestampOf(bytes, at);
-    if (max !== null && compareInt64(raw.high, raw.low, max.high, max.low) <= 0) return;
+    if (raw.high < 0 || (max !== null && compareInt64(raw.high, raw.low, max.high, max.low) <= 0)) return;
     this.#maxTimestamp = raw;
     this.#maxTimestampOffset = lastOffsetOf(bytes, at);
   }
