@@ -8,7 +8,7 @@ import type { ObservedConnection } from '../metrics/network-metrics.js';
 import { FrameAssembler } from './frame-assembler.js';
 import type { FrameMemory, FramePool } from './frame-pool.js';
 import { Gate, ShutReason } from './gate.js';
-import { requestMemory, type RequestMemory } from './request-memory.js';
+import { RequestMemory } from './request-memory.js';
 import { type BufferPool, type Piece, type ResponseSlot, type ResponseTimes, ResponseWriter } from './response-writer.js';
 
 /** The connection reads no further requests while this many responses are outstanding. */
@@ -193,7 +193,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
 
   /** Until the login, frames do not count for queued.max.request.bytes. Otherwise anybody could use it up and stop all clients. */
   awaitLogin(): void {
-    this.#requestMemory = requestMemory(0);
+    this.#requestMemory = new RequestMemory(0);
   }
 
   /** Accepts larger requests after a login. */

@@ -2,41 +2,34 @@
  * Request bytes held by all connections together, limited by queued.max.request.bytes (0 or less: unlimited). A frame counts
  * from its first byte until its response is ready.
  */
-export interface RequestMemory {
-  /** Returns false, and reserves nothing, if the limit would be passed. */
-  reserve(bytes: number): boolean;
-  release(bytes: number): void;
-  /** Calls `run` once, when memory is available again. */
-  whenAvailable(run: () => void): void;
-  readonly heldBytes: number;
+export class RequestMemory {
   /** Infinity without a limit. */
   readonly limitBytes: number;
-}
+  heldBytes = 0;
+  #waiters: (() => void)[] = [];
 
-export function requestMemory(maxBytes: number): RequestMemory {
-  const limit = maxBytes > 0 ? maxBytes : Number.POSITIVE_INFINITY;
-  let held = 0;
-  let waiters: (() => void)[] = [];
-  return {
-    limitBytes: limit,
-    get heldBytes() {
-      return held;
-    },
-    reserve(bytes) {
-      // One request is always admitted: a request larger than the limit would otherwise wait for ever.
-      if (held > 0 && held + bytes > limit) return false;
-      held += bytes;
-      return true;
-    },
-    release(bytes) {
-      held -= bytes;
-      if (waiters.length === 0 || held >= limit) return;
-      const woken = waiters;
-      waiters = [];
-      for (const wake of woken) wake();
-    },
-    whenAvailable(run) {
-      waiters.push(run);
-    },
-  };
+  constructor(maxBytes: number) {
+    this.limitBytes = maxBytes > 0 ? maxBytes : Number.POSITIVE_INFINITY;
+  }
+
+  /** Returns false, and reserves nothing, if the limit would be passed. */
+  reserve(bytes: number): boolean {
+    // One request is always admitted: a request larger than the limit would otherwise wait for ever.
+    if (this.heldBytes > 0 && this.heldBytes + bytes > this.limitBytes) return false;
+    this.heldBytes += bytes;
+    return true;
+  }
+
+  release(bytes: number): void {
+    this.heldBytes -= bytes;
+    if (this.#waiters.length === 0 || this.heldBytes >= this.limitBytes) return;
+    const woken = this.#waiters;
+    this.#waiters = [];
+    for (const wake of woken) wake();
+  }
+
+  /** Calls `run` once, when memory is available again. */
+  whenAvailable(run: () => void): void {
+    this.#waiters.push(run);
+  }
 }

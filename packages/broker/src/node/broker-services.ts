@@ -75,3 +75,12 @@ export interface BrokerServices {
   /** replica.selector.class: the replica that a consumer of a rack should read from, -1 for the leader (KIP-392). Null: always the leader. */
   readonly replicaSelector: ((partition: Partition, rack: string, fetchOffset: number) => number) | null;
 }
+
+/** Adds `image` afterwards: V8 stores an object literal with a getter as a hash table, and each request reads a dozen of these parts. */
+export function brokerServices(parts: Omit<BrokerServices, 'image'>): BrokerServices {
+  return Object.defineProperty(parts, 'image', { get: committedImage, configurable: true }) as BrokerServices;
+}
+
+function committedImage(this: BrokerServices): MetadataImage {
+  return this.quorum.image;
+}

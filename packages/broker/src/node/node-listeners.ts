@@ -16,7 +16,7 @@ import { NetworkMetrics } from '../metrics/network-metrics.js';
 import { Acceptor } from '../network/acceptor.js';
 import { ANONYMOUS } from '../network/client-connection.js';
 import { ConnectionAdmission, type ConnectionLimits } from '../network/connection-admission.js';
-import { requestMemory } from '../network/request-memory.js';
+import { RequestMemory } from '../network/request-memory.js';
 import { FramePool } from '../network/frame-pool.js';
 import { BufferPool } from '../network/response-writer.js';
 import { Router } from '../network/router.js';
@@ -62,7 +62,7 @@ export class NodeListeners {
     this.#security = security;
     this.#node = node;
     this.#routers = { broker: new Router(node, 'broker'), controller: new Router(node, 'controller') };
-    const memory = requestMemory(config.long('queued.max.request.bytes'));
+    const memory = new RequestMemory(config.long('queued.max.request.bytes'));
     this.#shared = {
       backlog: config.isGiven('socket.listen.backlog.size') ? config.int('socket.listen.backlog.size') : DEFAULT_BACKLOG,
       maxRequestBytes: config.int('socket.request.max.bytes'),

@@ -55,7 +55,7 @@ import { ReplicaMoves } from '../replication/replica-moves.js';
 import { ClientQuotas } from '../quotas/client-quotas.js';
 import { replicationThrottles } from '../quotas/replication-throttles.js';
 import { type AdvertisedListener, BrokerLifecycle, type BrokerStatus } from './broker-lifecycle.js';
-import type { BrokerServices } from './broker-services.js';
+import { type BrokerServices, brokerServices } from './broker-services.js';
 import { ControllerRegistration } from './controller-registration.js';
 import { formattedClusterId } from './format.js';
 import { NodeHealth } from './node-health.js';
@@ -530,14 +530,11 @@ class NodeAssembly {
     if (config.isBroker) this.#broker = this.#brokerParts(logs, quorum, channel, partitions, coordinators, lifecycle, replication);
     else for (const unused of [groups, shareStates]) unused.close();
     const servesMetrics = this.#options.servesMetrics === true || config.intOrNull('metrics.port') !== null;
-    const services: BrokerServices = {
+    const services: BrokerServices = brokerServices({
       platform,
       nodeId: config.nodeId,
       clusterId: this.#clusterId,
       settings,
-      get image() {
-        return quorum.image;
-      },
       logs,
       partitions,
       moves,
@@ -563,7 +560,7 @@ class NodeAssembly {
       authorizer: this.#authorizer,
       requestMetrics: new RequestMetrics(platform.metrics, platform.clock),
       replicaSelector: replicaSelector(config, () => quorum.image),
-    };
+    });
     return services;
   }
 

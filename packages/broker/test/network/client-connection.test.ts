@@ -5,7 +5,7 @@ import { memoryLogger } from '@millrace/platform/memory';
 import { nodeClock } from '@millrace/platform';
 import { describe, expect, test } from 'vitest';
 import { FramePool } from '../../src/network/frame-pool.js';
-import { requestMemory } from '../../src/network/request-memory.js';
+import { RequestMemory } from '../../src/network/request-memory.js';
 import { BufferPool } from '../../src/network/response-writer.js';
 import { ClientConnection, type RequestRunner, type Respond } from '../../src/network/client-connection.js';
 
@@ -96,7 +96,7 @@ function connectionWith(room: number, run: (respond: Respond) => void, next = ()
     user: 'ANONYMOUS',
     maxRequestBytes: 1000,
     maxIdleMs: MAX_IDLE_MS,
-    memory: requestMemory(-1),
+    memory: new RequestMemory(-1),
     pool: new BufferPool(),
     frames: new FramePool(time.timers),
     clock: nodeClock(),
