@@ -90,7 +90,8 @@ export class FrameAssembler {
     if (this.#size < 0 || this.#size > this.maxSize) throw new FrameTooLargeError(this.#size, this.maxSize);
     if (this.#options.reserve?.(this.#size) === false) return false;
     if (this.#isPooled(view, at)) this.#memory = this.#options.pool?.take(this.#size) ?? null;
-    this.#frame = this.#memory?.bytes.subarray(0, this.#size) ?? new Uint8Array(this.#bufferSize(view.length - at));
+    this.#frame =
+      this.#memory === null ? new Uint8Array(this.#bufferSize(view.length - at)) : new Uint8Array(this.#memory.buffer, 0, this.#size);
     this.#filled = 0;
     return true;
   }

@@ -18,14 +18,16 @@ const TRIM_MS = 10_000;
 
 /** The memory of one frame. It goes back to the pool when nobody holds it any more, and to the garbage collector if a holder forgets it. */
 export class FrameMemory {
-  readonly bytes: Uint8Array;
+  readonly buffer: ArrayBuffer;
+  readonly sizeClass: number;
   readonly #pool: FramePool;
   /** The request holds it until its response, and each of its batches until it is written. */
-  #holders = 1;
+  #holders = 0;
 
-  constructor(pool: FramePool, bytes: Uint8Array) {
+  constructor(pool: FramePool, sizeClass: number) {
     this.#pool = pool;
-    this.bytes = bytes;
+    this.sizeClass = sizeClass;
+    this.buffer = new ArrayBuffer(sizeOf(sizeClass));
   }
 
   hold(): void {
@@ -34,14 +36,14 @@ export class FrameMemory {
 
   /** Call it once for each holder. */
   readonly release = (): void => {
-    if (--this.#holders === 0) this.#pool.give(this.bytes);
+    if (--this.#holders === 0) this.#pool.give(this);
   };
 }
 
 export class FramePool {
   readonly #timers: Timers;
   /** Unused buffers by size class. */
-  readonly #idle: Uint8Array[][] = Array.from({ length: CLASSES }, () => []);
+  readonly #idle: FrameMemory[][] = Array.from({ length: CLASSES }, () => []);
   /** The fewest unused buffers of each class since the last trim. */
   readonly #fewest: number[] = this.#idle.map(() => 0);
   #willTrim = false;
@@ -59,22 +61,24 @@ export class FramePool {
   take(size: number): FrameMemory | null {
     const index = classOf(size);
     const idle = this.#idle[index]!;
-    const bytes = idle.pop() ?? this.#make(sizeOf(index));
+    const memory = idle.pop() ?? this.#make(index);
     this.#fewest[index] = Math.min(this.#fewest[index]!, idle.length);
-    return bytes === null ? null : new FrameMemory(this, bytes);
+    memory?.hold();
+    return memory;
   }
 
-  give(bytes: Uint8Array): void {
-    this.#idle[classOf(bytes.length)]!.push(bytes);
+  give(memory: FrameMemory): void {
+    this.#idle[memory.sizeClass]!.push(memory);
     this.#trimLater();
   }
 
-  #make(length: number): Uint8Array | null {
+  #make(index: number): FrameMemory | null {
+    const length = sizeOf(index);
     if (this.#bytes + length > MAX_BYTES) return null;
-    const bytes = new Uint8Array(length);
+    const memory = new FrameMemory(this, index);
     this.#bytes += length;
-    this.#collected.register(bytes, length);
-    return bytes;
+    this.#collected.register(memory.buffer, length);
+    return memory;
   }
 
   #trimLater(): void {

@@ -138,9 +138,10 @@ export class ResponseWriter {
     slot.times = times;
     slot.done = true;
     for (const piece of pieces ?? []) {
-      slot.bytes += piece.byteLength;
-      if (piece instanceof Uint8Array) slot.memoryBytes += piece.byteLength;
+      if (piece instanceof Uint8Array) slot.memoryBytes += piece.length;
+      else slot.bytes += piece.byteLength;
     }
+    slot.bytes += slot.memoryBytes;
     this.#pendingBytes += slot.bytes;
     this.#pendingMemoryBytes += slot.memoryBytes;
   }
@@ -289,8 +290,7 @@ export class ResponseWriter {
   }
 
   #returnBuffers(): void {
-    for (const buffer of this.#lent) this.#pool.give(buffer);
-    this.#lent.length = 0;
+    while (this.#lent.length > 0) this.#pool.give(this.#lent.pop()!);
   }
 
   #sendCollected(): boolean {

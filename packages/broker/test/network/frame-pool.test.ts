@@ -12,9 +12,9 @@ test('memory is used again only after the request and each of its batches have r
   const first = pool.take(minPooledBytes)!;
   first.hold();
   first.release();
-  expect(pool.take(minPooledBytes)!.bytes).not.toBe(first.bytes);
+  expect(pool.take(minPooledBytes)).not.toBe(first);
   first.release();
-  expect(pool.take(minPooledBytes)!.bytes).toBe(first.bytes);
+  expect(pool.take(minPooledBytes)).toBe(first);
 });
 
 test('a frame gets at most a quarter more memory than it needs, and that memory is used again', () => {
@@ -22,11 +22,11 @@ test('a frame gets at most a quarter more memory than it needs, and that memory 
   for (let round = minPooledBytes; round <= maxPooledBytes; round += 2 ** Math.floor(Math.log2(round) - 3)) {
     for (const size of [round - 1, round, round + 1].filter((size) => size >= minPooledBytes && size <= maxPooledBytes)) {
       const memory = pool.take(size)!;
-      expect(memory.bytes.length).toBeGreaterThanOrEqual(size);
-      expect(memory.bytes.length).toBeLessThan(1.25 * size);
+      expect(memory.buffer.byteLength).toBeGreaterThanOrEqual(size);
+      expect(memory.buffer.byteLength).toBeLessThan(1.25 * size);
       memory.release();
       const again = pool.take(size)!;
-      expect(again.bytes === memory.bytes).toBe(true);
+      expect(again === memory).toBe(true);
       again.release();
     }
   }
