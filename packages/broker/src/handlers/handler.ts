@@ -1,6 +1,7 @@
 /** A handler serves one API: it has the API's request and response codecs, and `handle`. There is one file per API. */
 import type { Decoded, MessageCodec } from '@millrace/protocol';
 import type { Access } from '../access/node-authorizer.js';
+import type { ErrorCounter } from '../metrics/request-metrics.js';
 import type { ClientConnection } from '../network/client-connection.js';
 import type { FrameMemory } from '../network/frame-pool.js';
 import type { BrokerServices } from '../node/broker-services.js';
@@ -35,6 +36,8 @@ export interface Handler<Req, Res> {
   readonly next: 'after-response' | 'after-effect';
   /** Requests of other brokers, to which no client quota applies. */
   readonly isOfBroker?: (request: Decoded<Req>) => boolean;
+  /** Counts the error codes of a response. Without it, all its fields are searched for them, which takes longer. */
+  readonly countErrors?: (response: Res, errors: ErrorCounter) => void;
   /**
    * Returns null to send no response. The failure of one partition or group is an error code in the response. An exception
    * is a bug, or a `CloseConnection`; both close the connection.

@@ -13,10 +13,10 @@ import {
 import { batchCodec, batchMagic, batchProducerEpoch, batchProducerId, nextBatchSize, ProtocolError } from '@millrace/protocol';
 import { type CheckedBatch, mayBeLarge } from '@millrace/storage';
 import { clientErrorCode, joinTransaction } from '../coordinators/transaction-partitions.js';
+import type { ErrorCounter } from '../metrics/request-metrics.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { currentLeader, nodeEndpoints } from '../metadata/endpoints.js';
 import { isInternalTopic } from '../metadata/internal-topics.js';
-import { Countdown } from './countdown.js';
 import { type RecordsRefused, validateLargeRecords, validateRecords } from '../record-validation/validate-records.js';
 import { findPartition, findPartitionById, type FoundPartition } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
@@ -40,23 +40,14 @@ const withoutLogStart: ReadonlySet<number> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
 ]);
 
-/** An append whose response is sent when the high watermark has reached `requiredOffset`. */
-interface Pending {
-  partition: Partition;
-  requiredOffset: number;
-  response: ProduceResponsePartitionProduceResponse;
-  isReported: boolean;
-}
-
 export const produce: AnyHandler = handler({
   request: produceRequest,
   response: produceResponse,
   next: 'after-effect',
-  handle(
-    node: BrokerServices,
-    request: Decoded<ProduceRequest>,
-    context: RequestContext,
-  ): ProduceResponse | null | Promise<ProduceResponse | null> {
+  countErrors({ responses }: ProduceResponse, errors: ErrorCounter): void {
+    for (const { partitionResponses } of responses) for (const { errorCode } of partitionResponses) errors.error(errorCode);
+  },
+  handle(node: BrokerServices, request: Decoded<ProduceRequest>, context: RequestContext): Response {
     const { acks } = request;
     if (acks !== 0 && acks !== 1 && acks !== -1) return refuseAll(request, ErrorCode.INVALID_REQUIRED_ACKS);
     if (request.transactionalId === null && hasTransactional(request)) {
@@ -183,38 +174,28 @@ function append(
   checked: Checked,
   errorCodeOf: (partition: Partition) => ErrorCode,
 ): Response {
-  const pending: Pending[] = [];
-  const responses = appendAll(node, request, context, checked, pending, errorCodeOf);
-  if (request.acks === 0) return noResponse(responses);
-  return whenDone(node, request, context, pending, { responses, throttleTimeMs: 0 });
-}
-
-function appendAll(
-  node: BrokerServices,
-  request: Decoded<ProduceRequest>,
-  context: RequestContext,
-  checked: Checked,
-  pending: Pending[],
-  errorCodeOf: (partition: Partition) => ErrorCode,
-): ProduceResponseTopicProduceResponse[] {
-  const responses: ProduceResponseTopicProduceResponse[] = [];
-  for (const topic of request.topicData) {
-    const byId = context.apiVersion >= 13;
-    const partitionResponses: ProduceResponsePartitionProduceResponse[] = [];
-    for (const data of topic.partitionData) {
+  const { acks } = request;
+  const delayed = new DelayedProduce(node, context);
+  const byId = context.apiVersion >= 13;
+  const responses = request.topicData.map((topic) => ({
+    name: byId ? '' : topic.name,
+    topicId: byId ? topic.topicId : ZERO_UUID,
+    partitionResponses: topic.partitionData.map((data) => {
       const found = findIn(node, topic, data.index, context);
       const errorCode = typeof found === 'number' ? found : errorCodeOf(found);
-      const response =
-        typeof found === 'number' || errorCode !== ErrorCode.NONE
-          ? failure(data.index, errorCode, null)
-          : appendOne(node, found, data, request.acks, context, checked, pending);
-      partitionResponses.push(response);
-    }
-    // Kafka leaves out topics without partitions.
-    if (partitionResponses.length > 0)
-      responses.push({ name: byId ? '' : topic.name, topicId: byId ? topic.topicId : ZERO_UUID, partitionResponses });
-  }
-  return responses;
+      if (typeof found === 'number' || errorCode !== ErrorCode.NONE) return failure(data.index, errorCode, null);
+      return appendOne(node, found, data, acks, context, checked, delayed);
+    }),
+  }));
+  if (acks === 0) return noResponse(responses);
+  // Kafka leaves out topics without partitions.
+  const response = { responses: responses.every(hasPartitions) ? responses : responses.filter(hasPartitions), throttleTimeMs: 0 };
+  // As in Kafka, the timeout is for replicas only. With acks=1 the response follows the write, however long that takes.
+  return delayed.respondWith(response, acks === ALL_IN_SYNC ? request.timeoutMs : null);
+}
+
+function hasPartitions({ partitionResponses }: ProduceResponseTopicProduceResponse): boolean {
+  return partitionResponses.length > 0;
 }
 
 function findIn(
@@ -233,7 +214,7 @@ function appendOne(
   acks: number,
   context: RequestContext,
   checked: Checked,
-  pending: Pending[],
+  delayed: DelayedProduce,
 ): ProduceResponsePartitionProduceResponse {
   if (isInternalTopic(partition.topic) && context.clientId !== ADMIN_CLIENT_ID) {
     return failure(data.index, ErrorCode.INVALID_TOPIC_EXCEPTION, `Cannot append to internal topic ${partition.topic}.`);
@@ -272,7 +253,7 @@ function appendOne(
     logAppendTimeMs: appended.logAppendTimeMs,
     logStartOffset: partition.log.logStartOffset,
   };
-  pending.push({ partition, requiredOffset: appended.lastOffset + 1, response, isReported: false });
+  if (acks !== 0) delayed.waitFor(partition, appended.lastOffset + 1, acks === ALL_IN_SYNC, response);
   return response;
 }
 
@@ -301,40 +282,59 @@ function batchOf(data: PartitionData, apiVersion: number): Uint8Array | ProduceR
   }
 }
 
-function whenDone(
-  node: BrokerServices,
-  request: Decoded<ProduceRequest>,
-  context: RequestContext,
-  pending: readonly Pending[],
-  response: ProduceResponse,
-): ProduceResponse | Promise<ProduceResponse> {
-  const acksAll = request.acks === ALL_IN_SYNC;
-  const open = acksAll ? pending.filter(({ partition, requiredOffset }) => partition.log.highWatermark < requiredOffset) : pending;
-  if (open.length === 0) return withLeaders(node, response, context);
-  return new Promise((resolve) => {
+/** Waits until the batches of a request are written, or committed with acks=all. Meanwhile their error is REQUEST_TIMED_OUT, as in Kafka. */
+class DelayedProduce {
+  readonly #node: BrokerServices;
+  readonly #context: RequestContext;
+  #outstanding = 0;
+  #hasExpired = false;
+  /** Set while the request waits. */
+  #finish: (() => void) | null = null;
+
+  constructor(node: BrokerServices, context: RequestContext) {
+    this.#node = node;
+    this.#context = context;
+  }
+
+  waitFor(partition: Partition, offset: number, acksAll: boolean, response: ProduceResponsePartitionProduceResponse): void {
+    if (acksAll && partition.log.highWatermark >= offset) return;
+    this.#outstanding++;
+    response.errorCode = ErrorCode.REQUEST_TIMED_OUT;
+    const done = (errorCode: number): void => {
+      if (this.#hasExpired) return;
+      // The record is in the log, but on fewer replicas than was asked for.
+      const isUnsafe = errorCode === ErrorCode.NONE && acksAll && partition.isUnderMinIsr;
+      response.errorCode = isUnsafe ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : errorCode;
+      if (response.errorCode !== ErrorCode.NONE) removeOffset(response);
+      if (--this.#outstanding === 0) this.#finish?.();
+    };
+    if (acksAll) partition.whenCommitted(offset, done);
+    else partition.whenWritten(offset, done);
+  }
+
+  /** Call it after the last `waitFor`. */
+  respondWith(response: ProduceResponse, timeoutMs: number | null): Response {
+    const node = this.#node;
+    if (this.#outstanding === 0) return withLeaders(node, response, this.#context);
     node.delayed.begin('Produce');
-    const countdown = new Countdown(open.length, (timedOut) => {
-      node.delayed.end('Produce');
-      if (timedOut) node.delayed.expired('Produce');
-      if (timedOut) for (const append of open) if (!append.isReported) fail(append.response, ErrorCode.REQUEST_TIMED_OUT);
-      resolve(withLeaders(node, response, context));
-    });
-    for (const append of open) {
-      const { partition, requiredOffset } = append;
-      const done = (errorCode: number): void => {
-        append.isReported = true;
-        // The record is in the log, but on fewer replicas than was asked for.
-        const isUnsafe = errorCode === ErrorCode.NONE && acksAll && partition.isUnderMinIsr;
-        if (errorCode !== ErrorCode.NONE || isUnsafe)
-          fail(append.response, isUnsafe ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : errorCode);
-        countdown.report();
+    const timer =
+      timeoutMs === null ? null : node.platform.timers.schedule(Math.max(0, timeoutMs), () => this.#expire(response), { keepAlive: false });
+    return new Promise((resolve) => {
+      this.#finish = () => {
+        timer?.cancel();
+        node.delayed.end('Produce');
+        resolve(withLeaders(node, response, this.#context));
       };
-      if (acksAll) partition.whenCommitted(requiredOffset, done);
-      else partition.whenWritten(requiredOffset, done);
-    }
-    // As in Kafka, the timeout is for replicas only. With acks=1 the response follows the write, however long that takes.
-    if (acksAll) countdown.start(node.platform.timers, request.timeoutMs);
-  });
+    });
+  }
+
+  #expire({ responses }: ProduceResponse): void {
+    this.#hasExpired = true;
+    this.#node.delayed.expired('Produce');
+    for (const { partitionResponses } of responses)
+      for (const partition of partitionResponses) if (partition.errorCode === ErrorCode.REQUEST_TIMED_OUT) removeOffset(partition);
+    this.#finish!();
+  }
 }
 
 /** Names the leaders of partitions that this node does not lead any more, so that the client need not look for them (KIP-951). */
@@ -378,8 +378,7 @@ function failure(index: number, errorCode: number, errorMessage: string | null):
   return { index, errorCode, baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1, errorMessage };
 }
 
-function fail(response: ProduceResponsePartitionProduceResponse, errorCode: number): void {
-  response.errorCode = errorCode;
+function removeOffset(response: ProduceResponsePartitionProduceResponse): void {
   response.baseOffset = -1;
   response.logAppendTimeMs = -1;
 }

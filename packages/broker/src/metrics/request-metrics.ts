@@ -9,7 +9,11 @@ const timeNames = ['RequestQueue', 'Local', 'Remote', 'Throttle', 'ResponseQueue
 
 type Times = Readonly<Record<(typeof timeNames)[number], Histogram>>;
 
-class OfApi {
+export interface ErrorCounter {
+  error(code: number): void;
+}
+
+class OfApi implements ErrorCounter {
   readonly bytes: Histogram;
   readonly times: Times;
   readonly #api: string;
@@ -70,11 +74,11 @@ export class RequestTimes {
   }
 
   /** The response is ready. Null if there is none to send. */
-  ready(response: object | null): void {
+  ready(response: object | null, countErrors: (response: object, errors: ErrorCounter) => void = countAnyErrors): void {
     this.#readyMs = this.#clock.monotonic();
     if (response === null) return;
     this.#throttleMs = (response as { throttleTimeMs?: number }).throttleTimeMs ?? 0;
-    this.#countErrors(response);
+    countErrors(response, this.#api);
   }
 
   /** The write that includes this response begins. */
@@ -95,10 +99,6 @@ export class RequestTimes {
     times.ResponseQueue.record(this.#sendingMs - this.#readyMs);
     times.ResponseSend.record(now - this.#sendingMs);
     times.Total.record(this.#queuedMs + now - this.#begunMs);
-  }
-
-  #countErrors(response: object): void {
-    if (!countErrors(response, this.#api)) this.#api.error(ErrorCode.NONE);
   }
 }
 
@@ -137,20 +137,24 @@ export class RequestMetrics {
   }
 }
 
+function countAnyErrors(response: object, errors: ErrorCounter): void {
+  if (!findErrors(response, errors)) errors.error(ErrorCode.NONE);
+}
+
 /** Counts the error codes in a response and in the lists in it. Returns false if there is none; codes of 0 may be left out. */
-function countErrors(response: object, api: OfApi): boolean {
+function findErrors(response: object, errors: ErrorCounter): boolean {
   let found = false;
   // Without a list of the properties: this runs for every response.
   for (const name in response) {
     const value = (response as Record<string, unknown>)[name];
     if (name === 'errorCode' || name === 'partitionErrorCode') {
-      api.error(value as number);
+      errors.error(value as number);
       found = true;
     } else if (Array.isArray(value)) {
       for (const item of value as unknown[]) {
         // Of a list of numbers or texts, the first one says enough.
         if (typeof item !== 'object' || item === null) break;
-        if (countErrors(item, api)) found = true;
+        if (findErrors(item, errors)) found = true;
       }
     }
   }

@@ -149,7 +149,7 @@ export class Router implements RequestRunner {
   #finish(handler: AnyHandler, exchange: Exchange, busyMs: number | null, response: unknown): void {
     const { correlationId, apiVersion, times } = exchange;
     if (busyMs !== null) this.#applyQuotas(exchange, busyMs + exchange.computeMs, response as Throttled | null);
-    times.ready(response as object | null);
+    times.ready(response as object | null, handler.countErrors);
     exchange.respond(this.#encode(handler, correlationId, apiVersion, response), times);
   }
 

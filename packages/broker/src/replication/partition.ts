@@ -46,9 +46,9 @@ export class Partition {
   /** Whether the settings of the topic limit the bandwidth of this replica (KIP-73). */
   throttled: { readonly asLeader: boolean; readonly asFollower: boolean } = { asLeader: false, asFollower: false };
   readonly #node: ReplicaNode;
-  readonly #committedWaiters = new OffsetWaiters<number>();
-  readonly #writtenWaiters = new OffsetWaiters<number>();
-  readonly #deletedWaiters = new OffsetWaiters<number>();
+  readonly #committedWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
+  readonly #writtenWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
+  readonly #deletedWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
   readonly #dataWaiters = new Set<DataWaiter>();
   #leaderId = NO_LEADER;
   #leaderEpoch = -1;
@@ -197,7 +197,7 @@ export class Partition {
     if (!this.isLeader) run(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     else if (this.log.highWatermark >= offset) run(ErrorCode.NONE);
     else if (this.isOffline) run(ErrorCode.KAFKA_STORAGE_ERROR);
-    else this.#committedWaiters.add(offset, (failure) => run(failure ?? ErrorCode.NONE));
+    else this.#committedWaiters.add(offset, run);
   }
 
   /** Calls `run` when this leader's own log has all records before `offset`. This is what acks=1 waits for. */
@@ -205,7 +205,7 @@ export class Partition {
     if (!this.isLeader) run(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     else if (this.#ownOffset() >= offset) run(ErrorCode.NONE);
     else if (this.isOffline) run(ErrorCode.KAFKA_STORAGE_ERROR);
-    else this.#writtenWaiters.add(offset, (failure) => run(failure ?? ErrorCode.NONE));
+    else this.#writtenWaiters.add(offset, run);
   }
 
   /** The first offset that this leader or a follower on an active broker still has. */
@@ -218,7 +218,7 @@ export class Partition {
   whenDeleted(offset: number, run: (errorCode: number) => void): void {
     if (!this.isLeader) run(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     else if (this.lowWatermark >= offset) run(ErrorCode.NONE);
-    else this.#deletedWaiters.add(offset, (failure) => run(failure ?? ErrorCode.NONE));
+    else this.#deletedWaiters.add(offset, run);
   }
 
   watchData(waiter: DataWaiter): void {

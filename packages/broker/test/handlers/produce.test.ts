@@ -95,6 +95,19 @@ describe('Produce', () => {
       expect(await story.produceTo('t', 0, batch(['b']))).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT });
     }));
 
+  test('times out only the partitions that are not committed', () =>
+    withBroker({}, async (story) => {
+      await story.createTopic('quick');
+      await story.createTopic('slow', { 'flush.messages': '1' });
+      story.host.disk.faults.syncMs = [1500, 1500];
+      const topicData = ['slow', 'quick'].map((name) => ({ name, partitionData: [{ index: 0, records: batch(['a']) }] }));
+      const { responses } = await story.request(produce, { transactionalId: null, acks: -1, timeoutMs: 1000, topicData }, 12);
+      expect(responses.flatMap(({ partitionResponses }) => partitionResponses)).toMatchObject([
+        refused(ErrorCode.REQUEST_TIMED_OUT, 0),
+        ok(0),
+      ]);
+    }));
+
   test('requires exactly one complete batch of format v2', () =>
     withBroker({}, async (story) => {
       await story.createTopic('t');

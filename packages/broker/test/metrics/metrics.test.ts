@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { ZERO_UUID } from '@millrace/protocol';
 import { startBroker } from '../../src/index.js';
-import { alterPartitionReassignments, deleteTopics, findCoordinator, metadata, offsetCommit } from '../apis.js';
+import { alterPartitionReassignments, deleteTopics, findCoordinator, metadata, offsetCommit, produce } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, withBroker, type Story } from '../story.js';
 
@@ -42,6 +42,18 @@ test('counts requests by API and version, with size and duration', () =>
     expect([of('RequestsPerSec,request=Metadata,version=12 Count'), of('RequestsPerSec,request=Metadata,version=9 Count')]).toEqual([3, 1]);
     expect([of('TotalTimeMs,request=Metadata Count'), of('RequestBytes,request=Metadata Count')]).toEqual([4, 4]);
     expect(of('RequestBytes,request=Metadata Max')).toBeGreaterThan(10);
+  }));
+
+test('counts the error code of each partition in a response', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t', {}, 2);
+    const partitionData = [0, 1, 2].map((index) => ({ index, records: batch(['a']) }));
+    await story.request(produce, { transactionalId: null, acks: 1, timeoutMs: 1000, topicData: [{ name: 't', partitionData }] }, 12);
+    await story.fetchFrom('t', 0, 99);
+    const count = (request: string, error: string) =>
+      read(story).get(`kafka.network:type=RequestMetrics,name=ErrorsPerSec,request=${request},error=${error} Count`);
+    expect([count('Produce', 'NONE'), count('Produce', 'UNKNOWN_TOPIC_OR_PARTITION')]).toEqual([2, 1]);
+    expect(count('Fetch', 'OFFSET_OUT_OF_RANGE')).toBe(1);
   }));
 
 test('has gauges for the state of the node and its logs', () =>

@@ -101,8 +101,8 @@ export class Log {
   rollLimits!: RollLimits;
   #directory: string;
   readonly #flusher: LogFlusher;
-  readonly #writtenWaiters: OffsetWaiters<Error> = new OffsetWaiters();
-  readonly #flushedWaiters: OffsetWaiters<Error> = new OffsetWaiters();
+  readonly #writtenWaiters = new OffsetWaiters<Error | null>(null);
+  readonly #flushedWaiters = new OffsetWaiters<Error | null>(null);
   #isClosed = false;
   /** A failed log can still be read, but which transactions are open may be lost with its files. */
   #stableBeforeFailure = Infinity;
@@ -525,7 +525,7 @@ export class Log {
   }
 }
 
-function reached(waiters: OffsetWaiters<Error>, offset: number): Promise<void> {
+function reached(waiters: OffsetWaiters<Error | null>, offset: number): Promise<void> {
   return new Promise((resolve, reject) => {
     waiters.add(offset, (failure) => (failure === null ? resolve() : reject(failure)));
   });

@@ -1,19 +1,24 @@
-/** Callbacks for the moment at which a log reaches an offset. `F` is the reason if it never will. */
-interface Waiter<F> {
+/** Callbacks for the moment at which a log reaches an offset. Their `Outcome` says that it has, or why it never will. */
+interface Waiter<Outcome> {
   readonly offset: number;
-  readonly run: (failure: F | null) => void;
+  readonly run: (outcome: Outcome) => void;
 }
 
-export class OffsetWaiters<F> {
+export class OffsetWaiters<Outcome> {
+  readonly #success: Outcome;
   /** Sorted by offset: a retried batch may wait for a lower offset than newer batches. */
-  readonly #waiters: Waiter<F>[] = [];
+  readonly #waiters: Waiter<Outcome>[] = [];
+
+  constructor(success: Outcome) {
+    this.#success = success;
+  }
 
   get isEmpty(): boolean {
     return this.#waiters.length === 0;
   }
 
   /** Calls `run` once: when the log reaches the offset, or never will. */
-  add(offset: number, run: (failure: F | null) => void): void {
+  add(offset: number, run: (outcome: Outcome) => void): void {
     const waiters = this.#waiters;
     let at = waiters.length;
     while (at > 0 && waiters[at - 1]!.offset > offset) at--;
@@ -26,11 +31,11 @@ export class OffsetWaiters<F> {
     let count = 0;
     while (count < this.#waiters.length && this.#waiters[count]!.offset <= offset) count++;
     if (count === 0) return;
-    for (const waiter of this.#waiters.splice(0, count)) waiter.run(null);
+    for (const waiter of this.#waiters.splice(0, count)) waiter.run(this.#success);
   }
 
   /** Fails the callbacks for offsets after `beyond`; -1 fails all. */
-  fail(beyond: number, failure: F): void {
+  fail(beyond: number, failure: Outcome): void {
     let keep = this.#waiters.length;
     while (keep > 0 && this.#waiters[keep - 1]!.offset > beyond) keep--;
     for (const waiter of this.#waiters.splice(keep)) waiter.run(failure);
