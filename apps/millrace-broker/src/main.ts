@@ -27,13 +27,13 @@ async function loadBroker(): Promise<{ broker: typeof Broker; saveCache?: () => 
 }
 
 /**
- * A request passes through many small functions, and V8 stops inlining them early. With twice its budget, a small one takes 5 to 10 % less time.
- * This follows the start, because Node.js has compiled its own modules ahead only for the original flags.
+ * A request passes through many small functions, and V8 stops inlining them early. With five times its budget, a small one needs a sixth fewer
+ * instructions. This follows the start, because Node.js has compiled its own modules ahead only for the original flags.
  */
 async function inlineMore(): Promise<void> {
   if (!isBareNode) return;
   const { setFlagsFromString } = await import('node:v8');
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=2000');
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=4500');
 }
 
 const { broker, saveCache } = await loadBroker();
