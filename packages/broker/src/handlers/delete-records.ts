@@ -11,7 +11,6 @@ import type { BrokerServices } from '../node/broker-services.js';
 import { isInternalTopic } from '../metadata/internal-topics.js';
 import { findPartition } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
-import { Countdown } from './countdown.js';
 import { type AnyHandler, handler } from './handler.js';
 
 const UP_TO_HIGH_WATERMARK = -1;
@@ -48,23 +47,18 @@ function whenDeleted(
   return new Promise((resolve) => {
     const open = new Set(pending);
     const finish = (one: Pending, errorCode: number): void => {
-      open.delete(one);
+      if (!open.delete(one)) return;
       one.result.errorCode = errorCode;
       one.result.lowWatermark = errorCode === ErrorCode.NONE ? one.partition.lowWatermark : NO_LOW_WATERMARK;
-    };
-    node.delayed.begin('DeleteRecords');
-    const countdown = new Countdown(pending.length, () => {
+      if (open.size > 0) return;
+      timer.cancel();
       node.delayed.end('DeleteRecords');
-      for (const one of [...open]) finish(one, ErrorCode.REQUEST_TIMED_OUT);
       resolve(response);
-    });
-    for (const one of pending) {
-      one.partition.whenDeleted(one.partition.log.logStartOffset, (errorCode) => {
-        if (open.has(one)) finish(one, errorCode);
-        countdown.report();
-      });
-    }
-    countdown.start(node.platform.timers, timeoutMs);
+    };
+    const expire = (): void => pending.forEach((one) => finish(one, ErrorCode.REQUEST_TIMED_OUT));
+    const timer = node.platform.timers.schedule(Math.max(0, timeoutMs), expire, { keepAlive: false });
+    node.delayed.begin('DeleteRecords');
+    for (const one of pending) one.partition.whenDeleted(one.partition.log.logStartOffset, (errorCode) => finish(one, errorCode));
   });
 }
 
