@@ -11,6 +11,8 @@ const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 const SHORT_STRING = 32;
 /** Short texts that were read lately, by a hash of their bytes. Each request repeats its client ID and the names of its topics. */
 const recentTexts: string[] = Array.from({ length: 1024 }, () => '');
+/** Their bytes, which are compared in a third of the time of characters. */
+const recentBytes = new Uint8Array(recentTexts.length * SHORT_STRING);
 // An unknown tag of two bytes becomes a whole object. No real peer sends this many in one frame.
 const MAX_UNKNOWN_TAGS = 10_000;
 
@@ -255,19 +257,21 @@ function shortText(buffer: Uint8Array, start: number, end: number): string {
   let hash = 0;
   let bits = 0;
   for (let at = start; at < end; at++) {
-    const byte = buffer[at] ?? 0;
-    hash = (hash * 31 + byte) & 0xffffff;
-    bits |= byte;
+    hash = (Math.imul(hash, 31) + buffer[at]!) | 0;
+    bits |= buffer[at]!;
   }
   if (bits >= 0x80) return utf8.decode(buffer.subarray(start, end));
   const slot = hash & (recentTexts.length - 1);
   const recent = recentTexts[slot]!;
   if (recent.length === end - start) {
-    let same = 0;
-    while (same < recent.length && recent.charCodeAt(same) === buffer[start + same]) same++;
-    if (same === recent.length) return recent;
+    let at = start;
+    for (let known = slot * SHORT_STRING; at < end && recentBytes[known] === buffer[at]; known++) at++;
+    if (at === end) return recent;
   }
   let text = '';
-  for (let at = start; at < end; at++) text += String.fromCharCode(buffer[at] ?? 0);
+  for (let at = start; at < end; at++) {
+    recentBytes[slot * SHORT_STRING + at - start] = buffer[at]!;
+    text += String.fromCharCode(buffer[at]!);
+  }
   return (recentTexts[slot] = text);
 }

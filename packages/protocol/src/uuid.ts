@@ -17,19 +17,24 @@ const codes = Uint8Array.from(ALPHABET, (character) => character.charCodeAt(0));
 const values = new Int8Array(128).fill(-1);
 codes.forEach((code, value) => (values[code] = value));
 
+/** UUIDs that were read lately, by their last byte. Each request repeats its topic IDs, and maps already know the hash of such a text. */
+const recentTexts: string[] = Array.from({ length: 256 }, () => ZERO_UUID);
+const recentBytes = new Uint8Array(16 * recentTexts.length);
+
 /** Returns the text of the UUID whose 16 bytes start at `offset`. */
 export function uuidFromBytes(bytes: Uint8Array, offset = 0): string {
-  let text = '';
-  let zeros = true;
+  const slot = at(bytes, offset + 15);
+  let same = 0;
+  while (same < 16 && recentBytes[16 * slot + same] === at(bytes, offset + same)) same++;
+  if (same === 16) return recentTexts[slot]!;
+  const text: number[] = [];
   for (let i = 0; i < 15; i += 3) {
     const bits = (at(bytes, offset + i) << 16) | (at(bytes, offset + i + 1) << 8) | at(bytes, offset + i + 2);
-    zeros &&= bits === 0;
-    text +=
-      ALPHABET.charAt(bits >> 18) + ALPHABET.charAt((bits >> 12) & 63) + ALPHABET.charAt((bits >> 6) & 63) + ALPHABET.charAt(bits & 63);
+    text.push(at(codes, bits >> 18), at(codes, (bits >> 12) & 63), at(codes, (bits >> 6) & 63), at(codes, bits & 63));
   }
-  const last = at(bytes, offset + 15);
-  if (zeros && last === 0) return ZERO_UUID;
-  return text + ALPHABET.charAt(last >> 2) + ALPHABET.charAt((last & 3) << 4);
+  text.push(at(codes, slot >> 2), at(codes, (slot & 3) << 4));
+  for (let i = 0; i < 16; i++) recentBytes[16 * slot + i] = at(bytes, offset + i);
+  return (recentTexts[slot] = String.fromCharCode(...text));
 }
 
 /** Writes the 16 bytes of a UUID at `offset`. Returns false if the text is not a UUID. Ignores the unused bits of the last character. */

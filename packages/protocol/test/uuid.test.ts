@@ -8,6 +8,15 @@ describe('uuids', () => {
     expect(uuidToBytes(uuidFromBytes(bytes))).toEqual(bytes);
   });
 
+  test('that differ in one byte are told apart, also when they are read again', () => {
+    for (let index = 0; index < 16; index++) {
+      for (const value of [0, 7, 7, 0, 255, 7]) {
+        const bytes = new Uint8Array(16).fill(value, index, index + 1);
+        expect(uuidFromBytes(bytes)).toBe(Buffer.from(bytes).toString('base64url'));
+      }
+    }
+  });
+
   test('are written at an offset of a larger buffer', () => {
     const bytes = new Uint8Array(20).fill(9);
     expect(uuidIntoBytes(METADATA_TOPIC_ID, bytes, 2)).toBe(true);
