@@ -196,6 +196,14 @@ test.each(['line', 'json'] as const)('a logger with the format %s can show messa
   expect([text.includes('shown'), text.includes('hidden')]).toEqual([true, false]);
 });
 
+test('timers run if their module is loaded while a test has fake timers', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  vi.resetModules();
+  const timers = (await import('../src/node/node-timers.js')).nodeTimers();
+  await new Promise<void>((resolve) => void timers.schedule(5, resolve));
+});
+
 test('timers run while a test has fake timers', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());

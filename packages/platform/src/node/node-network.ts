@@ -4,6 +4,7 @@
  * Runtimes without such a handle (Bun, Deno) use 'data' events, and so does TLS.
  */
 import net from 'node:net';
+import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers';
 import {
   NetworkError,
@@ -18,7 +19,6 @@ import type { Timers } from '../timers.js';
 import { BusyPoll, type PollEnvironment } from './busy-poll.js';
 import { networkFailure } from './failures.js';
 import { NodeConnection, type Wire } from './node-connection.js';
-import { monotonicMs } from './node-timers.js';
 import type { SecureAcceptor } from './node-tls.js';
 
 /** Shared by all connections: each view is consumed before the next read starts. */
@@ -31,7 +31,7 @@ const CERTIFICATE_REFUSED =
 
 const isBareNode: boolean = !('bun' in process.versions) && !('deno' in process.versions);
 
-const eventLoop: PollEnvironment = { now: monotonicMs, soon: (run) => void setImmediate(run) };
+const eventLoop: PollEnvironment = { now: () => performance.now(), soon: (run) => void setImmediate(run) };
 
 export interface NodeNetworkOptions {
   /** Whether to read into a reused buffer. Default: if the runtime supports it. */

@@ -1,6 +1,7 @@
 /** The real machine, through Node.js. */
 import { randomFillSync } from 'node:crypto';
 // The global of this name is a getter, which doubles the time of reading the clock.
+import { performance } from 'node:perf_hooks';
 import type { Clock } from '../clock.js';
 import type { Metrics } from '../metrics.js';
 import { metricsRegistry } from '../metrics-registry.js';
@@ -11,7 +12,7 @@ import { nodeCompute } from './node-compute.js';
 import { nodeFiles } from './node-files.js';
 import { nodeLogger, type NodeLoggerOptions } from './node-logger.js';
 import { nodeNetwork } from './node-network.js';
-import { nodeTimers, monotonicMs } from './node-timers.js';
+import { nodeTimers } from './node-timers.js';
 
 export interface NodePlatformOptions {
   log?: NodeLoggerOptions;
@@ -44,7 +45,7 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
 }
 
 export function nodeClock(): Clock {
-  return { now: () => Date.now(), monotonic: monotonicMs };
+  return { now: () => Date.now(), monotonic: () => performance.now() };
 }
 
 /** Fetches random numbers in blocks, because a system call for each would be slow. */

@@ -9,15 +9,6 @@ import { TimerHeap, type Due } from '../timer-heap.js';
 /** setTimeout fires immediately for longer delays, so longer ones are split. */
 const LONGEST_SLEEP_MS = 2 ** 31 - 1;
 
-const { hrtime } = process;
-const [startSeconds] = hrtime();
-
-/** As `performance.now`, which spends half of its time on checking its receiver. */
-export function monotonicMs(): number {
-  const time = hrtime();
-  return (time[0] - startSeconds) * 1000 + time[1] / 1_000_000;
-}
-
 interface Entry extends Due {
   readonly run: () => void;
   readonly keepAlive: boolean;
@@ -40,7 +31,7 @@ class NodeTimers implements Timers {
 
   schedule(delayMs: number, run: () => void, options?: { keepAlive?: boolean }): Timer {
     if (Number.isNaN(delayMs)) throw new RangeError('schedule: the delay must be a number of milliseconds, not NaN');
-    const dueMs = monotonicMs() + Math.max(0, delayMs);
+    const dueMs = performance.now() + Math.max(0, delayMs);
     const entry: Entry = { dueMs, order: this.#order++, heapIndex: -1, run, keepAlive: options?.keepAlive !== false };
     this.#heap.add(entry);
     if (entry.keepAlive) this.#holding++;
@@ -63,7 +54,7 @@ class NodeTimers implements Timers {
               resolve(step.value);
               return true;
             }
-          } while (monotonicMs() < untilMs);
+          } while (performance.now() < untilMs);
           return false;
         } catch (error) {
           reject(error as Error);
@@ -95,7 +86,7 @@ class NodeTimers implements Timers {
       this.#sleepUntilMs = Infinity;
       return;
     }
-    const delayMs = Math.min(LONGEST_SLEEP_MS, Math.max(0, Math.ceil(next.dueMs - monotonicMs())));
+    const delayMs = Math.min(LONGEST_SLEEP_MS, Math.max(0, Math.ceil(next.dueMs - performance.now())));
     this.#sleepUntilMs = next.dueMs;
     this.#sleep = setTimeout(() => this.#runDue(), delayMs);
     this.#holdProcess();
@@ -107,7 +98,7 @@ class NodeTimers implements Timers {
   }
 
   #runDue(): void {
-    const nowMs = monotonicMs();
+    const nowMs = performance.now();
     // Timers that are scheduled by the running ones wait for the next turn, even if they are due.
     const orderLimit = this.#order;
     this.#sleepUntilMs = -Infinity;
@@ -132,7 +123,7 @@ class NodeTimers implements Timers {
       this.#steppingPlanned = false;
       const work = this.#stepped.shift();
       if (work === undefined) return;
-      if (!work.work(monotonicMs() + work.budgetMs)) this.#stepped.push(work);
+      if (!work.work(performance.now() + work.budgetMs)) this.#stepped.push(work);
       if (this.#stepped.length > 0) this.#planStepping();
     });
   }
