@@ -1,7 +1,9 @@
-import { errors, ProtocolError, Writer } from '@millrace/protocol';
+import { errors, MAX_REQUEST_ELEMENTS, ProtocolError, Writer } from '@millrace/protocol';
+import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import { expect, test } from 'vitest';
 import { groupMetadataValue } from '../src/generated/group-metadata.js';
 import { offsetCommitValue } from '../src/generated/offset-commit.js';
+import { readSubscription } from '../src/group/consumer/consumer-protocol.js';
 import { appendErrorCode, decodeCoordinatorRecord, encodeCoordinatorRecord, offsetCommit } from '../src/index.js';
 import { Driver } from './driver.js';
 import { joinWithId, stableGroup, syncAll } from './group.js';
@@ -115,9 +117,21 @@ function damage(good: Uint8Array, random: Random): Uint8Array {
   return bad;
 }
 
-test('members with unreadable metadata form a group and count as subscribed to every topic', () => {
+const tooManyTopics = written((writer) => {
+  writer.writeInt16(0);
+  consumerProtocolSubscription.encode(writer, { topics: Array<string>(MAX_REQUEST_ELEMENTS + 1).fill(''), userData: null }, 0);
+});
+
+test('does not read a subscription with more elements than a request may have', () => {
+  expect(readSubscription(tooManyTopics) === null).toBe(true);
+});
+
+test.each([
+  ['unreadable metadata', bytes('?')],
+  ['too many topics', tooManyTopics],
+])('members with %s form a group and count as subscribed to every topic', (_, metadata) => {
   const driver = new Driver({ offsetsRetentionMs: 1_000 });
-  const { memberId, token } = joinWithId(driver, { protocols: [protocol('range', bytes('?'))] });
+  const { memberId, token } = joinWithId(driver, { protocols: [protocol('range', metadata)] });
   driver.pass(3_000);
   expect(driver.response(token)).toMatchObject({ errorCode: 0 });
   syncAll(driver, [memberId], 1);

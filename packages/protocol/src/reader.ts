@@ -6,6 +6,12 @@ import { uuidFromBytes } from './uuid.js';
 /** The default of bytes fields. */
 export const noBytes: Uint8Array = new Uint8Array(0);
 
+/**
+ * A broker's limit on the elements of all arrays of a request together. An element may take two bytes and becomes an object: without the
+ * limit a frame of 20 MB creates 2 GB of objects and blocks the node for a minute. Kafka's largest clusters have fewer partitions.
+ */
+export const MAX_REQUEST_ELEMENTS = 250_000;
+
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 // For shorter strings a loop is faster than TextDecoder.
 const SHORT_STRING = 32;

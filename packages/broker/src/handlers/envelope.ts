@@ -1,5 +1,5 @@
 /** Envelope (KIP-590): a client's request that a broker forwards to the controller, with the client's principal and address. */
-import { decodeRequestHeader, encodeResponseFrame, ErrorCode, KafkaError, Reader } from '@millrace/protocol';
+import { decodeRequestHeader, encodeResponseFrame, ErrorCode, KafkaError, MAX_REQUEST_ELEMENTS, Reader } from '@millrace/protocol';
 import { envelopeRequest, envelopeResponse, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
 import { type ControllerRequest, controllerRequest } from '../metadata/controller-requests.js';
 import { Access } from '../access/node-authorizer.js';
@@ -14,7 +14,7 @@ export const envelope: AnyHandler = handler({
   async handle(node, request): Promise<EnvelopeResponse> {
     const user = decodePrincipal(request.requestPrincipal);
     if (user === null) return { responseData: null, errorCode: ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE };
-    const reader = new Reader(request.requestData);
+    const reader = new Reader(request.requestData, 0, request.requestData.length, MAX_REQUEST_ELEMENTS);
     const { requestApiKey, requestApiVersion, correlationId, clientId } = decodeRequestHeader(reader);
     const known = controllerRequest(requestApiKey) as unknown as ControllerRequest<unknown, unknown> | undefined;
     if (known === undefined || !known.isForwarded) return { responseData: null, errorCode: ErrorCode.INVALID_REQUEST };

@@ -1,6 +1,6 @@
 /** Decodes a frame, runs its handler and encodes the response. There is one router per kind of listener. */
 import type { Logger } from '@millrace/platform';
-import { decodeRequestHeader, encodeResponseFrame, ErrorCode, Reader, Writer } from '@millrace/protocol';
+import { decodeRequestHeader, encodeResponseFrame, ErrorCode, MAX_REQUEST_ELEMENTS, Reader, Writer } from '@millrace/protocol';
 import { Access } from '../access/node-authorizer.js';
 import { runAllowed } from '../access/table.js';
 import { type AnyHandler, CloseConnection, type RequestContext } from '../handlers/handler.js';
@@ -14,11 +14,6 @@ import type { Piece } from './response-writer.js';
 const PRODUCE = 0;
 const FETCH = 1;
 const API_VERSIONS = 18;
-/**
- * Limit on the elements of all arrays of a request together. An element may take two bytes and becomes an object: without the
- * limit a frame of 20 MB creates 2 GB of objects and blocks the node for a minute. Kafka's largest clusters have fewer partitions.
- */
-const MAX_ELEMENTS = 250_000;
 /** The largest memory that several responses share. */
 const MAX_SHARED_BYTES = 4096;
 const unlimited = new Access(null, { user: '', host: '', api: '' });
@@ -58,7 +53,7 @@ export class Router implements RequestRunner {
 
   run(connection: ClientConnection, frame: Uint8Array, respond: Respond, memory: FrameMemory | null): 'at-once' | 'after-response' {
     const { authorizer, requestMetrics } = this.#node;
-    const reader = new Reader(frame, 0, frame.length, MAX_ELEMENTS);
+    const reader = new Reader(frame, 0, frame.length, MAX_REQUEST_ELEMENTS);
     const { requestApiKey: apiKey, requestApiVersion: apiVersion, correlationId, clientId } = decodeRequestHeader(reader);
     const api = this.#apis[apiKey];
     if (api === undefined) throw new CloseConnection(`API key ${apiKey} is not supported on this listener`);

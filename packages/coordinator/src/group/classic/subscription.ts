@@ -1,5 +1,5 @@
 /** Reads the subscribed topics from the members' metadata, so that offsets in use do not expire and are not deleted. */
-import { ProtocolError, Reader } from '@millrace/protocol';
+import { MAX_REQUEST_ELEMENTS, ProtocolError, Reader } from '@millrace/protocol';
 import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import type { ClassicGroup } from './classic-group.js';
 import { metadataOf } from './protocol-selection.js';
@@ -36,7 +36,7 @@ export function isSubscribed(group: ClassicGroup, topic: string): boolean {
 /** Every version begins with the fields of version 0. */
 function topicsOf(metadata: Uint8Array): readonly string[] | null {
   try {
-    const reader = new Reader(metadata);
+    const reader = new Reader(metadata, 0, metadata.length, MAX_REQUEST_ELEMENTS);
     reader.readInt16();
     return consumerProtocolSubscription.decode(reader, 0).topics;
   } catch (error) {

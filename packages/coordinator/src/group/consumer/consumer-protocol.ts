@@ -1,5 +1,5 @@
 /** Reads and writes what members of the classic protocol exchange: a version, and a subscription or an assignment. */
-import { type Decoded, type MessageCodec, ProtocolError, Reader, Writer } from '@millrace/protocol';
+import { type Decoded, MAX_REQUEST_ELEMENTS, type MessageCodec, ProtocolError, Reader, Writer } from '@millrace/protocol';
 import { consumerProtocolAssignment, type ConsumerProtocolAssignment } from '@millrace/protocol/messages/consumer-protocol-assignment';
 import {
   consumerProtocolSubscription,
@@ -22,7 +22,7 @@ export function readAssignment(assignment: Uint8Array): Decoded<ConsumerProtocol
 /** Newer versions only add fields at the end. */
 function read<T>(codec: MessageCodec<T>, bytes: Uint8Array): Decoded<T> | null {
   try {
-    const reader = new Reader(bytes);
+    const reader = new Reader(bytes, 0, bytes.length, MAX_REQUEST_ELEMENTS);
     return codec.decode(reader, Math.min(reader.readInt16(), codec.maxVersion));
   } catch (error) {
     if (error instanceof ProtocolError) return null;
