@@ -26,14 +26,15 @@ async function loadBroker(): Promise<{ broker: typeof Broker; saveCache?: () => 
   return { broker, saveCache: () => script.save() };
 }
 
-/**
- * A request passes through many small functions, and V8 stops inlining them early. With five times its budget, a small one needs a sixth fewer
- * instructions. This follows the start, because Node.js has compiled its own modules ahead only for the original flags.
- */
-async function inlineMore(): Promise<void> {
+/** This follows the start, because Node.js has compiled its own modules ahead only for the original flags. */
+async function tuneV8(): Promise<void> {
   if (!isBareNode) return;
   const { setFlagsFromString } = await import('node:v8');
+  // A request passes through many small functions. With five times V8's budget for inlining, a small one needs a sixth fewer instructions.
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=4500');
+  // The objects of many new partitions all survive. V8 would then create every object of those code lines in the old generation, also for
+  // requests. There each one keeps its whole request until the next full collection.
+  setFlagsFromString('--no-allocation-site-pretenuring');
 }
 
 const { broker, saveCache } = await loadBroker();
@@ -45,6 +46,6 @@ process.exitCode = await broker.runBroker(process.argv.slice(2), {
   stopRequested,
   onStarted() {
     saveCache?.();
-    void inlineMore();
+    void tuneV8();
   },
 });
