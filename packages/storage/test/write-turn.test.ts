@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { WriteTurn } from '../src/log/write-turn.js';
 
-test('logs are written after the first turn without a further batch, or when there are enough', () => {
+test('logs are written at the end of the turn, but a single batch waits one more turn', () => {
   const planned: (() => void)[] = [];
   const turn = new WriteTurn({ timers: { soon: (run: () => void) => planned.push(run) } } as never);
   const endOfTurn = (): void => planned.splice(0).forEach((run) => run());
@@ -11,16 +11,23 @@ test('logs are written after the first turn without a further batch, or when the
   turn.noteBatch();
   turn.add(orders);
   endOfTurn();
+  expect(written()).toEqual([0, 0]);
   turn.noteBatch();
   turn.add(payments);
-  endOfTurn();
-  expect(written()).toEqual([0, 0]);
   endOfTurn();
   expect(written()).toEqual([1, 1]);
   expect(planned).toEqual([]);
 
-  for (let batch = 0; batch < 8; batch++) turn.noteBatch();
+  for (let batch = 0; batch < 2; batch++) turn.noteBatch();
   turn.add(orders);
   endOfTurn();
   expect(written()).toEqual([2, 1]);
+
+  turn.noteBatch();
+  turn.add(payments);
+  endOfTurn();
+  expect(written()).toEqual([2, 1]);
+  endOfTurn();
+  expect(written()).toEqual([2, 2]);
+  expect(planned).toEqual([]);
 });

@@ -1,11 +1,8 @@
 /**
- * Decides when the logs of a node write what was appended: after the first turn of the event loop that appends nothing more, or that has enough
- * batches. So one write and one response serve several requests of a client, which sends them one after the other.
+ * Decides when the logs of a node write what was appended: at the end of the event loop's turn. A single batch waits one more turn for a second
+ * one, so that they share a write and a response. With a longer wait, a producer that has five requests in flight would run out of work.
  */
 import type { LogEnvironment } from './log-config.js';
-
-/** Fewer than the five requests that a producer has in flight, so that it gets responses while the broker still has work. */
-const ENOUGH_BATCHES = 3;
 
 interface Writer {
   endTurn(othersWait: boolean): void;
@@ -17,8 +14,7 @@ export class WriteTurn {
   readonly #environment: LogEnvironment;
   #writers: Writer[] = [];
   #batches = 0;
-  /** The number of batches at the end of the previous turn. */
-  #batchesBefore = 0;
+  #hasWaited = false;
 
   constructor(environment: LogEnvironment) {
     this.#environment = environment;
@@ -43,14 +39,11 @@ export class WriteTurn {
   }
 
   readonly #end = (): void => {
-    if (this.#batches > this.#batchesBefore && this.#batches < ENOUGH_BATCHES) {
-      this.#batchesBefore = this.#batches;
-      this.#environment.timers.soon(this.#end);
-      return;
-    }
+    this.#hasWaited = this.#batches === 1 && !this.#hasWaited;
+    if (this.#hasWaited) return this.#environment.timers.soon(this.#end);
     const writers = this.#writers;
     this.#writers = [];
-    this.#batches = this.#batchesBefore = 0;
+    this.#batches = 0;
     for (const writer of writers) writer.endTurn(writer !== writers.at(-1));
   };
 }
