@@ -9,22 +9,27 @@ import { fileFailure } from './failures.js';
 
 type Done = (error: NodeJS.ErrnoException | null, count?: number) => void;
 
-/** A sync can take seconds, and delays all others on its disk. If syncs took every thread of the pool, reads and writes would wait too. */
-let freeSyncThreads = Math.max(1, (Number(process.env['UV_THREADPOOL_SIZE']) || 4) - 1);
-const waitingSyncs: (() => void)[] = [];
+/** A sync or the removal of a large file can take seconds. If they took every thread of the pool, reads and writes would wait too. */
+let freeSlowThreads = Math.max(1, (Number(process.env['UV_THREADPOOL_SIZE']) || 4) - 1);
+const waitingCalls: (() => void)[] = [];
 
-/** Calls `sync`, which is `fs.fsync` or `fs.fdatasync`, as soon as it leaves a thread for other work. */
-export function syncInTurn(sync: (descriptor: number, done: Done) => void, descriptor: number, done: Done): void {
-  const start = (): void => {
-    freeSyncThreads--;
-    sync(descriptor, (error) => {
-      freeSyncThreads++;
-      waitingSyncs.shift()?.();
-      done(error);
-    });
+/** Makes a slow call such as `fs.fsync` or `fs.unlink` as soon as it leaves a thread for other work. */
+export function callInTurn<File>(call: (file: File, done: Done) => void, file: File, done: Done): void {
+  const end: Done = (error) => {
+    freeSlowThreads++;
+    waitingCalls.shift()?.();
+    done(error);
   };
-  if (freeSyncThreads > 0) start();
-  else waitingSyncs.push(start);
+  const start = (): void => {
+    freeSlowThreads--;
+    try {
+      call(file, end);
+    } catch (error) {
+      queueMicrotask(() => end(error as Error));
+    }
+  };
+  if (freeSlowThreads > 0) start();
+  else waitingCalls.push(start);
 }
 
 const { writeSync, writevSync } = fs;
@@ -125,7 +130,7 @@ export class NodeFile implements File {
   }
 
   async sync(): Promise<void> {
-    await this.#pool('sync', (descriptor, callback) => syncInTurn(fs.fdatasync, descriptor, callback));
+    await this.#pool('sync', (descriptor, callback) => callInTurn(fs.fdatasync, descriptor, callback));
   }
 
   syncSync(): void {

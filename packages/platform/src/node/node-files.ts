@@ -4,7 +4,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import type { File, Files, FileStat, OpenMode } from '../files.js';
 import { fileFailure } from './failures.js';
-import { NodeFile, syncInTurn } from './node-file.js';
+import { callInTurn, NodeFile } from './node-file.js';
 import { lockFile } from './node-locks.js';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC } = fs.constants;
@@ -79,7 +79,7 @@ async function syncDirectoryAsync(directory: string): Promise<void> {
   // Opened at once, because the directory may have another name in the next turn.
   const descriptor = fs.openSync(directory, O_RDONLY);
   try {
-    await promisify(syncInTurn)(fs.fsync, descriptor);
+    await promisify(callInTurn<number>)(fs.fsync, descriptor);
   } finally {
     fs.closeSync(descriptor);
   }
@@ -101,7 +101,7 @@ async function writeWholeAsync(file: string, content: Uint8Array): Promise<void>
   try {
     let done = 0;
     while (done < content.length) done += (await handle.write(content, done, content.length - done, done)).bytesWritten;
-    await promisify(syncInTurn)(fs.fsync, handle.fd);
+    await promisify(callInTurn<number>)(fs.fsync, handle.fd);
   } finally {
     await handle.close();
   }
@@ -116,13 +116,12 @@ export function nodeFiles(): Files {
     makeDirectory: (directory) => call('makeDirectory', directory, () => makeDirectory(directory)),
     rename: (from, to) => call('rename', from, () => fs.renameSync(from, to)),
     renameAsync: (from, to) => callAsync('rename', from, () => fs.promises.rename(from, to)),
-    remove: (file) => callAsync('remove', file, () => ignoreMissing(fs.promises.unlink(file))),
+    remove: (file) => callAsync('remove', file, () => removeFile(file)),
     removeSync: (file) =>
       call('remove', file, () => {
         if (fs.lstatSync(file, { throwIfNoEntry: false }) !== undefined) fs.unlinkSync(file);
       }),
-    removeDirectory: (directory) =>
-      callAsync('removeDirectory', directory, () => fs.promises.rm(directory, { recursive: true, force: true })),
+    removeDirectory: (directory) => callAsync('removeDirectory', directory, () => removeDirectory(directory)),
     readAll: (file) => call('read', file, () => fs.readFileSync(file)),
     replace: (file, content) =>
       call('replace', file, () => {
@@ -148,7 +147,24 @@ export function nodeFiles(): Files {
   };
 }
 
-async function ignoreMissing(removal: Promise<void>): Promise<void> {
+/** `fs.rm` alone would remove all segments of a log at once, and take every thread of the pool. */
+async function removeDirectory(directory: string): Promise<void> {
+  try {
+    if ((await fs.promises.lstat(directory)).isDirectory())
+      for (const entry of await fs.promises.readdir(directory, { withFileTypes: true }))
+        if (entry.isFile()) await removeFile(path.join(directory, entry.name));
+  } catch {
+    // `fs.rm` reports the same error, unless the directory is gone.
+  }
+  await fs.promises.rm(directory, { recursive: true, force: true });
+}
+
+/** Files are removed one at a time, because the next segment of a log may wait for a sync that needs a thread. */
+let lastRemoval: Promise<unknown> = Promise.resolve();
+
+async function removeFile(file: string): Promise<void> {
+  const removal = lastRemoval.then(() => promisify(callInTurn<string>)(fs.unlink, file));
+  lastRemoval = removal.catch(() => {});
   try {
     await removal;
   } catch (error) {

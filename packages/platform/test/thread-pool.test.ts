@@ -1,0 +1,54 @@
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { nodeFiles } from '../src/node/node-files.js';
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+/** Creates directories with two files each. */
+function directoriesWithFiles(count: number): string[] {
+  const root = fs.mkdtempSync(join(tmpdir(), 'millrace-pool-'));
+  onTestFinished(() => fs.rmSync(root, { recursive: true }));
+  return Array.from({ length: count }, (_, index) => {
+    const directory = join(root, `t-${index}`);
+    fs.mkdirSync(directory);
+    for (const name of ['a', 'b']) fs.writeFileSync(join(directory, name), name);
+    return directory;
+  });
+}
+
+test.each(['remove', 'removeDirectory'] as const)('%s takes one thread of the pool, however many are called', async (operation) => {
+  const directories = directoriesWithFiles(8);
+  const paths = operation === 'remove' ? directories.map((directory) => join(directory, 'a')) : directories;
+  const { unlink } = fs;
+  let running = 0;
+  let most = 0;
+  const spy = vi.spyOn(fs, 'unlink').mockImplementation((file, done) => {
+    most = Math.max(most, ++running);
+    unlink(file, (error) => {
+      running--;
+      done(error);
+    });
+  });
+  await Promise.all(paths.map((path) => nodeFiles()[operation](path)));
+  expect(paths.filter((path) => fs.existsSync(path))).toEqual([]);
+  expect(spy).toHaveBeenCalledTimes(operation === 'remove' ? paths.length : 2 * paths.length);
+  expect(most).toBe(1);
+});
+
+test('removeDirectory removes a link to a directory, but not its files', async () => {
+  const [directory] = directoriesWithFiles(1);
+  fs.symlinkSync(directory!, `${directory}.link`);
+  await nodeFiles().removeDirectory(`${directory}.link`);
+  expect([fs.existsSync(`${directory}.link`), fs.readdirSync(directory!)]).toEqual([false, ['a', 'b']]);
+});
+
+test('removals of invalid paths reject, and free their threads', async () => {
+  const [directory] = directoriesWithFiles(1);
+  for (let count = 0; count < 8; count++) await expect(nodeFiles().remove('a\0b')).rejects.toThrow('ERR_INVALID_ARG_VALUE');
+  await nodeFiles().remove(join(directory!, 'a'));
+  expect(fs.readdirSync(directory!)).toEqual(['b']);
+});
