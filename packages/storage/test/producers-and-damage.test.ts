@@ -156,21 +156,49 @@ describe('damage', () => {
     expect(node.restart().files.open(path, 'read').size()).toBe(kept);
   });
 
-  test('truncated records that a power failure brought back behind newer ones are removed by recovery', async () => {
+  test('records after a batch with a garbled leader epoch survive the next recovery', async () => {
     const files = memoryFiles();
     const path = '/data/orders-0/00000000000000000000.log';
     const log = await newLog(environmentOver(files));
-    for (let index = 0; index < 4; index++) log.append(batchOf([`v${index}`]), { ...asClient, leaderEpoch: 1 });
-    await log.whenWritten(4);
-    const before = files.readAll(path).slice();
-    log.truncateTo(1);
-    log.append(batchOf(['w1']), { ...asClient, leaderEpoch: 2 });
-    await log.whenWritten(2);
+    log.append(batchOf(['v0']), { ...asClient, leaderEpoch: 1 });
+    await log.whenWritten(1);
     log.abandon();
-    const after = files.readAll(path);
-    files.replace(path, new Uint8Array([...after, ...before.subarray(after.length)]));
+    const bytes = files.readAll(path).slice();
+    // The CRC does not cover the leader epoch.
+    new DataView(bytes.buffer).setInt32(12, 4560);
+    files.replace(path, bytes);
     const again = await openLog(environmentOver(files), logOptions());
-    expect(await valuesFrom(again, 0)).toEqual(['v0', 'w1']);
+    again.append(batchOf(['v1']), { ...asClient, leaderEpoch: 2 });
+    await again.flush();
+    again.abandon();
+    expect(await valuesFrom(await openLog(environmentOver(files), logOptions()), 0)).toEqual(['v0', 'v1']);
+  });
+
+  test.each([
+    ['this process', false],
+    ['a process that was killed', true],
+  ])('a power failure does not mix new records with those that %s truncated', async (_name, isKilled) => {
+    const old = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(300));
+    const next = 'x'.repeat(300);
+    for (let seed = 1; seed <= 40; seed++) {
+      const simulation = new Simulation(seed);
+      const node = simulation.node('node');
+      node.disk.faults.lossRate = 0.5;
+      let log = await simulation.complete(openLog(node.platform, logOptions()));
+      for (const value of old) log.append(batchOf([value]), asClient);
+      await simulation.complete(log.flush());
+      for (const directory of ['/', '/data']) node.platform.files.syncDirectory(directory);
+      log.truncateTo(1);
+      if (isKilled) {
+        node.crash({ powerLost: false });
+        log = await simulation.complete(openLog(node.restart(), logOptions()));
+      }
+      log.append(batchOf([next]), asClient);
+      await simulation.complete(log.whenWritten(2));
+      node.crash({ powerLost: true });
+      const again = await simulation.complete(openLog(node.restart(), logOptions()));
+      expect([[old[0]], [old[0], next]], `seed ${seed}`).toContainEqual(await simulation.complete(valuesFrom(again, 0)));
+    }
   });
 });
 

@@ -100,7 +100,8 @@ export class LogWriter {
       }
       // The flush that the roll started calls `drain` again.
       if (!segment.mayBeWritten) return;
-      if (segment.syncsInFlight > 0 || segment.pendingBytes >= pooledBytes || this.#pooledWritesLeft > 0) {
+      const needsSync = segment.syncedTruncations !== segment.truncations;
+      if (needsSync || segment.syncsInFlight > 0 || segment.pendingBytes >= pooledBytes || this.#pooledWritesLeft > 0) {
         this.#inFlight = { segment, truncations: segment.truncations, ended: this.#writePooled(segment) };
         return;
       }
@@ -138,7 +139,9 @@ export class LogWriter {
     const total = bytesOf(buffers);
     segment.held.hold();
     try {
-      await writeAll(segment, buffers, total);
+      if (segment.syncedTruncations !== truncations) await syncTruncations(segment);
+      // After another truncation, `buffers` may have removed batches.
+      if (segment.syncedTruncations === segment.truncations) await writeAll(segment, buffers, total);
     } catch (error) {
       this.#inFlight = null;
       if (segment.isClosed) this.drain();
@@ -167,6 +170,13 @@ export class LogWriter {
       return false;
     }
   }
+}
+
+/** Otherwise a loss of power could leave removed batches behind new ones, or the offset of an old batch on a new one, all with valid CRCs. */
+async function syncTruncations(segment: LogSegment): Promise<void> {
+  const { truncations } = segment;
+  await segment.held.file.sync();
+  segment.syncedTruncations = truncations;
 }
 
 async function writeAll(segment: LogSegment, buffers: Uint8Array[], total: number): Promise<void> {

@@ -28,15 +28,14 @@ export function* recoverSegment(
   segment.resetIndexes();
   const scan = new BatchScan(segment, 0, { whole: true, chunkBytes: Math.min(CHUNK_BYTES, Math.max(64, segment.size)) });
   let endOffset = segment.baseOffset;
-  let lastEpoch = -1;
   let validBytes = 0;
   let damage = '';
   while (scan.next()) {
     const { buffer, at } = scan;
-    damage = damageOf(segment, scan, endOffset, lastEpoch);
+    damage = damageOf(segment, scan, endOffset);
     if (damage !== '') break;
     segment.noteBatch(buffer, at, scan.position, indexIntervalBytes);
-    const epoch = (lastEpoch = leaderEpochOf(buffer, at));
+    const epoch = leaderEpochOf(buffer, at);
     if (epoch >= 0 && epoch > (epochs.latestEpoch ?? -1)) epochs.assign(epoch, firstOffsetOf(buffer, at));
     if (hasProducerId(buffer, at)) {
       const completed = state.apply(buffer, at);
@@ -55,21 +54,21 @@ export function* recoverSegment(
     segment.held.file.syncSync();
     segment.size = validBytes;
     segment.writtenSize = validBytes;
+  } else {
+    // The process that crashed may have truncated the file without a sync.
+    segment.syncedTruncations = -1;
   }
   segment.finish();
   return { endOffset, truncatedBytes, damage: damage === '' ? scan.damage : damage };
 }
 
-function damageOf(segment: LogSegment, scan: BatchScan, expected: number, lastEpoch: number): string {
+function damageOf(segment: LogSegment, scan: BatchScan, expected: number): string {
   const { buffer, at } = scan;
   const damage = batchDamage(buffer, at);
   if (damage !== '') return damage;
   const baseOffset = firstOffsetOf(buffer, at);
   if (baseOffset < expected) return `a batch begins at offset ${baseOffset}, expected ${expected} or later`;
   if (lastOffsetOf(buffer, at) < baseOffset) return `the batch of offset ${baseOffset} ends at offset ${lastOffsetOf(buffer, at)}`;
-  // The log was truncated here and written again, and a power failure brought back what had been behind.
-  const epoch = leaderEpochOf(buffer, at);
-  if (epoch >= 0 && epoch < lastEpoch) return `the batch of offset ${baseOffset} has leader epoch ${epoch} after epoch ${lastEpoch}`;
   if (!segment.takesOffset(lastOffsetOf(buffer, at))) return `offset ${lastOffsetOf(buffer, at)} is too large for the segment`;
   return '';
 }

@@ -88,6 +88,8 @@ export class LogSegment {
   syncsInFlight = 0;
   /** Reads and writes compare this count to notice a truncation. */
   truncations = 0;
+  /** The number of truncations that the writer has synced. It writes nothing while there are others. */
+  syncedTruncations = 0;
   lowestTruncation: number = Infinity;
   readonly #files: Files;
   #directory: string;
