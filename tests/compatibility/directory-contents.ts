@@ -3,6 +3,7 @@
  * settings, groups, an idempotent producer, and open transactions. `add` adds more, and `expectAsLeft` checks that everything is unchanged.
  */
 import { createHash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '@millrace/admin';
 import { Consumer } from '@millrace/consumer';
 import { Producer, type Transaction } from '@millrace/producer';
@@ -175,7 +176,10 @@ export class Contents {
     const producer = this.#transactional('compacting');
     for (let round = 0; round < 5; round++) {
       const txn = await producer.beginTransaction();
-      for (let key = 0; key < COMPACTED_KEYS; key++) void txn.send({ topic: 'compacted', key: String(key), value: `${turn}.${round}` });
+      const keys = Array.from({ length: COMPACTED_KEYS }, (_, key) => String(key));
+      await Promise.all(keys.map((key) => txn.send({ topic: 'compacted', key, value: `${turn}.${round}` })));
+      // The marker must come more than segment.ms later. Otherwise these values stay in the active segment, which is never cleaned.
+      await sleep(5);
       await (round === 3 ? txn.abort() : txn.commit());
     }
     await producer.close();
