@@ -14,22 +14,16 @@ let freeSlowThreads = Math.max(1, (Number(process.env['UV_THREADPOOL_SIZE']) || 
 const waitingCalls: (() => void)[] = [];
 
 /** Makes a slow call such as `fs.fsync` or `fs.unlink` as soon as it leaves a thread for other work. */
-export function callInTurn<File>(call: (file: File, done: Done) => void, file: File, done: Done): void {
-  const end: Done = (error) => {
-    freeSlowThreads++;
-    waitingCalls.shift()?.();
-    done(error);
-  };
-  const start = (): void => {
-    freeSlowThreads--;
-    try {
-      call(file, end);
-    } catch (error) {
-      queueMicrotask(() => end(error as Error));
-    }
-  };
-  if (freeSlowThreads > 0) start();
-  else waitingCalls.push(start);
+export async function callInTurn<T>(call: (target: T, done: Done) => void, target: T): Promise<void> {
+  if (freeSlowThreads > 0) freeSlowThreads--;
+  else await new Promise<void>((resolve) => waitingCalls.push(resolve));
+  try {
+    await new Promise<void>((resolve, reject) => call(target, (error) => (error === null ? resolve() : reject(error))));
+  } finally {
+    const next = waitingCalls.shift();
+    if (next === undefined) freeSlowThreads++;
+    else next();
+  }
 }
 
 const { writeSync, writevSync } = fs;
@@ -130,7 +124,7 @@ export class NodeFile implements File {
   }
 
   async sync(): Promise<void> {
-    await this.#pool('sync', (descriptor, callback) => callInTurn(fs.fdatasync, descriptor, callback));
+    await this.#pool('sync', (descriptor, callback) => void callInTurn(fs.fdatasync, descriptor).then(() => callback(null), callback));
   }
 
   syncSync(): void {

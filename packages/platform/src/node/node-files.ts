@@ -1,7 +1,6 @@
 /** The machine's files, through node:fs. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
 import type { File, Files, FileStat, OpenMode } from '../files.js';
 import { fileFailure } from './failures.js';
 import { callInTurn, NodeFile } from './node-file.js';
@@ -79,7 +78,7 @@ async function syncDirectoryAsync(directory: string): Promise<void> {
   // Opened at once, because the directory may have another name in the next turn.
   const descriptor = fs.openSync(directory, O_RDONLY);
   try {
-    await promisify(callInTurn<number>)(fs.fsync, descriptor);
+    await callInTurn(fs.fsync, descriptor);
   } finally {
     fs.closeSync(descriptor);
   }
@@ -101,7 +100,7 @@ async function writeWholeAsync(file: string, content: Uint8Array): Promise<void>
   try {
     let done = 0;
     while (done < content.length) done += (await handle.write(content, done, content.length - done, done)).bytesWritten;
-    await promisify(callInTurn<number>)(fs.fsync, handle.fd);
+    await callInTurn(fs.fsync, handle.fd);
   } finally {
     await handle.close();
   }
@@ -163,7 +162,7 @@ async function removeDirectory(directory: string): Promise<void> {
 let lastRemoval: Promise<unknown> = Promise.resolve();
 
 async function removeFile(file: string): Promise<void> {
-  const removal = lastRemoval.then(() => promisify(callInTurn<string>)(fs.unlink, file));
+  const removal = lastRemoval.then(() => callInTurn(fs.unlink, file));
   lastRemoval = removal.catch(() => {});
   try {
     await removal;
