@@ -19,6 +19,9 @@ const MAX_PENDING_BYTES = 16 * 1024 * 1024;
 const MAX_PENDING_MEMORY_BYTES = 256 * 1024;
 /** Limit on received bytes kept for later while the gate is open and earlier bytes are still being processed. */
 const MAX_UNREAD_BYTES = 256 * 1024;
+/** While all connections hold this many request bytes, the rest of a large request is read only after a response to an earlier one. */
+const MAX_PIPELINED_BYTES = 32 * 1024 * 1024;
+const LARGE_REQUEST_BYTES = 128 * 1024;
 const SIZE_PREFIX_BYTES = 4;
 const unknownSoftware = { name: 'unknown', version: 'unknown' };
 /** The close listener that counts the software. */
@@ -99,6 +102,8 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
   #requestMemory: RequestMemory;
   /** Request memory reserved for the frame that is being received. */
   #reservedBytes = 0;
+  /** The number of requests without a response. */
+  #running = 0;
   #paused = false;
   #pumping = false;
   #flushScheduled = false;
@@ -151,6 +156,15 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     }
     const consumed = this.#consume(view);
     if (consumed < view.length && !this.#closed) this.#keep(view.slice(consumed));
+    else if (this.#reservedBytes >= LARGE_REQUEST_BYTES && this.#running > 0) this.#limitPipelining();
+  }
+
+  /** Stops within a frame, because stopping before it would need a copy of the bytes that are read already. */
+  #limitPipelining(): void {
+    if (this.#requestMemory.heldBytes < MAX_PIPELINED_BYTES) return;
+    this.#gate.shut(ShutReason.earlierRequest);
+    this.#paused = true;
+    this.socket.pause();
   }
 
   onDrain(): void {
@@ -300,15 +314,18 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     const slot = this.#writer.reserve();
     if (this.#writer.pendingResponses >= MAX_PENDING_RESPONSES) this.#gate.shut(ShutReason.pendingResponses);
     const reservedIn = this.#requestMemory;
+    this.#running++;
     let responded = false;
     let isSerial = false;
     const respond: Respond = (pieces, times) => {
       if (responded && this.#closed) return;
       if (responded) throw new Error('a request got two responses');
       responded = true;
+      this.#running--;
       reservedIn.release(frame.length);
       this.#respond(slot, pieces, times);
       memory?.release();
+      this.#gate.open(ShutReason.earlierRequest);
       if (isSerial) this.#gate.open(ShutReason.serialRequest);
     };
     isSerial = this.#run(frame, respond, memory) === 'after-response' && !responded;

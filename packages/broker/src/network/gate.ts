@@ -15,6 +15,8 @@ export const ShutReason = {
   requestMemory: 16,
   /** A request has not had its effect yet. */
   effect: 32,
+  /** The broker has many request bytes, so a large request waits for an earlier one. */
+  earlierRequest: 64,
 } as const;
 
 export class Gate {

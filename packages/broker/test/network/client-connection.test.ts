@@ -94,7 +94,7 @@ function connectionWith(room: number, run: (respond: Respond) => void, next = ()
   const options = {
     listenerName: 'PLAINTEXT',
     user: 'ANONYMOUS',
-    maxRequestBytes: 1000,
+    maxRequestBytes: 1_000_000,
     maxIdleMs: MAX_IDLE_MS,
     memory: new RequestMemory(-1),
     pool: new BufferPool(),
@@ -105,7 +105,7 @@ function connectionWith(room: number, run: (respond: Respond) => void, next = ()
     onClosed: () => {},
   };
   const connection = new ClientConnection(peer, runner, memoryLogger(nodeClock()), time.timers, options);
-  return { peer, time, connection };
+  return { peer, time, connection, memory: options.memory };
 }
 
 const request = Uint8Array.of(0, 0, 0, 1, 7);
@@ -141,6 +141,33 @@ describe('a client connection', () => {
     running[1]!(null);
     expect(running).toHaveLength(3);
   });
+
+  test.each([
+    { heldBytes: 32 << 20, size: 200_000, earlier: 1, isPaused: true },
+    { heldBytes: 31 << 20, size: 200_000, earlier: 1, isPaused: false },
+    { heldBytes: 32 << 20, size: 100_000, earlier: 1, isPaused: false },
+    { heldBytes: 32 << 20, size: 200_000, earlier: 0, isPaused: false },
+  ])(
+    'pauses within a request of $size bytes after $earlier others, while the broker holds $heldBytes: $isPaused',
+    ({ heldBytes, size, earlier, isPaused }) => {
+      const running: Respond[] = [];
+      const { peer, connection, memory } = connectionWith(
+        1000,
+        (respond) => running.push(respond),
+        () => 'at-once',
+      );
+      memory.reserve(heldBytes);
+      if (earlier > 0) connection.onBytes(request);
+      const large = new Uint8Array(4 + size);
+      new DataView(large.buffer).setInt32(0, size);
+      connection.onBytes(large.subarray(0, 1000));
+      expect(peer.isPaused).toBe(isPaused);
+      running.shift()?.(null);
+      expect(peer.isPaused).toBe(false);
+      connection.onBytes(large.subarray(1000));
+      expect(running).toHaveLength(1);
+    },
+  );
 
   test('closes when the client does not read its responses', async () => {
     const { peer, time, connection } = connectionWith(15, (respond) => respond([new Uint8Array(10)]));
