@@ -52,3 +52,18 @@ test('removals of invalid paths reject, and free their threads', async () => {
   await nodeFiles().remove(join(directory!, 'a'));
   expect(fs.readdirSync(directory!)).toEqual(['b']);
 });
+
+test.each([
+  ['a large removed file in the thread pool', 2 << 20, true, 1],
+  ['a small removed file at once', 1, true, 0],
+  ['a file that still has a name at once', 2 << 20, false, 0],
+])('closes %s', async (_name, size, isRemoved, pooled) => {
+  const path = join(directoriesWithFiles(1)[0]!, 'a');
+  const file = nodeFiles().open(path, 'readWrite');
+  file.truncate(size);
+  if (isRemoved) await nodeFiles().remove(path);
+  const [close, closeSync] = [vi.spyOn(fs, 'close'), vi.spyOn(fs, 'closeSync')];
+  file.close();
+  await expect.poll(() => close.mock.calls.length).toBe(pooled);
+  expect(closeSync).toHaveBeenCalledTimes(1 - pooled);
+});

@@ -26,6 +26,19 @@ export async function callInTurn<T>(call: (target: T, done: Done) => void, targe
   }
 }
 
+const SLOW_CLOSE_BYTES = 1_048_576;
+
+/** The last close of a removed file frees its blocks, which is as slow as a removal. */
+function closesSlowly(descriptor: number): boolean {
+  try {
+    const { nlink, size } = fs.fstatSync(descriptor);
+    return nlink === 0 && size >= SLOW_CLOSE_BYTES;
+  } catch {
+    // The descriptor of a file on a failed disk must be closed too.
+    return false;
+  }
+}
+
 const { writeSync, writevSync } = fs;
 /** Copying this much takes less time than passing several buffers to the system. */
 const joined = new Uint8Array(8192);
@@ -143,7 +156,9 @@ export class NodeFile implements File {
 
   #release(): void {
     try {
-      fs.closeSync(this.#descriptor);
+      // A removed file has nothing to lose if its close fails.
+      if (closesSlowly(this.#descriptor)) callInTurn(fs.close, this.#descriptor).catch(() => {});
+      else fs.closeSync(this.#descriptor);
     } catch (error) {
       throw fileFailure('close', this.path, error);
     }
