@@ -54,6 +54,8 @@ export class TieredLog {
   readonly #isLeader: () => boolean;
   /** A copy that failed is repeated under its ID. Otherwise an outage of the store would add a segment to the metadata for each attempt. */
   #attempt: { readonly local: LogSegment; readonly truncations: number; readonly id: string } | null = null;
+  /** The copy whose end was sent to be recorded last. Even after a rejection, other brokers may rely on its objects. */
+  #finishedId = '';
 
   /** @param isLeader whether this broker leads the partition with this log now */
   constructor(log: Log, context: TieringContext, isLeader: () => boolean) {
@@ -192,22 +194,27 @@ export class TieredLog {
     this.#attempt = { local, truncations, id };
     // Everything but the records is read before the first wait, because retention can delete the segment meanwhile.
     const { segment, objects } = describe(log, local, id);
+    const isWanted = (): boolean => this.#isLeader() && log.truncations === truncations && log.config.tiering !== null;
     const mustBeWanted = (): void => {
-      if (!this.#isLeader() || log.truncations !== truncations || log.config.tiering === null)
-        throw new Error(`the copy of the segment at offset ${local.baseOffset} is cancelled`);
+      if (!isWanted()) throw new Error(`the copy of the segment at offset ${local.baseOffset} is cancelled`);
     };
     local.held.hold();
     try {
       if (!isRepeated) await this.#context.record({ kind: 'added', segment });
       await store.put(objectKey(segment, '.log'), this.#recordsOf(local, mustBeWanted));
+      for (const [suffix, bytes] of objects) {
+        const read = (position: number, length: number) => Promise.resolve(bytes.subarray(position, position + length));
+        await store.put(objectKey(segment, suffix), { size: bytes.length, read });
+      }
+      mustBeWanted();
+    } catch (error) {
+      // The next leader may have deleted the segment before these objects existed. Then nobody else knows of them.
+      if (!isWanted() && this.#finishedId !== id) await deleteObjects(store, segment);
+      throw error;
     } finally {
       local.held.release();
     }
-    for (const [suffix, bytes] of objects) {
-      const read = (position: number, length: number) => Promise.resolve(bytes.subarray(position, position + length));
-      await store.put(objectKey(segment, suffix), { size: bytes.length, read });
-    }
-    mustBeWanted();
+    this.#finishedId = id;
     await this.#context.record({ kind: 'updated', segment, state: SegmentState.COPY_FINISHED });
     this.#attempt = null;
     // Another broker has deleted the segment during the copy, and has missed the objects that came later.

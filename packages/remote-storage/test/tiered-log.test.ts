@@ -96,6 +96,25 @@ test('does not rely on a copy that another broker has deleted meanwhile, and rem
   expect([names.length, names.filter((name) => name.includes(deleted))]).toEqual([10, []]);
 });
 
+test.each([
+  ['removes the objects of its cancelled copy, which the next leader may have missed', false, 0],
+  ['keeps the objects of its cancelled copy if an earlier attempt may be recorded as finished', true, 5],
+])('a former leader %s', async (_, wasComplete, objects) => {
+  const { platform, log, context } = await leader();
+  let isLeader = true;
+  let attempts = 0;
+  const record: TieringContext['record'] = (event) =>
+    event.kind === 'added' ? context.record(event) : Promise.reject(new Error('timeout'));
+  const put: TieringContext['store']['put'] = async (key, content) => {
+    await context.store.put(key, content);
+    if (key.endsWith('.log') && ++attempts === (wasComplete ? 2 : 1)) isLeader = false;
+  };
+  const tiered = new TieredLog(log, { ...context, record, store: { ...context.store, put } }, () => isLeader);
+  if (wasComplete) await expect(tiered.work()).rejects.toThrow('timeout');
+  await expect(tiered.work()).rejects.toThrow('the copy of the segment at offset 0 is cancelled');
+  expect(platform.files.list(`/data/t/${partition.topicId}/0`)).toHaveLength(objects);
+});
+
 test('serves every reader if there are more than the cache has room for', async () => {
   const { platform, log, segments, context, work } = await leader();
   await work();
