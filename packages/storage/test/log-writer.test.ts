@@ -1,6 +1,6 @@
 import { FileError } from '@millrace/platform';
 import { expect, test, vi } from 'vitest';
-import { openLog } from '../src/index.js';
+import { type Log, openLog } from '../src/index.js';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
 
 test('begins a large write in the thread pool at once, and keeps the order of the small batches around it', async () => {
@@ -53,4 +53,21 @@ test('writes each batch once if a slow write is followed by a mark that finds no
   for (let count = 0; count < 600; count++) log.append(batchOf(['a']), asClient);
   await log.whenWritten(600);
   expect(pooled).toHaveBeenCalledOnce();
+});
+
+test.each([
+  ['closed', (log: Log) => log.abandon()],
+  ['truncated again', (log: Log) => log.truncateTo(0)],
+])('does not write the batches of a log that is %s while a truncation is synced', async (_name, change) => {
+  const log = await newLog();
+  log.append(batchOf(['old']), asClient);
+  await log.whenWritten(1);
+  log.truncateTo(0);
+  const { file } = log.segments.active.held;
+  vi.spyOn(file, 'sync').mockImplementation(() => Promise.resolve().then(() => void change(log)));
+  const writev = vi.spyOn(file, 'writev');
+  log.append(batchOf(['new']), asClient);
+  await expect(log.whenWritten(1)).rejects.toThrow(/closed|truncated/);
+  await expect.poll(() => log.writer.isIdle).toBe(true);
+  expect(writev).not.toHaveBeenCalled();
 });

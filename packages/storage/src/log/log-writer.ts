@@ -140,8 +140,8 @@ export class LogWriter {
     segment.held.hold();
     try {
       if (segment.syncedTruncations !== truncations) await syncTruncations(segment);
-      // After another truncation, `buffers` may have removed batches.
-      if (segment.syncedTruncations === segment.truncations) await writeAll(segment, buffers, total);
+      // After another truncation, `buffers` may have removed batches. A closed file may belong to another log by now.
+      if (segment.truncations === truncations && !segment.isClosed) await writeAll(segment, buffers, total);
     } catch (error) {
       this.#inFlight = null;
       if (segment.isClosed) this.drain();
