@@ -18,7 +18,7 @@ import {
 import { basename, join } from 'node:path';
 import type { Random } from '@millrace/platform';
 import { checkpoints, LEADER_EPOCHS } from './checkpoint-files.js';
-import { filesEnding, partitionDirectories, segmentFiles, unsyncedTails, type UnsyncedTail } from './log-files.js';
+import { filesEnding, isBetweenBatches, partitionDirectories, segmentFiles, unsyncedTails, type UnsyncedTail } from './log-files.js';
 
 export interface DamagedDirectory {
   readonly path: string;
@@ -84,9 +84,13 @@ function atTails({ path, durableEnds, random }: DamagedDirectory, damage: (tail:
   return touched;
 }
 
-/** Cuts files, often inside a batch. */
-function cutTail({ path, position, size }: UnsyncedTail, random: Random): void {
-  truncateSync(path, position + random.below(size - position));
+/**
+ * Cuts files, often inside a batch. A small segment is synced before the next one is created, so no power failure removes just whole batches
+ * from it. Recovery would take that hole for a gap from compaction.
+ */
+function cutTail({ path, position, size, isLast }: UnsyncedTail, random: Random): void {
+  const length = position + random.below(size - position);
+  truncateSync(path, !isLast && isBetweenBatches(path, length) ? length + 1 : length);
 }
 
 function overwrite({ path, position, size }: UnsyncedTail, random: Random, bytes: (length: number) => Uint8Array): void {

@@ -1,5 +1,5 @@
 /** Reads the files of a partition's log without the code that wrote them. */
-import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface SegmentFile {
@@ -15,6 +15,7 @@ export interface UnsyncedTail {
   /** Start of the first batch that may be lost. */
   readonly position: number;
   readonly size: number;
+  readonly isLast: boolean;
 }
 
 /** The partition directories in a log directory. */
@@ -45,8 +46,15 @@ export function unsyncedTails(directory: string, durableEnd: number): UnsyncedTa
     const next = segments[index + 1]?.baseOffset ?? Infinity;
     if (next <= durableEnd) return [];
     const position = baseOffset >= durableEnd ? 0 : positionOf(path, size, durableEnd);
-    return [{ path, baseOffset, position, size }];
+    return [{ path, baseOffset, position, size, isLast: next === Infinity }];
   });
+}
+
+export function isBetweenBatches(path: string, position: number): boolean {
+  const bytes = readFileSync(path);
+  let at = 0;
+  while (at < position && at + 12 <= bytes.length) at += 12 + bytes.readUInt32BE(at + 8);
+  return at === position;
 }
 
 /** Position of the first batch at or after this offset, or the end of the file. */

@@ -24,13 +24,12 @@ export async function readWithConsumer(bootstrapServers: string, targets: readon
     }));
     consumer.assign(targets);
     for (const [index, target] of targets.entries()) consumer.seek(target, found[index]!.startOffset);
-    let missing = found.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0);
-    while (missing > 0) {
+    // A count of the records would never be reached if the log has a hole.
+    while (found.some(({ startOffset, endOffset, records }) => (records.at(-1)?.offset ?? startOffset - 1) < endOffset - 1)) {
       for (const { topic, partition, offset, valueText } of await consumer.poll({ maxRecords: 10_000 })) {
         const index = targets.findIndex((target) => target.topic === topic && target.partition === partition);
         if (offset >= found[index]!.endOffset) continue;
         found[index]!.records.push({ offset, value: valueText ?? '' });
-        missing--;
       }
     }
     return found;
