@@ -66,7 +66,10 @@ test.skipIf(missing !== null)(`a connector moves to Apache's worker and back${mi
     // Both are in one group now, until Apache's worker leaves it.
     const second = await startWorker({ properties });
     apache.kill('SIGTERM');
+    // Apache's worker can hang while it stops its HTTP server. It has committed its offsets long before this.
+    const deadline = setTimeout(() => apache.kill('SIGKILL'), 90_000);
     await ended;
+    clearTimeout(deadline);
     appendFileSync(file, 'four\n');
     await expect.poll(() => owner(second.url)).toBe(new URL(second.url).host);
     expect(await read(1)).toEqual(['four']);
