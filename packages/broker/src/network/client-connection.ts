@@ -102,8 +102,6 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
   #requestMemory: RequestMemory;
   /** Request memory reserved for the frame that is being received. */
   #reservedBytes = 0;
-  /** The number of requests without a response. */
-  #running = 0;
   #paused = false;
   #pumping = false;
   #flushScheduled = false;
@@ -156,12 +154,14 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     }
     const consumed = this.#consume(view);
     if (consumed < view.length && !this.#closed) this.#keep(view.slice(consumed));
-    else if (this.#reservedBytes >= LARGE_REQUEST_BYTES && this.#running > 0) this.#limitPipelining();
+    else if (this.#reservedBytes >= LARGE_REQUEST_BYTES) this.#limitPipelining();
   }
 
   /** Stops within a frame, because stopping before it would need a copy of the bytes that are read already. */
   #limitPipelining(): void {
     if (this.#requestMemory.heldBytes < MAX_PIPELINED_BYTES) return;
+    // Only a request that still runs can open the gate again.
+    if (this.#writer.finishedResponses === this.#writer.pendingResponses) return;
     this.#gate.shut(ShutReason.earlierRequest);
     this.#paused = true;
     this.socket.pause();
@@ -314,14 +314,12 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     const slot = this.#writer.reserve();
     if (this.#writer.pendingResponses >= MAX_PENDING_RESPONSES) this.#gate.shut(ShutReason.pendingResponses);
     const reservedIn = this.#requestMemory;
-    this.#running++;
     let responded = false;
     let isSerial = false;
     const respond: Respond = (pieces, times) => {
       if (responded && this.#closed) return;
       if (responded) throw new Error('a request got two responses');
       responded = true;
-      this.#running--;
       reservedIn.release(frame.length);
       this.#respond(slot, pieces, times);
       memory?.release();
