@@ -1,5 +1,5 @@
 /** Reads the files of a partition's log without the code that wrote them. */
-import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface SegmentFile {
@@ -51,25 +51,19 @@ export function unsyncedTails(directory: string, durableEnd: number): UnsyncedTa
 }
 
 export function isBetweenBatches(path: string, position: number): boolean {
-  const bytes = readFileSync(path);
-  let at = 0;
-  while (at < position && at + 12 <= bytes.length) at += 12 + bytes.readUInt32BE(at + 8);
-  return at === position;
+  return walkUntil(path, (at) => at >= position) === position;
 }
 
 /** Position of the first batch at or after this offset, or the end of the file. */
 function positionOf(path: string, size: number, offset: number): number {
-  const file = openSync(path, 'r');
-  try {
-    const header = Buffer.alloc(12);
-    let at = 0;
-    while (at + header.length <= size) {
-      readSync(file, header, 0, header.length, at);
-      if (Number(header.readBigInt64BE(0)) >= offset) return at;
-      at += header.length + header.readInt32BE(8);
-    }
-    return Math.min(at, size);
-  } finally {
-    closeSync(file);
-  }
+  const position = walkUntil(path, (_at, baseOffset) => baseOffset >= offset);
+  return Math.min(position, size);
+}
+
+/** Position of the first wanted batch, or else the position after the last batch with a complete offset and length. */
+function walkUntil(path: string, isWanted: (position: number, baseOffset: number) => boolean): number {
+  const bytes = readFileSync(path);
+  let at = 0;
+  while (at + 12 <= bytes.length && !isWanted(at, Number(bytes.readBigInt64BE(at)))) at += 12 + bytes.readUInt32BE(at + 8);
+  return at;
 }
