@@ -15,6 +15,20 @@ test('begins a large write in the thread pool at once, and keeps the order of th
   expect(await valuesFrom(log, 0)).toEqual(values);
 });
 
+test.each([
+  { waiting: 300_000, order: 'after', writesAtResponse: 1 },
+  { waiting: 500_000, order: 'before', writesAtResponse: 2 },
+])('with $waiting characters waiting, begins the next write $order the responses', async ({ waiting, writesAtResponse }) => {
+  const log = await newLog();
+  const pooled = vi.spyOn(log.segments.active.held.file, 'writev');
+  const values = ['x'.repeat(300_000), 'y'.repeat(waiting)];
+  for (const value of values) log.append(batchOf([value]), asClient);
+  await log.whenWritten(1);
+  expect(pooled).toHaveBeenCalledTimes(writesAtResponse);
+  await log.whenWritten(2);
+  expect(await valuesFrom(log, 0)).toEqual(values);
+});
+
 test('writes several logs of one turn side by side, except for small batches and the last log', async () => {
   const environment = memoryEnvironment();
   const values = ['x'.repeat(30_000), 'small', 'y'.repeat(30_000), 'z'.repeat(30_000)];

@@ -19,6 +19,8 @@ const MAX_WRITE_BYTES = 2_097_152;
 const LARGE_WRITE_BYTES = 524_288;
 /** The same while other logs wait to be written: their files can be written on several cores at once. */
 const PARALLEL_WRITE_BYTES = 49_152;
+/** With this much waiting, the writes limit the rate, so one follows the other without a pause. */
+const BACKLOG_BYTES = 900_000;
 /** After a write that took longer, the next writes use the thread pool. The kernel pauses writers while the disk is far behind. */
 const SLOW_WRITE_MS = 20;
 const POOLED_WRITES_AFTER_SLOW = 64;
@@ -70,6 +72,10 @@ export class LogWriter {
     // Only a write in the thread pool may begin here, because `onWritten` must not be called during an append.
     if (segment.pendingBytes >= LARGE_WRITE_BYTES && this.#queue.length === 1) return this.drain();
     this.#turn.noteBatch();
+    this.#plan();
+  }
+
+  #plan(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
     this.#turn.add(this);
@@ -156,7 +162,9 @@ export class LogWriter {
       if (segment.truncations === truncations) this.#events.onWritten(segment.takeWritten(buffers.length));
       else if (!this.#undo(segment)) return;
     }
-    this.drain();
+    // The responses go first, so that the producers can work during the next write.
+    if (segment.pendingBytes > 0 && segment.pendingBytes < BACKLOG_BYTES) this.#plan();
+    else this.drain();
   }
 
   /** The write may have added bytes that a truncation had removed. */
