@@ -69,10 +69,21 @@ export class LogWriter {
     if (this.#queue.at(-1) !== segment) this.#queue.push(segment);
     // The write that is under way goes on with this batch when it ends.
     if (this.#inFlight !== null) return;
-    // Only a write in the thread pool may begin here, because `onWritten` must not be called during an append.
-    if (segment.pendingBytes >= LARGE_WRITE_BYTES && this.#queue.length === 1) return this.drain();
+    if (this.#beginEarly(LARGE_WRITE_BYTES)) return;
     this.#turn.noteBatch();
     this.#plan();
+  }
+
+  /** Another log gets batches now. Meanwhile, another core can write those of this one. */
+  yieldTurn(): void {
+    this.#beginEarly(PARALLEL_WRITE_BYTES);
+  }
+
+  /** Only a write in the thread pool may begin before the end of the turn, because `onWritten` must not be called during an append. */
+  #beginEarly(pooledBytes: number): boolean {
+    if (this.#queue.length !== 1 || this.#queue[0]!.pendingBytes < pooledBytes) return false;
+    this.drain(pooledBytes);
+    return true;
   }
 
   #plan(): void {

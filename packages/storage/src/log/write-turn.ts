@@ -5,6 +5,7 @@
 import type { LogEnvironment } from './log-config.js';
 
 interface Writer {
+  yieldTurn(): void;
   endTurn(othersWait: boolean): void;
 }
 
@@ -32,8 +33,9 @@ export class WriteTurn {
     this.#batches++;
   }
 
-  /** Calls `endTurn` once. */
+  /** Calls `yieldTurn` if another writer follows, and then `endTurn` once. */
   add(writer: Writer): void {
+    this.#writers.at(-1)?.yieldTurn();
     this.#writers.push(writer);
     if (this.#writers.length === 1) this.#environment.timers.soon(this.#end);
   }
