@@ -37,6 +37,8 @@ export interface SendOptions {
   maxVersion?: number;
   /** Part of a login, so `holdWhile` does not hold it back. */
   isLogin?: boolean;
+  /** Returns memory of exactly this size for the response, whose bytes fields are views of it. Default: new memory. */
+  memory?: (size: number) => Uint8Array;
 }
 
 /** A message, or a function that makes it for the version in use: a field that the version lacks must be left out. */
@@ -55,6 +57,7 @@ interface Call {
   readonly message: unknown;
   readonly startedMs: number;
   readonly deadlineMs: number;
+  readonly memory: SendOptions['memory'];
   correlationId: number;
   readonly resolve: (response: unknown) => void;
   readonly reject: (error: Error) => void;
@@ -88,7 +91,11 @@ export class BrokerConnection {
     this.#settings = settings;
     this.#socket = socket;
     this.#traffic = settings.traffic?.open((address as Partial<BrokerNode>).nodeId ?? null);
-    this.#frames = new FrameReader(settings.maxResponseBytes, (frame, borrowed) => this.#receive(frame, borrowed));
+    this.#frames = new FrameReader(
+      settings.maxResponseBytes,
+      (frame, borrowed) => this.#receive(frame, borrowed),
+      (size) => this.#inFlight[0]?.memory?.(size) ?? new Uint8Array(size),
+    );
     socket.start({
       onBytes: (view) => this.#onBytes(view),
       nextMemory: () => this.#frames.unfilled,
@@ -152,6 +159,7 @@ export class BrokerConnection {
         message,
         startedMs,
         deadlineMs: startedMs + (options.timeoutMs ?? this.#settings.requestTimeoutMs),
+        memory: options.memory,
         correlationId: -1,
         resolve: resolve as (response: unknown) => void,
         reject,
@@ -273,7 +281,7 @@ export class BrokerConnection {
   #receive(frame: Uint8Array, borrowed: boolean): void {
     const call = this.#inFlight[0];
     if (call === undefined) throw new RangeError('a response came without a request');
-    const reader = new Reader(borrowed && call.api.keepsBytes ? frame.slice() : frame);
+    const reader = new Reader(borrowed && call.api.keepsBytes ? copyOf(frame, call) : frame);
     const correlationId = decodeResponseHeader(reader, call.api.response, call.version);
     if (correlationId !== call.correlationId)
       throw new RangeError(`${call.api.name}: the response has correlation id ${correlationId}, expected ${call.correlationId}`);
@@ -355,6 +363,13 @@ export class BrokerConnection {
 // Messages are plain objects, so a function always makes one.
 function versioned<Request>(message: Versioned<Request>, version: number): Request {
   return typeof message === 'function' ? (message as (version: number) => Request)(version) : message;
+}
+
+function copyOf(frame: Uint8Array, { memory }: Call): Uint8Array {
+  if (memory === undefined) return frame.slice();
+  const copy = memory(frame.length);
+  copy.set(frame);
+  return copy;
 }
 
 function sizeOf(frame: readonly Uint8Array[]): number {

@@ -9,15 +9,18 @@ export type OnFrame = (frame: Uint8Array, borrowed: boolean) => void;
 export class FrameReader {
   readonly #maxFrameBytes: number;
   readonly #onFrame: OnFrame;
+  readonly #memory: (size: number) => Uint8Array;
   /** The size, from the first `#sizeBytes` of its four bytes. */
   #size = 0;
   #sizeBytes = 0;
   #frame: Uint8Array | null = null;
   #filled = 0;
 
-  constructor(maxFrameBytes: number, onFrame: OnFrame) {
+  /** @param memory returns the memory for a frame that comes in parts */
+  constructor(maxFrameBytes: number, onFrame: OnFrame, memory: (size: number) => Uint8Array = (size) => new Uint8Array(size)) {
     this.#maxFrameBytes = maxFrameBytes;
     this.#onFrame = onFrame;
+    this.#memory = memory;
   }
 
   /** The rest of the frame that is being assembled, or null. Bytes that were read into it are not copied by `push`. */
@@ -53,7 +56,7 @@ export class FrameReader {
       this.#onFrame(view.subarray(at, at + size), true);
       return at + size;
     }
-    this.#frame = new Uint8Array(size);
+    this.#frame = this.#memory(size);
     this.#filled = 0;
     return at;
   }

@@ -1,6 +1,7 @@
 import { NetworkError } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { describeClusterRequest, describeClusterResponse } from '@millrace/protocol/messages/describe-cluster';
+import { fetchRequest, fetchResponse } from '@millrace/protocol/messages/fetch';
 import { heartbeatRequest, heartbeatResponse } from '@millrace/protocol/messages/heartbeat';
 import { expect, test } from 'vitest';
 import { api, clientSettings, FrameReader, metadataApi, NetworkClient, openConnection } from '../src/index.js';
@@ -40,6 +41,21 @@ test('matches responses to requests, and keeps no more in flight than allowed', 
   );
   expect(atOnce).toBe(2);
   expect(codes.map((response) => response.errorCode)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+});
+
+test.each([10, 1_000_000])('reads a response with %i bytes of records into the memory of its call', async (length) => {
+  const { simulation, broker, open } = world(1);
+  const fetch = api(fetchRequest, fetchResponse);
+  const records = new Uint8Array(length).fill(7);
+  const partitions = [{ partitionIndex: 0, errorCode: 0, highWatermark: 0, abortedTransactions: null, records }];
+  broker.handle(fetch, () => ({ throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [{ partitions }] }));
+  const own = new Uint8Array(length + 1000);
+  const request = { maxWaitMs: 0, minBytes: 0, topics: [] };
+  const response = await simulation.complete(
+    open().then((connection) => connection.send(fetch, request, { memory: (size) => own.subarray(0, size) })),
+  );
+  const received = response.responses[0]!.partitions[0]!.records as Uint8Array;
+  expect([received.buffer === own.buffer, Buffer.compare(received, records)]).toEqual([true, 0]);
 });
 
 test('uses the versions of an older broker', async () => {

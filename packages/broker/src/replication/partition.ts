@@ -289,12 +289,12 @@ export class Partition {
     this.advanceHighWatermark();
   }
 
-  /** Appends records as the leader has them. Returns an error code. */
-  appendAsFollower(records: Uint8Array, leaderHighWatermark: number, leaderLogStartOffset: number): number {
+  /** Appends records as the leader has them. Returns an error code. @param onStored as in `Log.appendAsFollower` */
+  appendAsFollower(records: Uint8Array, leaderHighWatermark: number, leaderLogStartOffset: number, onStored?: () => void): number {
     const { log } = this;
     if (this.isOffline) return ErrorCode.KAFKA_STORAGE_ERROR;
     if (this.isLeader) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    const errorCode = records.length === 0 ? ErrorCode.NONE : log.appendAsFollower(records, this.#leaderEpoch).errorCode;
+    const errorCode = records.length === 0 ? ErrorCode.NONE : log.appendAsFollower(records, this.#leaderEpoch, onStored).errorCode;
     // A follower with a full disk must still follow the start of the leader's log, because that frees room.
     if (errorCode !== ErrorCode.NONE && (errorCode !== ErrorCode.KAFKA_STORAGE_ERROR || this.isOffline)) return errorCode;
     if (log.updateHighWatermark(Math.min(leaderHighWatermark, log.logEndOffset))) this.notifyData();

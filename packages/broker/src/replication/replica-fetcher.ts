@@ -34,6 +34,7 @@ import {
 } from '@millrace/protocol/messages/list-offsets';
 import type { FetcherMeters, ReplicationMetrics } from '../metrics/replication-metrics.js';
 import type { Partition } from './partition.js';
+import { ResponseMemory } from './response-memory.js';
 import type { ReplicationQuota } from '../quotas/replication-throttles.js';
 
 const fetchApi: Api<FetchRequest, FetchResponse> = api(fetchRequest, fetchResponse);
@@ -186,6 +187,7 @@ class ReplicaFetcher {
   readonly #fetcherId: number;
   readonly #recent: ReplicaFetcher | null;
   readonly #followed = new Map<string, Followed>();
+  readonly #memory: ResponseMemory;
   #session = new FetchSession();
   /** Added partitions may have records of an earlier leader that are not stored yet. The offsets of the next request would include them. */
   readonly #storing: Promise<void>[] = [];
@@ -212,6 +214,7 @@ class ReplicaFetcher {
     this.#leaderId = leaderId;
     this.#fetcherId = fetcherId;
     this.#recent = recent;
+    this.#memory = new ResponseMemory(platform.clock);
     this.#run().catch((error: unknown) => {
       platform.logger.error(`fetching from broker ${leaderId} ended`, {
         error: error instanceof Error ? (error.stack ?? error.message) : String(error),
@@ -270,6 +273,7 @@ class ReplicaFetcher {
       }
       const wanted = this.#targets();
       if (wanted.size === 0) {
+        this.#memory.free();
         await this.#idle();
         continue;
       }
@@ -357,6 +361,7 @@ class ReplicaFetcher {
       .send(fetchApi, (version) => this.#message(request, version, waitMs), {
         maxVersion: this.#cluster.maxFetchVersion,
         timeoutMs: this.#settings.socketTimeoutMs,
+        memory: this.#memory.take,
       })
       .finally(() => (this.#isWaiting = false));
     if (!this.#session.onResponse(response.errorCode, response.sessionId)) return;
@@ -402,7 +407,8 @@ class ReplicaFetcher {
 
   #append(followed: Followed, records: Uint8Array, { highWatermark, logStartOffset }: Decoded<FetchResponsePartitionData>): void {
     const { partition } = followed;
-    const errorCode = partition.appendAsFollower(records, highWatermark, logStartOffset);
+    const onStored = records.length > 0 ? this.#memory.hold() : undefined;
+    const errorCode = partition.appendAsFollower(records, highWatermark, logStartOffset, onStored);
     if (errorCode !== ErrorCode.NONE) {
       const level = followed.failures === 0 ? 'error' : 'debug';
       this.#platform.logger[level](`${partition.name}: records of broker ${this.#leaderId} cannot be appended: ${errorName(errorCode)}`);
@@ -453,11 +459,12 @@ class ReplicaFetcher {
   #message(request: SessionRequest, version: number, maxWaitMs: number): FetchRequest {
     const { nodeId, minBytes, maxResponseBytes } = this.#settings;
     const byId = version >= FIRST_VERSION_WITH_TOPIC_IDS;
+    const topicOf = <T>({ topic, topicId }: FetchTarget, partitions: T[]) => (byId ? { topicId, partitions } : { topic, partitions });
     const topics = new Map<string, FetchRequestFetchTopic>();
     for (const target of request.targets) {
       let topic = topics.get(target.topicId);
       if (topic === undefined) {
-        topic = { ...(byId ? { topicId: target.topicId } : { topic: target.topic }), partitions: [] };
+        topic = topicOf(target, []);
         topics.set(target.topicId, topic);
       }
       topic.partitions.push({
@@ -470,17 +477,14 @@ class ReplicaFetcher {
       });
     }
     return {
-      ...(version >= 15 ? { replicaState: { replicaId: nodeId, replicaEpoch: this.#cluster.brokerEpoch } } : { replicaId: nodeId }),
       maxWaitMs,
       minBytes,
       maxBytes: maxResponseBytes,
       sessionId: request.sessionId,
       sessionEpoch: request.sessionEpoch,
       topics: [...topics.values()],
-      forgottenTopicsData: request.forgotten.map((target) => ({
-        ...(byId ? { topicId: target.topicId } : { topic: target.topic }),
-        partitions: [target.partition],
-      })),
+      forgottenTopicsData: request.forgotten.map((target) => topicOf(target, [target.partition])),
+      ...(version >= 15 ? { replicaState: { replicaId: nodeId, replicaEpoch: this.#cluster.brokerEpoch } } : { replicaId: nodeId }),
     };
   }
 }

@@ -4,7 +4,7 @@ import type { Platform } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, RecordBatchBuilder } from '@millrace/protocol';
 import { fetchRequest, fetchResponse } from '@millrace/protocol/messages/fetch';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ReplicationMetrics } from '../../src/metrics/replication-metrics.js';
 import { Partition } from '../../src/replication/partition.js';
 import { ReplicaFetchers } from '../../src/replication/replica-fetcher.js';
@@ -96,4 +96,32 @@ test('with flush.messages=1 a new leader learns only of records that are synced 
   };
   await simulation.complete(story());
   expect(told).toEqual([{ fetchOffset: 1, flushedOffset: 1 }]);
+});
+
+test('the next responses do not change batches that wait for room on the disk', async () => {
+  const simulation = new Simulation(1);
+  const leader = new FakeBroker(simulation.node('leader').platform, 'leader', 2);
+  const { platform } = simulation.node('follower');
+  const batches = [0, 1].map((index) => {
+    const batch = new RecordBatchBuilder({});
+    batch.append(0, null, new Uint8Array(100).fill(index));
+    return batch.build().slice();
+  });
+  const unsent = [...batches.entries()];
+  leader.handle(api(fetchRequest, fetchResponse), () => {
+    const [partitionIndex, records] = unsent.shift() ?? [];
+    if (records === undefined) return new Promise(() => {});
+    const partitions = [{ partitionIndex: partitionIndex!, errorCode: 0, highWatermark: 0, abortedTransactions: null, records }];
+    return { throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [{ topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitions }] };
+  });
+  await simulation.complete(leader.listen());
+  const partitions = await simulation.complete(Promise.all([0, 1].map((index) => follower(platform, index))));
+  vi.spyOn(partitions[0]!.log.writer, 'drain').mockImplementation(() => {});
+  vi.spyOn(partitions[0]!, 'whenStored').mockRejectedValue(new Error('the disk is full'));
+  const fetchers = fetchersOn(platform);
+  for (const partition of partitions) fetchers.follow(partition, 2);
+  await simulation.run({ maxTimeMs: 100 });
+  fetchers.close();
+  expect(partitions.map(({ log }) => log.writtenOffset)).toEqual([0, 1]);
+  expect(partitions[0]!.log.segments.active.pending.map(({ bytes }) => bytes)).toEqual([batches[0]]);
 });

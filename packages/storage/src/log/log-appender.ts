@@ -60,7 +60,7 @@ function checkProducerOf(log: Log, batch: Uint8Array, options: AppendOptions): A
 }
 
 /** Appends batches from a leader. They have their offsets, and begin at or after the end of this log. */
-export function appendAsFollower(log: Log, records: Uint8Array, leaderEpoch: number, now: number): AppendResult {
+export function appendAsFollower(log: Log, records: Uint8Array, leaderEpoch: number, now: number, onStored?: () => void): AppendResult {
   const failure = log.failure;
   if (failure !== null) return refused(ErrorCode.KAFKA_STORAGE_ERROR, failure.message);
   if (!hasRoom(log, records.length, false)) return refusedForRoom(log);
@@ -69,8 +69,10 @@ export function appendAsFollower(log: Log, records: Uint8Array, leaderEpoch: num
   if (scanned === 0) return appended(log.logEndOffset, log.logEndOffset - 1, -1, false);
   const baseOffset = firstOffsetOf(records, 0);
   if (baseOffset < log.logEndOffset) restartAt(log, baseOffset, log.logStartOffset);
-  for (let at = 0; at < scanned; at += batchSizeInBytes(records, at)) {
-    appendBatch(log, records.subarray(at, at + batchSizeInBytes(records, at)), now);
+  for (let at = 0; at < scanned;) {
+    const batch = records.subarray(at, at + batchSizeInBytes(records, at));
+    at += batch.length;
+    appendBatch(log, batch, now, at === scanned ? onStored : undefined);
   }
   return appended(baseOffset, log.logEndOffset - 1, -1, false);
 }

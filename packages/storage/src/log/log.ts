@@ -207,11 +207,13 @@ export class Log {
   /**
    * Appends whole batches as a leader sent them, with their offsets. Batches of an epoch after `leaderEpoch` are left out, and so is an
    * incomplete batch at the end.
+   * @param onStored runs when all batches are in their files and `records` may change. It does not run if none is appended, or if the last
+   * one is removed before.
    */
-  appendAsFollower(records: Uint8Array, leaderEpoch: number): AppendResult {
+  appendAsFollower(records: Uint8Array, leaderEpoch: number, onStored?: () => void): AppendResult {
     this.#mustBeOpen();
     try {
-      return appendAsFollower(this, records, leaderEpoch, this.environment.clock.now());
+      return appendAsFollower(this, records, leaderEpoch, this.environment.clock.now(), onStored);
     } catch (error) {
       return refused(ErrorCode.KAFKA_STORAGE_ERROR, this.fail(error).message);
     }
