@@ -61,7 +61,7 @@ const ADD_PARTITIONS_MAX_VERSION = 3;
 const TXN_OFFSET_COMMIT_MAX_VERSION = 5;
 /** From this version on, TxnOffsetCommit has the consumer's generation, and InitProducerId raises the epoch of a known producer. */
 const KAFKA25 = 3;
-/** The coordinator writes the end of the previous transaction. That takes milliseconds, so the usual backoff would be too long. */
+/** The coordinator writes the end of the previous transaction. That takes milliseconds, so the waits double from 1 ms up to this. */
 const CONCURRENT_TRANSACTIONS_DELAY_MS = 20;
 
 /** The consumer whose offsets a transaction commits. Its generation fences consumers that have lost their partitions (KIP-447). */
@@ -240,13 +240,13 @@ export class TransactionRequests {
     };
     const attemptUntilFree = async (leftMs: number): Promise<Decoded<Response>> => {
       const deadlineMs = platform.clock.monotonic() + leftMs - CONCURRENT_TRANSACTIONS_DELAY_MS;
-      for (;;) {
+      for (let waitMs = 1; ; waitMs = Math.min(2 * waitMs, CONCURRENT_TRANSACTIONS_DELAY_MS)) {
         try {
           return await attempt();
         } catch (error) {
           const isBusy = error instanceof KafkaError && error.code === ErrorCode.CONCURRENT_TRANSACTIONS;
           if (!isBusy || platform.clock.monotonic() >= deadlineMs) throw error;
-          await pause(platform.timers, CONCURRENT_TRANSACTIONS_DELAY_MS);
+          await pause(platform.timers, waitMs);
         }
       }
     };

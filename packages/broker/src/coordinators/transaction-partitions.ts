@@ -143,13 +143,11 @@ export async function joinTransaction<T>(
     return send(node, transaction);
   };
   let result = await ask();
-  // The markers of the last transaction are still being written. That is soon over, and the client would wait longer.
-  for (
-    let waitedMs = 0;
-    !verifyOnly && waitedMs < maxMs && firstError(result) === ErrorCode.CONCURRENT_TRANSACTIONS;
-    waitedMs += backoffMs
-  ) {
-    await pause(node.platform.timers, backoffMs);
+  // The markers of the last transaction are still being written. That often takes only a millisecond, so the waits begin with that and double.
+  for (let waitedMs = 0; !verifyOnly && waitedMs < maxMs && firstError(result) === ErrorCode.CONCURRENT_TRANSACTIONS;) {
+    const waitMs = Math.min(waitedMs + 1, backoffMs);
+    await pause(node.platform.timers, waitMs);
+    waitedMs += waitMs;
     result = await ask();
   }
   for (const verification of verifications) node.verifications.end(verification);

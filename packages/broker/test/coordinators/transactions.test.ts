@@ -139,6 +139,20 @@ test('takes a batch whose partition got the marker of the last transaction while
     expect(await send(story, producer, 'next', newVersions.produce)).toBe(0);
   }));
 
+test('asks a busy coordinator again after 1 ms, and doubles the wait up to add.partitions.to.txn.retry.backoff.ms', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    const producer = await begin(story);
+    const { node } = story.node;
+    const times: number[] = [];
+    node.transactions.handle = (_transactionalId, _decide, refuse) => {
+      times.push(node.platform.clock.monotonic());
+      return Promise.resolve(refuse(ErrorCode.CONCURRENT_TRANSACTIONS));
+    };
+    expect(await send(story, producer, 'next', newVersions.produce)).toBe(ErrorCode.CONCURRENT_TRANSACTIONS);
+    expect(times.slice(1).map((ms, at) => Math.round(ms - times[at]!))).toEqual([1, 2, 4, 8, 16, 20, 20, 20, 20]);
+  }));
+
 test('refuses a batch that was not verified because the partition got its leader later', () =>
   withBroker({}, async (story) => {
     const topicId = await story.createTopic('t', {}, 2);

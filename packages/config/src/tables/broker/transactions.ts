@@ -15,6 +15,6 @@ export const transactionSettings: readonly Setting[] = [
   { name: 'transactional.id.expiration.ms', type: 'INT', default: '604800000', check: '[1,...]', importance: 'HIGH', update: 'read-only', doc: 'How long an unused transactional ID is kept.' },
   { name: 'producer.id.expiration.ms', type: 'INT', default: '86400000', check: '[1,...]', importance: 'LOW', update: 'cluster-wide', doc: 'How long the broker remembers an idempotent producer after its last write.' },
   { name: 'producer.id.expiration.check.interval.ms', type: 'INT', default: '600000', check: '[1,...]', importance: 'LOW', update: 'read-only', internal: true, doc: 'How often the broker looks for expired producers.' },
-  { name: 'add.partitions.to.txn.retry.backoff.ms', type: 'INT', default: '20', check: '[1,...]', importance: 'HIGH', update: 'read-only', doc: 'The wait before the broker retries a request to the transaction coordinator.' },
+  { name: 'add.partitions.to.txn.retry.backoff.ms', type: 'INT', default: '20', check: '[1,...]', importance: 'HIGH', update: 'read-only', doc: 'The longest wait before the broker retries a request to the transaction coordinator. The waits begin with 1 ms and double.' },
   { name: 'add.partitions.to.txn.retry.backoff.max.ms', type: 'INT', default: '100', check: '[0,...]', importance: 'HIGH', update: 'read-only', doc: 'How long the broker retries requests to the transaction coordinator before the write fails.' },
 ];
