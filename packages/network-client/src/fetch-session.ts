@@ -53,6 +53,21 @@ export class FetchSession {
     return { sessionId: this.#sessionId, sessionEpoch: this.#epoch, targets, forgotten };
   }
 
+  /**
+   * The same as `request`, without a look at the other partitions.
+   * @param changed keys of `wanted`. Apart from their values, it must be as in the last request.
+   */
+  requestChanges(wanted: ReadonlyMap<string, FetchTarget>, changed: Iterable<string>): SessionRequest {
+    if (this.#epoch === INITIAL_EPOCH) return this.request(wanted);
+    const targets: FetchTarget[] = [];
+    for (const key of changed) {
+      const target = wanted.get(key)!;
+      if (!isSame(this.#kept.get(key), target)) targets.push(target);
+      this.#kept.set(key, target);
+    }
+    return { sessionId: this.#sessionId, sessionEpoch: this.#epoch, targets, forgotten: [] };
+  }
+
   /** The request that closes the session, or null if there is none. */
   closing(): SessionRequest | null {
     if (this.#sessionId === NO_SESSION) return null;

@@ -75,3 +75,12 @@ test('closes only a session that exists', () => {
   expect(new FetchSession().closing()).toBeNull();
   expect(opened(target(0, 5)).closing()).toMatchObject({ sessionId: 42, sessionEpoch: -1 });
 });
+
+test('a request for changed partitions is the one that a look at all of them gives', () => {
+  const [all, changes] = [opened(target(0, 5), target(1, 6), target(2, 7)), opened(target(0, 5), target(1, 6), target(2, 7))];
+  const next = wanted(target(0, 5), target(1, 9), target(2, 7));
+  expect(changes.requestChanges(next, ['1', '2'])).toEqual(all.request(next));
+  expect(changes.request(next).targets).toEqual([]);
+  changes.onFailure();
+  expect(changes.requestChanges(next, []).targets).toEqual([...next.values()]);
+});

@@ -13,8 +13,9 @@ import {
 import { occurrences } from '../access/guard.js';
 import { endpointOf } from '../metadata/endpoints.js';
 import type { BrokerServices } from '../node/broker-services.js';
-import { type FetchContext, type FetchPartition, moveToEnd } from '../replication/fetch-session-cache.js';
-import type { DataWaiter } from '../replication/partition.js';
+import { type FetchContext, type FetchPartition, moveToEnd, partitionsOf } from '../replication/fetch-session-cache.js';
+import type { DataWaiter, Partition } from '../replication/partition.js';
+import type { QuietPartitions } from '../replication/quiet-partitions.js';
 import { type ReadLimits, type PartitionRead, readPartitions, recordProgress, releaseReads } from '../replication/read-partitions.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
 
@@ -36,12 +37,14 @@ export const fetch: AnyHandler = handler({
       follower,
       // Since version 11 consumers may read from a follower (KIP-392).
       rack: follower === null && context.apiVersion >= 11 ? request.rackId : null,
-      denied: context.access.isUnlimited ? null : deniedTopics(node, session.partitions, follower !== null, context),
+      denied: context.access.isUnlimited ? null : deniedTopics(node, session, follower !== null, context),
     };
-    if (follower !== null && (limits.denied?.size ?? 0) === 0) recordProgress(node, session.partitions, limits);
-    const reads = readPartitions(node, session.partitions, limits);
+    const isDenied = (limits.denied?.size ?? 0) > 0;
+    if (follower !== null && !isDenied) recordProgress(node, session.partitions, limits);
+    const reads = readAndSettle(node, session, isDenied ? toRead(session, 'all') : session.partitions, limits);
+    const isEmpty = session.kind !== 'incremental' && reads.length === 0;
     const enough = Math.min(request.minBytes, limits.maxBytes);
-    if (request.maxWaitMs <= 0 || session.partitions.length === 0 || isEnough(reads, enough)) {
+    if (request.maxWaitMs <= 0 || isEmpty || isEnough(reads, enough)) {
       return respond(node, session, reads, context);
     }
     releaseReads(reads);
@@ -49,17 +52,42 @@ export const fetch: AnyHandler = handler({
   },
 });
 
-/** Checks all topics of the session, because an incremental request names only those that have changed. */
-function deniedTopics(
+type OpenContext = Exclude<FetchContext, { kind: 'error' }>;
+
+function toRead(context: OpenContext, which: 'all' | 'awake'): readonly FetchPartition[] {
+  return context.kind === 'incremental' ? partitionsOf(context.session, which) : context.partitions;
+}
+
+/** Reads these partitions, and tells their session which of them are quiet. */
+function readAndSettle(
   node: BrokerServices,
+  context: OpenContext,
   partitions: readonly FetchPartition[],
-  isFollower: boolean,
-  context: RequestContext,
-): Set<string> {
+  limits: ReadLimits,
+): PartitionRead[] {
+  const reads = readPartitions(node, partitions, limits);
+  if (context.kind !== 'incremental') return reads;
+  const { quiet } = context.session;
+  for (const read of reads) {
+    if (read.source !== null && !hasNews(context, read) && isAtEnd(read, read.source)) quiet.settle(read.requested, read.source);
+    else quiet.wake(read.requested);
+  }
+  return reads;
+}
+
+/** A follower that is not in sync does not count, because each of its requests may let it join. */
+function isAtEnd({ requested, followerId }: PartitionRead, { log, replicas }: Partition): boolean {
+  if (followerId === null) return requested.fetchOffset >= log.highWatermark;
+  return requested.fetchOffset === log.logEndOffset && replicas?.isr.includes(followerId) === true;
+}
+
+/** Checks all topics of the session, because an incremental request names only those that have changed. */
+function deniedTopics(node: BrokerServices, session: OpenContext, isFollower: boolean, context: RequestContext): Set<string> | null {
   const { access, apiVersion } = context;
+  if (isFollower && access.allowsOnCluster(AclOperation.CLUSTER_ACTION)) return null;
+  const partitions = toRead(session, 'all');
   const denied = new Set<string>();
   const checked = new Set<string>();
-  const mayFollow = isFollower && access.allowsOnCluster(AclOperation.CLUSTER_ACTION);
   const keyOf = ({ topic, topicId }: FetchPartition): string => (apiVersion >= 13 ? topicId : topic);
   const references = occurrences(partitions, keyOf);
   for (const partition of partitions) {
@@ -67,9 +95,8 @@ function deniedTopics(
     if (checked.has(key)) continue;
     checked.add(key);
     const name = apiVersion >= 13 ? node.image.topicById(key)?.name : key;
-    const isAllowed = isFollower
-      ? mayFollow
-      : name === undefined || access.allows(AclOperation.READ, AclResourceType.TOPIC, name, true, () => references(key));
+    const isAllowed =
+      !isFollower && (name === undefined || access.allows(AclOperation.READ, AclResourceType.TOPIC, name, true, () => references(key)));
     if (!isAllowed) denied.add(key);
   }
   return denied;
@@ -78,25 +105,22 @@ function deniedTopics(
 /** A fetch that waits for more bytes. It reads again at the end of each turn in which one of its partitions has new data. */
 class DelayedFetch implements DataWaiter {
   readonly #node: BrokerServices;
-  readonly #session: Exclude<FetchContext, { kind: 'error' }>;
+  readonly #session: OpenContext;
+  /** Null unless the request is incremental. */
+  readonly #quiet: QuietPartitions | null;
   readonly #limits: ReadLimits;
   readonly #enough: number;
   readonly #context: RequestContext;
   #resolve: (response: FetchResponse | null) => void = () => {};
   #cancelTimer: () => void = () => {};
-  #watched: PartitionRead[] = [];
+  readonly #watched = new Set<Partition>();
   #readScheduled = false;
   #done = false;
 
-  constructor(
-    node: BrokerServices,
-    session: Exclude<FetchContext, { kind: 'error' }>,
-    limits: ReadLimits,
-    enough: number,
-    context: RequestContext,
-  ) {
+  constructor(node: BrokerServices, session: OpenContext, limits: ReadLimits, enough: number, context: RequestContext) {
     this.#node = node;
     this.#session = session;
+    this.#quiet = session.kind === 'incremental' ? session.session.quiet : null;
     this.#limits = limits;
     this.#enough = enough;
     this.#context = context;
@@ -105,14 +129,14 @@ class DelayedFetch implements DataWaiter {
   wait(maxWaitMs: number, reads: PartitionRead[]): Promise<FetchResponse | null> {
     return new Promise((resolve) => {
       this.#resolve = resolve;
-      this.#watched = reads;
       // Nobody gets the response then, but the request memory is released.
       this.#context.connection.whenClosed = () => {
         this.#finish();
         resolve(null);
       };
       this.#node.delayed.begin('Fetch');
-      for (const read of reads) read.source?.watchData(this);
+      if (this.#quiet !== null) this.#quiet.waiter = this;
+      this.#watch(reads);
       const timer = this.#node.platform.timers.schedule(maxWaitMs, () => this.#readAgain(true), { keepAlive: false });
       this.#cancelTimer = () => timer.cancel();
     });
@@ -127,10 +151,25 @@ class DelayedFetch implements DataWaiter {
     });
   }
 
+  /** The session watches the quiet partitions. */
+  #watch(reads: readonly PartitionRead[]): void {
+    for (const { requested, source } of reads) {
+      if (source === null || this.#quiet?.awake.has(requested) === false) continue;
+      this.#watched.add(source);
+      source.watchData(this);
+    }
+  }
+
   #readAgain(timeIsOver: boolean): void {
     if (this.#done) return;
-    const reads = readPartitions(this.#node, this.#session.partitions, this.#limits);
-    if (!timeIsOver && !isEnough(reads, this.#enough)) return releaseReads(reads);
+    // The session has ended, or has gone on with another request. That may have added topics which this client may not read.
+    const isOutdated = this.#quiet !== null && this.#quiet.waiter !== this;
+    const partitions = isOutdated ? [] : toRead(this.#session, timeIsOver ? 'all' : 'awake');
+    const reads = readAndSettle(this.#node, this.#session, partitions, this.#limits);
+    if (!timeIsOver && !isOutdated && !isEnough(reads, this.#enough)) {
+      releaseReads(reads);
+      return this.#watch(reads);
+    }
     if (timeIsOver) this.#node.delayed.expired(this.#limits.follower === null ? 'consumer' : 'follower');
     this.#finish();
     this.#resolve(respond(this.#node, this.#session, reads, this.#context));
@@ -141,7 +180,8 @@ class DelayedFetch implements DataWaiter {
     this.#node.delayed.end('Fetch');
     this.#context.connection.whenClosed = null;
     this.#cancelTimer();
-    for (const read of this.#watched) read.source?.unwatchData(this);
+    if (this.#quiet?.waiter === this) this.#quiet.waiter = null;
+    for (const source of this.#watched) source.unwatchData(this);
   }
 }
 
@@ -176,6 +216,7 @@ function openSession(node: BrokerServices, request: Decoded<FetchRequest>, conte
         logStartOffset: requested.logStartOffset,
         lastHighWatermark: -1,
         lastLogStartOffset: -1,
+        place: 0,
       });
     }
   }
@@ -201,12 +242,7 @@ function openSession(node: BrokerServices, request: Decoded<FetchRequest>, conte
 }
 
 /** A consumer above its quota gets no records, and asks again after the time in the response. */
-function respond(
-  node: BrokerServices,
-  session: Exclude<FetchContext, { kind: 'error' }>,
-  reads: readonly PartitionRead[],
-  context: RequestContext,
-): FetchResponse {
+function respond(node: BrokerServices, session: OpenContext, reads: readonly PartitionRead[], context: RequestContext): FetchResponse {
   const { clientQuotas } = node;
   if (clientQuotas.has('consumer_byte_rate')) {
     const bytes = reads.reduce((sum, { records, followerId }) => sum + (followerId === null ? (records?.byteLength ?? 0) : 0), 0);
@@ -220,13 +256,13 @@ function respond(
   return buildResponse(node, session, reads, context);
 }
 
-function sessionIdOf(session: Exclude<FetchContext, { kind: 'error' }>): number {
+function sessionIdOf(session: OpenContext): number {
   return session.kind === 'sessionless' ? 0 : (session.session?.id ?? 0);
 }
 
 function buildResponse(
   node: BrokerServices,
-  session: Exclude<FetchContext, { kind: 'error' }>,
+  session: OpenContext,
   reads: readonly PartitionRead[],
   context: RequestContext,
 ): FetchResponse {
@@ -286,7 +322,7 @@ function noteReplicated(
 }
 
 // An incremental response contains only partitions that have changed (KIP-227).
-function hasNews(session: Exclude<FetchContext, { kind: 'error' }>, read: PartitionRead): boolean {
+function hasNews(session: OpenContext, read: PartitionRead): boolean {
   if (session.kind !== 'incremental') return true;
   if (read.records !== null && read.records.byteLength > 0) return true;
   if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;

@@ -1,13 +1,16 @@
 /**
  * Incremental fetch sessions (KIP-227): the broker remembers which partitions a client fetches and what it last sent, so both sides
  * exchange only changes. The number of sessions is limited. A new session replaces one that was not used for two minutes, or a
- * smaller one that is older than that. Kafka also prefers followers, which do not exist here yet.
+ * smaller one that is older than that. Kafka also prefers followers.
  */
 import type { Random } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
+import { QuietPartitions } from './quiet-partitions.js';
 
 /** min.incremental.fetch.session.eviction.ms in Kafka. */
 export const MIN_EVICTION_MS = 120_000;
+/** Quiet partitions are read this often too: not every change is reported, and a follower must show that it still fetches them. */
+const READ_ALL_MS = 100;
 const FINAL_EPOCH = -1;
 const INITIAL_EPOCH = 0;
 const MAX_EPOCH = 2_147_483_647;
@@ -24,6 +27,8 @@ export interface FetchPartition {
   logStartOffset: number;
   lastHighWatermark: number;
   lastLogStartOffset: number;
+  /** Partitions of a session are read in this order. */
+  place: number;
 }
 
 export interface FetchSession {
@@ -31,13 +36,16 @@ export interface FetchSession {
   epoch: number;
   /** Topics are identified by ID from version 13 on. A session cannot switch. */
   readonly usesTopicIds: boolean;
-  /** In the order in which they are read. Partitions that returned records move to the end. */
   readonly partitions: Map<string, FetchPartition>;
+  readonly quiet: QuietPartitions;
+  lastPlace: number;
+  /** When a request last read all partitions. */
+  readAllMs: number;
   readonly createdMs: number;
   lastUsedMs: number;
 }
 
-/** How to respond to a fetch request. */
+/** How to respond to a fetch request. `partitions` are those to read; an incremental request may leave out the quiet ones. */
 export type FetchContext =
   | { kind: 'sessionless'; partitions: FetchPartition[] }
   | { kind: 'new'; session: FetchSession | null; partitions: FetchPartition[] }
@@ -78,7 +86,7 @@ export class FetchSessionCache {
 
   open(request: FetchMetadata, now: number): FetchContext {
     if (request.sessionEpoch === INITIAL_EPOCH || request.sessionEpoch === FINAL_EPOCH) {
-      if (request.sessionId !== 0) this.#sessions.delete(request.sessionId);
+      if (request.sessionId !== 0) this.#remove(request.sessionId);
       if (request.sessionEpoch === FINAL_EPOCH) return { kind: 'sessionless', partitions: request.partitions };
       return { kind: 'new', session: this.#create(request, now), partitions: request.partitions };
     }
@@ -88,12 +96,20 @@ export class FetchSessionCache {
     if (session.epoch !== request.sessionEpoch) return { kind: 'error', errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH };
     update(session, request);
     session.epoch = session.epoch === MAX_EPOCH ? 1 : session.epoch + 1;
+    session.quiet.dismiss();
     session.lastUsedMs = now;
     if (session.partitions.size === 0) {
-      this.#sessions.delete(session.id);
+      this.#remove(session.id);
       return { kind: 'sessionless', partitions: [] };
     }
-    return { kind: 'incremental', session, partitions: [...session.partitions.values()] };
+    const readsAll = Math.abs(now - session.readAllMs) >= READ_ALL_MS;
+    if (readsAll) session.readAllMs = now;
+    return { kind: 'incremental', session, partitions: partitionsOf(session, readsAll ? 'all' : 'awake') };
+  }
+
+  #remove(id: number): void {
+    this.#sessions.get(id)?.quiet.close();
+    this.#sessions.delete(id);
   }
 
   #create(request: FetchMetadata, now: number): FetchSession | null {
@@ -101,7 +117,18 @@ export class FetchSessionCache {
     let id = 0;
     while (id === 0 || this.#sessions.has(id)) id = 1 + this.#random.below(MAX_EPOCH - 1);
     const partitions = new Map(request.partitions.map((partition) => [keyOf(partition), partition]));
-    const session: FetchSession = { id, epoch: 1, usesTopicIds: request.usesTopicIds, partitions, createdMs: now, lastUsedMs: now };
+    const session: FetchSession = {
+      id,
+      epoch: 1,
+      usesTopicIds: request.usesTopicIds,
+      partitions,
+      quiet: new QuietPartitions(partitions.values()),
+      lastPlace: 0,
+      readAllMs: now,
+      createdMs: now,
+      lastUsedMs: now,
+    };
+    for (const partition of partitions.values()) moveToEnd(session, partition);
     this.#sessions.set(id, session);
     return session;
   }
@@ -112,7 +139,7 @@ export class FetchSessionCache {
     if (this.#sessions.size < this.#slots) return true;
     const evicted = this.#longestUnused(now) ?? this.#smallerThan(size, now);
     if (evicted === null) return false;
-    this.#sessions.delete(evicted.id);
+    this.#remove(evicted.id);
     this.onEvicted?.();
     return true;
   }
@@ -137,16 +164,23 @@ export class FetchSessionCache {
 
 /** Moves a partition that returned records to the end, so that every partition gets its turn if the byte limit is too small for all. */
 export function moveToEnd(session: FetchSession, partition: FetchPartition): void {
-  const key = keyOf(partition);
-  if (session.partitions.delete(key)) session.partitions.set(key, partition);
+  partition.place = ++session.lastPlace;
+}
+
+/** In the order in which they are read. */
+export function partitionsOf({ partitions, quiet }: FetchSession, which: 'all' | 'awake'): FetchPartition[] {
+  return Array.from(which === 'all' ? partitions.values() : quiet.awake).toSorted((one, other) => one.place - other.place);
 }
 
 function update(session: FetchSession, request: FetchMetadata): void {
   for (const requested of request.partitions) {
     const key = keyOf(requested);
     const known = session.partitions.get(key);
-    if (known === undefined) session.partitions.set(key, requested);
-    else {
+    session.quiet.wake(known ?? requested);
+    if (known === undefined) {
+      session.partitions.set(key, requested);
+      moveToEnd(session, requested);
+    } else {
       known.fetchOffset = requested.fetchOffset;
       known.maxBytes = requested.maxBytes;
       known.currentLeaderEpoch = requested.currentLeaderEpoch;
@@ -154,7 +188,11 @@ function update(session: FetchSession, request: FetchMetadata): void {
       known.logStartOffset = requested.logStartOffset;
     }
   }
-  for (const forgotten of request.forgotten) session.partitions.delete(keyOf(forgotten));
+  for (const key of request.forgotten.map(keyOf)) {
+    const known = session.partitions.get(key);
+    if (known !== undefined) session.quiet.forget(known);
+    session.partitions.delete(key);
+  }
 }
 
 function keyOf(partition: { topic: string; topicId: string; partition: number }): string {

@@ -79,6 +79,8 @@ export interface ReplicaFetcherCluster {
 /** A new leader may learn of its election later than its followers, so the first attempts follow soon. */
 const FIRST_BACKOFF_MS = 20;
 const THROTTLE_CHECK_MS = 100;
+/** For this long, a request looks only at the partitions of the last response. Other changes, such as a new start of a log, can wait. */
+const LIST_ALL_MS = 100;
 /** More partitions may be added while the fetcher of the recent ones waits. */
 const RECENT_MAX_WAIT_MS = 20;
 
@@ -170,6 +172,7 @@ interface Source {
 }
 
 interface Followed {
+  readonly key: string;
   readonly partition: Partition;
   /** After an error, the partition is not fetched before this time. */
   notBeforeMs: number;
@@ -189,6 +192,11 @@ class ReplicaFetcher {
   readonly #followed = new Map<string, Followed>();
   readonly #memory: ResponseMemory;
   #session = new FetchSession();
+  /** The partitions to fetch, and when all were last looked at. */
+  #wanted = new Map<string, FetchTarget>();
+  #listedMs = -Infinity;
+  /** The partitions of the last response. */
+  readonly #answered: Followed[] = [];
   /** Added partitions may have records of an earlier leader that are not stored yet. The offsets of the next request would include them. */
   readonly #storing: Promise<void>[] = [];
   /** Null before the first connection. */
@@ -247,15 +255,18 @@ class ReplicaFetcher {
   add(partition: Partition): void {
     // A leader that left the in-sync set because its disk is full must not join it again before the new leader has the refused records.
     const notBeforeMs = partition.log.space?.isFull === true ? this.#platform.clock.monotonic() + this.#settings.backoffMs : 0;
-    const followed: Followed = { partition, notBeforeMs, failures: 0, lag: -1 };
-    this.#followed.set(keyOf(partition.topicId, partition.index), followed);
+    const followed: Followed = { key: keyOf(partition.topicId, partition.index), partition, notBeforeMs, failures: 0, lag: -1 };
+    this.#followed.set(followed.key, followed);
+    this.#listedMs = -Infinity;
     this.#cluster.metrics.follow(partition, this.#leaderId, () => Math.max(0, followed.lag));
     this.#storing.push(partition.whenStored().catch(() => {}));
     this.#wake?.();
   }
 
   remove(partition: Partition): void {
-    if (this.#followed.delete(keyOf(partition.topicId, partition.index))) this.#cluster.metrics.unfollow(partition, this.#leaderId);
+    if (!this.#followed.delete(keyOf(partition.topicId, partition.index))) return;
+    this.#listedMs = -Infinity;
+    this.#cluster.metrics.unfollow(partition, this.#leaderId);
   }
 
   stop(): void {
@@ -271,18 +282,19 @@ class ReplicaFetcher {
         await Promise.all(this.#storing.splice(0));
         continue;
       }
-      const wanted = this.#targets();
-      if (wanted.size === 0) {
+      const changed = this.#updateWanted();
+      if (this.#wanted.size === 0) {
         this.#memory.free();
         await this.#idle();
         continue;
       }
       try {
-        await this.#fetch(wanted);
+        await this.#fetch(this.#wanted, changed);
         this.#failures = 0;
       } catch (error) {
         if (this.#stopped) return;
         this.#session.onFailure();
+        this.#listedMs = -Infinity;
         const log = this.#failures++ === 0 ? 'warn' : 'debug';
         this.#platform.logger[log](`cannot fetch from broker ${this.#leaderId}`, { error: String(error) });
         await pause(this.#platform.timers, this.#backoffMs(this.#failures));
@@ -309,31 +321,44 @@ class ReplicaFetcher {
     this.#wake = null;
   }
 
-  #targets(): Map<string, FetchTarget> {
+  /** Returns the keys of the partitions that may have changed; null if any may have. */
+  #updateWanted(): string[] | null {
     const now = this.#platform.clock.monotonic();
-    const targets = new Map<string, FetchTarget>();
     const isThrottled = this.#cluster.quota.isExceeded(now);
-    for (const [key, followed] of this.#followed) {
-      const { partition, notBeforeMs, lag } = followed;
-      if (notBeforeMs > now || partition.log.failure !== null) continue;
-      // The fetch offset would tell the leader that records are safe here which have found no room on the disk.
-      if (partition.log.isWaitingForRoom || (isThrottled && partition.throttled.asFollower && lag !== 0)) {
-        followed.notBeforeMs = now + THROTTLE_CHECK_MS;
-        continue;
-      }
-      const { log } = partition;
-      targets.set(key, {
-        topic: partition.topic,
-        topicId: partition.topicId,
-        partition: partition.index,
-        fetchOffset: log.logEndOffset,
-        leaderEpoch: partition.leaderEpoch,
-        maxBytes: this.#settings.maxBytes,
-        lastFetchedEpoch: log.latestEpoch ?? -1,
-        logStartOffset: log.logStartOffset,
-      });
+    const isWanted = (followed: Followed): boolean => {
+      const target = this.#targetOf(followed, now, isThrottled);
+      if (target !== null) this.#wanted.set(followed.key, target);
+      return target !== null;
+    };
+    const answered = this.#answered.splice(0);
+    if (now - this.#listedMs < LIST_ALL_MS && this.#wanted.size === this.#followed.size && answered.every(isWanted))
+      return answered.map(({ key }) => key);
+    this.#wanted = new Map();
+    this.#listedMs = now;
+    for (const followed of this.#followed.values()) isWanted(followed);
+    return null;
+  }
+
+  /** Null if the partition must be left out for now. */
+  #targetOf(followed: Followed, now: number, isThrottled: boolean): FetchTarget | null {
+    const { partition, notBeforeMs, lag } = followed;
+    const { log } = partition;
+    if (notBeforeMs > now || log.failure !== null) return null;
+    // The fetch offset would tell the leader that records are safe here which have found no room on the disk.
+    if (log.isWaitingForRoom || (isThrottled && partition.throttled.asFollower && lag !== 0)) {
+      followed.notBeforeMs = now + THROTTLE_CHECK_MS;
+      return null;
     }
-    return targets;
+    return {
+      topic: partition.topic,
+      topicId: partition.topicId,
+      partition: partition.index,
+      fetchOffset: log.logEndOffset,
+      leaderEpoch: partition.leaderEpoch,
+      maxBytes: this.#settings.maxBytes,
+      lastFetchedEpoch: log.latestEpoch ?? -1,
+      logStartOffset: log.logStartOffset,
+    };
   }
 
   /** How long the leader may wait for records while partitions are left out: they are fetched as soon as their backoff has passed. */
@@ -351,9 +376,9 @@ class ReplicaFetcher {
     return this.#pool.connection(node, `${this.#recent === null ? 'recent replica' : 'replica'} ${this.#fetcherId}`);
   }
 
-  async #fetch(wanted: ReadonlyMap<string, FetchTarget>): Promise<void> {
+  async #fetch(wanted: ReadonlyMap<string, FetchTarget>, changed: readonly string[] | null): Promise<void> {
     const connection = await this.#connection();
-    const request = this.#session.request(wanted);
+    const request = changed === null ? this.#session.request(wanted) : this.#session.requestChanges(wanted, changed);
     const waitMs = wanted.size === this.#followed.size ? this.#settings.maxWaitMs : this.#waitMs();
     this.#meters?.requests.mark();
     this.#isWaiting = true;
@@ -369,9 +394,11 @@ class ReplicaFetcher {
     for (const topic of response.responses) {
       for (const data of topic.partitions) {
         const followed = this.#find(topic, data.partitionIndex);
-        const target = followed === undefined ? undefined : wanted.get(keyOf(followed.partition.topicId, data.partitionIndex));
+        if (followed === undefined) continue;
+        this.#answered.push(followed);
+        const target = wanted.get(followed.key);
         // The leader, epoch or end of the partition may have changed since the request.
-        if (followed === undefined || target === undefined || !isCurrent(followed.partition, target)) continue;
+        if (target === undefined || !isCurrent(followed.partition, target)) continue;
         await this.#take(followed, data, connection);
         // Handled at once: if the next partition fails, nobody waits for this one.
         stored.push(followed.partition.whenStored().catch(() => {}));

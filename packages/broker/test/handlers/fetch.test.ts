@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { requestFrame } from '@millrace/network-client';
 import { decodeResponseHeader, ErrorCode, Reader, RecordBatchBuilder, ZERO_UUID } from '@millrace/protocol';
 import { deleteTopics, fetch } from '../apis.js';
@@ -271,6 +271,61 @@ describe('fetch sessions (KIP-227)', () => {
         errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
       });
     }));
+
+  const waiting = { maxWaitMs: 10_000, minBytes: 1 };
+
+  /** Opens a session in which all three partitions of t are quiet. The next epoch is 2. */
+  async function quietSession(story: Story): Promise<number> {
+    await story.createTopic('t', {}, 3);
+    const all = [{ topic: 't', partitions: [0, 1, 2].map((partition) => ({ partition, fetchOffset: 0 })) }];
+    const { sessionId } = await story.request(fetch, request(all, { sessionId: 0, sessionEpoch: 0 }), 12);
+    await story.request(fetch, request([], { sessionId, sessionEpoch: 1 }), 12);
+    return sessionId;
+  }
+
+  test('read quiet partitions only when they have data, and every 100 ms', () =>
+    withBroker({}, async (story) => {
+      const sessionId = await quietSession(story);
+      const reads = [0, 1, 2].map((index) => vi.spyOn(story.partition('t', index)!.log, 'read'));
+      for (const partition of [2, 0]) await story.produceTo('t', partition, batch(['a']));
+      expect(partitionsOf(await story.request(fetch, request([], { sessionId, sessionEpoch: 2 }), 12))).toEqual(['t-0 0:a', 't-2 0:a']);
+      expect(reads.map(({ mock }) => mock.calls.length)).toEqual([1, 0, 1]);
+      await story.wait(100);
+      await story.request(fetch, request([], { sessionId, sessionEpoch: 3 }), 12);
+      expect(reads.map(({ mock }) => mock.calls.length)).toEqual([2, 1, 2]);
+    }));
+
+  test('wait for the data of a quiet partition, also if its first batch is not enough', () =>
+    withBroker({}, async (story) => {
+      const sessionId = await quietSession(story);
+      const begunMs = story.nowMs;
+      const other = await story.connect();
+      const response = other.sendVersion(fetch, request([], { ...waiting, minBytes: 100, sessionId, sessionEpoch: 2 }), 12);
+      for (const value of ['a', 'b']) {
+        await story.wait(20);
+        await story.produceTo('t', 1, batch([value]));
+      }
+      expect(partitionsOf(await response)).toEqual(['t-1 0:a,1:b']);
+      expect(story.nowMs - begunMs).toBeLessThan(1000);
+    }));
+
+  test.each([
+    ['adds a topic', 3],
+    ['ends the session', -1],
+  ])('give nothing to a waiting fetch if a request on another connection %s', (_name, sessionEpoch) =>
+    withBroker({}, async (story) => {
+      await story.createTopic('secret');
+      await story.produceTo('secret', 0, batch(['a']));
+      const sessionId = await quietSession(story);
+      const begunMs = story.nowMs;
+      const response = (await story.connect()).sendVersion(fetch, request([], { ...waiting, sessionId, sessionEpoch: 2 }), 12);
+      await story.wait(20);
+      const secret = [{ topic: 'secret', partitions: [{ partition: 0, fetchOffset: 0 }] }];
+      await story.request(fetch, request(secret, { sessionId, sessionEpoch }), 12);
+      expect(partitionsOf(await response)).toEqual([]);
+      expect(story.nowMs - begunMs).toBeLessThan(1000);
+    }),
+  );
 
   test('may start empty, and end when they become empty', () =>
     withBroker({}, async (story) => {

@@ -23,6 +23,7 @@ function partition(index: number, fetchOffset = 0): FetchPartition {
     logStartOffset: -1,
     lastHighWatermark: -1,
     lastLogStartOffset: -1,
+    place: 0,
   };
 }
 
