@@ -145,7 +145,7 @@ export async function joinTransaction<T>(
   let result = await ask();
   // The markers of the last transaction are still being written. That often takes only a millisecond, so the waits begin with that and double.
   for (let waitedMs = 0; !verifyOnly && waitedMs < maxMs && firstError(result) === ErrorCode.CONCURRENT_TRANSACTIONS;) {
-    const waitMs = Math.min(waitedMs + 1, backoffMs);
+    const waitMs = Math.min(waitedMs + 1, backoffMs, maxMs - waitedMs);
     await pause(node.platform.timers, waitMs);
     waitedMs += waitMs;
     result = await ask();

@@ -150,7 +150,7 @@ test('asks a busy coordinator again after 1 ms, and doubles the wait up to add.p
       return Promise.resolve(refuse(ErrorCode.CONCURRENT_TRANSACTIONS));
     };
     expect(await send(story, producer, 'next', newVersions.produce)).toBe(ErrorCode.CONCURRENT_TRANSACTIONS);
-    expect(times.slice(1).map((ms, at) => Math.round(ms - times[at]!))).toEqual([1, 2, 4, 8, 16, 20, 20, 20, 20]);
+    expect(times.slice(1).map((ms, at) => Math.round(ms - times[at]!))).toEqual([1, 2, 4, 8, 16, 20, 20, 20, 9]);
   }));
 
 test('refuses a batch that was not verified because the partition got its leader later', () =>
