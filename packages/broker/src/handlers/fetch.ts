@@ -13,7 +13,7 @@ import {
 import { occurrences } from '../access/guard.js';
 import { endpointOf } from '../metadata/endpoints.js';
 import type { BrokerServices } from '../node/broker-services.js';
-import { type FetchContext, type FetchPartition, moveToEnd, partitionsOf } from '../replication/fetch-session-cache.js';
+import { type FetchContext, type FetchPartition, moveToEnd, type OpenContext, partitionsOf } from '../replication/fetch-session-cache.js';
 import type { DataWaiter, Partition } from '../replication/partition.js';
 import type { QuietPartitions } from '../replication/quiet-partitions.js';
 import { type ReadLimits, type PartitionRead, readPartitions, recordProgress, releaseReads } from '../replication/read-partitions.js';
@@ -40,8 +40,9 @@ export const fetch: AnyHandler = handler({
       denied: context.access.isUnlimited ? null : deniedTopics(node, session, follower !== null, context),
     };
     const isDenied = (limits.denied?.size ?? 0) > 0;
-    if (follower !== null && !isDenied) recordProgress(node, session.partitions, limits);
-    const reads = readAndSettle(node, session, isDenied ? toRead(session, 'all') : session.partitions, limits);
+    const readsAll = isDenied || (session.kind === 'incremental' && session.readsAll);
+    if (follower !== null && !isDenied) recordProgress(node, partitionsOf(session, readsAll), limits);
+    const reads = readAndSettle(node, session, partitionsOf(session, readsAll), limits);
     const isEmpty = session.kind !== 'incremental' && reads.length === 0;
     const enough = Math.min(request.minBytes, limits.maxBytes);
     if (request.maxWaitMs <= 0 || isEmpty || isEnough(reads, enough)) {
@@ -51,12 +52,6 @@ export const fetch: AnyHandler = handler({
     return new DelayedFetch(node, session, limits, enough, context).wait(request.maxWaitMs, reads);
   },
 });
-
-type OpenContext = Exclude<FetchContext, { kind: 'error' }>;
-
-function toRead(context: OpenContext, which: 'all' | 'awake'): readonly FetchPartition[] {
-  return context.kind === 'incremental' ? partitionsOf(context.session, which) : context.partitions;
-}
 
 /** Reads these partitions, and tells their session which of them are quiet. */
 function readAndSettle(
@@ -85,7 +80,7 @@ function isAtEnd({ requested, followerId }: PartitionRead, { log, replicas }: Pa
 function deniedTopics(node: BrokerServices, session: OpenContext, isFollower: boolean, context: RequestContext): Set<string> | null {
   const { access, apiVersion } = context;
   if (isFollower && access.allowsOnCluster(AclOperation.CLUSTER_ACTION)) return null;
-  const partitions = toRead(session, 'all');
+  const partitions = session.kind === 'incremental' ? [...session.session.partitions.values()] : session.partitions;
   const denied = new Set<string>();
   const checked = new Set<string>();
   const keyOf = ({ topic, topicId }: FetchPartition): string => (apiVersion >= 13 ? topicId : topic);
@@ -164,7 +159,7 @@ class DelayedFetch implements DataWaiter {
     if (this.#done) return;
     // The session has ended, or has gone on with another request. That may have added topics which this client may not read.
     const isOutdated = this.#quiet !== null && this.#quiet.waiter !== this;
-    const partitions = isOutdated ? [] : toRead(this.#session, timeIsOver ? 'all' : 'awake');
+    const partitions = isOutdated ? [] : partitionsOf(this.#session, timeIsOver);
     const reads = readAndSettle(this.#node, this.#session, partitions, this.#limits);
     if (!timeIsOver && !isOutdated && !isEnough(reads, this.#enough)) {
       releaseReads(reads);

@@ -45,12 +45,14 @@ export interface FetchSession {
   lastUsedMs: number;
 }
 
-/** How to respond to a fetch request. `partitions` are those to read; an incremental request may leave out the quiet ones. */
+/** How to respond to a fetch request. */
 export type FetchContext =
   | { kind: 'sessionless'; partitions: FetchPartition[] }
   | { kind: 'new'; session: FetchSession | null; partitions: FetchPartition[] }
-  | { kind: 'incremental'; session: FetchSession; partitions: FetchPartition[] }
+  | { kind: 'incremental'; session: FetchSession; readsAll: boolean }
   | { kind: 'error'; errorCode: number };
+
+export type OpenContext = Exclude<FetchContext, { kind: 'error' }>;
 
 export interface FetchMetadata {
   sessionId: number;
@@ -104,7 +106,7 @@ export class FetchSessionCache {
     }
     const readsAll = Math.abs(now - session.readAllMs) >= READ_ALL_MS;
     if (readsAll) session.readAllMs = now;
-    return { kind: 'incremental', session, partitions: partitionsOf(session, readsAll ? 'all' : 'awake') };
+    return { kind: 'incremental', session, readsAll };
   }
 
   #remove(id: number): void {
@@ -167,9 +169,11 @@ export function moveToEnd(session: FetchSession, partition: FetchPartition): voi
   partition.place = ++session.lastPlace;
 }
 
-/** In the order in which they are read. */
-export function partitionsOf({ partitions, quiet }: FetchSession, which: 'all' | 'awake'): FetchPartition[] {
-  return Array.from(which === 'all' ? partitions.values() : quiet.awake).toSorted((one, other) => one.place - other.place);
+/** The partitions of a request, in the order in which they are read. @param withQuiet whether those of a session that are quiet count */
+export function partitionsOf(context: OpenContext, withQuiet: boolean): FetchPartition[] {
+  if (context.kind !== 'incremental') return context.partitions;
+  const { partitions, quiet } = context.session;
+  return Array.from(withQuiet ? partitions.values() : quiet.awake).toSorted((one, other) => one.place - other.place);
 }
 
 function update(session: FetchSession, request: FetchMetadata): void {

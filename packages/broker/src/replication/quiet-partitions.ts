@@ -41,8 +41,9 @@ export class QuietPartitions {
 
   /** Ends the wait of an earlier fetch. There can be one on another connection. */
   dismiss(): void {
-    this.waiter?.moreData();
+    const { waiter } = this;
     this.waiter = null;
+    waiter?.moreData();
   }
 
   close(): void {

@@ -325,17 +325,18 @@ class ReplicaFetcher {
   #updateWanted(): string[] | null {
     const now = this.#platform.clock.monotonic();
     const isThrottled = this.#cluster.quota.isExceeded(now);
-    const isWanted = (followed: Followed): boolean => {
+    // Returns false if the partition is left out.
+    const refresh = (followed: Followed): boolean => {
       const target = this.#targetOf(followed, now, isThrottled);
       if (target !== null) this.#wanted.set(followed.key, target);
       return target !== null;
     };
     const answered = this.#answered.splice(0);
-    if (now - this.#listedMs < LIST_ALL_MS && this.#wanted.size === this.#followed.size && answered.every(isWanted))
+    if (now - this.#listedMs < LIST_ALL_MS && this.#wanted.size === this.#followed.size && answered.every(refresh))
       return answered.map(({ key }) => key);
     this.#wanted = new Map();
     this.#listedMs = now;
-    for (const followed of this.#followed.values()) isWanted(followed);
+    for (const followed of this.#followed.values()) refresh(followed);
     return null;
   }
 

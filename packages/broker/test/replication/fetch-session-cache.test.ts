@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
-import { type FetchMetadata, type FetchPartition, FetchSessionCache, MIN_EVICTION_MS } from '../../src/replication/fetch-session-cache.js';
+import {
+  type FetchMetadata,
+  type FetchPartition,
+  FetchSessionCache,
+  MIN_EVICTION_MS,
+  partitionsOf,
+} from '../../src/replication/fetch-session-cache.js';
 
 let drawn = 0;
 const random = {
@@ -50,7 +56,7 @@ describe('FetchSessionCache', () => {
     const forgotten = [{ topic: 'a', topicId: ZERO_UUID, partition: 1 }];
     const context = cache.open(request(session.id, 1, [partition(0, 55), partition(2)], { forgotten }), 1);
     expect(context.kind).toBe('incremental');
-    const requested = context.kind === 'incremental' ? context.partitions.map((one) => [one.partition, one.fetchOffset]) : [];
+    const requested = context.kind === 'incremental' ? partitionsOf(context, false).map((one) => [one.partition, one.fetchOffset]) : [];
     expect(requested).toEqual([
       [0, 55],
       [2, 0],
