@@ -1,5 +1,6 @@
 import fc from 'fast-check';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test, vi } from 'vitest';
+import { decodeBlock } from '../src/compression/blocks-wasm.ts';
 import { portableGzip } from '../src/compression/gzip-portable.ts';
 import { type Codec, codecById, codecByName, ensureCodec, registerCodec } from '../src/compression/index.ts';
 import { xxhash32 } from '../src/compression/xxhash32.ts';
@@ -138,4 +139,57 @@ test.each([1, 8, 17])('lz4 at level %i restores repetitive, random and short inp
     [1, 3, 256].map((symbols) => Uint8Array.from({ length }, (_, index) => (Math.imul(index * index + 1, 0x9e3779b1) >>> 13) % symbols)),
   );
   for (const input of inputs) expect(Buffer.from(lz4.decompress(lz4.compress(input, level), input.length)).equals(input)).toBe(true);
+});
+
+describe.each(['snappy', 'lz4', 'zstd'])('%s in WebAssembly', (name) => {
+  const codec = codecByName(name)!;
+  const outcomeOf = (one: Codec, packed: Uint8Array, memory?: Uint8Array): string => {
+    try {
+      return Buffer.from(one.decompress(packed, MAX_BYTES, memory)).toString('base64');
+    } catch (error) {
+      return String(error);
+    }
+  };
+
+  /** New modules: the decoders of blocks find no WebAssembly, and zstd cannot load its library during a synchronous test. */
+  async function inJavaScript(): Promise<Codec> {
+    vi.resetModules();
+    const { codecByName: byName } = await import('../src/compression/index.ts');
+    vi.stubGlobal('WebAssembly', undefined);
+    byName('lz4')!.decompress(codecByName('lz4')!.compress(new Uint8Array(100)), 100);
+    vi.unstubAllGlobals();
+    return byName(name)!;
+  }
+
+  test('returns what the decoder in JavaScript returns, with its own memory or that of the caller', async () => {
+    const plain = await inJavaScript();
+    const memory = new Uint8Array(20_000);
+    // The decoder of zstd in JavaScript does not notice all damage.
+    const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: name === 'zstd' ? 0 : 2 });
+    fc.assert(
+      fc.property(bytes, changes, (input, damage) => {
+        const packed = codec.compress(input);
+        for (const [at, byte] of damage) packed[at % packed.length] = byte;
+        const expected = outcomeOf(plain, packed);
+        return outcomeOf(codec, packed) === expected && outcomeOf(codec, packed, memory) === expected;
+      }),
+      { numRuns: 300 },
+    );
+  });
+});
+
+test('the decoders of blocks copy overlapping matches, and leave damaged blocks to JavaScript', () => {
+  const decode = (format: 'lz4' | 'snappy', ...block: number[]) => decodeBlock(format, Uint8Array.from(block), 0, block.length)?.join('');
+  expect(decode('lz4', 0x21, 1, 2, 2, 0, 0x10, 3)).toBe('12121213');
+  expect(decode('snappy', 0x04, 1, 2, 0x05, 2, 0x00, 3)).toBe('12121213');
+  expect([decode('lz4', 0x21, 1, 2, 3, 0, 0x10, 3), decode('lz4', 0x21, 1, 2, 2, 0), decode('lz4', 0x30, 1, 2)]).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ]);
+  expect([decode('snappy', 0x04, 1, 2, 0x05, 0), decode('snappy', 0x04, 1, 2, 0x05), decode('snappy', 0x08, 1, 2)]).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ]);
 });

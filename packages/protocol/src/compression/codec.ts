@@ -15,9 +15,10 @@ export interface Codec {
   compress(bytes: Uint8Array, level?: number): Uint8Array;
   /**
    * Returns the decompressed bytes, at most `maxBytes`. Allocates no more than the input could decompress to, whatever size it declares.
+   * @param memory may be overwritten, and the result may be a view of it
    * @throws ProtocolError `malformed` if the input is damaged or the output too large
    */
-  decompress(bytes: Uint8Array, maxBytes: number): Uint8Array;
+  decompress(bytes: Uint8Array, maxBytes: number, memory?: Uint8Array): Uint8Array;
   /** Loads what `compress` needs (WebAssembly). Must be awaited before the first `compress`. */
   load?(): Promise<void>;
 }

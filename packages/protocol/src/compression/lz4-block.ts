@@ -1,4 +1,5 @@
 import { ProtocolError } from '../protocol-error.js';
+import { decodeBlock } from './blocks-wasm.js';
 import type { OutputBuffer } from './output-buffer.js';
 
 /** The LZ4 block format: sequences of a token, literals and a match up to 64 KiB back (lz4_Block_format.md). */
@@ -103,6 +104,12 @@ function emitLength(length: number, output: Uint8Array, at: number): number {
 
 /** Decompresses the block `input[start, end)` and appends it to `output`. Matches must not reach back before `from`. */
 export function decompressLz4Block(input: Uint8Array, start: number, end: number, output: OutputBuffer, from: number): void {
+  const decoded = decodeBlock('lz4', input, start, end);
+  if (decoded === null) readSequences(input, start, end, output, from);
+  else output.append(decoded);
+}
+
+function readSequences(input: Uint8Array, start: number, end: number, output: OutputBuffer, from: number): void {
   // Inlined on purpose: a sequence yields only about ten bytes, and a function call would cost more than that.
   let { bytes, length } = output;
   let at = start;

@@ -38,9 +38,9 @@ export const lz4: Codec = {
     setWord32(output, out, 0);
     return output.subarray(0, out + 4);
   },
-  decompress(bytes, maxBytes) {
+  decompress(bytes, maxBytes, memory) {
     const frame = readFrameHeader(bytes);
-    const output = new OutputBuffer(Math.min(bytes.length * 4, BLOCK_BYTES), maxBytes);
+    const output = new OutputBuffer(Math.min(bytes.length * 4, BLOCK_BYTES), maxBytes, memory);
     readBlocks(bytes, frame, output);
     return output.result();
   },

@@ -9,9 +9,10 @@ export class OutputBuffer {
   length = 0;
   readonly limit: number;
 
-  constructor(initialBytes: number, limit: number) {
+  /** @param memory is used in place of new memory until it is full */
+  constructor(initialBytes: number, limit: number, memory?: Uint8Array) {
     this.limit = limit;
-    this.bytes = new Uint8Array(Math.min(initialBytes, limit));
+    this.bytes = memory?.subarray(0, limit) ?? new Uint8Array(Math.min(initialBytes, limit));
   }
 
   /** Makes room for `count` more bytes. */

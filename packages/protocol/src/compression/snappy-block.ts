@@ -1,4 +1,5 @@
 import { ProtocolError } from '../protocol-error.js';
+import { decodeBlock } from './blocks-wasm.js';
 import { littleEndian } from './little-endian.js';
 import type { OutputBuffer } from './output-buffer.js';
 
@@ -94,7 +95,9 @@ export function decompressSnappyBlock(input: Uint8Array, start: number, end: num
   if (length > (end - start) * MAX_RATIO) throw new ProtocolError('malformed', `snappy block cannot hold ${length} bytes`, start);
   output.reserve(length);
   const from = output.length;
-  readElements(input, at, end, output.bytes, from, from + length);
+  const decoded = decodeBlock('snappy', input, at, end);
+  if (decoded?.length === length) output.bytes.set(decoded, from);
+  else readElements(input, at, end, output.bytes, from, from + length);
   output.length = from + length;
 }
 

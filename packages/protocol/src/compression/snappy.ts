@@ -31,9 +31,9 @@ export const snappy: Codec = {
     }
     return output.subarray(0, out);
   },
-  decompress(bytes, maxBytes) {
+  decompress(bytes, maxBytes, memory) {
     if (bytes.length === 0) throw new ProtocolError('malformed', 'snappy stream is empty', 0);
-    const output = new OutputBuffer(Math.min(bytes.length * 4, 65_536), maxBytes);
+    const output = new OutputBuffer(Math.min(bytes.length * 4, 65_536), maxBytes, memory);
     if (!xerialMagic.every((byte, at) => bytes[at] === byte)) decompressSnappyBlock(bytes, 0, bytes.length, output);
     else readXerialBlocks(bytes, output);
     return output.result();

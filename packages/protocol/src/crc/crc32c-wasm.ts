@@ -3,6 +3,7 @@
  * While a batch is there, the module can also walk over its records, in half the time that JavaScript needs.
  */
 import type { RecordWalk } from '../records/walk-records.js';
+import { instantiate } from '../web-assembly.js';
 import { crcTables } from './crc32c-table.js';
 import { crc32cModule } from './crc32c-wasm-bytes.js';
 import { CHUNK, CHUNK_BYTES, FAR_BYTES, LOOK_AHEAD_BYTES, TABLES, WALK, Walk } from './crc32c-wasm-memory.js';
@@ -12,12 +13,6 @@ interface Exports {
   advance: () => void;
   finish: (length: number) => number;
   walk: (at: number, stop: number, limit: number) => number;
-}
-
-// Declared here because the package compiles without the types of the browser and of Node.js.
-interface WebAssemblyApi {
-  Module: new (bytes: Uint8Array) => object;
-  Instance: new (module: object) => { exports: Exports };
 }
 
 const NO_WALK = -1;
@@ -38,12 +33,8 @@ export class Crc32cWasm {
 
   /** Returns undefined if the runtime has no WebAssembly SIMD, or forbids compiling. */
   static load(): Crc32cWasm | undefined {
-    const api = (globalThis as { WebAssembly?: WebAssemblyApi }).WebAssembly;
-    try {
-      return api && new Crc32cWasm(new api.Instance(new api.Module(Uint8Array.from(crc32cModule))).exports);
-    } catch {
-      return undefined;
-    }
+    const exports = instantiate<Exports>(crc32cModule);
+    return exports && new Crc32cWasm(exports);
   }
 
   /**
