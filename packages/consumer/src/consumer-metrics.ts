@@ -1,5 +1,5 @@
 /** What Kafka's metrics of a consumer show: its polls, its group, and what it fetches, also for each topic and partition. */
-import { type ClientMetrics, type NetworkClient, partitionKey } from '@millrace/network-client';
+import { type ClientMetrics, type NetworkClient } from '@millrace/network-client';
 import { type Clock, countOf, Measurement, type Readings, sizeOf, sumOf } from '@millrace/platform';
 import type { PartitionState } from './partition-state.js';
 
@@ -209,7 +209,7 @@ export class FetchMetrics {
 
   #removeOld(): void {
     for (const state of this.#byPartition.keys()) {
-      if (this.#assigned.get(partitionKey(state.topic, state.partition)) === state) continue;
+      if (this.#assigned.get(state.key) === state) continue;
       this.#byPartition.delete(state);
       this.#metrics.remove('consumer-fetch-manager-metrics', tagsOf(state));
     }

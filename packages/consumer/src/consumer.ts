@@ -601,7 +601,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   #isAssigned(state: PartitionState): boolean {
-    return this.#assigned.get(partitionKey(state.topic, state.partition)) === state;
+    return this.#assigned.get(state.key) === state;
   }
 
   /** For a seek: drops the polled records of the partition that `for await` or `run` has not reached. */

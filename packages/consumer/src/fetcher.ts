@@ -185,8 +185,13 @@ export class Fetcher {
       // While the connection was opened, a partition may have been revoked, paused or moved by a seek, or got another leader.
       const fetches = this.#fetchesOf(node, states);
       if (fetches.size === 0) return;
-      const request = session.request(new Map([...fetches].map(([key, { target }]) => [key, target])));
-      const topicNames = new Map(states.map((state) => [this.#topicId(state.topic), state.topic]));
+      const targets = new Map<string, FetchTarget>();
+      const topicNames = new Map<string, string>();
+      for (const { state, target } of fetches.values()) {
+        targets.set(state.key, target);
+        topicNames.set(target.topicId, target.topic);
+      }
+      const request = session.request(targets);
       const hasIds = !topicNames.has(ZERO_TOPIC_ID);
       const timeoutMs = this.#client.settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs;
       const response = await connection.send(fetchApi, fetchRequestOf(request, this.#settings, this.#maxWaitMs()), {
@@ -233,7 +238,7 @@ export class Fetcher {
         leaderEpoch: this.#client.metadata.view.partition(state.topic, state.partition)?.leaderEpoch ?? -1,
         maxBytes: this.#settings.maxPartitionFetchBytes,
       };
-      fetches.set(partitionKey(state.topic, state.partition), { state, target });
+      fetches.set(state.key, { state, target });
     }
     return fetches;
   }
@@ -371,7 +376,7 @@ export class Fetcher {
   }
 
   #isAssigned(state: PartitionState): boolean {
-    return this.#assigned.get(partitionKey(state.topic, state.partition)) === state;
+    return this.#assigned.get(state.key) === state;
   }
 
   #topicId(topic: string): string {

@@ -1,10 +1,13 @@
 /** The state of an assigned partition. A partition that is assigned again gets a new object. */
+import { partitionKey } from '@millrace/network-client';
 import type { AutoOffsetReset } from './consumer-options.js';
 import type { FetchedRecords } from './fetched-records.js';
 
 export class PartitionState {
   readonly topic: string;
   readonly partition: number;
+  /** The result of `partitionKey`. Each fetch looks up every partition, and a new text would be hashed each time. */
+  readonly key: string;
   /** The next offset that `poll` returns; -1 while it is not known. */
   position = -1;
   /** Leader epoch of the last record returned, -1 if unknown. */
@@ -29,6 +32,7 @@ export class PartitionState {
   constructor(topic: string, partition: number) {
     this.topic = topic;
     this.partition = partition;
+    this.key = partitionKey(topic, partition);
   }
 
   get hasPosition(): boolean {

@@ -74,7 +74,7 @@ export class Positions {
     let without: PartitionState | null = null;
     for (const state of states) {
       if (!this.#isStillMissing(state) || state.reset !== null) continue;
-      const offset = committed.get(partitionKey(state.topic, state.partition));
+      const offset = committed.get(state.key);
       if (offset !== undefined) state.startAtCommitted(offset.offset, offset.leaderEpoch);
       // A record can be written to a retry topic before a member has its partition. It must not be skipped.
       else if (this.#retryTopics.has(state.topic)) state.resetTo('earliest');
@@ -104,7 +104,7 @@ export class Positions {
   /** Uses each response when it comes, so that a partition without one does not delay the others. */
   async #reset(states: PartitionState[]): Promise<void> {
     const nowMs = this.#client.platform.clock.now();
-    const resets = new Map(states.map((state) => [partitionKey(state.topic, state.partition), { state, reset: state.reset! }]));
+    const resets = new Map(states.map((state) => [state.key, { state, reset: state.reset! }]));
     const questions = states.map((state) => ({
       topic: state.topic,
       partition: state.partition,
@@ -132,7 +132,7 @@ export class Positions {
   }
 
   #isStillMissing(state: PartitionState): boolean {
-    return !state.hasPosition && this.#assigned.get(partitionKey(state.topic, state.partition)) === state;
+    return !state.hasPosition && this.#assigned.get(state.key) === state;
   }
 }
 
