@@ -17,6 +17,7 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Random } from '@millrace/platform';
+import { BATCH_HEADER_BYTES } from '@millrace/protocol';
 import { checkpoints, LEADER_EPOCHS } from './checkpoint-files.js';
 import { filesEnding, isBetweenBatches, partitionDirectories, segmentFiles, unsyncedTails, type UnsyncedTail } from './log-files.js';
 
@@ -95,7 +96,9 @@ function cutTail({ path, position, size, isLast }: UnsyncedTail, random: Random)
 
 function overwrite({ path, position, size }: UnsyncedTail, random: Random, bytes: (length: number) => Uint8Array): void {
   const from = position + random.below(size - position);
-  const length = 1 + random.below(Math.min(size - from, 8192));
+  // No checksum covers a base offset, so recovery cannot notice damage that ends within one.
+  const isInBaseOffset = Array.from({ length: 8 }, (_, back) => from - back).some((at) => isBetweenBatches(path, at));
+  const length = Math.min(size - from, (isInBaseOffset ? BATCH_HEADER_BYTES : 1) + random.below(Math.min(size - from, 8192)));
   const file = openSync(path, 'r+');
   writeSync(file, bytes(length), 0, length, from);
   closeSync(file);
