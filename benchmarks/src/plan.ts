@@ -31,7 +31,7 @@ function planned(part: Part, profile: Profile, targets: number): { what: string;
     case 'micro':
       return { what: 'codec and batches in one process', estimatedMs: MICRO_TASKS * profile.microMs * 2 };
     case 'produce': {
-      const runs = produceSizes.length * ackModes.length * profile.producers.length;
+      const runs = produceSizes.length * ackModes.length * profile.producers.length + profile.codecs.length;
       // A comparison includes the broker that only writes.
       const turns = targets > 1 ? targets + 1 : 1;
       return { what: `${runs} loads, ${rounds} round(s)`, estimatedMs: targets * profile.brokerWarmupMs + turns * runs * rounds * runMs };

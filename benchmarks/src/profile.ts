@@ -1,4 +1,6 @@
 /** Durations, repetitions and sizes of all measurements. */
+import type { CodecName } from '@millrace/protocol';
+
 export const KIB = 1024;
 export const MIB = 1024 * 1024;
 
@@ -13,8 +15,9 @@ export const PAST_BATCH_BYTES = 16 * KIB;
 
 /** Loads on topics with one and with three replicas. */
 export const clusterLoads = [
-  { connections: 1, requestBytes: KIB },
-  { connections: 16, requestBytes: 64 * KIB },
+  { connections: 1, requestBytes: KIB, hasIdlePartitions: false },
+  { connections: 1, requestBytes: KIB, hasIdlePartitions: true },
+  { connections: 16, requestBytes: 64 * KIB, hasIdlePartitions: false },
 ] as const;
 export const MOVED_PARTITIONS = 100;
 
@@ -31,6 +34,8 @@ export interface Profile {
   ackModes: readonly number[];
   /** Who writes where. */
   producers: readonly Producers[];
+  /** Each has a load of compressed batches. */
+  codecs: readonly CodecName[];
   warmupMs: number;
   durationMs: number;
   /** Warm-up before anything counts, so that the code is compiled. */
@@ -48,6 +53,8 @@ export interface Profile {
   memoryLoadMs: number;
   /** What a new follower copies. */
   catchUpBytes: number;
+  /** Partitions that are replicated beside a busy one, but get no records. */
+  idlePartitions: number;
   /** A multiple of 1000. */
   controllerPartitions: number;
 }
@@ -56,6 +63,7 @@ export const full: Profile = {
   rounds: 3,
   ackModes: [1, -1],
   producers: partitionEach,
+  codecs: ['lz4', 'snappy', 'zstd', 'gzip'],
   warmupMs: 400,
   durationMs: 1200,
   brokerWarmupMs: 5000,
@@ -68,6 +76,7 @@ export const full: Profile = {
   starts: 5,
   memoryLoadMs: 5000,
   catchUpBytes: 1024 * MIB,
+  idlePartitions: 1000,
   controllerPartitions: 10_000,
 };
 
@@ -90,6 +99,7 @@ export const quick: Profile = {
   rounds: 1,
   ackModes: [1, -1],
   producers: partitionEach,
+  codecs: ['lz4'],
   warmupMs: 200,
   durationMs: 600,
   brokerWarmupMs: 1500,
@@ -102,6 +112,7 @@ export const quick: Profile = {
   starts: 2,
   memoryLoadMs: 1500,
   catchUpBytes: 128 * MIB,
+  idlePartitions: 100,
   controllerPartitions: 1000,
 };
 

@@ -33,11 +33,12 @@ export async function warmUp({ clusters, generator, profile }: ClusterBench): Pr
 export async function measureReplication({ clusters, generator, profile, progress }: ClusterBench): Promise<Row[]> {
   const { warmupMs, durationMs, rounds } = profile;
   const rows: Row[] = [];
-  for (const { connections, requestBytes } of clusterLoads) {
-    const name = `produce ${sizeName(requestBytes)}, acks all, ${connectionsName(connections)}`;
+  for (const { connections, requestBytes, hasIdlePartitions } of clusterLoads) {
+    const idle = hasIdlePartitions ? profile.idlePartitions : 0;
+    const name = `produce ${sizeName(requestBytes)}, acks all, ${connectionsName(connections)}${idle > 0 ? `, ${idle} idle partitions` : ''}`;
     progress(name);
     const rate = (cluster: RunningCluster, brokers: readonly number[]): Promise<number> =>
-      onTopic(cluster, replicas(connections, brokers), async (topic) => {
+      onTopic(cluster, replicas(connections + idle, brokers), async (topic) => {
         // The followers of a new topic may need a second until they fetch.
         await fill(generator, cluster, topic, connections, connections * FILL_BYTES);
         const { bytes, elapsedMs } = await produce(generator, cluster, topic, { connections, requestBytes, warmupMs, durationMs });

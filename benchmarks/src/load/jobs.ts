@@ -1,4 +1,5 @@
 /** Jobs for the load generator's process and their results, as plain data. */
+import type { CodecName } from '@millrace/protocol';
 
 interface Job {
   host: string;
@@ -22,6 +23,8 @@ export interface ProduceJob extends Job {
   requestsEach?: number;
   /** Each connection writes to this many partitions in turn, instead of one of its own. */
   partitions?: number;
+  /** Sends compressed events in JSON. `requestBytes` is then the size before compression. */
+  codec?: CodecName;
 }
 
 /** One request in flight per connection. Connection i reads partition i, which has batches of `batchBytes`. */

@@ -3,11 +3,12 @@ import type { LoadResult, ProduceJob } from './jobs.js';
 import type { LoadConnection } from './load-connection.js';
 import { LoadRun } from './load-run.js';
 import { ProduceResponses } from './produce-responses.js';
-import { encodeBatch, produceFrame } from './request-frames.js';
+import { compressedBatch, encodeBatch, produceFrame } from './request-frames.js';
 
 export async function produceLoad(job: ProduceJob): Promise<LoadResult> {
   const run = new LoadRun(job);
-  const batch = encodeBatch(job.requestBytes, Date.now()).bytes;
+  const { requestBytes, codec } = job;
+  const batch = codec === undefined ? encodeBatch(requestBytes, Date.now()).bytes : await compressedBatch(requestBytes, Date.now(), codec);
   try {
     const producers: Producer[] = [];
     for (let i = 0; i < job.connections; i++) producers.push(await openProducer(run, job, i, batch));

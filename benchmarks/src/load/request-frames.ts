@@ -2,7 +2,7 @@
  * Complete requests that are encoded before the measurement and sent again and again. Produce and Fetch use version 12, the
  * last one with topic names, so no topic IDs are needed.
  */
-import { encodeRequestFrame, RecordBatchBuilder } from '@millrace/protocol';
+import { codecByName, type CodecName, encodeRequestFrame, ensureCodec, RecordBatchBuilder } from '@millrace/protocol';
 import { fetchRequest } from '@millrace/protocol/messages/fetch';
 import { produceRequest } from '@millrace/protocol/messages/produce';
 
@@ -29,6 +29,18 @@ export function encodeBatch(targetBytes: number, timestamp: number): EncodedBatc
     for (let i = 0; i < RECORD_BYTES; i++) value[i] = (i * 31 + builder.recordCount * 17) & 0xff;
   } while (builder.append(timestamp, null, value) >= 0);
   return { bytes: builder.build(), records: builder.recordCount };
+}
+
+/** Builds a batch of `targetBytes` of events in JSON, and compresses it. */
+export async function compressedBatch(targetBytes: number, timestamp: number, name: CodecName): Promise<Uint8Array> {
+  const codec = codecByName(name)!.id;
+  await ensureCodec(codec);
+  const builder = new RecordBatchBuilder({ maxBytes: targetBytes, codec });
+  for (let id = 0; ; id++) {
+    const scattered = Math.imul(id, 0x9e3779b1) >>> 12;
+    const event = { id, user: `user-${scattered % 9973}`, event: 'page_view', url: `/products/${scattered}`, time: timestamp + id };
+    if (builder.append(timestamp, null, Buffer.from(JSON.stringify(event))) < 0) return builder.build();
+  }
 }
 
 export interface ProduceTarget {

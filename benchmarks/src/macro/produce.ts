@@ -1,4 +1,5 @@
-/** Produce in a closed loop, for all combinations of size, acks and number of connections. */
+/** Produce in a closed loop, for all combinations of size, acks and number of connections, and with each codec. */
+import type { CodecName } from '@millrace/protocol';
 import { LIMIT_TOPIC } from '../limits/limit-topic.js';
 import { loadKey } from '../limits/measure-limits.js';
 import { NullBroker } from '../limits/null-broker.js';
@@ -23,7 +24,20 @@ export async function measureProduce(bench: Bench): Promise<Row[]> {
   } finally {
     await nullBroker?.stop();
   }
+  for (const codec of bench.profile.codecs) rows.push(await measureCompressed(bench, codec));
   return rows;
+}
+
+/** A broker decompresses each batch to check its records. */
+async function measureCompressed(bench: Bench, codec: CodecName): Promise<Row> {
+  const { warmupMs, durationMs, rounds } = bench.profile;
+  const load = { connections: 4, partitions: 1, requestBytes: 16 * KIB, codec, acks: 1, inFlight: IN_FLIGHT, warmupMs, durationMs };
+  const name = `produce ${sizeName(load.requestBytes)} of JSON with ${codec}, acks 1, ${connectionsName(load.connections)}`;
+  bench.progress(name);
+  const outcomes = await inTurns(bench.targets, rounds, (target) =>
+    onNewTopic(target, 1, async (topic) => ratesOf(await bench.generator.run({ kind: 'produce', ...load, ...target.address, topic }))),
+  );
+  return row('produce', name, 'req/s', null, outcomes, 'requests');
 }
 
 async function measureLoad(bench: Bench, load: Producers & { requestBytes: number; acks: number }, writer: Target | null): Promise<Row[]> {
