@@ -193,3 +193,23 @@ test('the decoders of blocks copy overlapping matches, and leave damaged blocks 
     undefined,
   ]);
 });
+
+describe('zstd', () => {
+  const zstd = codecByName('zstd')!;
+  const hex = (...parts: string[]): Uint8Array => Uint8Array.from(Buffer.from(parts.join(''), 'hex'));
+  /** The letter a, with a checksum. */
+  const letter = '28b52ffd0458090000615b6e8ca9';
+
+  test('reads several frames, also empty and skippable ones', () => {
+    const frames = hex(letter, '28b52ffd2000010000', '502a4d1801000000ff', letter);
+    expect(Buffer.from(zstd.decompress(frames, MAX_BYTES)).toString()).toBe('aa');
+  });
+
+  test.each([
+    ['a wrong checksum', hex(letter.slice(0, -2), '00')],
+    ['a block of more than 128 KiB', hex('28b52ffd0038', '08000041', 'a50100', '001454000234', '00'.repeat(45), '01')],
+  ])('refuses %s, and then reads the next stream', (_name, frames) => {
+    expect(() => zstd.decompress(frames, MAX_BYTES)).toThrow('zstd block is damaged');
+    expect(zstd.decompress(hex(letter), MAX_BYTES)).toEqual(Uint8Array.of(0x61));
+  });
+});

@@ -21,4 +21,6 @@ export interface Codec {
   decompress(bytes: Uint8Array, maxBytes: number, memory?: Uint8Array): Uint8Array;
   /** Loads what `compress` needs (WebAssembly). Must be awaited before the first `compress`. */
   load?(): Promise<void>;
+  /** False until `load` has ended. Until then, `decompress` is slow and does not notice all damage. */
+  readonly isLoaded?: boolean;
 }

@@ -1,20 +1,25 @@
 import { ProtocolError } from '../protocol-error.js';
 import { littleEndian } from './little-endian.js';
 
-/** Parses zstd frames (RFC 8878, section 3.1), only to find out how much memory a stream can need. */
+/** Parses zstd frames (RFC 8878, section 3.1), to find their blocks and how much memory they can need. */
 
 const FRAME_MAGIC = 0xfd2fb528;
 const SKIPPABLE_MAGIC = 0x184d2a5;
-const MAX_BLOCK_BYTES = 128 * 1024;
+export const MAX_BLOCK_BYTES: number = 128 * 1024;
 // The default limit of zstd's own decoder.
 const MAX_WINDOW_BYTES = 128 * 1024 * 1024;
 
-/**
- * Checks that `bytes` consists of complete frames. Returns a copy in which no frame declares a larger window than its blocks
- * can fill, because decoders allocate the declared size.
- */
-export function tameZstdFrames(bytes: Uint8Array): Uint8Array {
-  const pieces: Uint8Array[] = [];
+export interface TameFrames {
+  /** A copy in which no frame declares a larger window than its blocks can fill, because decoders allocate the declared size. */
+  readonly bytes: Uint8Array;
+  /** Where its steps end. Each step lies within a frame, and has one block that is not empty. */
+  readonly steps: number[];
+  length: number;
+}
+
+/** Checks that `bytes` consists of complete frames. */
+export function tameZstdFrames(bytes: Uint8Array): TameFrames {
+  const tame: TameFrames = { bytes: new Uint8Array(bytes.length), steps: [], length: 0 };
   let at = 0;
   while (at < bytes.length) {
     if (at + 5 > bytes.length) throw cut(at);
@@ -26,13 +31,13 @@ export function tameZstdFrames(bytes: Uint8Array): Uint8Array {
       continue;
     }
     if (magic !== FRAME_MAGIC) throw new ProtocolError('malformed', 'not a zstd frame', at);
-    at = tameFrame(bytes, at, pieces);
+    at = tameFrame(bytes, at, tame);
   }
-  return concatenate(pieces);
+  return tame;
 }
 
 // The copy always has a window descriptor and no content size, because only this form allows any window.
-function tameFrame(bytes: Uint8Array, start: number, pieces: Uint8Array[]): number {
+function tameFrame(bytes: Uint8Array, start: number, tame: TameFrames): number {
   const descriptor = bytes[start + 4]!;
   const singleSegment = (descriptor & 0x20) !== 0;
   const dictionaryBytes = [0, 1, 2, 4][descriptor & 3]!;
@@ -50,16 +55,23 @@ function tameFrame(bytes: Uint8Array, start: number, pieces: Uint8Array[]): numb
     : windowBytes(bytes[start + 5]!);
   if (!singleSegment && claimed > MAX_WINDOW_BYTES)
     throw new ProtocolError('malformed', `zstd window of ${claimed} bytes is too large`, start + 5);
-  const { end, possible } = scanBlocks(bytes, blocks);
+  const { end, possible, filled } = scanBlocks(bytes, blocks);
   const hasChecksum = (descriptor & 4) !== 0;
   const frameEnd = end + (hasChecksum ? 4 : 0);
   if (frameEnd > bytes.length) throw cut(bytes.length);
-  pieces.push(new Uint8Array([0x28, 0xb5, 0x2f, 0xfd, descriptor & 4, windowDescriptor(Math.min(claimed, possible))]));
-  pieces.push(bytes.subarray(blocks, frameEnd));
+  if (filled.length === 0) return frameEnd;
+  // No header is shorter than this one.
+  const header = [0x28, 0xb5, 0x2f, 0xfd, descriptor & 4, windowDescriptor(Math.min(claimed, possible))];
+  const shift = tame.length + header.length - blocks;
+  tame.bytes.set(header, tame.length);
+  tame.bytes.set(bytes.subarray(blocks, frameEnd), blocks + shift);
+  tame.length = frameEnd + shift;
+  for (const at of [...filled.slice(1), frameEnd]) tame.steps.push(at + shift);
   return frameEnd;
 }
 
-function scanBlocks(bytes: Uint8Array, start: number): { end: number; possible: number } {
+function scanBlocks(bytes: Uint8Array, start: number): { end: number; possible: number; filled: number[] } {
+  const filled: number[] = [];
   let at = start;
   let possible = 0;
   for (let last = false; !last;) {
@@ -69,11 +81,12 @@ function scanBlocks(bytes: Uint8Array, start: number): { end: number; possible: 
     const size = header >>> 3;
     last = (header & 1) === 1;
     if (type === 3 || size > MAX_BLOCK_BYTES) throw new ProtocolError('malformed', 'zstd block header is damaged', at);
+    if (size > 0) filled.push(at);
     possible += type === 2 ? MAX_BLOCK_BYTES : size;
     at += 3 + (type === 1 ? 1 : size);
     if (at > bytes.length) throw cut(bytes.length);
   }
-  return { end: at, possible };
+  return { end: at, possible, filled };
 }
 
 function windowBytes(descriptor: number): number {
@@ -86,16 +99,6 @@ function windowDescriptor(bytes: number): number {
   let exponent = 17;
   while (2 ** exponent < bytes) exponent++;
   return (exponent - 10) << 3;
-}
-
-function concatenate(pieces: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    whole.set(piece, at);
-    at += piece.length;
-  }
-  return whole;
 }
 
 function cut(at: number): ProtocolError {

@@ -5,6 +5,7 @@ import {
   batchCodec,
   batchMaxTimestamp,
   BatchValidation,
+  codecById,
   DEFAULT_MAX_DECOMPRESSED_BYTES,
   decompressBatch,
   ensureCodec,
@@ -58,6 +59,7 @@ export const checkBatchTask: Task<UncheckedBatch, TaskResult> = {
   name: 'checkBatch',
   async run({ batch, config, options }) {
     if (config.compressionType === 'zstd') await ensureCodec(ZSTD);
+    await loadCodecOf(batch);
     const refusal = checkBatch(batch, config, options);
     const { maxTimestamp, recordBytes } = validation;
     const recompresses = refusal === null && needsRecompression(batch, config.compressionType);
@@ -74,7 +76,8 @@ interface CompressedBatch {
 export const decompressTask: Task<CompressedBatch, Uint8Array | null> = {
   script: batchWorkerScript,
   name: 'decompress',
-  run({ batch, maxDecompressedBytes }) {
+  async run({ batch, maxDecompressedBytes }) {
+    await loadCodecOf(batch);
     try {
       ensureValidBatch(batch, 0);
       return withRecords(batch, 0, decompressBatch(batch, 0, Math.min(maxDecompressedBytes, DEFAULT_MAX_DECOMPRESSED_BYTES)));
@@ -98,6 +101,10 @@ export function checkAhead(log: Log, batch: Uint8Array, options: AppendOptions):
   const { config } = log;
   // The append refuses it without decompressing it.
   if (batch.length > config.maxMessageBytes) return null;
+  if (lacksCodec(batch))
+    return loadCodecOf(batch).then(
+      () => (lacksCodec(batch) ? null : checkAhead(log, batch, options)) ?? checkInThread(log, batch, options),
+    );
   const recompresses = needsRecompression(batch, config.compressionType);
   const limit = recompresses ? MAX_RECOMPRESSED_IN_PLACE : MAX_BYTES_IN_PLACE;
   if (batchCodec(batch, 0) === 0) {
@@ -108,6 +115,16 @@ export function checkAhead(log: Log, batch: Uint8Array, options: AppendOptions):
     // The reason may be the limit.
   }
   return checkInThread(log, batch, options);
+}
+
+/** Without its library, a small batch of zstd can take seconds to decompress. */
+function lacksCodec(batch: Uint8Array): boolean {
+  return batch.length >= BATCH_HEADER_BYTES && batchCodec(batch, 0) === ZSTD && codecById(ZSTD).isLoaded === false;
+}
+
+/** A runtime without WebAssembly must do without the library. */
+async function loadCodecOf(batch: Uint8Array): Promise<void> {
+  if (lacksCodec(batch)) await ensureCodec(ZSTD).catch(() => {});
 }
 
 async function checkInThread(log: Log, batch: Uint8Array, options: AppendOptions): Promise<CheckedBatch> {
