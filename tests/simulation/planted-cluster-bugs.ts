@@ -80,7 +80,7 @@ function inControllers(change: (controller: Controller) => void): StoryOptions {
 const lost =
   /was given out after|became the leader of epoch \d+ with a log that ends at|where \d+ belongs|was on the disk|stands at \d+ already|is committed at \d+, and \d+ was acknowledged|was acknowledged, and \S+ before/;
 const lostMetadata =
-  /was made, and is not there|was deleted, and is there again|had \d+ partitions|became the leader|are leaders|not (done|acknowledged) within/;
+  /was made, and is not there|was deleted, and is there again|was made with id|had \d+ partitions|became the leader|are leaders|not (done|acknowledged) within/;
 
 export const plantedClusterBugs: readonly PlantedBug[] = [
   {
@@ -200,7 +200,8 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the controller responds before its decision is committed',
-    found: /was made, and is not there|was deleted, and is there again|had \d+ partitions|became the leader|not acknowledged within/,
+    found:
+      /was made, and is not there|was deleted, and is there again|was made with id|had \d+ partitions|became the leader|not acknowledged within/,
     plant: () => ({
       onStarted: ({ activeController }) => {
         if (activeController === null) return;
