@@ -3,14 +3,9 @@
  * bytes at a time, also beyond what is needed, so input and output must have `SLACK_BYTES` behind them. Each returns the end of its output, or -1
  * for a block that is damaged or does not fit.
  */
-import loadWabt from 'wabt';
 import { PAGES } from '../src/compression/blocks-wasm-memory.ts';
+import { add, assemble, bytesFile, failIf, get, increase, int } from './wasm-text.ts';
 
-const get = (local: string): string => `(local.get $${local})`;
-const int = (value: number): string => `(i32.const ${value})`;
-const add = (one: string, other: string): string => `(i32.add ${one} ${other})`;
-const increase = (local: string, by: string): string => `(local.set $${local} ${add(get(local), by)})`;
-const failIf = (condition: string): string => `(br_if $unusual ${condition})`;
 /** Whether `$count` bytes from `start` on would go beyond `end`. */
 const exceeds = (start: string, end: string): string => `(i32.gt_s ${get('count')} (i32.sub ${get(end)} ${get(start)}))`;
 
@@ -104,14 +99,7 @@ const snappy = `
       (br $element)))
     ${int(-1)})`;
 
-const wabt = await loadWabt();
-
 /** The text of src/compression/blocks-wasm-bytes.ts. */
 export function blocksBytesFile(): string {
-  const parsed = wabt.parseWat('blocks.wat', `(module (memory (export "memory") ${PAGES} ${PAGES}) ${lz4} ${snappy})`);
-  parsed.validate();
-  const module = [...parsed.toBinary({}).buffer];
-  const rows: string[] = [];
-  for (let at = 0; at < module.length; at += 24) rows.push(`  ${module.slice(at, at + 24).join(', ')},`);
-  return `// Generated from scripts/blocks-wasm.ts, which explains it; change that and run \`npm run generate\`.\n\nexport const blocksModule: readonly number[] = [\n${rows.join('\n')}\n];\n`;
+  return bytesFile('blocks', assemble(PAGES, `${lz4} ${snappy}`));
 }

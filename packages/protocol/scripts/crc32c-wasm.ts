@@ -8,7 +8,6 @@
  * adds the five vectors before it at those distances. That takes six loads, five xors and one store for sixteen bytes. Tables
  * process what is left after both folds.
  */
-import loadWabt from 'wabt';
 import {
   CHUNK,
   CHUNK_BYTES,
@@ -22,12 +21,9 @@ import {
   WALK,
   Walk,
 } from '../src/crc/crc32c-wasm-memory.ts';
+import { assemble, bytesFile, failIf, get, increase, int } from './wasm-text.ts';
 
 const distances = [65, 155, 170, 195, NEAR_BYTES];
-
-const get = (local: string): string => `(local.get $${local})`;
-const int = (value: number): string => `(i32.const ${value})`;
-const increase = (local: string, by: string): string => `(local.set $${local} (i32.add ${get(local)} ${by}))`;
 
 /** The sum of a vector and those at the distances before it. `$base` is the largest distance before the vector, as offsets cannot be negative. */
 function sum(unit: number, offset: number): string {
@@ -105,7 +101,6 @@ const crc = `
       (br $next))))
     ${get('crc')})`;
 
-const failIf = (condition: string): string => `(br_if $unusual ${condition})`;
 const isNegative = (local: string): string => `(i32.and ${get(local)} ${int(1)})`;
 const halfOf = (local: string): string => `(i32.shr_u ${get(local)} ${int(1)})`;
 const read = (word: number): string => `(i32.load offset=${WALK + 4 * word} ${int(0)})`;
@@ -173,19 +168,12 @@ const walk = `
       (return ${get('at')}))
     ${int(-1)})`;
 
-const wabt = await loadWabt();
-
 /** The bytes of the module. */
 export function assembleCrc32c(): number[] {
-  const module = wabt.parseWat('crc32c.wat', `(module (memory (export "memory") ${PAGES} ${PAGES}) ${crc} ${walk})`);
-  module.validate();
-  return [...module.toBinary({}).buffer];
+  return assemble(PAGES, `${crc} ${walk}`);
 }
 
 /** The text of src/crc/crc32c-wasm-bytes.ts. */
 export function crc32cBytesFile(): string {
-  const module = assembleCrc32c();
-  const rows: string[] = [];
-  for (let at = 0; at < module.length; at += 24) rows.push(`  ${module.slice(at, at + 24).join(', ')},`);
-  return `// Generated from scripts/crc32c-wasm.ts, which explains it; change that and run \`npm run generate\`.\n\nexport const crc32cModule: readonly number[] = [\n${rows.join('\n')}\n];\n`;
+  return bytesFile('crc32c', assembleCrc32c());
 }
