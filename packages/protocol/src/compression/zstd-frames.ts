@@ -12,14 +12,13 @@ const MAX_WINDOW_BYTES = 128 * 1024 * 1024;
 export interface TameFrames {
   /** A copy in which no frame declares a larger window than its blocks can fill, because decoders allocate the declared size. */
   readonly bytes: Uint8Array;
-  /** Where its steps end. Each step lies within a frame, and has one block that is not empty. */
+  /** Where its steps end, and so with the last one the copy. Each step lies within a frame, and has one block that is not empty. */
   readonly steps: number[];
-  length: number;
 }
 
 /** Checks that `bytes` consists of complete frames. */
 export function tameZstdFrames(bytes: Uint8Array): TameFrames {
-  const tame: TameFrames = { bytes: new Uint8Array(bytes.length), steps: [], length: 0 };
+  const tame: TameFrames = { bytes: new Uint8Array(bytes.length), steps: [] };
   let at = 0;
   while (at < bytes.length) {
     if (at + 5 > bytes.length) throw cut(at);
@@ -62,10 +61,10 @@ function tameFrame(bytes: Uint8Array, start: number, tame: TameFrames): number {
   if (filled.length === 0) return frameEnd;
   // No header is shorter than this one.
   const header = [0x28, 0xb5, 0x2f, 0xfd, descriptor & 4, windowDescriptor(Math.min(claimed, possible))];
-  const shift = tame.length + header.length - blocks;
-  tame.bytes.set(header, tame.length);
+  const length = tame.steps.at(-1) ?? 0;
+  const shift = length + header.length - blocks;
+  tame.bytes.set(header, length);
   tame.bytes.set(bytes.subarray(blocks, frameEnd), blocks + shift);
-  tame.length = frameEnd + shift;
   for (const at of [...filled.slice(1), frameEnd]) tame.steps.push(at + shift);
   return frameEnd;
 }

@@ -53,7 +53,7 @@ export const zstd: Codec = {
     if (!isRequested) load().catch(() => {});
     const frames = tameZstdFrames(bytes);
     const output = new OutputBuffer(0, maxBytes, memory);
-    if (frames.length === 0) return output.result();
+    if (frames.steps.length === 0) return output.result();
     if (library === undefined) decodeInJavaScript(frames, output);
     else decode(library, frames, output);
     return output.result();
@@ -98,10 +98,10 @@ function decode(loaded: Library, { bytes, steps }: TameFrames, output: OutputBuf
   });
 }
 
-function decodeInJavaScript({ bytes, length }: TameFrames, output: OutputBuffer): void {
+function decodeInJavaScript({ bytes, steps }: TameFrames, output: OutputBuffer): void {
   try {
     // The decoder returns one block at a time, so the limit is checked every 128 KiB.
-    new Decompress((chunk) => output.append(chunk)).push(bytes.subarray(0, length), true);
+    new Decompress((chunk) => output.append(chunk)).push(bytes.subarray(0, steps.at(-1)), true);
   } catch (cause) {
     if (cause instanceof ProtocolError) throw cause;
     throw new ProtocolError('malformed', `zstd: ${cause instanceof Error ? cause.message : 'damaged'}`, 0, { cause });
