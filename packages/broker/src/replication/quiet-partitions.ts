@@ -3,25 +3,20 @@
  * without news until it reports data, or a request names it.
  */
 import type { FetchPartition } from './fetch-session-cache.js';
-import type { DataWaiter } from './partition.js';
-
-export interface DataSource {
-  watchData(waiter: DataWaiter): void;
-  unwatchData(waiter: DataWaiter): void;
-}
+import type { DataWaiter, Partition } from './partition.js';
 
 export class QuietPartitions {
   /** The fetch that waits. It hears of each quiet partition that reports data. */
   waiter: DataWaiter | null = null;
   /** The partitions that are not quiet. */
   readonly awake: Set<FetchPartition>;
-  readonly #watches = new Map<FetchPartition, DataWaiter & { readonly source: DataSource }>();
+  readonly #watches = new Map<FetchPartition, DataWaiter & { readonly source: Partition }>();
 
   constructor(partitions: Iterable<FetchPartition>) {
     this.awake = new Set(partitions);
   }
 
-  settle(partition: FetchPartition, source: DataSource): void {
+  settle(partition: FetchPartition, source: Partition): void {
     if (this.#watches.get(partition)?.source === source) return;
     this.forget(partition);
     const watch = { source, moreData: (): void => this.#report(partition) };
