@@ -150,6 +150,40 @@ export function networkContract(name: string, make: () => Hosts, perform: (story
         await stop();
       }));
 
+    test('loses and reorders nothing if it pauses again and again', () =>
+      perform(async () => {
+        const { near, far, stop } = await pair(make());
+        const sent = Buffer.from(new Uint8Array(2_000_000).map((_, index) => index % 251));
+        const pieces: Buffer[] = [];
+        let isPaused = false;
+        const quiet = { onDrain: () => {}, onClose: () => {} };
+        // Each pause lasts for a round trip.
+        const resume = (): void => {
+          isPaused = false;
+          far.resume();
+        };
+        near.start({ ...quiet, onBytes: resume });
+        await new Promise<void>((resolve) => {
+          let length = 0;
+          const onBytes = (view: Uint8Array): void => {
+            expect(isPaused).toBe(false);
+            pieces.push(Buffer.from(view));
+            length += view.length;
+            if (length >= sent.length) return resolve();
+            if (pieces.length % 3 > 0) return;
+            isPaused = true;
+            far.pause();
+            far.write(new Uint8Array(1));
+          };
+          far.start({ ...quiet, onBytes });
+          near.write(sent);
+        });
+        expect(Buffer.concat(pieces).equals(sent)).toBe(true);
+        near.destroy();
+        far.destroy();
+        await stop();
+      }));
+
     test('delivers bytes that arrived before start', () =>
       perform(async () => {
         const { near, far, stop } = await pair(make());

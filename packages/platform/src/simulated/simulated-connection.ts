@@ -179,7 +179,8 @@ export class SimulatedConnection implements Connection {
       else this.#outbox[0] = head.subarray(length);
       this.bufferedBytes -= length;
       this.#unacknowledged += length;
-      this.#carrier.carry(this, head.slice(0, length));
+      // The `slice` of a Buffer is no copy, and the reader overwrites the parcel.
+      this.#carrier.carry(this, new Uint8Array(head.subarray(0, length)));
     }
     if (this.#outbox.length > 0) return;
     if (this.#wantsDrain) {
