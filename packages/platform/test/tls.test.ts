@@ -209,3 +209,25 @@ test('sends no file past the encryption', async () => {
   });
   file.close();
 });
+
+test('both sides decrypt into the same memory', async () => {
+  const { network, listenerTls } = new World(server);
+  const memories: ArrayBufferLike[] = [];
+  const ROUNDS = 5;
+  const answer = (connection: Connection, onClose: () => void): void =>
+    connection.start({
+      onBytes: (view) => (memories.push(view.buffer) < 2 * ROUNDS ? void connection.write(view.slice()) : connection.end()),
+      onDrain: () => {},
+      onClose,
+    });
+  const listener = await network.listen({ host: HOST, port: 0, tls: listenerTls }, (connection) => answer(connection, () => {}));
+  const connection = await network.connect({ host: HOST, port: listener.port, tls: trusting });
+  await new Promise<void>((resolve) => {
+    answer(connection, resolve);
+    connection.write(Buffer.from('hello'));
+  });
+  await listener.close();
+  // The first bytes may arrive before `start`, and then wait in a copy.
+  expect(memories).toHaveLength(2 * ROUNDS);
+  expect(new Set(memories.slice(1)).size).toBe(1);
+});

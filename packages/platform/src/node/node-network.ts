@@ -1,7 +1,7 @@
 /**
  * TCP through node:net. Reading into a reused buffer (`onread`) costs less than half as much as 'data' events, but
  * net.createServer ignores `onread`. So the handle of an accepted socket is moved into a new socket that reads this way.
- * Runtimes without such a handle (Bun, Deno) use 'data' events, and so does TLS.
+ * Runtimes without such a handle (Bun, Deno) use 'data' events. TLS has its own way (`node-tls.ts`).
  */
 import net from 'node:net';
 import { performance } from 'node:perf_hooks';
@@ -166,7 +166,7 @@ export function nodeNetwork(timers: Timers, options: NodeNetworkOptions = {}): N
         reuseBuffer,
         where,
         accept,
-        new SecureAcceptor(where.tls, timers, (socket) => accept(new NodeConnection(wireOf(socket)))),
+        new SecureAcceptor(where.tls, timers, (socket) => accept(new NodeConnection(wireOf(socket, reuseBuffer)))),
       );
     },
     async connect(where) {
@@ -174,7 +174,7 @@ export function nodeNetwork(timers: Timers, options: NodeNetworkOptions = {}): N
       const { secureClient, wireOf } = await import('./node-tls.js');
       const socket = secureClient(where.host, where.port, where.tls);
       const reason = where.tls.cert === undefined ? {} : { silenceReason: CERTIFICATE_REFUSED };
-      return connected(timers, where, socket, 'secureConnect', () => ({ ...wireOf(socket), ...reason }));
+      return connected(timers, where, socket, 'secureConnect', () => ({ ...wireOf(socket, reuseBuffer), ...reason }));
     },
   };
 }

@@ -21,6 +21,9 @@ import { tlsReason } from './tls-reasons.js';
 const MAX_HANDSHAKES = 1000;
 const HANDSHAKE_TIMEOUT_MS = 30_000;
 
+/** Has room for the largest TLS record. All connections share it: each view is consumed before the next record is decrypted. */
+const readBuffer = new Uint8Array(16_384);
+
 /** Parsing a long list of authorities takes longer than a handshake. */
 const contexts = new WeakMap<Tls, SecureContext>();
 
@@ -55,9 +58,30 @@ export function secureClient(host: string, port: number, tls: Tls): TLSSocket {
 }
 
 /** 'data' events deliver the bytes. */
-export function wireOf(socket: TLSSocket): Wire {
+export function wireOf(socket: TLSSocket, reuseBuffer: boolean): Wire {
+  if (reuseBuffer) readIntoSharedBuffer(socket);
   const certificate = socket.getPeerX509Certificate();
   return { socket, reusesBuffer: false, deliver: () => {}, ...(certificate !== undefined && { peerCertificate: certificate.raw }) };
+}
+
+/**
+ * Does what the option `onread` does, which Node.js ignores for accepted TLS sockets. With new memory for each TLS record, full collections
+ * take a third of the processor time. If Node.js lacks these private parts, the socket stays as it is.
+ */
+function readIntoSharedBuffer(socket: TLSSocket): void {
+  const fields = Object.getOwnPropertySymbols(socket);
+  const [buffer, callback] = ['kBuffer', 'kBufferCb'].map((name) => fields.find(({ description }) => description === name));
+  const { _handle: handle } = socket as { _handle?: { useUserBuffer?(buffer: Uint8Array): void } | null };
+  if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined) return;
+  const received = (count: number): boolean => {
+    const view = readBuffer.subarray(0, count);
+    // TLS decrypts all records that it has read, even after a pause. Those wait in the stream, and later ones must not pass them.
+    if (socket.readableFlowing !== true || socket.readableLength > 0) return socket.push(view.slice());
+    socket.emit('data', view);
+    return true;
+  };
+  Object.assign(socket, { [buffer]: readBuffer, [callback]: received });
+  handle.useUserBuffer(readBuffer);
 }
 
 /** Performs the handshakes of a listener, and passes on the connections whose clients are accepted. */
