@@ -23,12 +23,6 @@ import type { PartitionState } from './partition-state.js';
 
 type PartitionResponse = Decoded<FetchResponse>['responses'][number]['partitions'][number];
 
-/** A partition in a request, with the position at the time of the request. */
-interface PartitionFetch {
-  readonly state: PartitionState;
-  readonly target: FetchTarget;
-}
-
 /** The broker may hold a fetch for `fetchMaxWaitMs`, so fetches have a connection of their own. */
 const CHANNEL = 'fetch';
 const BACKLOG_WAIT_MS = 25;
@@ -75,7 +69,7 @@ export class Fetcher {
     const byNode = new Map<BrokerNode, PartitionState[]>();
     let isLeaderUnknown = false;
     for (const state of this.#assigned.values()) {
-      if (!this.#needsRecords(state) || state.isFetching || state.notBeforeMs > nowMs) continue;
+      if (!this.#needsRecords(state) || state.fetchingFrom !== null || state.notBeforeMs > nowMs) continue;
       const node = this.#nodeToRead(state, nowMs);
       if (node === undefined) isLeaderUnknown = true;
       else if (!this.#busy.has(node.nodeId)) {
@@ -155,7 +149,7 @@ export class Fetcher {
   }
 
   #needsRecords(state: PartitionState): boolean {
-    return state.hasPosition && !state.isPaused && state.fetched === null && this.#isAssigned(state);
+    return state.hasPosition && !state.isPaused && state.fetched === null;
   }
 
   /** The replica that the leader named, while it is valid and online; otherwise the leader. Undefined until the metadata are recent enough. */
@@ -179,19 +173,15 @@ export class Fetcher {
   async #fetchFrom(node: BrokerNode, states: PartitionState[]): Promise<void> {
     const session = this.#session(node.nodeId);
     this.#busy.add(node.nodeId);
-    for (const state of states) state.isFetching = true;
+    for (const state of states) state.fetchingFrom = node;
     try {
       const connection = await this.#client.connection(node, CHANNEL);
       // While the connection was opened, a partition may have been revoked, paused or moved by a seek, or got another leader.
       const fetches = this.#fetchesOf(node, states);
       if (fetches.size === 0) return;
-      const targets = new Map<string, FetchTarget>();
       const topicNames = new Map<string, string>();
-      for (const { state, target } of fetches.values()) {
-        targets.set(state.key, target);
-        topicNames.set(target.topicId, target.topic);
-      }
-      const request = session.request(targets);
+      for (const { topicId, topic } of fetches.values()) topicNames.set(topicId, topic);
+      const request = session.request(fetches);
       const hasIds = !topicNames.has(ZERO_TOPIC_ID);
       const timeoutMs = this.#client.settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs;
       const response = await connection.send(fetchApi, fetchRequestOf(request, this.#settings, this.#maxWaitMs()), {
@@ -205,7 +195,7 @@ export class Fetcher {
       this.#onRequestFailure(error as Error, states);
     } finally {
       this.#busy.delete(node.nodeId);
-      for (const state of states) state.isFetching = false;
+      for (const state of states) state.fetchingFrom = null;
       this.#changed.raise();
     }
   }
@@ -225,20 +215,19 @@ export class Fetcher {
    * Only partitions that are still read from this node. A former leader is a follower in the new epoch: it would serve the fetch, and a
    * log that ends before the position would reset the position.
    */
-  #fetchesOf({ nodeId }: BrokerNode, states: readonly PartitionState[]): Map<string, PartitionFetch> {
-    const fetches = new Map<string, PartitionFetch>();
+  #fetchesOf({ nodeId }: BrokerNode, states: readonly PartitionState[]): Map<string, FetchTarget> {
+    const fetches = new Map<string, FetchTarget>();
     const nowMs = this.#client.platform.clock.monotonic();
     for (const state of states) {
-      if (!this.#needsRecords(state) || this.#nodeToRead(state, nowMs)?.nodeId !== nodeId) continue;
-      const target: FetchTarget = {
+      if (!this.#needsRecords(state) || !this.#isAssigned(state) || this.#nodeToRead(state, nowMs)?.nodeId !== nodeId) continue;
+      fetches.set(state.key, {
         topic: state.topic,
         topicId: this.#topicId(state.topic),
         partition: state.partition,
         fetchOffset: state.position,
         leaderEpoch: this.#client.metadata.view.partition(state.topic, state.partition)?.leaderEpoch ?? -1,
         maxBytes: this.#settings.maxPartitionFetchBytes,
-      };
-      fetches.set(state.key, { state, target });
+      });
     }
     return fetches;
   }
@@ -246,17 +235,17 @@ export class Fetcher {
   #take(
     response: Decoded<FetchResponse>,
     node: BrokerNode,
-    fetches: ReadonlyMap<string, PartitionFetch>,
+    fetches: ReadonlyMap<string, FetchTarget>,
     topicNames: ReadonlyMap<string, string>,
   ): void {
     for (const topic of response.responses) {
       const name = topic.topic === '' ? topicNames.get(topic.topicId) : topic.topic;
       for (const partition of topic.partitions) {
-        const fetch = name === undefined ? undefined : fetches.get(partitionKey(name, partition.partitionIndex));
-        if (fetch === undefined) continue;
-        const { state, target } = fetch;
-        // After a seek the records belong to another position: returning them would skip or repeat records.
-        if (!this.#isAssigned(state) || state.position !== target.fetchOffset) continue;
+        if (name === undefined) continue;
+        const key = partitionKey(name, partition.partitionIndex);
+        const state = this.#assigned.get(key);
+        // After a seek or a new assignment the records belong to another position: returning them would skip or repeat records.
+        if (state?.fetchingFrom !== node || state.position !== fetches.get(key)?.fetchOffset) continue;
         if (partition.currentLeader.leaderId >= 0) {
           const { leaderId, leaderEpoch } = partition.currentLeader;
           this.#client.metadata.learnLeader(state.topic, state.partition, leaderId, leaderEpoch, response.nodeEndpoints);

@@ -1,5 +1,5 @@
 /** The state of an assigned partition. A partition that is assigned again gets a new object. */
-import { partitionKey } from '@millrace/network-client';
+import { partitionKey, type BrokerNode } from '@millrace/network-client';
 import type { AutoOffsetReset } from './consumer-options.js';
 import type { FetchedRecords } from './fetched-records.js';
 
@@ -21,7 +21,8 @@ export class PartitionState {
   reset: AutoOffsetReset | null = null;
   /** The next fetch must wait until then, after a failure. */
   notBeforeMs = 0;
-  isFetching = false;
+  /** The node that a fetch is in flight to, or null. */
+  fetchingFrom: BrokerNode | null = null;
   /** The replica that the leader named for this consumer's rack (KIP-392); null: fetch from the leader. */
   readReplica: { readonly nodeId: number; readonly untilMs: number } | null = null;
   fetched: FetchedRecords | null = null;

@@ -48,7 +48,8 @@ export class Positions {
       this.#failure = null;
       throw failure;
     }
-    const missing = [...this.#assigned.values()].filter((state) => !state.hasPosition && !this.#inLookup.has(state));
+    const missing: PartitionState[] = [];
+    for (const state of this.#assigned.values()) if (!state.hasPosition && !this.#inLookup.has(state)) missing.push(state);
     if (missing.length === 0) return;
     for (const state of missing) this.#inLookup.add(state);
     this.#find(missing)

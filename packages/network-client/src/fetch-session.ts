@@ -42,14 +42,20 @@ export class FetchSession {
     }
     const targets: FetchTarget[] = [];
     const forgotten: FetchTarget[] = [];
-    for (const [key, kept] of this.#kept) {
-      const target = wanted.get(key);
-      if (target === undefined || target.topicId !== kept.topicId) forgotten.push(kept);
+    wanted.forEach((target, key) => {
+      const kept = this.#kept.get(key);
+      if (isSame(kept, target)) return;
+      if (kept !== undefined && kept.topicId !== target.topicId) forgotten.push(kept);
+      targets.push(target);
+      this.#kept.set(key, target);
+    });
+    if (this.#kept.size > wanted.size) {
+      for (const [key, kept] of this.#kept) {
+        if (wanted.has(key)) continue;
+        forgotten.push(kept);
+        this.#kept.delete(key);
+      }
     }
-    for (const [key, target] of wanted) {
-      if (!isSame(this.#kept.get(key), target)) targets.push(target);
-    }
-    this.#kept = new Map(wanted);
     return { sessionId: this.#sessionId, sessionEpoch: this.#epoch, targets, forgotten };
   }
 
