@@ -16,7 +16,7 @@ export {
   type TaskContext,
 } from './connector.js';
 export { converterType, type Converter, type ConverterPlugin } from './converters/converter.js';
-export { jsonText, parseJson } from './data/exact-json.js';
+export { jsonText, parseJson } from '@millrace/text';
 export { JsonData, type JsonDataOptions } from './data/json-data.js';
 export { logicalOf, primitiveOf } from './data/logical.js';
 export { textOf } from './data/text.js';

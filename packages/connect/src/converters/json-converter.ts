@@ -1,6 +1,6 @@
 /** JSON, by default with the schema of each value beside it: `{"schema": …, "payload": …}`. */
 import { DataError } from '../errors.js';
-import { jsonText, parseJson } from '../data/exact-json.js';
+import { jsonText, parseJson } from '@millrace/text';
 import { isJsonObject, JsonData } from '../data/json-data.js';
 import { schemaOf, type Data, type Schema, type SchemaAndValue, type SchemaType } from '../data/schema.js';
 import { readOptions, type OptionsOf, type OptionTable } from '../options/option.js';

@@ -1,4 +1,4 @@
-import { jsonText } from './exact-json.js';
+import { jsonText } from '@millrace/text';
 import type { Data } from './schema.js';
 
 /** A value as text: numbers and strings as they are, bytes as base64, arrays, maps and structs as JSON. */

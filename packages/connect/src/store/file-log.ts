@@ -3,7 +3,7 @@
  * format, as Apache's workers write it, so that either worker can go on with the file of the other.
  */
 import type { Files } from '@millrace/platform';
-import { jsonText, parseJson } from '../data/exact-json.js';
+import { jsonText, parseJson } from '@millrace/text';
 import { ConfigError } from '../errors.js';
 import type { LogRecord } from '../herder/config-state.js';
 import type { ConnectLog, OnRecord } from './connect-log.js';

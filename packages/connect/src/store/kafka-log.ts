@@ -5,7 +5,7 @@ import type { ClientOptions, TopicPartition } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
 import type { Platform } from '@millrace/platform';
 import { Producer, type ProducerRecord } from '@millrace/producer';
-import { jsonText, parseJson } from '../data/exact-json.js';
+import { jsonText, parseJson } from '@millrace/text';
 import { ConfigError } from '../errors.js';
 import type { LogRecord } from '../herder/config-state.js';
 import type { ConnectLog, OnRecord } from './connect-log.js';

@@ -1,5 +1,5 @@
 /** How far the sources have read: replayed from `connect-offsets`, or from the file of a standalone worker. */
-import { jsonText, parseJson } from '../data/exact-json.js';
+import { jsonText, parseJson } from '@millrace/text';
 import type { SourcePosition } from '../connector.js';
 import type { LogRecord } from '../herder/config-state.js';
 import type { ConnectLog } from './connect-log.js';

@@ -1,7 +1,7 @@
 /** A source in a test. A record counts as written, and its offset as stored, when the test takes it. */
 import type { SettingValues } from '@millrace/config';
 import type { ConnectRecord, SourceConnector, SourcePosition, SourceRecord } from '../connector.js';
-import { jsonText, parseJson } from '../data/exact-json.js';
+import { jsonText, parseJson } from '@millrace/text';
 import { MemoryLog } from '../store/connect-log.js';
 import { SourceOffsets, type SourceOffset } from '../store/source-offsets.js';
 import { connectRecordOf } from '../worker/conversion.js';

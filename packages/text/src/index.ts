@@ -1,0 +1,2 @@
+export { decodeText, TextFileError, type TextKind } from './decode-text.js';
+export { formatJson, JsonNumber, jsonText, parseJson, parseJsonFile, plainJson, readJson, writeJson, type Json } from './exact-json.js';
