@@ -106,7 +106,9 @@ export function ratioText(cell: Cell | undefined, base: number | undefined): str
 
 /** How many times better the first broker is than the second, for each row that both have. */
 export function ratios(rows: readonly Row[]): ChartRow[] {
-  return rows.flatMap(({ name, unit, cells }) => {
+  // A load that is reported in two units has one ratio.
+  const loads = rows.filter((row, index) => rows.findIndex(({ name }) => name === row.name) === index);
+  return loads.flatMap(({ name, unit, cells }) => {
     const [own, other] = cells.map(medianOf);
     if (own === undefined || other === undefined || own === 0 || other === 0) return [];
     return [{ name, ratio: lowerIsBetter.has(unit) ? other / own : own / other }];

@@ -106,7 +106,7 @@ test('the chart shows how many times better the first broker is, also for times'
     { part: 'latency', name: 'time', unit: 'ms', limit: null, cells: [cell(2), cell(5)] },
     { part: 'start', name: 'only ours', unit: 'ms', limit: null, cells: [cell(2)] },
   ];
-  expect(ratios(rows)).toEqual([
+  expect(ratios([...rows, { ...rows[0]!, unit: 'req/s' }])).toEqual([
     { name: 'speed', ratio: 3 },
     { name: 'time', ratio: 2.5 },
   ]);
