@@ -6,7 +6,12 @@ const sections = [
   {
     text: 'Start',
     open: true,
-    paths: ['README', 'docs/README', 'docs/getting-started', 'docs/how-it-works', 'docs/limitations', 'docs/troubleshooting'],
+    paths: [
+      'README',
+      ...['README', 'installation', 'getting-started', 'how-it-works', 'features', 'limitations', 'differences', 'troubleshooting'].map(
+        (name) => `docs/${name}`,
+      ),
+    ],
   },
   {
     text: 'Guides',
