@@ -82,17 +82,19 @@ export class Requests {
     for (const name of needs[type] as (keyof typeof options)[])
       if (options[name] === null) throw new ConfigError(`${name} is not set, but http.authorization.type=${type} needs it`);
     const additional = options['http.headers.additional'].map((header) => /^([^:\s]+):\s*(.*)$/.exec(header) ?? [header]);
-    const wrong = additional.find(([, name]) => name === undefined);
-    if (wrong !== undefined) throw new ConfigError(`http.headers.additional=${wrong[0]}: expected name:value`);
+    const wrong = additional.findIndex(([, name]) => name === undefined);
+    // The item is not quoted, because it is usually the rest of a secret that has a comma.
+    if (wrong >= 0) throw new ConfigError(`http.headers.additional: item ${wrong + 1} is not name:value. A value cannot contain a comma`);
     this.#context = context;
     this.#headers = {
       ...Object.fromEntries(additional.map(([, name, value]) => [name!, value!])),
       ...(type === 'static' && { authorization: options['http.headers.authorization']! }),
     };
     // fetch would fail for ever, with the value in its message.
-    const invalid = Object.entries(this.#headers).find(
-      ([name, value]) => !/^[\w!#$%&'*+.^`|~-]+$/.test(name) || /[^\t -~\x80-\xff]/.test(value),
-    );
+    const badName = additional.findIndex(([, name]) => !/^[\w!#$%&'*+.^`|~-]+$/.test(name!));
+    if (badName >= 0)
+      throw new ConfigError(`http.headers.additional: the name of item ${badName + 1} has a character that HTTP does not allow`);
+    const invalid = Object.entries(this.#headers).find(([, value]) => /[^\t -~\x80-\xff]/.test(value));
     if (invalid !== undefined) throw new ConfigError(`The header ${invalid[0]} has a character that HTTP does not allow`);
   }
 

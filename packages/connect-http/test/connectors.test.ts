@@ -186,7 +186,7 @@ test.each([
   [{ 'http.url': 'https://me:secret@shop' }, 'expected a URL without a login'],
   [{ 'oauth2.access.token.url': 'shop/token' }, 'oauth2.access.token.url'],
   [{ 'http.authorization.type': 'static' }, 'http.headers.authorization is not set'],
-  [{ 'http.headers.additional': 'x' }, 'http.headers.additional=x: expected name:value'],
+  [{ 'http.headers.additional': 'x-key:a,b' }, 'http.headers.additional: item 2 is not name:value. A value cannot contain a comma'],
   [{ 'http.url': 'http://shop/${key}', 'batching.enabled': 'true' }, 'batching.enabled must be false'],
 ])('wrong options are named: %j', async (config, message) => {
   await expect(open(config)).rejects.toThrow(message);

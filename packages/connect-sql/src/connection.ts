@@ -64,6 +64,11 @@ export function parseServerUrl(text: string, schemes: readonly string[], default
     throw new Error(`expected jdbc:${schemes[0]}://host:${defaultPort}/database`);
   // An ignored parameter such as useSSL=true would send the data without encryption.
   const unknown = [...url.searchParams.keys()].filter((name) => !knownParameters.includes(name.toLowerCase()));
+  // What follows a password may be its rest, behind an & that its author did not escape.
+  const names = [...url.searchParams.keys()];
+  const password = names.findIndex((name) => name.toLowerCase() === 'password');
+  if (password >= 0 && unknown.some((name) => names.indexOf(name) > password))
+    throw new Error(`unsupported parameter after the password: expected ${knownParameters.join(', ')}. Write & in a password as %26`);
   if (unknown.length > 0) throw new Error(`unsupported parameter ${unknown.join(', ')}: expected ${knownParameters.join(', ')}`);
   const parameters = new Map(Array.from(url.searchParams, ([name, value]) => [name.toLowerCase(), value]));
   const mode = parameters.get('sslmode')?.toLowerCase() ?? 'disable';

@@ -163,7 +163,7 @@ async function runWorker(options: StartWorkerOptions, hasApi: boolean): Promise<
     await offsets.start();
     await herder.start();
     for (const config of options.start ?? []) {
-      acceptConnector(plugins, providers.resolve(config), worker.config, platform.logger);
+      providers.with(config, (resolved) => acceptConnector(plugins, resolved, worker.config, platform.logger));
       await startConnector(config, herder);
     }
   } catch (error) {

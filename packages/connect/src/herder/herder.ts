@@ -276,6 +276,7 @@ export class Herder {
       this.#report({ connector: name, task: null }, statesOf[targetState]);
     } catch (error) {
       next.hasFailed = true;
+      this.#options.providers.hideIn(entry.config, error as Error);
       this.#options.platform.logger.error('a connector has failed', { connector: name, error: (error as Error).message });
       this.#report({ connector: name, task: null }, 'FAILED', error as Error);
     }

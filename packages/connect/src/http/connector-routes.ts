@@ -255,7 +255,7 @@ function withName(name: string, config: Config): Config {
 }
 
 function validate(config: Config, { plugins, providers, config: worker, platform }: ApiContext): void {
-  acceptConnector(plugins, providers.resolve(config), worker, platform.logger);
+  providers.with(config, (resolved) => acceptConnector(plugins, resolved, worker, platform.logger));
 }
 
 /** A JSON object whose values are text. Numbers and booleans are accepted as text, null removes a setting in a patch. */

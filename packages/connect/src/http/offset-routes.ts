@@ -53,7 +53,7 @@ async function alterOffsets(call: Call, context: ApiContext): Promise<Reply> {
   if (given.length === 0) throw new RequestError(400, 'Partitions / offsets need to be provided for an alter offsets request');
   const { entry, connector } = await stoppedConnector(call, context);
   if (connector.kind === 'sink') return alterSink(entry, given, context);
-  const options = readOptions(connector.options, context.providers.resolve(entry.config));
+  const options = context.providers.with(entry.config, (resolved) => readOptions(connector.options, resolved));
   for (const { partition, offset } of given) connector.checkOffset?.(options, partition, offset);
   await withOffsets(entry, context, (offsets) => offsets.store(given));
   return changed('altered', connector.checkOffset !== undefined);

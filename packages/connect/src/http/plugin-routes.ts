@@ -1,7 +1,9 @@
 /** The installed plugins, their options, and the validation of settings. */
+import { hasVariable } from '@millrace/config/config-providers';
 import { RequestError } from '../errors.js';
 import { sinkOptions, sourceOptions } from '../options/connector-options.js';
 import type { OptionTable } from '../options/option.js';
+import { HIDDEN } from '../options/secrets.js';
 import { definitionOf, validateConnector } from '../options/validate-connector.js';
 import type { Plugins } from '../plugins.js';
 import { configOf } from './connector-routes.js';
@@ -72,5 +74,12 @@ function validatePlugin({ params, body }: Call, { plugins, providers, config: wo
   const plain = (text: string): string => text.replace(/(?<=.)Connector$/, '');
   if (!plain(className).endsWith(plain(name)))
     throw new RequestError(400, `Included connector type ${className} does not match request type ${name}`);
-  return { body: validateConnector(plugins, providers.resolve(config), worker) };
+  const result = providers.with(config, (resolved) => validateConnector(plugins, resolved, worker));
+  const configs = result.configs.map(({ definition, value }) => {
+    const given = config[value.name] ?? '';
+    // The caller wrote the variable, and must not learn its value.
+    const shown = value.value !== null && value.value !== HIDDEN && hasVariable(given) ? given : value.value;
+    return { definition, value: { ...value, value: shown, errors: value.errors.map((error) => providers.hide(config, error)) } };
+  });
+  return { body: { ...result, configs } };
 }

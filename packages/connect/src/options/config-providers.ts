@@ -3,6 +3,7 @@ import { configProviders, type ReplaceVariables } from '@millrace/config/config-
 import type { Files } from '@millrace/platform';
 import { ConfigError } from '../errors.js';
 import type { Config } from './option.js';
+import { passwordsOf, textWithout } from './secrets.js';
 
 export class ConfigProviders {
   readonly #replace: ReplaceVariables;
@@ -16,6 +17,46 @@ export class ConfigProviders {
   /** Variables of other providers stay as they are. @throws ConfigError if a file is missing */
   resolve(config: Config): Config {
     return withConfigError(() => Object.fromEntries(Object.entries(config).map(([name, value]) => [name, this.#replace(value)])));
+  }
+
+  /** Removes from a text what the providers put into these settings, and their passwords. Drivers and plugins quote both in errors. */
+  hide(config: Config, text: string): string {
+    const variables = Object.values(config).flatMap((value) => value.match(/\$\{[^}]*\}/g) ?? []);
+    const provided = variables.flatMap((variable) => {
+      const value = this.#valueOf(variable);
+      // An error about a list quotes one of its items.
+      return value === variable ? [] : [value, ...value.split(/[,\n]/).map((item) => item.trim()), ...passwordsOf({ variable: value })];
+    });
+    const passwords = passwordsOf(config).filter((password) => !password.includes('${'));
+    return textWithout([...provided, ...passwords], text);
+  }
+
+  /** Returns the same error, with `hide` applied to its message and its stack. */
+  hideIn(config: Config, error: Error): Error {
+    // Connectors can throw anything.
+    for (const member of error instanceof Error ? (['stack', 'message'] as const) : []) {
+      const hidden = this.hide(config, error[member] ?? '');
+      if (hidden !== error[member]) Reflect.defineProperty(error, member, { value: hidden, configurable: true, writable: true });
+    }
+    return error;
+  }
+
+  /** Calls `use` with the resolved settings. Its error has no secrets. */
+  with<T>(config: Config, use: (resolved: Config) => T): T {
+    try {
+      return use(this.resolve(config));
+    } catch (error) {
+      throw this.hideIn(config, error as Error);
+    }
+  }
+
+  /** A file that cannot be read has no value to hide. */
+  #valueOf(variable: string): string {
+    try {
+      return this.#replace(variable);
+    } catch {
+      return variable;
+    }
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import { parseValue, problemMessage, type Importance, type Setting, type SettingType, type SettingValue } from '@millrace/config';
 import { ConfigError } from '../errors.js';
+import { HIDDEN, quotedValue } from './secrets.js';
 
 export interface OptionRow {
   readonly type: SettingType;
@@ -69,8 +70,8 @@ export function checkOption(name: string, row: OptionRow, given: string | null |
   const setting = settingOf(name, row);
   const result = parseValue(setting, given === undefined ? setting.default : given);
   const invalid = (value: string | null, reason: string): OptionResult => {
-    const shown = row.type === 'PASSWORD' ? '[hidden]' : value;
-    const message = problemMessage({ name, value: shown ?? 'null', reason, allowed: null, origin: null });
+    const shown = row.type === 'PASSWORD' ? HIDDEN : quotedValue(value ?? 'null');
+    const message = problemMessage({ name, value: shown, reason, allowed: null, origin: null });
     return { name, value: null, text: null, errors: [message] };
   };
   if (!result.ok) {
@@ -86,7 +87,7 @@ export function checkOption(name: string, row: OptionRow, given: string | null |
   const { value, text } = result.parsed;
   const reason = row.validate?.(value) ?? null;
   if (reason !== null) return { ...invalid(text, reason), value, text };
-  return { name, value, text: row.type === 'PASSWORD' && text !== null ? '[hidden]' : text, errors: [] };
+  return { name, value, text: row.type === 'PASSWORD' && text !== null ? HIDDEN : text, errors: [] };
 }
 
 /** @throws ConfigError that names each wrong option */

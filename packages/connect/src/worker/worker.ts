@@ -102,6 +102,7 @@ export class Worker {
       if (this.#tasks.get(keyOf(running)) !== running) return;
       running.hasFailed = true;
       running.process = null;
+      this.#providers.hideIn(given, error);
       this.#services.platform.logger.error('a task has failed', { connector: running.connector, task: running.task, error: error.message });
       this.#report(running, 'FAILED', error);
     };
