@@ -1,6 +1,5 @@
 /** The admin client. Each call checks its arguments here and does its work in a file of its own. */
 import {
-  checkOptions,
   ClientMetrics,
   clientOptionTable,
   clientSettings,
@@ -17,6 +16,7 @@ import {
   type TopicPartition,
   type VersionRange,
 } from '@millrace/network-client';
+import { checkSharedOptions } from '@millrace/network-client/internal';
 import { createAcls, deleteAcls, describeAcls, type Acl, type AclFilter, type DeletedAcls } from './acls.js';
 import type { AdminContext, ItemResult, QuotaOptions } from './admin-context.js';
 import { alterReplicaLogDirs, type ReplicaMove } from './alter-replica-log-dirs.js';
@@ -124,7 +124,7 @@ export class Admin {
 
   /** Connects on first use. @throws TypeError or RangeError naming the option that is wrong */
   constructor(options: AdminOptions) {
-    checkOptions('new Admin()', options, adminOptionTable);
+    checkSharedOptions('new Admin()', options, adminOptionTable);
     const client = new NetworkClient(clientSettings(options, 'millrace-admin'), MAX_IN_FLIGHT_REQUESTS);
     client.metadata.allowAutoTopicCreation = false;
     this.#metrics = new ClientMetrics(client, 'admin');

@@ -1,13 +1,6 @@
 /** The options of a consumer. Names and defaults are Kafka's, in camelCase. */
-import {
-  booleanOption,
-  checkOptions,
-  clientOptionTable,
-  numberOption,
-  type ClientOptions,
-  type OptionTable,
-  valueText,
-} from '@millrace/network-client';
+import { booleanOption, clientOptionTable, numberOption, type ClientOptions, type OptionTable, valueText } from '@millrace/network-client';
+import { checkSharedOptions } from '@millrace/network-client/internal';
 import { assignors, type Assignor, type AssignorName } from './assignors/index.js';
 import type { StreamsGroupMember } from './group/streams-group-membership.js';
 
@@ -182,7 +175,7 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
 
 /** Checks the options and fills in the defaults. @throws TypeError or RangeError naming the option */
 export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
-  checkOptions('new Consumer()', options, consumerOptionTable);
+  checkSharedOptions('new Consumer()', options, consumerOptionTable);
   const number = (name: keyof ConsumerOptions): number => numberOption(consumerOptionTable, options, name);
   const boolean = (name: keyof ConsumerOptions): boolean => booleanOption(consumerOptionTable, options, name);
   const reset = options.autoOffsetReset === undefined ? 'latest' : options.autoOffsetReset;

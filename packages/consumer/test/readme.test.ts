@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { optionsMarkdown } from '@millrace/network-client';
+import { ownOptions } from '@millrace/network-client/internal';
 import { expect, test } from 'vitest';
 import { consumerOptionTable } from '../src/consumer-options.js';
 import { shareConsumerOptionTable, shareRunOptionTable } from '../src/index.js';
@@ -10,8 +11,8 @@ const unaligned = (markdown: string): string => markdown.replace(/ +/g, ' ').rep
 const readme = unaligned(readFileSync(new URL('../README.md', import.meta.url), 'utf8'));
 
 test('the README has the current tables of options', () => {
-  expect(readme).toContain(unaligned(optionsMarkdown(consumerOptionTable)));
+  expect(readme).toContain(unaligned(optionsMarkdown(ownOptions(consumerOptionTable))));
   expect(readme).toContain(unaligned(optionsMarkdown(runOptionTable, false)));
-  expect(readme).toContain(unaligned(optionsMarkdown(shareConsumerOptionTable)));
+  expect(readme).toContain(unaligned(optionsMarkdown(ownOptions(shareConsumerOptionTable))));
   expect(readme).toContain(unaligned(optionsMarkdown(shareRunOptionTable, false)));
 });

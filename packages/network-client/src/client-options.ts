@@ -4,7 +4,7 @@ import { runtime } from '#runtime';
 import { parseBootstrapServers, type BrokerAddress } from './address.js';
 import { checkLogger, checkLogLevel, leveledLogger, type ClientLogger } from './client-logger.js';
 import type { Instrumentation } from './instrumentation.js';
-import { booleanOption, checkSupported, numberOption, valueText, type OptionTable } from './options.js';
+import { booleanOption, checkSupported, numberOption, valueText, type OptionRow, type OptionTable } from './options.js';
 import { checkedSasl, type SaslOptions } from './sasl-login.js';
 import { checkSslOptions, withTls, type SslOptions } from './ssl-options.js';
 
@@ -158,6 +158,12 @@ export const clientOptionTable: OptionTable<ClientOptions> = {
   },
   platform: { type: 'Platform', kafka: '–', about: 'Clock, timers, randomness and network, for tests. Default: this machine.' },
 };
+
+/** The rows that a client adds to those of every client, for its README. */
+export function ownOptions(table: Readonly<Record<string, OptionRow>>): Record<string, OptionRow> {
+  const common = new Set<OptionRow>(Object.values(clientOptionTable));
+  return Object.fromEntries(Object.entries(table).filter(([, row]) => !common.has(row)));
+}
 
 /** Checks the options and fills in the defaults. @throws TypeError or RangeError naming the option */
 export function clientSettings(options: ClientOptions & ControllerOptions, defaultClientId: string): ClientSettings {

@@ -6,8 +6,9 @@ import { clientEventNames, clientOptionTable, optionsMarkdown } from '../src/ind
 const unaligned = (markdown: string): string => markdown.replace(/ +/g, ' ').replace(/-{3,}/g, '---');
 const readme = unaligned(readFileSync(new URL('../README.md', import.meta.url), 'utf8'));
 
-test('the README has the current table of client options', () => {
-  expect(readme).toContain(unaligned(optionsMarkdown(clientOptionTable)));
+test('the reference has the current table of client options', () => {
+  const page = unaligned(readFileSync(new URL('../../../docs/reference/client-options.md', import.meta.url), 'utf8'));
+  expect(page).toContain(unaligned(optionsMarkdown(clientOptionTable)));
 });
 
 test('the README has all events', () => {

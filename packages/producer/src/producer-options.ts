@@ -1,13 +1,6 @@
 /** The options of a producer. Names and defaults are Kafka's, in camelCase. */
-import {
-  checkedNumber,
-  checkOptions,
-  clientOptionTable,
-  numberOption,
-  valueText,
-  type ClientOptions,
-  type OptionTable,
-} from '@millrace/network-client';
+import { checkedNumber, clientOptionTable, numberOption, valueText, type ClientOptions, type OptionTable } from '@millrace/network-client';
+import { checkSharedOptions } from '@millrace/network-client/internal';
 import type { CodecName } from '@millrace/protocol';
 import type { Serde, Serializer } from '@millrace/serialization';
 import { REMEMBERED_BATCHES } from './partition-queue.js';
@@ -175,7 +168,7 @@ export interface ProducerSettings {
 
 /** Checks the options and fills in the defaults. @throws TypeError or RangeError naming the option that is wrong */
 export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSettings {
-  checkOptions('new Producer()', given, producerOptionTable);
+  checkSharedOptions('new Producer()', given, producerOptionTable);
   // The table does not depend on the types of keys and values.
   const options = given as ProducerOptions;
   const number = (name: keyof ProducerOptions): number => numberOption(producerOptionTable, options, name);

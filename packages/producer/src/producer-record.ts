@@ -19,8 +19,8 @@ export interface TopicRecord<K = Data, V = Data> {
   /** Default: the partitioner chooses, by the key if there is one. */
   partition?: number | undefined;
   key?: K | null | undefined;
-  /** Null deletes the key in a compacted topic. Undefined is refused. */
-  value: V | null;
+  /** Null deletes the key in a compacted topic. So does a record without this property, with a warning. Undefined is refused. */
+  value?: V | null;
   headers?: RecordHeaders | undefined;
   /** Milliseconds since the epoch. Default: now. */
   timestamp?: number | undefined;
@@ -60,11 +60,12 @@ export function ensureRecord(record: ProducerRecord<unknown, unknown>): void {
   ensureFields(where, record);
 }
 
-function ensureFields(where: string, { partition, timestamp, value, headers }: TopicRecord<unknown, unknown>): void {
+function ensureFields(where: string, record: TopicRecord<unknown, unknown>): void {
+  const { partition, timestamp, value, headers } = record;
   // Names are put together only for an error: this runs for every record.
   if (partition !== undefined && !isIndex(partition)) checkedNumber(`${where}: partition`, partition, 0);
   if (timestamp !== undefined && !isIndex(timestamp)) checkedNumber(`${where}: timestamp`, timestamp, 0);
-  if (value === undefined)
+  if (value === undefined && 'value' in record)
     throw new TypeError(`${where}: value: expected a string, bytes or null, but got undefined; null deletes the key in a compacted topic`);
   if (headers !== undefined) ensureHeaders(where, headers);
 }
@@ -88,7 +89,8 @@ export function ensureBatch(topic: string, records: readonly TopicRecord<unknown
 }
 
 function ensureTopicRecord(where: string, record: TopicRecord<unknown, unknown>): void {
-  if (typeof record !== 'object' || record === null)
+  // Bytes have no property `value`, and would become a tombstone.
+  if (typeof record !== 'object' || record === null || ArrayBuffer.isView(record) || Array.isArray(record))
     throw new TypeError(`${where}: expected a record such as { value: 'text' }, but got ${valueText(record)}`);
   ensureFields(where, record);
 }
@@ -130,8 +132,8 @@ export function keyBytes(key: Data | undefined): Uint8Array | null {
 }
 
 /** Returns the bytes of a value, valid until the next call. */
-export function valueBytes(value: Data): Uint8Array | null {
-  return typeof value === 'string' ? encodeInto(valueMemory, value) : value;
+export function valueBytes(value: Data | undefined): Uint8Array | null {
+  return typeof value === 'string' ? encodeInto(valueMemory, value) : (value ?? null);
 }
 
 function encodeInto(memory: Uint8Array, text: string): Uint8Array {

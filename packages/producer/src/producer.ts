@@ -60,6 +60,7 @@ export class Producer<K = Data, V = Data> {
   /** The open transaction, or the one that ended this producer. */
   #transaction: OpenTransaction | null = null;
   #isBeginning = false;
+  #hasWarnedOfValue = false;
   #flushes = 0;
   #lastFlush: Promise<void> | null = null;
   #closing: Promise<void> | null = null;
@@ -330,11 +331,21 @@ export class Producer<K = Data, V = Data> {
 
   /** Adds a record to its batch, or to those that must wait. */
   #take(record: ProducerRecord<unknown, unknown>, transaction: OpenTransaction | null): Promise<RecordMetadata> {
+    if (record.value === undefined) return this.#take(this.#tombstone(record), transaction);
     const { settings } = this.#client;
-    const traced = settings.instrumentation?.send(record, settings) ?? null;
+    const traced = settings.instrumentation?.send(record as ProducerRecord & { value: Data }, settings) ?? null;
     if (traced === null) return this.#takeTraced(record, transaction, null);
     const headers = [...headerEntries((record.headers ?? []) as RecordHeaders), ...traced.headers];
     return this.#takeTraced({ ...record, headers }, transaction, traced);
+  }
+
+  #tombstone({ topic, partition, key, headers, timestamp }: ProducerRecord<unknown, unknown>): ProducerRecord<unknown, unknown> {
+    if (!this.#hasWarnedOfValue) {
+      const message = 'send: a record has no property value, so it is written as a tombstone. Pass value: null if that is intended';
+      this.#client.platform.logger.warn(message, { topic });
+    }
+    this.#hasWarnedOfValue = true;
+    return { topic, partition, key, value: null, headers, timestamp };
   }
 
   #takeTraced(

@@ -1,7 +1,7 @@
 /** Reports failed records whose promise nobody looked at: to `onError`, or to the log when there is none. */
 import type { Platform } from '@millrace/platform';
 import type { ProducerBatch } from './producer-batch.js';
-import type { ProducerRecord, RecordMetadata } from './producer-record.js';
+import type { Data, ProducerRecord, RecordMetadata } from './producer-record.js';
 import { PromiseOnDemand } from './record-promise.js';
 
 /** Records that failed for the same reason, as `onError` gets them. */
@@ -10,7 +10,7 @@ export interface FailedRecords {
   /** Null if the records failed before a partition was chosen. */
   readonly partition: number | null;
   /** The records as they would have been written. They can be sent again or stored elsewhere. */
-  readonly records: readonly ProducerRecord[];
+  readonly records: readonly (ProducerRecord & { value: Data })[];
 }
 
 export type OnError = (error: Error, failed: FailedRecords) => void;
@@ -53,7 +53,12 @@ export class UnawaitedFailures {
   batchFailed(batch: ProducerBatch, error: Error): void {
     this.#afterCallers(() => {
       const records = batch.unawaitedRecords();
-      if (records.length > 0) this.#onError(error, { topic: batch.format.topic, partition: batch.format.partition, records });
+      if (records.length > 0)
+        this.#onError(error, {
+          topic: batch.format.topic,
+          partition: batch.format.partition,
+          records: records as FailedRecords['records'],
+        });
     });
   }
 
@@ -80,7 +85,7 @@ export class UnawaitedFailures {
     this.#afterCallers(() => {
       this.#groups.splice(this.#groups.indexOf(group), 1);
       const records = group.watched.filter((watched) => !watched.outcome.isAwaited).map((watched) => watched.record);
-      if (records.length > 0) this.#onError(error, { topic, partition, records });
+      if (records.length > 0) this.#onError(error, { topic, partition, records: records as FailedRecords['records'] });
     });
   }
 

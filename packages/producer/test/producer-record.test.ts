@@ -1,3 +1,4 @@
+import { memoryLogger } from '@millrace/platform/memory';
 import { expect, test } from 'vitest';
 import type { RecordHeaders } from '../src/index.js';
 import { ProducerWorld } from './producer-world.js';
@@ -8,8 +9,8 @@ test.each<[string, unknown, string]>([
   ['a record without a topic', { value: 'x' }, 'send: topic: expected the name of a topic, but got undefined'],
   ['an empty topic', { topic: '', value: 'x' }, "send: topic: expected the name of a topic, but got ''"],
   [
-    'a record without a value',
-    { topic: 't', key: 'k' },
+    'undefined as value',
+    { topic: 't', key: 'k', value: undefined },
     'send: value: expected a string, bytes or null, but got undefined; null deletes the key in a compacted topic',
   ],
   ['a value that JSON.stringify made of nothing', { topic: 't', value: JSON.stringify(undefined) }, 'send: value: expected a string'],
@@ -59,7 +60,7 @@ test.each<[string, unknown[], string]>([
     ['t', [{ value: 'good' }, 'x']],
     "sendBatch: records[1]: expected a record such as { value: 'text' }, but got 'x'",
   ],
-  ['a record without a value', ['t', [{ value: 'good' }, { key: 'k' }]], 'sendBatch: records[1]: value: expected a string'],
+  ['undefined as value', ['t', [{ value: 'good' }, { key: 'k', value: undefined }]], 'sendBatch: records[1]: value: expected a string'],
 ])('sendBatch refuses %s and sends none of the records', async (_what, args, message) => {
   const world = new ProducerWorld(41);
   const producer = world.producer({ lingerMs: 0 });
@@ -113,4 +114,19 @@ test('writes keys and values of any length as UTF-8', async () => {
   expect(keys).toEqual(texts);
   expect(values).toEqual(texts.map((one) => `${one}!`));
   expect(world.logs[0]!.values).toEqual(values);
+});
+
+test('writes records without the property value as tombstones, and warns once', async () => {
+  const world = new ProducerWorld(37);
+  const logger = memoryLogger(world.simulation.node('client').platform.clock);
+  const values: unknown[] = [];
+  const producer = world.producer({ logger, partitioner: (_topic, _key, value) => (values.push(value), 0) });
+  await world.run(async () => {
+    await producer.send({ topic: 't', key: 'a' });
+    expect((await producer.sendBatch('t', [{ key: 'b' }]))[0]!.offset).toBe(1);
+    await expect(producer.sendBatch('t', [new Uint8Array(1) as never])).rejects.toThrow('records[0]: expected a record');
+    await producer.close();
+  });
+  expect(values).toEqual([null, null]);
+  expect(logger.lines).toEqual([expect.stringContaining('written as a tombstone')]);
 });

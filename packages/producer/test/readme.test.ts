@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { optionsMarkdown } from '@millrace/network-client';
+import { ownOptions } from '@millrace/network-client/internal';
 import { expect, test } from 'vitest';
 import { producerOptionTable } from '../src/index.js';
 
@@ -8,5 +9,5 @@ const unaligned = (markdown: string): string => markdown.replace(/ +/g, ' ').rep
 const readme = unaligned(readFileSync(new URL('../README.md', import.meta.url), 'utf8'));
 
 test('the README has the current table of options', () => {
-  expect(readme).toContain(unaligned(optionsMarkdown(producerOptionTable)));
+  expect(readme).toContain(unaligned(optionsMarkdown(ownOptions(producerOptionTable))));
 });

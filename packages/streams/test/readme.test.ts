@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { optionsMarkdown } from '@millrace/network-client';
+import { ownOptions } from '@millrace/network-client/internal';
 import { expect, test } from 'vitest';
 import { json, streamsOptionTable, StreamsBuilder, text, timeWindowed, TimeWindows, TopologyTestDriver } from '../src/index.js';
 
@@ -8,7 +9,7 @@ const unaligned = (markdown: string): string => markdown.replace(/ +/g, ' ').rep
 const readme = unaligned(readFileSync(new URL('../README.md', import.meta.url), 'utf8'));
 
 test('the README has the current table of options', () => {
-  expect(readme).toContain(unaligned(optionsMarkdown(streamsOptionTable)));
+  expect(readme).toContain(unaligned(optionsMarkdown(ownOptions(streamsOptionTable))));
 });
 
 test('the sample with the test driver returns what the README says', () => {

@@ -1,13 +1,6 @@
 /** The options of a share consumer. Names and defaults are Kafka's, in camelCase. */
-import {
-  booleanOption,
-  checkOptions,
-  clientOptionTable,
-  numberOption,
-  valueText,
-  type ClientOptions,
-  type OptionTable,
-} from '@millrace/network-client';
+import { booleanOption, clientOptionTable, numberOption, valueText, type ClientOptions, type OptionTable } from '@millrace/network-client';
+import { checkSharedOptions } from '@millrace/network-client/internal';
 import type { AcknowledgementResult } from './share-source.js';
 
 export type ShareAcknowledgementMode = 'implicit' | 'explicit';
@@ -103,7 +96,8 @@ export function shareConsumerSettings(options: ShareConsumerOptions): ShareConsu
     const instead = refused[name] === '' ? '' : `. Set ${refused[name]} of the group with 'millrace configs --group'`;
     throw new TypeError(`${name}: cannot be set for a share group${instead}`);
   }
-  checkOptions('new ShareConsumer()', options, shareConsumerOptionTable);
+  // An option of the other consumer would seem to work here.
+  checkSharedOptions('new ShareConsumer()', options, shareConsumerOptionTable, ['producer', 'admin']);
   const number = (name: keyof ShareConsumerOptions): number => numberOption(shareConsumerOptionTable, options, name);
   const boolean = (name: keyof ShareConsumerOptions): boolean => booleanOption(shareConsumerOptionTable, options, name);
   const { groupId, acknowledgementCommitCallback = () => {} } = options;
