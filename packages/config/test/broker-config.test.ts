@@ -196,6 +196,13 @@ describe('protection that is not supported yet', () => {
     expect(tlsListeners(config)).toEqual(['SSL', 'CONTROLLER']);
   });
 
+  test.each(['min.time.before.relogin=45000', 'ticket.renew.jitter=0.1', 'ticket.renew.window.factor=0.5', 'service.name=kafka'])(
+    'accepts sasl.kerberos.%s, which protects nothing without GSSAPI',
+    (line) => {
+      expect(errorsOf(`sasl.kerberos.${line}\n`)).toEqual([]);
+    },
+  );
+
   test('hides secrets in errors', () => {
     expect(errorsOf('ssl.engine.password=swordfish\nlistener.name.x.sasl.client.secret=tunafish\n').join()).not.toMatch(/fish/);
   });

@@ -56,6 +56,12 @@ const notNeeded: Reasons = {
   'sasl.login.refresh.window.jitter': 'Tokens are fetched by logins, not on a schedule that could need jitter.',
   'sasl.login.refresh.min.period.seconds': 'Tokens are fetched by logins, not on a schedule that could be too frequent.',
   'sasl.login.refresh.buffer.seconds': 'Each login checks the expiry of the token, so no renewal can come too late.',
+  'sasl.kerberos.service.name': 'Node.js has no GSSAPI, so the broker is not a Kerberos service.',
+  'sasl.kerberos.kinit.cmd': 'Node.js has no GSSAPI, so the broker could not use a ticket from kinit.',
+  'sasl.kerberos.min.time.before.relogin': 'Node.js has no GSSAPI, so there is no Kerberos login to repeat.',
+  'sasl.kerberos.ticket.renew.window.factor': 'Node.js has no GSSAPI, so there is no ticket to renew.',
+  'sasl.kerberos.ticket.renew.jitter': 'Node.js has no GSSAPI, so there is no ticket to renew.',
+  'sasl.kerberos.principal.to.local.rules': 'Node.js has no GSSAPI, so no client has a Kerberos principal.',
   'sasl.oauthbearer.scope.claim.name': 'Only plug-in classes could use the scope of a signed token. ACLs use its subject.',
 };
 
@@ -91,12 +97,6 @@ const protective: Reasons = {
   'ssl.engine.factory.class': 'Node.js cannot load Java classes. Changed key stores are read again without one.',
   'sasl.client.callback.handler.class': 'Node.js cannot load Java classes. The credentials come from `sasl.jaas.config`.',
   'sasl.login.class': 'Node.js cannot load Java classes. The logins for PLAIN, SCRAM and OAUTHBEARER are built in.',
-  'sasl.kerberos.service.name': 'Node.js has no GSSAPI, so the broker is not a Kerberos service.',
-  'sasl.kerberos.kinit.cmd': 'Node.js has no GSSAPI, so the broker could not use a ticket from kinit.',
-  'sasl.kerberos.min.time.before.relogin': 'Node.js has no GSSAPI, so there is no Kerberos login to repeat.',
-  'sasl.kerberos.ticket.renew.window.factor': 'Node.js has no GSSAPI, so there is no ticket to renew.',
-  'sasl.kerberos.ticket.renew.jitter': 'Node.js has no GSSAPI, so there is no ticket to renew.',
-  'sasl.kerberos.principal.to.local.rules': 'Node.js has no GSSAPI, so no client has a Kerberos principal.',
 };
 
 const reasonsByEffect = [['not-needed', notNeeded], ['ignored', ignored], ['protects', protective]] as const;
