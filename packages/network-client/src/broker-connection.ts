@@ -83,6 +83,7 @@ export class BrokerConnection {
   #isServed = false;
   /** What waits for the end of a login; null if there is none. */
   #held: (() => void)[] | null = null;
+  #renewal: { readonly dueMs: number; readonly start: () => void } | null = null;
 
   /** Takes a connected socket. Use `openConnection` for a connection that has agreed on versions. */
   constructor(address: BrokerAddress, settings: ConnectionSettings, socket: Connection) {
@@ -165,7 +166,7 @@ export class BrokerConnection {
         reject,
       };
       if (this.#closed !== null) reject(this.#failure(call, this.#closed));
-      else if (options.isLogin === true || this.#mayWrite) this.#write(call);
+      else if (options.isLogin === true || this.#mayWrite()) this.#write(call);
       else if (this.#waiting.length < MAX_WAITING_REQUESTS) {
         this.#waiting.push(call);
         this.#watch(call.deadlineMs);
@@ -179,6 +180,7 @@ export class BrokerConnection {
    */
   sendOneWay<Request>(api: Api<Request, unknown>, message: Versioned<Request>, options: SendOptions = {}): Promise<void> {
     if (this.#closed !== null) throw new NetworkError('ECONNRESET', `${api.name} to ${this.where}: ${this.#closed.message}`, this.#closed);
+    this.renewIfDue();
     const held = this.#held;
     if (held !== null) return new Promise<void>((resolve) => held.push(resolve)).then(() => this.sendOneWay(api, message, options));
     const version = this.supported.pick(api as Api<unknown, unknown>, this.where, options.maxVersion);
@@ -205,6 +207,18 @@ export class BrokerConnection {
       for (const resume of held) resume();
       this.#writeWaiting();
     }
+  }
+
+  /** From `dueMs` on, `start` runs before the next request. A timer alone is late in a busy process, and the broker then closes the connection. */
+  renewAt(dueMs: number, start: () => void): void {
+    this.#renewal = { dueMs, start };
+  }
+
+  renewIfDue(nowMs?: number): void {
+    const renewal = this.#renewal;
+    if (renewal === null || (nowMs ?? this.#settings.platform.clock.monotonic()) < renewal.dueMs) return;
+    this.#renewal = null;
+    renewal.start();
   }
 
   async measureLogin<T>(isRenewal: boolean, logIn: () => Promise<T>): Promise<T> {
@@ -239,7 +253,8 @@ export class BrokerConnection {
     for (const resume of this.#onDrain.splice(0)) resume();
   }
 
-  get #mayWrite(): boolean {
+  #mayWrite(): boolean {
+    this.renewIfDue();
     return this.#held === null && this.#inFlight.length < this.#settings.maxInFlightRequests;
   }
 
@@ -265,7 +280,7 @@ export class BrokerConnection {
 
   /** Loops because a request that cannot be encoded fails without taking a place: the next one must not wait for a response. */
   #writeWaiting(): void {
-    while (this.#mayWrite && this.#waiting.length > 0) this.#write(this.#waiting.shift()!);
+    while (this.#waiting.length > 0 && this.#mayWrite()) this.#write(this.#waiting.shift()!);
   }
 
   #onBytes(view: Uint8Array): void {

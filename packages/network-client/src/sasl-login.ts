@@ -49,6 +49,8 @@ const NONCE_BYTES = 24;
 /** Clients log in again after this part of the session, and a random part of the rest, so that they do not all do it at once. */
 const RENEW_AFTER = 0.85;
 const RENEW_SPREAD = 0.1;
+/** Brokers refuse a renewal within the first second of a session. */
+const MIN_SESSION_MS = 1200;
 
 /** The salted password of a SCRAM credential (RFC 5802). */
 export const saltPassword: typeof pbkdf2 = runtime.pbkdf2;
@@ -98,12 +100,13 @@ export async function keepLoggedIn(connection: BrokerConnection, sasl: SaslOptio
   const renewIn = (lifetimeMs: number): void => {
     if (lifetimeMs <= 0 || !connection.isOpen) return;
     const renew = (): void => {
+      cancel();
       // After a failure the connection is closed, and the next one reports the reason.
       connection.holdWhile(() => measured(true)).then(renewIn, () => {});
     };
-    const timer = platform.timers.schedule(lifetimeMs * (RENEW_AFTER + RENEW_SPREAD * platform.random.float()), renew, {
-      keepAlive: false,
-    });
+    const delayMs = lifetimeMs * (RENEW_AFTER + RENEW_SPREAD * platform.random.float());
+    connection.renewAt(platform.clock.monotonic() + delayMs, renew);
+    const timer = platform.timers.schedule(delayMs, () => connection.renewIfDue(Infinity), { keepAlive: false });
     cancel = () => timer.cancel();
   };
   renewIn(await measured(false));
@@ -126,15 +129,21 @@ async function logIn(connection: BrokerConnection, sasl: SaslOptions, platform: 
     if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, `SaslHandshake to ${where}`);
     let message: Uint8Array | null = client.start();
     for (;;) {
+      const sentMs = platform.clock.monotonic();
       const response = await connection.send(saslAuthenticate, { authBytes: message }, { isLogin: true });
       if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, `login to ${where}: ${response.errorMessage}`);
       message = await client.respond(response.authBytes);
-      if (message === null) return response.sessionLifetimeMs;
+      if (message === null) return remainingMs(response.sessionLifetimeMs, platform.clock.monotonic() - sentMs);
     }
   } catch (error) {
     if (!(error instanceof SaslError)) throw error;
     throw new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, `login to ${where}: ${error.message}`, { cause: error });
   }
+}
+
+/** The session began when the broker got the last message, which may be long before this process read the response. */
+function remainingMs(lifetimeMs: number, sinceSentMs: number): number {
+  return Math.max(lifetimeMs - sinceSentMs, Math.min(lifetimeMs, MIN_SESSION_MS));
 }
 
 /** The tokens of logins, so that all connections with the same options share one. */

@@ -353,3 +353,21 @@ test('names the clock if a token has expired, also if the client does not finish
   expect((await sendToken('1 minute ago')).errorMessage).toMatch(/^The token has expired by the clock of the broker/);
   await broker.stop();
 });
+
+test('a client whose timer is late logs in again before its next request', async () => {
+  let laterMs = 0;
+  const { clock } = settings.platform;
+  const platform = { ...settings.platform, clock: { now: () => clock.now() + laterMs, monotonic: () => clock.monotonic() + laterMs } };
+  const properties = { ...withLogins, 'connections.max.reauth.ms': '600000' };
+  const broker = await startBroker({ platform: { ...platform, files: memoryFiles() }, properties, logLevel: 'silent' });
+  const connection = await openConnection(broker, { ...settings, platform, sasl: admin });
+  try {
+    for (let round = 0; round < 2; round++) {
+      laterMs += 601_000;
+      expect((await connection.send(metadata, { topics: [] })).clusterId).toBe(broker.clusterId);
+    }
+  } finally {
+    connection.close();
+    await broker.stop();
+  }
+});
