@@ -9,7 +9,7 @@ type BundledScript = (require: NodeJS.Require, url: string, importModule: (speci
 const isBareNode = !('bun' in process.versions) && !('deno' in process.versions);
 
 const stopRequested = new Promise<void>((resolve) => {
-  process.on('SIGINT', () => resolve()).on('SIGTERM', () => resolve());
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve());
 });
 
 // The broker keeps serving when nobody reads its log any more.

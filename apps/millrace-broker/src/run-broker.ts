@@ -9,7 +9,7 @@ export interface BrokerProcess {
   environment: Readonly<Record<string, string | undefined>>;
   out(line: string): void;
   err(line: string): void;
-  /** Resolves on SIGINT or SIGTERM. */
+  /** Resolves on SIGINT, SIGTERM or SIGHUP. */
   stopRequested: Promise<void>;
   /** Called when the node serves. */
   onStarted?(): void;

@@ -27,7 +27,7 @@ const usage = [
 const MAX_START_AFTER_STOP_MS = 3_000;
 
 const stopRequested = new Promise<void>((resolve) => {
-  process.on('SIGINT', () => resolve()).on('SIGTERM', () => resolve());
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve());
 });
 
 // The worker goes on when nobody reads its log any more.

@@ -1,7 +1,7 @@
 import { runRegistry } from './run-registry.js';
 
 const stopRequested = new Promise<void>((resolve) => {
-  process.on('SIGINT', () => resolve()).on('SIGTERM', () => resolve());
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve());
 });
 
 // The registry keeps serving when nobody reads its log any more.

@@ -8,7 +8,7 @@ export interface RegistryProcess {
   environment: Readonly<Record<string, string | undefined>>;
   out(line: string): void;
   err(line: string): void;
-  /** Resolves on SIGINT or SIGTERM. */
+  /** Resolves on SIGINT, SIGTERM or SIGHUP. */
   stopRequested: Promise<void>;
 }
 

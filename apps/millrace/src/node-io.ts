@@ -6,7 +6,7 @@ import { LOCAL_NODE, type ToolIo } from './io.js';
 
 /** npm repeats a signal that the terminal has sent already. So a second signal counts only after this time. */
 const REPEATED_SIGNAL_MS = 500;
-const signalNumbers = { SIGINT: 2, SIGTERM: 15 } as const;
+const signalNumbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 
 export function nodeIo(): ToolIo {
   const files = nodeFiles();
@@ -43,11 +43,11 @@ export function nodeIo(): ToolIo {
           process.exit(128 + signalNumbers[signal]);
         }
       };
-      process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
+      process.on('SIGINT', onSignal).on('SIGTERM', onSignal).on('SIGHUP', onSignal);
       const watch = whenParentIsGone(stop);
       return () => {
         clearInterval(watch);
-        process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
+        process.off('SIGINT', onSignal).off('SIGTERM', onSignal).off('SIGHUP', onSignal);
       };
     },
   };
