@@ -30,6 +30,11 @@ k -genkeypair -alias stranger "${ec[@]}" -dname CN=stranger -keystore stranger.p
 openssl pkcs12 -in stranger.p12 -passin pass:storepass -nodes -out stranger.pem
 openssl pkcs12 -in expired.p12 -passin pass:storepass -nodes -out expired.pem
 openssl pkcs12 -export -nokeys -in ca.pem -out openssl-trust.p12 -passout pass:storepass
+# Well formed, but OpenSSL refuses them.
+openssl req -newkey rsa:2048 -nodes -keyout sha1.pem -subj /CN=localhost -out sha1.csr
+openssl x509 -req -in sha1.csr -sha1 -CA server.crt -CAkey server.key -set_serial 1 -days 36500 >>sha1.pem
+openssl req -x509 -newkey rsa:512 -nodes -keyout short-key.pem -subj /CN=localhost -days 36500 -out short.crt
+cat short.crt >>short-key.pem
 
 # Names that Java writes in a special way, and how it writes them.
 names=(
@@ -44,4 +49,4 @@ done
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout /dev/null -days 36500 -multivalue-rdn -utf8 \
   -subj '/C=DE/O=Größe/OU=x+CN=two/title=Dr/CN=#1' >>names.pem 2>/dev/null
 java ../../scripts/Names.java names.pem >names.txt
-rm ./*.csr stranger.p12 names.p12 ca.p12
+rm ./*.csr stranger.p12 names.p12 ca.p12 short.crt

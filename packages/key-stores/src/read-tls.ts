@@ -1,5 +1,6 @@
 /** Turns Kafka's `ssl.*` settings into what a TLS connection needs. Checks the stores, so that mistakes do not first appear in a handshake. */
 import type { KeyObject, X509Certificate } from 'node:crypto';
+import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { distinguishedName } from './distinguished-name.js';
 import { isJks, readJks } from './jks.js';
 import { keyEntry, type KeyEntry, type KeyStore, KeyStoreError, type Password, type Passwords } from './key-store.js';
@@ -54,13 +55,38 @@ export function readTls(setting: SettingText, readFile: ReadFile, nowMs: number)
   const identity = readIdentity(given, readFile, nowMs);
   const trusted = readTrusted(given, readFile);
   const protocols = list('ssl.enabled.protocols');
-  return {
+  const tls: Tls = {
     ...(identity !== null && { key: identity.key.export({ type: 'pkcs8', format: 'pem' }) as string, cert: identity.chain.join('') }),
     ...(trusted !== null && { ca: trusted.map(String) }),
     ...tlsVersions(protocols.length === 0 ? ['TLSv1.2', 'TLSv1.3'] : protocols, list('ssl.cipher.suites')),
     clientCertificates: clientCertificates(given('ssl.client.auth') ?? 'none'),
     verifiesHostName: hostNameIsVerified(setting('ssl.endpoint.identification.algorithm') ?? 'https'),
   };
+  const location = given('ssl.keystore.location');
+  const { key, cert, ca, minVersion, maxVersion, ciphers } = tls;
+  if (ciphers !== undefined) named('ssl.cipher.suites', () => tryContext({ minVersion, maxVersion, ciphers }));
+  if (key !== undefined)
+    named(location === null ? 'ssl.keystore.certificate.chain' : `ssl.keystore.location=${location}`, () =>
+      tryContext({ key, cert, ca: [...(ca ?? [])], minVersion, maxVersion, ciphers }),
+    );
+  return tls;
+}
+
+const refusals: Readonly<Partial<Record<string, string>>> = {
+  ERR_SSL_CA_MD_TOO_WEAK: 'a certificate is signed with SHA-1 or MD5. Have it signed with SHA-256',
+  ERR_SSL_EE_KEY_TOO_SMALL: 'the key is too short. Use RSA with 2048 bits or more, or an EC key',
+  ERR_SSL_CA_KEY_TOO_SMALL: 'the key of an authority in the chain is too short. Use RSA with 2048 bits or more, or an EC key',
+};
+
+/** OpenSSL refuses some stores that are well formed. Without this trial, that would first show when a connection needs them. */
+function tryContext(options: SecureContextOptions): void {
+  try {
+    // An empty list saves loading the authorities that Node.js knows.
+    createSecureContext({ ca: [], ...options });
+  } catch (error) {
+    const { code, reason, message } = error as Error & { code?: string; reason?: string };
+    throw new KeyStoreError(`OpenSSL refuses it: ${refusals[code ?? ''] ?? reason ?? message}`, { cause: error });
+  }
 }
 
 function clientCertificates(text: string): ClientCertificates {

@@ -197,3 +197,10 @@ describe('says what is wrong', () => {
     }
   });
 });
+
+test.each([
+  ['sha1.pem', 'a certificate is signed with SHA-1 or MD5. Have it signed with SHA-256'],
+  ['short-key.pem', 'the key is too short. Use RSA with 2048 bits or more, or an EC key'],
+])('refuses %s, which OpenSSL would refuse at the first connection', (name, reason) => {
+  expect(() => read({ 'ssl.keystore.location': name })).toThrow(`ssl.keystore.location=${name}: OpenSSL refuses it: ${reason}`);
+});

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeFiles } from '../src/node/node-files.js';
+import { callInTurn, type Done, withLookupThread } from '../src/node/thread-pool.js';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -66,4 +67,19 @@ test.each([
   file.close();
   await expect.poll(() => close.mock.calls.length).toBe(pooled);
   expect(closeSync).toHaveBeenCalledTimes(1 - pooled);
+});
+
+test('slow calls leave a thread for reads and writes while a name lookup has one', async () => {
+  let endLookup = (): void => {};
+  const lookup = withLookupThread(() => new Promise<void>((resolve) => (endLookup = resolve)));
+  const running: Done[] = [];
+  const calls = Array.from({ length: 3 }, () => callInTurn((_target, done) => running.push(done), 0));
+  await new Promise(setImmediate);
+  expect(running).toHaveLength(2);
+  endLookup();
+  await lookup;
+  await new Promise(setImmediate);
+  expect(running).toHaveLength(3);
+  for (const done of running) done(null);
+  await Promise.all(calls);
 });

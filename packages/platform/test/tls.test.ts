@@ -7,7 +7,9 @@ import {
   type Connection,
   type ListenerTls,
   type Network,
+  nodeClock,
   nodeFiles,
+  nodeLogger,
   nodeNetwork,
   nodeTimers,
   type Timers,
@@ -230,4 +232,37 @@ test('both sides decrypt into the same memory', async () => {
   // The first bytes may arrive before `start`, and then wait in a copy.
   expect(memories).toHaveLength(2 * ROUNDS);
   expect(new Set(memories.slice(1)).size).toBe(1);
+});
+
+describe('errors of accepting a connection', () => {
+  const weak: Tls = { ...trusting, ...identity('sha1.pem') };
+
+  test('a listener does not open with a certificate that OpenSSL refuses', async () => {
+    await expect(new World(weak).serve(async () => {})).rejects.toMatchObject({
+      code: 'ERR_TLS',
+      message: 'OpenSSL refuses the key or the certificates of this side: ca md too weak',
+    });
+  });
+
+  test('a listener keeps its certificate if OpenSSL refuses the new one', async () => {
+    const world = new World(server);
+    await world.serve(async () => {
+      world.tls = weak;
+      await expect(world.echo(trusting)).rejects.toMatchObject({ name: 'NetworkError' });
+      expect(await world.echo(trusting)).toBe('hello');
+    });
+  });
+
+  test.each([['TLS'], ['TCP']])('an error of the callback is logged, and closes only that connection of %s', async (kind) => {
+    const lines: string[] = [];
+    const network = nodeNetwork(nodeTimers(), { logger: nodeLogger(nodeClock(), { write: (text) => lines.push(text) }) });
+    const tls = kind === 'TLS' && { tls: new World(server).listenerTls };
+    const listener = await network.listen({ host: HOST, port: 0, ...tls }, () => {
+      throw new Error('a bug');
+    });
+    for (let round = 0; round < 2; round++)
+      await listenOn(await network.connect({ host: HOST, port: listener.port, ...(tls && { tls: trusting }) })).closed;
+    await listener.close();
+    expect(lines).toEqual(Array(2).fill(expect.stringMatching(/ERROR cannot accept a connection .*a bug\n +at /)));
+  });
 });

@@ -112,11 +112,11 @@ class ListenerStores {
 
   /** Reads the stores again if a file or setting has changed. Keeps the old ones if the new ones cannot be used. */
   async refresh(config: BrokerConfig): Promise<void> {
-    const sources = this.#sourcesOf(config);
-    if (isDeepStrictEqual(sources, this.#sources)) return;
-    this.#sources = sources;
     const { clock, compute, logger } = this.#platform;
     try {
+      const sources = this.#sourcesOf(config);
+      if (isDeepStrictEqual(sources, this.#sources)) return;
+      this.#sources = sources;
       const next = await compute.run(readTlsTask, { ...sources, nowMs: clock.now() });
       const allows = (name: string): boolean => this.#settingOf(config, name)?.toLowerCase() === 'true';
       checkSuccessor(this.#tls, next, { dnChanges: allows('ssl.allow.dn.changes'), sanChanges: allows('ssl.allow.san.changes') });

@@ -14,7 +14,15 @@ export async function serveHttp(
 ): Promise<HttpServer> {
   // Most programs never need it.
   const { createServer } = await import('node:http');
-  const server = createServer(listener);
+  const server = createServer((request, response) => {
+    try {
+      listener(request, response);
+    } catch (error) {
+      // One request must not end the process.
+      if (response.headersSent) response.destroy();
+      else response.writeHead(500, { 'content-type': 'text/plain; charset=utf-8' }).end(`${String(error)}\n`);
+    }
+  });
   server.on('connection', (socket) => socket.unref());
   await new Promise<void>((resolve, reject) => {
     // It stays, because a later error, such as too many open files, must not end the process.

@@ -6,25 +6,7 @@ import fs from 'node:fs';
 import { FileError } from '../file-error.js';
 import type { File } from '../files.js';
 import { fileFailure } from './failures.js';
-
-type Done = (error: NodeJS.ErrnoException | null, count?: number) => void;
-
-/** A sync or the removal of a large file can take seconds. If they took every thread of the pool, reads and writes would wait too. */
-let freeSlowThreads = Math.max(1, (Number(process.env['UV_THREADPOOL_SIZE']) || 4) - 1);
-const waitingCalls: (() => void)[] = [];
-
-/** Makes a slow call such as `fs.fsync` or `fs.unlink` as soon as it leaves a thread for other work. */
-export async function callInTurn<T>(call: (target: T, done: Done) => void, target: T): Promise<void> {
-  if (freeSlowThreads > 0) freeSlowThreads--;
-  else await new Promise<void>((resolve) => waitingCalls.push(resolve));
-  try {
-    await new Promise<void>((resolve, reject) => call(target, (error) => (error === null ? resolve() : reject(error))));
-  } finally {
-    const next = waitingCalls.shift();
-    if (next === undefined) freeSlowThreads++;
-    else next();
-  }
-}
+import { callInTurn, type Done } from './thread-pool.js';
 
 const SLOW_CLOSE_BYTES = 1_048_576;
 

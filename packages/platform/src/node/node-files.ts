@@ -3,8 +3,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { File, Files, FileStat, OpenMode } from '../files.js';
 import { fileFailure } from './failures.js';
-import { callInTurn, NodeFile } from './node-file.js';
+import { NodeFile } from './node-file.js';
 import { lockFile } from './node-locks.js';
+import { callInTurn } from './thread-pool.js';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC } = fs.constants;
 

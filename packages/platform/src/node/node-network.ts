@@ -6,6 +6,7 @@
 import net from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers';
+import type { Logger } from '../logger.js';
 import {
   NetworkError,
   WRITE_HIGH_WATER_BYTES,
@@ -18,6 +19,7 @@ import {
 import type { Timers } from '../timers.js';
 import { BusyPoll, type PollEnvironment } from './busy-poll.js';
 import { networkFailure } from './failures.js';
+import { sharedLookup } from './name-lookups.js';
 import { NodeConnection, type Wire } from './node-connection.js';
 import type { SecureAcceptor } from './node-tls.js';
 
@@ -36,6 +38,8 @@ const eventLoop: PollEnvironment = { now: () => performance.now(), soon: (run) =
 export interface NodeNetworkOptions {
   /** Whether to read into a reused buffer. Default: if the runtime supports it. */
   reuseBuffer?: boolean;
+  /** Gets the errors of accepting a connection, which close only that connection. */
+  logger?: Logger;
 }
 
 function socketOptions(wire: Omit<Wire, 'socket'>, isClient: boolean): net.SocketConstructorOpts {
@@ -75,25 +79,9 @@ function rewrap(accepted: net.Socket, reuseBuffer: boolean): Wire {
   return Object.assign(wire, { socket });
 }
 
-function listen(
-  reuseBuffer: boolean,
-  options: ListenOptions,
-  accept: (connection: Connection) => void,
-  secure: SecureAcceptor | null,
-): Promise<Listener> {
+function listen(options: ListenOptions, accept: (socket: net.Socket) => void, secure: SecureAcceptor | null): Promise<Listener> {
   return new Promise((resolve, reject) => {
-    const server = net.createServer({ pauseOnConnect: secure === null, highWaterMark: WRITE_HIGH_WATER_BYTES }, (accepted) => {
-      if (secure !== null) {
-        secure.handshake(accepted);
-        return;
-      }
-      const wire = rewrap(accepted, reuseBuffer);
-      if (wire.socket.remoteAddress === undefined) {
-        wire.socket.on('error', () => {}).destroy(); // the client disconnected before it was accepted
-        return;
-      }
-      accept(new NodeConnection(wire));
-    });
+    const server = net.createServer({ pauseOnConnect: secure === null, highWaterMark: WRITE_HIGH_WATER_BYTES }, accept);
     server.once('error', (error) => reject(networkFailure(error)));
     const { host, port, backlog } = options;
     // Without `exclusive`, the workers of node:cluster share one port, and clients would reach any of their brokers.
@@ -123,7 +111,7 @@ function connect(timers: Timers, reuseBuffer: boolean, options: ConnectOptions):
   const wire: Omit<Wire, 'socket'> = { reusesBuffer: reuseBuffer, deliver: notStarted };
   const socket = new net.Socket(socketOptions(wire, true));
   socket.pause();
-  socket.connect({ host, port });
+  socket.connect({ host, port, lookup: sharedLookup });
   return connected(timers, options, socket, 'connect', () => Object.assign(wire, { socket }));
 }
 
@@ -157,17 +145,32 @@ function connected(
 
 export function nodeNetwork(timers: Timers, options: NodeNetworkOptions = {}): Network {
   const reuseBuffer = options.reuseBuffer ?? isBareNode;
+  /** An error in a callback of a server would end the process, and with it all other connections. */
+  const guarded = (socket: net.Socket, step: () => void): void => {
+    try {
+      step();
+    } catch (error) {
+      options.logger?.error('cannot accept a connection', { address: socket.remoteAddress, error });
+      // Node.js crashes if a socket is destroyed while TLS reads from it.
+      socket.on('error', () => {});
+      setImmediate(() => socket.destroy());
+    }
+  };
   // TLS is loaded on first use, because most processes do without it.
   return {
     async listen(where, accept) {
-      if (where.tls === undefined) return listen(reuseBuffer, where, accept, null);
+      const acceptPlain = (accepted: net.Socket): void => {
+        const wire = rewrap(accepted, reuseBuffer);
+        // Without an address, the client disconnected before it was accepted.
+        if (wire.socket.remoteAddress === undefined) wire.socket.on('error', () => {}).destroy();
+        else guarded(wire.socket, () => accept(new NodeConnection(wire)));
+      };
+      if (where.tls === undefined) return listen(where, (socket) => guarded(socket, () => acceptPlain(socket)), null);
       const { SecureAcceptor, wireOf } = await import('./node-tls.js');
-      return listen(
-        reuseBuffer,
-        where,
-        accept,
-        new SecureAcceptor(where.tls, timers, (socket) => accept(new NodeConnection(wireOf(socket, reuseBuffer)))),
+      const secure = new SecureAcceptor(where.tls, timers, (socket) =>
+        guarded(socket, () => accept(new NodeConnection(wireOf(socket, reuseBuffer)))),
       );
+      return listen(where, (socket) => guarded(socket, () => secure.handshake(socket)), secure);
     },
     async connect(where) {
       if (where.tls === undefined) return connect(timers, reuseBuffer, where);

@@ -37,7 +37,7 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
     timers,
     random: nodeRandom(),
     files: nodeFiles(),
-    network: nodeNetwork(timers),
+    network: nodeNetwork(timers, { logger }),
     compute: nodeCompute(logger),
     logger,
     metrics: registry[shared] ?? metricsRegistry(clock),

@@ -12,8 +12,9 @@ import {
   type Server,
   type TLSSocket,
 } from 'node:tls';
-import { WRITE_HIGH_WATER_BYTES, type ListenerTls, type Tls } from '../network.js';
+import { NetworkError, TLS_FAILED, WRITE_HIGH_WATER_BYTES, type ListenerTls, type Tls } from '../network.js';
 import type { Timer, Timers } from '../timers.js';
+import { sharedLookup } from './name-lookups.js';
 import { plainAddress, type Wire } from './node-connection.js';
 import { tlsReason } from './tls-reasons.js';
 
@@ -30,10 +31,20 @@ const contexts = new WeakMap<Tls, SecureContext>();
 function contextOf(tls: Tls): SecureContext {
   let context = contexts.get(tls);
   if (context === undefined) {
-    context = createSecureContext(contextOptions(tls));
+    context = usable(() => createSecureContext(contextOptions(tls)));
     contexts.set(tls, context);
   }
   return context;
+}
+
+/** @throws NetworkError if OpenSSL refuses the key, a certificate or the cipher suites */
+function usable<T>(create: () => T): T {
+  try {
+    return create();
+  } catch (error) {
+    const reason = tlsReason(error as Error) ?? (error as Error).message;
+    throw new NetworkError(TLS_FAILED, `OpenSSL refuses the key or the certificates of this side: ${reason}`, error);
+  }
 }
 
 function contextOptions({ clientCertificates: _clients, verifiesHostName: _names, ca, ...own }: Tls): SecureContextOptions {
@@ -47,6 +58,7 @@ export function secureClient(host: string, port: number, tls: Tls): TLSSocket {
   const options: ConnectionOptions & { highWaterMark: number } = {
     host,
     port,
+    lookup: sharedLookup,
     // The name selects a certificate of the server. TLS does not allow addresses there.
     ...(net.isIP(host) === 0 && { servername: host }),
     secureContext: contextOf(tls),
@@ -91,13 +103,16 @@ export class SecureAcceptor {
   readonly #accept: (socket: TLSSocket) => void;
   /** Handshakes in progress by the address of the client, the oldest first. */
   readonly #pending = new Map<string, { readonly socket: net.Socket; readonly deadline: Timer }>();
-  #tls: Tls | null = null;
-  #server: Server | null = null;
+  #tls: Tls;
+  #server: Server;
 
+  /** @throws NetworkError if OpenSSL refuses the first key or certificate */
   constructor(options: ListenerTls, timers: Timers, accept: (socket: TLSSocket) => void) {
     this.#options = options;
     this.#timers = timers;
     this.#accept = accept;
+    this.#tls = options.current();
+    this.#server = usable(() => this.#createServer(this.#tls));
   }
 
   handshake(socket: net.Socket): void {
@@ -120,8 +135,10 @@ export class SecureAcceptor {
 
   #currentServer(): Server {
     const tls = this.#options.current();
-    if (this.#server === null || this.#tls !== tls) this.#server = this.#createServer(tls);
+    if (this.#tls === tls) return this.#server;
+    // If OpenSSL refuses the new stores, only this connection fails, and the next ones get the old server.
     this.#tls = tls;
+    this.#server = usable(() => this.#createServer(tls));
     return this.#server;
   }
 

@@ -1,0 +1,82 @@
+/**
+ * Looks up host names for connections. Node.js runs two lookups at a time for the whole process, and cannot cancel one. If every attempt to
+ * connect started its own, those of one name without a response would fill that queue and hold up all other names, also the application's.
+ */
+import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
+import type { LookupFunction } from 'node:net';
+import { performance } from 'node:perf_hooks';
+import { withLookupThread } from './thread-pool.js';
+
+export type Resolve = (host: string, options: LookupOptions) => Promise<LookupAddress[]>;
+
+/** A lookup that fails after this time has waited for a name server. Quicker failures cost nothing, so they are not remembered. */
+const SLOW_MS = 1000;
+/** Java remembers failures for the same time. */
+const FAILURE_MEMORY_MS = 10_000;
+const MAX_SILENT_NAMES = 1000;
+const MAX_NAME_LENGTH = 255;
+
+export class NameLookups {
+  readonly #resolve: Resolve;
+  readonly #nowMs: () => number;
+  readonly #running = new Map<string, Promise<LookupAddress[]>>();
+  /** Names whose last lookup failed slowly, the oldest first. */
+  readonly #silent = new Map<string, { readonly error: Error; readonly untilMs: number }>();
+  #lastRetry: Promise<unknown> = Promise.resolve();
+
+  constructor(resolve: Resolve, nowMs: () => number) {
+    this.#resolve = resolve;
+    this.#nowMs = nowMs;
+  }
+
+  addresses(host: string, { family = 0, hints = 0 }: LookupOptions = {}): Promise<LookupAddress[]> {
+    const key = `${family} ${hints} ${host}`;
+    const running = this.#running.get(key);
+    if (running !== undefined) return running;
+    const silent = this.#silent.get(key);
+    if (silent !== undefined && this.#nowMs() < silent.untilMs) return Promise.reject(silent.error);
+    const start = (): Promise<LookupAddress[]> => this.#lookUp(key, host, { family, hints });
+    // Silent names are tried one at a time, so that one of the two threads stays free for the others.
+    const lookup = (silent === undefined ? start() : this.#lastRetry.then(start)).finally(() => this.#running.delete(key));
+    if (silent !== undefined) this.#lastRetry = lookup.catch(() => {});
+    this.#running.set(key, lookup);
+    return lookup;
+  }
+
+  async #lookUp(key: string, host: string, options: LookupOptions): Promise<LookupAddress[]> {
+    const begunMs = this.#nowMs();
+    this.#silent.delete(key);
+    try {
+      return await this.#resolve(host, options);
+    } catch (error) {
+      const tookMs = this.#nowMs() - begunMs;
+      if (tookMs >= SLOW_MS && host.length <= MAX_NAME_LENGTH) this.#remember(key, error as Error, tookMs);
+      throw error;
+    }
+  }
+
+  #remember(key: string, error: Error, tookMs: number): void {
+    const [oldest] = this.#silent.keys();
+    if (this.#silent.size >= MAX_SILENT_NAMES) this.#silent.delete(oldest!);
+    this.#silent.set(key, { error, untilMs: this.#nowMs() + Math.min(tookMs, FAILURE_MEMORY_MS) });
+  }
+}
+
+const ofProcess = new NameLookups(
+  (host, options) =>
+    withLookupThread(
+      () =>
+        new Promise((resolve, reject) => {
+          dns.lookup(host, { ...options, all: true }, (error, addresses) => (error === null ? resolve(addresses) : reject(error)));
+        }),
+    ),
+  () => performance.now(),
+);
+
+/** The option `lookup` of sockets. */
+export const sharedLookup: LookupFunction = (host, options, done) => {
+  ofProcess.addresses(host, options).then(
+    (addresses) => (options.all === true ? done(null, [...addresses]) : done(null, addresses[0]!.address, addresses[0]!.family)),
+    (error: NodeJS.ErrnoException) => done(error, ''),
+  );
+};
