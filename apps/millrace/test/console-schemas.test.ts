@@ -59,12 +59,10 @@ describe('the console tools with a schema registry', () => {
       '{"id":"9007199254740993","total":1,"note":{"string":"a"},"raw":"\\u00ff"}\n{"id":2,"total":0.5,"note":"bare"}\n',
     ];
     const flags = ['--schema-registry', registry.url, '--value-schema', 'order.avsc'];
-    expect((await produce('avro', flags, lines[0]!)).complaints).toEqual([
-      'line 1: 9007199254740992 is beyond 2^53, where JSON loses digits: write the number in quotes',
-    ]);
+    expect((await produce('avro', flags, lines[0]!)).complaints).toEqual([]);
     expect(await produce('avro', flags, lines[1]!)).toEqual({ code: 0, printed: '', complaints: [] });
-    expect(await consume('avro', 2, '--schema-registry', registry.url)).toBe(
-      '{"id":9007199254740993,"total":1.0,"note":{"string":"a"},"raw":"ÿ"}\n{"id":2,"total":0.5,"note":{"string":"bare"},"raw":""}\n',
+    expect(await consume('avro', 3, '--schema-registry', registry.url)).toBe(
+      '{"id":9007199254740993,"total":1.5,"note":null,"raw":""}\n{"id":9007199254740993,"total":1.0,"note":{"string":"a"},"raw":"ÿ"}\n{"id":2,"total":0.5,"note":{"string":"bare"},"raw":""}\n',
     );
   });
 

@@ -4,6 +4,7 @@ import type { ToolIo } from '../src/io.js';
 export interface FakeIo extends ToolIo {
   /** Returns everything on standard output. */
   readonly printed: () => string;
+  readonly printedBytes: () => Buffer;
   readonly complaints: string[];
   /** Written text files, by path. */
   readonly written: Readonly<Record<string, string>>;
@@ -65,6 +66,7 @@ export function fakeIo({
       return () => void stops.delete(stop);
     },
     printed: () => Buffer.concat(pieces).toString(),
+    printedBytes: () => Buffer.concat(pieces),
     complaints,
     interrupt: () => stops.forEach((stop) => stop()),
     closeOutput: () => onClosed.forEach((run) => run()),

@@ -16,8 +16,10 @@ import {
   type CommonOptions,
 } from '../command.js';
 import type { ToolIo } from '../io.js';
+import { evidentSchemaType } from '../schema/schema-type.js';
 import { ToolError } from '../tool.js';
 import { readerSettings, type ReaderSettings } from './line-reader.js';
+import { plainSerializers } from './serializers.js';
 
 export interface ConsoleProducerOptions {
   /** The reader property `topic` wins over the flag. */
@@ -25,7 +27,11 @@ export interface ConsoleProducerOptions {
   /** Waits for each record before sending the next. */
   sync: boolean;
   reader: ReaderSettings;
-  /** Null: text. */
+  /** Each line is a record as `console-consumer --json` prints it. */
+  json: boolean;
+  keyFormat: string | undefined;
+  valueFormat: string | undefined;
+  /** Null: without a schema. */
   keySchema: SchemaFlags | null;
   valueSchema: SchemaFlags | null;
   registry: { urls: string; user: string | undefined };
@@ -48,7 +54,8 @@ export interface SchemaFlags {
   autoRegister: boolean;
 }
 
-const formats = ['avro', 'json', 'protobuf', 'string'];
+const plainFormats = ['string', ...Object.keys(plainSerializers)];
+const formats = ['avro', 'json', 'protobuf', ...plainFormats];
 
 interface Flags extends CommonOptions {
   schemaRegistry?: string;
@@ -100,6 +107,7 @@ export function producerCommand(io: ToolIo): Command {
     .addOption(new Option('--value-format <format>', 'the format of the values').choices(formats))
     .option('--key-schema <file>', 'the schema of the keys (default: the latest version of the subject)')
     .option('--value-schema <file>', 'the schema of the values (default: the latest version of the subject)')
+    .option('--json', 'read each line as a record in JSON, as console-consumer --json prints it')
     .option('--line-reader <class>', "the class that reads lines: Kafka's LineMessageReader or one of Confluent's")
     .addOption(
       repeated(
@@ -126,10 +134,16 @@ export function consoleProducerOptions(args: readonly string[], io: ToolIo): Con
     { flag: '--reader-property', value: flags.readerProperty },
   );
   const readerProperties = { ...propertiesFile(io, flags.readerConfig), ...looseKeyValues(readerFlags) };
+  const reader = readerSettings(readerProperties, io);
+  if (flags.json === true && (reader.parseKey || reader.parseHeaders || reader.nullMarker !== null))
+    throw new ToolError('--json reads keys, headers and null from the JSON: leave out parse.key, parse.headers and null.marker');
   return {
     topic: readerProperties['topic'] ?? flags.topic,
     sync: flags.sync === true,
-    reader: readerSettings(readerProperties, io),
+    reader,
+    json: flags.json === true,
+    keyFormat: flags.keyFormat,
+    valueFormat: flags.valueFormat,
     ...registryFlags(flags, readerProperties, schemaType, io),
     ...producerProperties(flags, io),
   };
@@ -165,10 +179,10 @@ function registryFlags(
     const text = file === undefined ? properties[`${part}.schema`] : io.readText(file);
     const id = properties[`${part}.schema.id`];
     const isAsked = text !== undefined || id !== undefined || (part === 'value' && (url !== undefined || ofReader !== null));
-    if (format === 'string' || (format === undefined && !isAsked)) return null;
-    const byName = file?.endsWith('.proto') ? 'protobuf' : undefined;
+    if (plainFormats.includes(format ?? '') || (format === undefined && !isAsked)) return null;
+    const evident = text === undefined ? undefined : (evidentSchemaType(file, text)?.toLowerCase() as SchemaFormat | undefined);
     return {
-      format: (format as SchemaFormat | undefined) ?? ofReader ?? byName ?? null,
+      format: (format as SchemaFormat | undefined) ?? ofReader ?? evident ?? null,
       text,
       id: id === undefined ? undefined : Number(id),
       references: properties[`${part}.refs`],

@@ -3,9 +3,12 @@ import { CONNECT_LIMIT_MS } from '../cluster.js';
 import type { ToolIo } from '../io.js';
 import { oneLine } from '../run-tool.js';
 import { ToolError, type Tool } from '../tool.js';
-import { consoleProducerOptions, producerCommand, type ConsoleProducerOptions, type SchemaFlags } from './console-producer-options.js';
-import { linesOf, parseLine, type LineRecord } from './line-reader.js';
+import { consoleProducerOptions, producerCommand, type ConsoleProducerOptions } from './console-producer-options.js';
+import { linesOf, type Line } from './input-lines.js';
+import { recordOfJsonLine, type PartEncoder } from './json-line.js';
+import { isBlankWithoutSeparator, parseBinaryLine, parseLine } from './line-reader.js';
 import type { ProducerPort, RecordToSend } from './ports.js';
+import { plainSerializers } from './serializers.js';
 
 /** Reading pauses while this many records are not acknowledged. */
 const MAX_UNACKNOWLEDGED = 10_000;
@@ -13,12 +16,12 @@ const MAX_UNACKNOWLEDGED = 10_000;
 export const consoleProducerTool: Tool = {
   async run(args, io) {
     const options = consoleProducerOptions(args, io);
-    const encode = await recordEncoder(options);
+    const encoders = { key: await partEncoder(options, 'key'), value: await partEncoder(options, 'value') };
     const { connectProducer, watchConnections } = await import('./connect-producer.js');
     const watch = watchConnections({ origin: options.addressOrigin, limitMs: CONNECT_LIMIT_MS, io });
     const producer = connectProducer(options.properties, watch.platform);
     try {
-      const code = await Promise.race([produceLines(options, producer, io, encode), watch.unreachable]);
+      const code = await Promise.race([produceLines(options, producer, io, encoders), watch.unreachable]);
       await producer.close();
       return code;
     } catch (error) {
@@ -32,21 +35,17 @@ export const consoleProducerTool: Tool = {
   commands: (io) => ({ '': producerCommand(io) }),
 };
 
-/** Turns a line into the record to send. */
-type Encode = (record: LineRecord) => RecordToSend | Promise<RecordToSend>;
+type Encoders = Readonly<Record<'key' | 'value', PartEncoder>>;
+
+const asText: PartEncoder = { kind: 'string', encode: (text) => text };
 
 /** Fetches or registers schemas now, so that a mistake ends the tool before the first line. */
-async function recordEncoder({ topic, keySchema, valueSchema, registry }: ConsoleProducerOptions): Promise<Encode> {
-  if (keySchema === null && valueSchema === null) return (record) => record;
+async function partEncoder(options: ConsoleProducerOptions, part: 'key' | 'value'): Promise<PartEncoder> {
+  const schema = options[`${part}Schema`];
+  const plain = plainSerializers[options[`${part}Format`] ?? 'string'];
+  if (schema === null) return plain === undefined ? asText : { kind: 'plain', encode: plain };
   const { registrySerializer } = await import('./registry-values.js');
-  const serializer = async (part: 'key' | 'value', schema: SchemaFlags | null): Promise<(text: string) => string | Promise<Uint8Array>> =>
-    schema === null ? (text) => text : registrySerializer(registry, topic, part, schema);
-  const [encodeKey, encodeValue] = [await serializer('key', keySchema), await serializer('value', valueSchema)];
-  return async ({ key, value, headers }) => ({
-    key: key === null ? null : await encodeKey(key),
-    value: value === null ? null : await encodeValue(value),
-    headers,
-  });
+  return { kind: 'schema', encode: await registrySerializer(options.registry, options.topic, part, schema) };
 }
 
 /**
@@ -57,7 +56,7 @@ export async function produceLines(
   options: ConsoleProducerOptions,
   producer: ProducerPort,
   io: ToolIo,
-  encode: Encode = (record) => record,
+  encoders: Encoders = { key: asText, value: asText },
 ): Promise<number> {
   const pending = new Set<Promise<void>>();
   let failures = 0;
@@ -80,11 +79,19 @@ export async function produceLines(
   const lines = linesOf(io.input);
   prompt();
   for (;;) {
-    const next = await unlessStopped(lines.next());
+    const next = await unlessStopped(lines.next()).catch((error: unknown) => {
+      wrongLine = error;
+      return null;
+    });
     // Ctrl-C leaves the cursor behind the prompt.
     if (next === null && io.isTerminal) io.out('');
     if (next === null || next.done) break;
-    const record = await encodeLine(next.value, ++number, options, encode).catch((error: unknown) => {
+    number++;
+    if (isSkipped(next.value, options, encoders)) {
+      prompt();
+      continue;
+    }
+    const record = await encodeLine(next.value, number, options, encoders).catch((error: unknown) => {
       wrongLine = error;
       return null;
     });
@@ -108,11 +115,27 @@ export async function produceLines(
   return failures === 0 ? 0 : 1;
 }
 
-async function encodeLine(line: string, number: number, { reader }: ConsoleProducerOptions, encode: Encode): Promise<RecordToSend> {
-  const record = parseLine(line, number, reader);
+/** A blank line is a record only where a value may be any text. */
+function isSkipped(line: Line, { json, reader }: ConsoleProducerOptions, { value }: Encoders): boolean {
+  if (typeof line !== 'string') return false;
+  if (json) return line.trim() === '';
+  if (reader.parseKey || reader.parseHeaders) return isBlankWithoutSeparator(line, reader);
+  return value.kind !== 'string' && value.encode !== plainSerializers['bytes'] && line.trim() === '' && line !== reader.nullMarker;
+}
+
+async function encodeLine(line: Line, number: number, { json, reader }: ConsoleProducerOptions, encoders: Encoders): Promise<RecordToSend> {
+  const record = json ? null : typeof line === 'string' ? parseLine(line, number, reader) : parseBinaryLine(line, number, reader);
+  const encoded = (part: Line | null, encoder: PartEncoder): Line | null | Promise<Line | null> =>
+    part === null || encoder.kind === 'string' ? part : encoder.encode(textOf(part));
   try {
-    return await encode(record);
+    if (record === null) return await recordOfJsonLine(textOf(line), encoders);
+    return { key: await encoded(record.key, encoders.key), value: await encoded(record.value, encoders.value), headers: record.headers };
   } catch (error) {
     throw new ToolError(`line ${number}: ${oneLine(error)}`);
   }
+}
+
+function textOf(line: Line): string {
+  if (typeof line !== 'string') throw new ToolError('a character is not valid UTF-8. Save the input as UTF-8.');
+  return line;
 }

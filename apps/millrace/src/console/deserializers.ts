@@ -1,12 +1,21 @@
 /** Kafka's deserializers by class name. They turn stored bytes into text in UTF-8. */
-import { doubleText } from '@millrace/config/double-text';
+import { doubleText, floatText } from '@millrace/config/double-text';
+import type { DecodedText } from '@millrace/serde/internal';
 import { ToolError } from '../tool.js';
 import type { ConsumedRecord } from './ports.js';
 
 export interface Deserializer {
   (bytes: Uint8Array, record: ConsumedRecord): Uint8Array | Promise<Uint8Array>;
   /** Whether the text is JSON. Default: it is not. */
-  readonly writesJson?: (bytes: Uint8Array, record: ConsumedRecord) => boolean;
+  readonly writesJson?: boolean;
+  /** The text together with its schema. Null if the bytes were written without one. */
+  readonly withSchema?: (bytes: Uint8Array, record: ConsumedRecord) => Promise<DecodedText> | null;
+}
+
+export interface Deserializers {
+  key: Deserializer;
+  value: Deserializer;
+  headers: Deserializer;
 }
 
 const utf8 = new TextEncoder();
@@ -52,7 +61,7 @@ export function deserializer(className: string | undefined, encoding: string = '
     if (bytes.length !== number.size) throw new ToolError(`Size of data received by ${name} is not ${number.size}`);
     return utf8.encode(number.text(new DataView(bytes.buffer, bytes.byteOffset, bytes.length)));
   };
-  return Object.assign(read, { writesJson: () => true });
+  return Object.assign(read, { writesJson: true });
 }
 
 function textOf(encoding: string): Deserializer {
@@ -84,13 +93,4 @@ function escaped(bytes: Uint8Array): string {
 
 function numberText(value: number): string {
   return Number.isFinite(value) ? doubleText(value) : String(value);
-}
-
-/** The shortest decimal that parses to the same float, as Java prints it. */
-export function floatText(value: number): string {
-  for (let digits = 1; digits <= 9; digits++) {
-    const short = Number(value.toPrecision(digits));
-    if (Math.fround(short) === value) return numberText(short);
-  }
-  return numberText(value);
 }

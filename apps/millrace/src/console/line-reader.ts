@@ -1,6 +1,8 @@
 /** Reads lines of input as records. With headers and keys a line is `headers<delimiter>key<separator>value`. */
 import type { ToolIo } from '../io.js';
 import { ToolError } from '../tool.js';
+import { lineOf, type Line } from './input-lines.js';
+import type { RecordToSend } from './ports.js';
 
 export interface ReaderSettings {
   parseKey: boolean;
@@ -124,25 +126,30 @@ function header(pair: string, number: number, settings: ReaderSettings): [string
   return [name, value === settings.nullMarker ? null : value];
 }
 
-/** Splits bytes into lines. `\n`, `\r` and `\r\n` end a line; the last line may lack its end. */
-export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  // A byte order mark belongs to the record.
-  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-  /** The parts of the current line. */
-  const open: string[] = [];
-  let endedByReturn = false;
-  for await (const chunk of input) {
-    let text = decoder.decode(chunk, { stream: true });
-    if (text === '') continue;
-    // The previous chunk ended between \r and \n.
-    if (endedByReturn && text.startsWith('\n')) text = text.slice(1);
-    endedByReturn = text.endsWith('\r');
-    const parts = text.split(/\r\n|\r|\n/);
-    for (const [index, part] of parts.entries()) {
-      open.push(part);
-      if (index < parts.length - 1) yield open.splice(0).join('');
-    }
-  }
-  const last = open.join('') + decoder.decode();
-  if (last !== '') yield last;
+/** For a line that is not UTF-8: its parts keep their bytes. */
+export function parseBinaryLine(line: Uint8Array, number: number, settings: ReaderSettings): RecordToSend {
+  const perByte = (text: string | Uint8Array): string => Buffer.from(text).toString('latin1');
+  const { key, value, headers } = parseLine(perByte(line), number, {
+    ...settings,
+    keySeparator: perByte(settings.keySeparator),
+    headersDelimiter: perByte(settings.headersDelimiter),
+    headersSeparator: perByte(settings.headersSeparator),
+    headersKeySeparator: perByte(settings.headersKeySeparator),
+    nullMarker: settings.nullMarker === null ? null : perByte(settings.nullMarker),
+  });
+  const part = (text: string | null): Line | null => (text === null ? null : lineOf(text));
+  const nameOf = (text: string): string => {
+    const name = lineOf(text);
+    if (typeof name !== 'string') throw new ToolError(`line ${number}: the name of a header is not valid UTF-8`);
+    return name;
+  };
+  return { key: part(key), value: part(value), headers: headers.map(([name, text]) => [nameOf(name), part(text)]) };
+}
+
+/** Whether the line is blank and lacks a separator that a record needs. */
+export function isBlankWithoutSeparator(line: string, settings: ReaderSettings): boolean {
+  if (settings.ignoreError || line.trim() !== '') return false;
+  return (
+    (settings.parseKey && !line.includes(settings.keySeparator)) || (settings.parseHeaders && !line.includes(settings.headersDelimiter))
+  );
 }

@@ -1,7 +1,8 @@
 /** How the console consumer prints a record. */
 import { ToolError } from '../tool.js';
-import { deserializer, plainFormats, type Deserializer } from './deserializers.js';
+import { deserializer, plainFormats, type Deserializer, type Deserializers } from './deserializers.js';
 import { internalFormatters } from './internal-formatters.js';
+import { jsonLine } from './json-line.js';
 import type { ConsumedRecord } from './ports.js';
 
 /** Returns the bytes to print. A promise only if a schema must be fetched. */
@@ -19,7 +20,6 @@ export interface FormatterOptions {
 }
 
 const utf8 = new TextEncoder();
-const decoder = new TextDecoder();
 const nothing = new Uint8Array(0);
 
 /** Confluent's formatters, and their deserializers. The schema of a value says whether it is Avro, JSON or Protobuf. */
@@ -39,13 +39,7 @@ export async function messageFormatter(options: FormatterOptions): Promise<Messa
       `--formatter ${className}: expected DefaultMessageFormatter, LoggingMessageFormatter, NoOpMessageFormatter, ${Object.keys(internalFormatters).join(', ')}, or Confluent's Avro-, JsonSchema- or ProtobufMessageFormatter`,
     );
   const deserializers = await deserializersOf(options, confluentClass.test(name));
-  return options.json ? jsonFormatter(deserializers) : textFormatter(options.properties, deserializers);
-}
-
-interface Deserializers {
-  key: Deserializer;
-  value: Deserializer;
-  headers: Deserializer;
+  return options.json ? (record) => jsonLine(record, deserializers) : textFormatter(options.properties, deserializers);
 }
 
 async function deserializersOf(options: FormatterOptions, isConfluent: boolean): Promise<Deserializers> {
@@ -111,27 +105,6 @@ function headersText(
     joined([utf8.encode(header.key), header.value === null ? nullLiteral : value(header.value, record)], utf8.encode(':'), nothing),
   );
   return joined(pairs, separator, nothing);
-}
-
-/** One line per record, for jq and for programs. */
-function jsonFormatter({ key, value, headers }: Deserializers): MessageFormatter {
-  const json = async (bytes: Uint8Array | null, deserialize: Deserializer, record: ConsumedRecord): Promise<string> => {
-    if (bytes === null) return 'null';
-    const text = decoder.decode(await deserialize(bytes, record));
-    // NaN and Infinity are no JSON.
-    return deserialize.writesJson?.(bytes, record) === true && !/^-?[NI]/.test(text) ? text : JSON.stringify(text);
-  };
-  return async (record) => {
-    const { topic, partition, offset, timestamp, timestampType } = record;
-    const deliveryCount = record.deliveryCount ?? undefined;
-    const place = JSON.stringify({ topic, partition, offset, timestamp, timestampType, deliveryCount }).slice(0, -1);
-    const pairs = await Promise.all(
-      record.headers.map(async (header) => `{"key":${JSON.stringify(header.key)},"value":${await json(header.value, headers, record)}}`),
-    );
-    return utf8.encode(
-      `${place},"headers":[${pairs.join(',')}],"key":${await json(record.key, key, record)},"value":${await json(record.value, value, record)}}\n`,
-    );
-  };
 }
 
 function joined(

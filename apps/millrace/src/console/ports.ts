@@ -1,5 +1,4 @@
 /** What the console tools need of a consumer and a producer. */
-import type { LineRecord } from './line-reader.js';
 
 export interface ConsumedRecord {
   topic: string;
@@ -39,9 +38,10 @@ export interface ShareConsumerPort extends Pick<ConsumerPort, 'poll' | 'wakeup' 
 }
 
 /** A record of the console producer. Text is sent as UTF-8. */
-export interface RecordToSend extends Omit<LineRecord, 'key' | 'value'> {
+export interface RecordToSend {
   key: string | Uint8Array | null;
   value: string | Uint8Array | null;
+  headers: readonly (readonly [name: string, value: string | Uint8Array | null])[];
 }
 
 export interface ProducerPort {

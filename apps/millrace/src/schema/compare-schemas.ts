@@ -1,7 +1,7 @@
 /** `millrace schema diff` and `types`: what needs schemas parsed. */
 import { checkCompatibility, typesOf } from '@millrace/schema';
 import { printJson, styled } from '../output.js';
-import { parseRegistered } from './parse-registered.js';
+import { parseRegistered } from '@millrace/serde/internal';
 import { argument, writeOut, type SchemaCall } from './schema-call.js';
 import { schemaText, versionNamed } from './subject-actions.js';
 

@@ -3,6 +3,7 @@ import { allSchemaTypes, type SchemaReference, type SchemaType } from '@millrace
 import type { SchemaRegistryClient, SchemaToRegister } from '@millrace/serde/registry';
 import type { ToolIo } from '../io.js';
 import { ToolError } from '../tool.js';
+import { evidentSchemaType } from './schema-type.js';
 
 export interface SchemaFlags {
   url?: string;
@@ -43,17 +44,16 @@ export function versionOf(text: string): number | 'latest' {
 
 /** Reads a schema from a file, with the references from the flags. */
 export function schemaOfFile({ flags, io }: SchemaCall, path: string): SchemaToRegister {
-  const schemaType = flags.type === undefined ? typeByName(path) : allSchemaTypes.find((type) => type === flags.type);
+  const schema = io.readText(path);
+  const schemaType = flags.type === undefined ? typeByName(path, schema) : allSchemaTypes.find((type) => type === flags.type);
   if (schemaType === undefined)
     throw new ToolError(`${path}: the file name does not show the type of the schema; give --type AVRO, JSON or PROTOBUF`);
   const references = (flags.reference ?? []).map(referenceOf);
-  return { schema: io.readText(path), schemaType, ...(references.length > 0 && { references }) };
+  return { schema, schemaType, ...(references.length > 0 && { references }) };
 }
 
-function typeByName(path: string): SchemaType | undefined {
-  if (path.endsWith('.avsc')) return 'AVRO';
-  if (path.endsWith('.proto')) return 'PROTOBUF';
-  return path.endsWith('.json') ? 'JSON' : undefined;
+function typeByName(path: string, schema: string): SchemaType | undefined {
+  return /\.(avsc|proto|json)$/i.test(path) ? (evidentSchemaType(path, schema) ?? 'JSON') : undefined;
 }
 
 function referenceOf(text: string): SchemaReference {

@@ -1,0 +1,67 @@
+/** The lines of standard input. It is a stream and may hold binary records, so it cannot be decoded as a whole like a file. */
+import { isUtf8 } from 'node:buffer';
+import { TextFileError } from '@millrace/text/decode-text';
+
+/** Bytes only if they are not UTF-8. */
+export type Line = string | Uint8Array;
+
+/** Far more than a broker accepts in a record. Without it, input without line ends would fill the memory. */
+const MAX_LINE_BYTES = 256 * 1024 * 1024;
+const INPUT = 'standard input';
+
+/** `\n`, `\r` and `\r\n` end a line; the last line may lack its end. */
+export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Line> {
+  /** The current line, with one character per byte. */
+  let open = '';
+  let number = 1;
+  let endedByReturn = false;
+  for await (const chunk of withoutMark(input, () => number)) {
+    let text = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString('latin1');
+    if (text === '') continue;
+    // The previous chunk ended between \r and \n.
+    if (endedByReturn && text.startsWith('\n')) text = text.slice(1);
+    endedByReturn = text.endsWith('\r');
+    const parts = text.split(/\r\n|\r|\n/);
+    for (const [index, part] of parts.entries()) {
+      open += part;
+      if (open.length > MAX_LINE_BYTES) throw new TextFileError(INPUT, number, `the line is longer than ${MAX_LINE_BYTES} bytes`);
+      if (index === parts.length - 1) break;
+      yield lineOf(open);
+      open = '';
+      number++;
+    }
+  }
+  if (open !== '') yield lineOf(open);
+}
+
+/** `bytes` has one character per byte. */
+export function lineOf(bytes: string): Line {
+  if (!/[\u0080-\u00FF]/.test(bytes)) return bytes;
+  const buffer = Buffer.from(bytes, 'latin1');
+  return isUtf8(buffer) ? buffer.toString() : buffer;
+}
+
+/** Drops a byte order mark. After one of UTF-16, it converts the input to UTF-8. */
+async function* withoutMark(input: AsyncIterable<Uint8Array>, line: () => number): AsyncGenerator<Uint8Array> {
+  let start: Buffer | null = Buffer.alloc(0);
+  let wide: InstanceType<typeof TextDecoder> | null = null;
+  const converted = (bytes: Uint8Array, stream: boolean): Uint8Array => {
+    try {
+      return wide === null ? bytes : Buffer.from(wide.decode(bytes, { stream }));
+    } catch {
+      throw new TextFileError(INPUT, line(), 'the input starts as UTF-16, but from here on it is not valid UTF-16');
+    }
+  };
+  for await (let chunk of input) {
+    if (start !== null) {
+      start = Buffer.concat([start, chunk]);
+      const hex = start.toString('hex', 0, 3);
+      if (['', 'ef', 'efbb', 'ff', 'fe'].includes(hex)) continue;
+      if (/^(fffe|feff)/.test(hex)) wide = new TextDecoder(hex.startsWith('fffe') ? 'utf-16le' : 'utf-16be', { fatal: true });
+      chunk = hex === 'efbbbf' ? start.subarray(3) : start;
+      start = null;
+    }
+    yield converted(chunk, true);
+  }
+  yield converted(start ?? Buffer.alloc(0), false);
+}
