@@ -29,7 +29,6 @@ const external = [
   'fs-native-extensions',
   '@millrace/connect-sqlite/driver',
   '@photostructure/sqlite',
-  'pino',
   'fastify',
   '@fastify/swagger',
   '@fastify/swagger-ui',

@@ -11,6 +11,7 @@ const meanings: Partial<Record<string, string>> = {
   ENOTEMPTY: 'the directory is not empty',
   EPERM: 'not permitted',
   EROFS: 'the file system is read-only',
+  MODULE_NOT_FOUND: 'locks need the package fs-native-extensions; install it',
 };
 
 /** A failed file operation: the operation, the path and the POSIX error code. */

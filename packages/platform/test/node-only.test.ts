@@ -147,6 +147,24 @@ test('the logger writes text lines and JSON lines', () => {
   expect(line).toMatchObject({ time: 1_700_000_000_123, level: 50, node: 1, msg: 'Failed', error: { message: 'why' } });
 });
 
+test('a line of JSON keeps long numbers, causes and cycles, and no field replaces its level', () => {
+  let text = '';
+  const logger = nodeLogger({ now: () => 5, monotonic: () => 0 }, { format: 'json', write: (line) => (text = line) });
+  const cycle: Record<string, unknown> = { list: [undefined, new Date(0)] };
+  cycle['self'] = cycle;
+  logger.info('a\nb', { id: 2n ** 63n - 1n, cycle, level: 'high', missing: undefined });
+  expect(text).toBe(
+    '{"level":30,"time":5,"id":9223372036854775807,"cycle":{"list":[null,"1970-01-01T00:00:00.000Z"],"self":"[Circular]"},"msg":"a\\nb"}\n',
+  );
+  logger.error('Failed', { error: Object.assign(new TypeError('outer', { cause: new Error('inner') }), { code: 'E' }) });
+  expect(JSON.parse(text).error).toEqual({
+    type: 'TypeError',
+    message: 'outer: inner',
+    stack: expect.stringMatching(/^TypeError: outer\n[^]*\ncaused by: Error: inner\n/),
+    code: 'E',
+  });
+});
+
 test('a name in a message cannot forge a line of the log or control a terminal', () => {
   let text = '';
   nodeLogger(nodeClock(), { write: (line) => (text += line) }).info('no user a\r\n[now] INFO b', { group: '\x1b[2J' });

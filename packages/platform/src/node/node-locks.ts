@@ -1,6 +1,6 @@
 /**
  * File locks that are compatible with Java's FileLock. The system allows one process to lock a file twice, so a table
- * refuses the second lock. The native module is loaded for the first lock only, because clients never need it.
+ * refuses the second lock. Clients never need the native module, so the packages that lock files depend on it, and the first lock loads it.
  */
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
