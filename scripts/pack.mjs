@@ -1,4 +1,4 @@
-/** `npm run pack -- <directory>`: builds all published packages and packs them into one directory, as a release does. */
+/** `npm run pack -- <directory>`: builds all published packages and packs them into one directory, from which they install without a registry. */
 import { resolve } from 'node:path';
 import { repositoryUrl } from './repository.mjs';
 import { pack } from './tarballs.mjs';
@@ -10,4 +10,4 @@ if (target === undefined) {
 }
 
 // npm runs scripts in the root, and the user may have given a path relative to another directory.
-pack(resolve(process.env['INIT_CWD'] ?? '.', target), repositoryUrl());
+await pack(resolve(process.env['INIT_CWD'] ?? '.', target), { repository: repositoryUrl(), isLinked: true });

@@ -73,7 +73,7 @@ async function publish({ isDryRun, hasProvenance }) {
   if (!isDryRun && hasProvenance && process.env['GITHUB_ACTIONS'] !== 'true')
     throw new Error('provenance requires the release workflow; push the tag, or pass --no-provenance');
 
-  const tarballs = pack(scratch, repository);
+  const tarballs = await pack(scratch, { repository, isLinked: false });
   await lint(tarballs);
   const flags = [isDryRun ? '--dry-run' : `--provenance=${hasProvenance}`, `--tag=${current.includes('-') ? 'next' : 'latest'}`];
   for (const { name, version: number, file } of tarballs) {

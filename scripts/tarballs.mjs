@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { lighten } from './light-packages.mjs';
 import { replaceLinks } from './markdown-links.mjs';
 import { root } from './prepare.mjs';
 
@@ -26,33 +27,59 @@ export function publishedPackages() {
   return [...ordered];
 }
 
-/** Builds all packages and packs them into `directory`. Returns `{ name, version, file }` of each, in the order of `publishedPackages`. */
-export function pack(directory, repository) {
+/**
+ * Builds all packages and packs them into `directory`. Returns `{ name, version, file }` of each, in the order of `publishedPackages`.
+ * With `isLinked`, an archive names the other archives as its dependencies, so that no registry is asked for our names.
+ */
+export async function pack(directory, { repository, isLinked }) {
   const packages = publishedPackages();
   mkdirSync(directory, { recursive: true });
   execFileSync('npm', ['run', '-s', 'build'], { cwd: root, stdio: 'inherit' });
+  const archives = packages.map(({ manifest: { name, version } }) => ({
+    name,
+    version,
+    file: join(directory, `${name.replace('@', '').replace('/', '-')}-${version}.tgz`),
+  }));
+  const light = withDependencies('@millrace/client', packages);
   const staged = mkdtempSync(join(tmpdir(), 'millrace-pack-'));
   try {
-    for (const one of packages) stage(one, join(staged, one.path), repository);
+    for (const one of packages)
+      await stage(one, join(staged, one.path), { repository, isLight: light.has(one.manifest.name), links: isLinked ? archives : [] });
     const paths = packages.map(({ path }) => `./${path}`);
     execFileSync('npm', ['pack', '--silent', '--pack-destination', directory, ...paths], { cwd: staged, stdio: 'inherit' });
   } finally {
     rmSync(staged, { recursive: true, force: true });
   }
-  return packages.map(({ manifest: { name, version } }) => ({
-    name,
-    version,
-    file: join(directory, `${name.replace('@', '').replace('/', '-')}-${version}.tgz`),
-  }));
+  return archives;
 }
 
-function stage({ path, manifest }, target, repository) {
+function withDependencies(name, packages) {
+  const names = new Set([name]);
+  // In this order, each package comes after all that depend on it.
+  for (const { manifest } of packages.toReversed())
+    if (names.has(manifest.name)) for (const needed of Object.keys(manifest.dependencies ?? {})) names.add(needed);
+  return names;
+}
+
+/** The paths are absolute, because pnpm resolves a relative one from the user's project. */
+function linkArchives({ dependencies = {} }, archives) {
+  const own = archives.filter(({ name }) => name in dependencies);
+  if (own.length === 0) return {};
+  return {
+    dependencies: { ...dependencies, ...Object.fromEntries(own.map(({ name, file }) => [name, `file:${file}`])) },
+    // With this, npm also takes archives that were moved, if they are installed together.
+    acceptDependencies: Object.fromEntries(own.map(({ name, version }) => [name, version])),
+  };
+}
+
+async function stage({ path, manifest }, target, { repository, isLight, links }) {
   const source = join(root, path);
   const filter = (file) => file !== join(source, 'node_modules') && file !== join(source, 'test') && !file.endsWith('.tsbuildinfo');
   cpSync(source, target, { recursive: true, filter });
   cpSync(join(root, 'LICENSE'), join(target, 'LICENSE'));
-  const published = { ...publishedManifest(manifest, path, repository), ...addCommonJs(manifest, target) };
-  writeFileSync(join(target, 'package.json'), `${JSON.stringify(published, null, 2)}\n`);
+  const whole = { ...publishedManifest(manifest, path, repository), ...addCommonJs(manifest, target) };
+  const published = isLight ? await lighten(whole, target) : whole;
+  writeFileSync(join(target, 'package.json'), `${JSON.stringify({ ...published, ...linkArchives(published, links) }, null, 2)}\n`);
   if (repository === null) return;
   const readme = replaceLinks(`${path}/README.md`, readFileSync(join(source, 'README.md'), 'utf8'), (link) =>
     link.isImage

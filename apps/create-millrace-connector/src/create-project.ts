@@ -44,9 +44,10 @@ function packageOf(name: string): object {
   };
 }
 
-/** In a clone, the project links to the package there, whose version may not be in the registry. */
+/** Only a copy of this program from a registry may name a version. Any other links to the package that it came with. */
 function connectVersion(): string {
   const path = createRequire(import.meta.url).resolve('@millrace/connect/package.json');
-  const installed = JSON.parse(readFileSync(path, 'utf8')) as { readonly version: string };
-  return path.split(sep).includes('node_modules') ? `^${installed.version}` : `file:${dirname(path)}`;
+  const own = JSON.parse(readFileSync(join(import.meta.dirname, '../package.json'), 'utf8')) as { dependencies: Record<string, string> };
+  const wanted = own.dependencies['@millrace/connect']!;
+  return path.split(sep).includes('node_modules') && !wanted.startsWith('file:') ? `^${wanted}` : `file:${dirname(path)}`;
 }
