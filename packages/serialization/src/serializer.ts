@@ -22,6 +22,8 @@ export interface Serializer<T> {
    */
   serialize(topic: string, value: T, headers?: HeadersToWrite): Uint8Array | Promise<Uint8Array>;
   serialize(topic: string, value: T | null, headers?: HeadersToWrite): Uint8Array | null | Promise<Uint8Array | null>;
+  /** For bytes that are kept without headers, such as those in a state store: what `serialize` would put into headers is in the bytes. */
+  serializeWithoutHeaders?(topic: string, value: T | null): Uint8Array | null | Promise<Uint8Array | null>;
   /** Loads the schema for a topic in advance, for callers that cannot wait for a promise later. @throws SerdeError */
   prepare?(topic: string): Promise<void>;
 }

@@ -26,7 +26,7 @@ export function long(): Serde<number> {
 export function timeWindowed<K>(key: Serde<K>, sizeMs: number): Serde<Windowed<K>> {
   return windowed(
     key,
-    (topic, { key: inner, window }) => concat(now(key.serializer.serialize(topic, inner)), longs(window.start)),
+    (topic, { key: inner, window }) => concat(writeNow(key, topic, inner), longs(window.start)),
     (topic, bytes) => {
       const start = Number(viewOf(bytes).getBigInt64(bytes.length - 8));
       return { key: now(key.deserializer.deserialize(topic, bytes.subarray(0, -8))), window: { start, end: start + sizeMs } };
@@ -38,7 +38,7 @@ export function timeWindowed<K>(key: Serde<K>, sizeMs: number): Serde<Windowed<K
 export function sessionWindowed<K>(key: Serde<K>): Serde<Windowed<K>> {
   return windowed(
     key,
-    (topic, { key: inner, window }) => concat(now(key.serializer.serialize(topic, inner)), longs(window.end, window.start)),
+    (topic, { key: inner, window }) => concat(writeNow(key, topic, inner), longs(window.end, window.start)),
     (topic, bytes) => {
       const view = viewOf(bytes);
       const window: Window = { start: Number(view.getBigInt64(bytes.length - 8)), end: Number(view.getBigInt64(bytes.length - 16)) };
@@ -63,10 +63,12 @@ const innerSerdes = new WeakMap<object, Serde<unknown>>();
 export interface SerdeUse {
   readonly serde: Serde<unknown>;
   readonly topic: string;
+  /** No schema is registered for it. */
+  readonly isOnlyRead?: boolean;
 }
 
-/** Without a topic, it gets that of the outer serde. */
-type Wrapped = Pick<SerdeUse, 'serde'> & Partial<SerdeUse>;
+/** Without `topicOf`, it gets the topic of the outer serde. */
+type Wrapped = Omit<SerdeUse, 'topic'> & { readonly topicOf?: (outerTopic: string) => string };
 const wrapped = new WeakMap<object, readonly Wrapped[]>();
 
 /** Notes that `outer` needs the results of other serdes at once, and returns it. */
@@ -77,7 +79,10 @@ export function wrapping<T>(outer: Serde<T>, ...inner: Wrapped[]): Serde<T> {
 
 /** The serdes inside of this one, at any depth. */
 export function innerUses(outer: Serde<unknown>, outerTopic: string): SerdeUse[] {
-  return (wrapped.get(outer) ?? []).flatMap(({ serde, topic = outerTopic }) => [{ serde, topic }, ...innerUses(serde, topic)]);
+  return (wrapped.get(outer) ?? []).flatMap(({ serde, topicOf, isOnlyRead = false }) => {
+    const topic = topicOf?.(outerTopic) ?? outerTopic;
+    return [{ serde, topic }, ...innerUses(serde, topic)].map((use) => (isOnlyRead ? { ...use, isOnlyRead } : use));
+  });
 }
 
 /** All windows of a key go to the same partition. Undefined for keys without a window. */
@@ -85,7 +90,7 @@ export function windowedPartitioner(key: Serde<unknown> | undefined): StreamPart
   const inner = key === undefined ? undefined : innerSerdes.get(key);
   if (inner === undefined) return undefined;
   return (topic, windowedKey, _value, partitionCount) => {
-    const bytes = now(inner.serializer.serialize(topic, (windowedKey as Windowed<unknown>).key));
+    const bytes = writeNow(inner, topic, (windowedKey as Windowed<unknown>).key);
     return partitionForKey(bytes, partitionCount);
   };
 }
@@ -147,6 +152,17 @@ export function now<T>(result: T | Promise<T>): T {
     );
   }
   return result;
+}
+
+/** The bytes of a value inside a store or inside other bytes, where it has no headers and cannot wait. */
+export function writeNow<T>(serde: Serde<T>, topic: string, value: T): Uint8Array;
+export function writeNow<T>(serde: Serde<T>, topic: string, value: T | null): Uint8Array | null;
+export function writeNow<T>({ serializer }: Serde<T>, topic: string, value: T | null): Uint8Array | null {
+  return now(
+    serializer.serializeWithoutHeaders === undefined
+      ? serializer.serialize(topic, value)
+      : serializer.serializeWithoutHeaders(topic, value),
+  );
 }
 
 /** Big-endian, as in Java. */

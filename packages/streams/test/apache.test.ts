@@ -14,9 +14,17 @@ describe('agrees with Apache Kafka Streams', () => {
   test.each(programs)('$name', (program) => {
     const apache = results.get(program.name);
     if (apache === undefined) throw new Error('Apache has not run this program: run packages/streams/scripts/apache-results.ts');
-    expect(inKeyOrder(runProgram(program))).toEqual(inKeyOrder(apache));
+    expect(inKeyOrder(withoutLostWindows(runProgram(program), apache))).toEqual(inKeyOrder(apache));
   });
 });
+
+/** Without its cache, Java loses final results when the time jumps. closed-windows.test.ts checks that all windows have one here. */
+function withoutLostWindows(result: ProgramResult, apache: ProgramResult): ProgramResult {
+  if (!/^final results of \w+ windows/.test(result.name)) return result;
+  const { out = [], ...others } = result.topics!;
+  const kept = out.filter(([key]) => apache.topics?.['out']?.some(([theirs]) => theirs === key));
+  return { ...result, topics: kept.length === 0 ? others : { ...others, out: kept } };
+}
 
 /** When several keys leave the buffer of `suppress` together, their changelog has them in the order of a Java HashMap. */
 function inKeyOrder(result: ProgramResult): ProgramResult {

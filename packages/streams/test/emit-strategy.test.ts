@@ -57,18 +57,18 @@ const twoKeys: Input = [
 const GAP = 300_000;
 
 test.each<[string, (groups: Groups) => Results, Input, string[]]>([
-  // Java's store has lost the windows from 10 to 20 when the last record comes.
+  // Without its cache, Java loses the windows from 10 to 20 here, and those from 5 to 15 in the next case.
   [
     'hopping windows',
     (groups) => inWindows(groups, hopping),
     twoKeys,
-    ['A 0-10 0+1+2 @5', 'A 5-15 0+2+3 @10', 'B 5-15 0+4+5 @11', 'B 15-25 0+6 @15'],
+    ['A 0-10 0+1+2 @5', 'A 5-15 0+2+3 @10', 'B 5-15 0+4+5 @11', 'A 10-20 0+3 @10', 'B 10-20 0+5+6 @15', 'B 15-25 0+6 @15'],
   ],
   [
     'hopping windows with grace',
     (groups) => inWindows(groups, hopping.withGrace(5)),
     twoKeys,
-    ['A 0-10 0+1+2 @5', 'B 0-10 0+4 @6', 'A 10-20 0+3 @10', 'B 10-20 0+5+6 @15'],
+    ['A 0-10 0+1+2 @5', 'B 0-10 0+4 @6', 'A 5-15 0+2+3 @10', 'B 5-15 0+4+5 @11', 'A 10-20 0+3 @10', 'B 10-20 0+5+6 @15'],
   ],
   [
     'sliding windows',

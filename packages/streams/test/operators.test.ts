@@ -189,3 +189,43 @@ test('a join by foreign key finds rows that are not where Kafka puts them', () =
     ['orders', 'o1', null],
   ]);
 });
+
+test.each([null, undefined])('a left join with a global table keeps a record whose selector returns %s', (coupon) => {
+  const builder = new StreamsBuilder();
+  const coupons = builder.globalTable('coupons');
+  builder
+    .stream('orders')
+    .leftJoin(
+      coupons,
+      () => coupon,
+      (order, found) => [order, found],
+    )
+    .to('out');
+  expect(run(builder.build(), [['orders', 'o1', 5]])).toEqual([['o1', [5, null]]]);
+});
+
+test('an inner join by foreign key writes nothing for rows that never had a partner', () => {
+  const builder = new StreamsBuilder();
+  builder
+    .table<string, { customer?: string }>('orders')
+    .join(
+      builder.table('customers'),
+      (order) => order.customer,
+      (order) => order,
+    )
+    .toStream()
+    .to('out');
+  const orders = [{}, { customer: 'nobody' }, { customer: 'nobody', n: 2 }].map((order) => ['orders', 'o1', order] as const);
+  expect(run(builder.build(), orders)).toEqual([]);
+});
+
+test('filters take truthy and falsy results', () => {
+  const builder = new StreamsBuilder();
+  builder
+    .stream<string, Record<string, boolean>>('in')
+    .filter((_key, { email }) => email)
+    .filterNot((_key, { deleted }) => deleted)
+    .to('out');
+  const input = [{ email: 'a' }, { email: '' }, { email: 'b', deleted: 1 }].map((user) => ['in', 'u', user] as const);
+  expect(run(builder.build(), input)).toEqual([['u', { email: 'a' }]]);
+});

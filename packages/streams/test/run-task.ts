@@ -4,6 +4,7 @@ import { RecordCache } from '../src/state/record-cache.js';
 import { StreamTask, type OutputRecord, type TaskOptions } from '../src/task/stream-task.js';
 
 export interface RunningTask {
+  readonly task: StreamTask;
   /** Writes a record and processes it. The offsets of all topics together begin at 0. */
   pipe(topic: string, key: string, value: unknown, timestamp: number): void;
   /** The values that were written to a topic as JSON, with their times. */
@@ -37,6 +38,7 @@ export function runTask(topology: Topology, options: Partial<TaskOptions> = {}, 
   task.start();
   let next = 0;
   return {
+    task,
     pipe: (topic, key, value, timestamp) => {
       const raw = { key: Buffer.from(key), value: Buffer.from(JSON.stringify(value)) };
       task.queues.add({ topic, partition: 0, offset: next++, key, value, timestamp, headers: [], raw });

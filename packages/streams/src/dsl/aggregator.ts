@@ -11,9 +11,9 @@ import {
 import type { Change, TableOperator } from '../operators/table.js';
 import type { ProcessorSupplier } from '../processor.js';
 import { long, sessionWindowed, timeWindowed } from '../serdes.js';
-import { sessionStore } from '../state/session-store.js';
+import { sessionTableStore } from '../state/session-store.js';
 import type { StoreBuilder } from '../state/state-store.js';
-import { timestampedWindowStore } from '../state/window-store.js';
+import { windowTableStore } from '../state/window-store.js';
 import { milliseconds, type SessionWindows, SlidingWindows, type FixedWindows, type Windowed } from '../windows.js';
 import { defined } from './k-grouped-table.js';
 import { addProcessor, type Flow } from './k-stream.js';
@@ -108,11 +108,12 @@ export function timeWindowParts<K, V, VOut>(
     // As in Java, the store for final results keeps windows for one millisecond more, and has no cache for sliding windows.
     const retentionMs = retentionOf(store.name, options, neededMs) + (isFinal ? 1 : 0);
     const caching = isFinal && isSliding ? false : store.caching;
+    const operator = isSliding
+      ? new SlidingWindowAggregate(store.name, windows, aggregation, emitStrategy)
+      : new TimeWindowAggregate(store.name, windows, aggregation, emitStrategy);
     return {
-      operator: isSliding
-        ? new SlidingWindowAggregate(store.name, windows, aggregation, emitStrategy)
-        : new TimeWindowAggregate(store.name, windows, aggregation, emitStrategy),
-      store: { ...timestampedWindowStore({ ...store, caching, windowSizeMs, retentionMs }), isFinal },
+      operator,
+      store: { ...windowTableStore({ ...store, caching, windowSizeMs, retentionMs }, operator.readers), isFinal },
       key: timeWindowed(store.key, windowSizeMs),
       graceMs,
     };
@@ -129,9 +130,10 @@ export function sessionParts<K, V, VOut>(
   return (store, aggregation, options) => {
     const retentionMs = retentionOf(store.name, options, gapMs + graceMs);
     const caching = isFinal ? false : store.caching;
+    const operator = new SessionAggregate(store.name, windows, aggregation, merger, emitStrategy);
     return {
-      operator: new SessionAggregate(store.name, windows, aggregation, merger, emitStrategy),
-      store: { ...sessionStore({ ...store, caching, retentionMs }), isFinal },
+      operator,
+      store: { ...sessionTableStore({ ...store, caching, retentionMs }, operator.readers), isFinal },
       key: sessionWindowed(store.key),
       graceMs: gapMs + graceMs,
     };

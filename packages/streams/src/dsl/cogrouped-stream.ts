@@ -27,8 +27,8 @@ class CogroupedTable<K, V> implements TableOperator<K, V> {
     return true;
   }
 
-  view(): TableView<K, V> {
-    return this.#parts[0]!.view();
+  view(readsClosed?: boolean): TableView<K, V> {
+    return this.#parts[0]!.view(readsClosed);
   }
 }
 

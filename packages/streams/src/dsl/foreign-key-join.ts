@@ -51,16 +51,21 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
   const value = table.flow.value ?? (defaultSerdes.value as Serde<V>);
   const foreignKey = other.flow.key ?? (defaultSerdes.key as Serde<KForeign>);
   const foreignValue = other.flow.value ?? (defaultSerdes.value as Serde<VForeign>);
-  const subscription = wrapping(
-    subscriptionSerde(key, subscriptionTopic),
-    { serde: key, topic: `${subscriptionTopic}-pk` },
-    { serde: foreignKey, topic: `${subscriptionTopic}-fk` },
-    { serde: value, topic: `${subscriptionTopic}-vh` },
-  );
   const send = nameOf('KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-', '-subscription-registration-processor');
   const subscriptionSink = nameOf('KTABLE-SINK-', '-subscription-registration-sink');
   const subscriptionSource = nameOf('KTABLE-SOURCE-', '-subscription-registration-source');
   const store = nameOf('KTABLE-FK-JOIN-SUBSCRIPTION-STATE-STORE-', '-subscription-store');
+  // The serde is called for the topic and for the changelog of the store. Both names begin with the ID of the application.
+  const named = (suffix: string) => (topic: string) => {
+    const own = topic.endsWith(subscriptionTopic) ? subscriptionTopic : `${store}-changelog`;
+    return `${topic.slice(0, -own.length)}${subscriptionTopic}${suffix}`;
+  };
+  const subscription = wrapping(
+    subscriptionSerde(key, named('-pk')),
+    { serde: key, topicOf: named('-pk') },
+    { serde: foreignKey, topicOf: named('-fk') },
+    { serde: value, topicOf: named('-vh') },
+  );
   const received = nameOf('KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-', '-subscription-receive');
   const responded = nameOf('KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-', '-subscription-join-foreign');
   const published = nameOf('KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-', '-foreign-join-subscription');

@@ -1,6 +1,6 @@
 /** A table that is grouped by a new key. Aggregations also take back the values that a group has lost. */
 import { TableAggregate, type Change } from '../operators/table.js';
-import { defaultSerdes, long, now, serdeOf, wrapping } from '../serdes.js';
+import { defaultSerdes, long, now, serdeOf, wrapping, writeNow } from '../serdes.js';
 import { addProcessor, type Flow } from './k-stream.js';
 import { KTable } from './k-table.js';
 import { tableStore, tableStoreOptions, type Materialized } from './options.js';
@@ -98,7 +98,7 @@ export function defined<Options extends object>(options: Options): Options {
 function changeSerde<V>(inner: Serde<V>): Serde<Change<V>> {
   return serdeOf<Change<V>>(
     (topic, { newValue, oldValue }) => {
-      const write = (value: V | null): Uint8Array => now(inner.serializer.serialize(topic, value)) ?? new Uint8Array();
+      const write = (value: V | null): Uint8Array => writeNow(inner, topic, value) ?? new Uint8Array();
       const parts = [write(newValue), write(oldValue)] as const;
       const flag = Uint8Array.of(newValue === null ? 0 : oldValue === null ? 1 : 2);
       return Buffer.concat(flag[0] === 2 ? [varint(parts[0].length), ...parts, flag] : [...parts, flag]);

@@ -318,7 +318,7 @@ export class KStream<K, V> {
   #filter(predicate: (key: K, value: V) => boolean, kept: boolean, name: string | undefined): KStream<K, V> {
     return this.#same(this.flow.graph.nameOr(name, 'KSTREAM-FILTER-'), (context) => ({
       process: (record) => {
-        if (predicate(record.key, record.value) === kept) context.forward(record);
+        if (Boolean(predicate(record.key, record.value)) === kept) context.forward(record);
       },
     }));
   }
@@ -449,7 +449,7 @@ export class KStream<K, V> {
       ? keyValueStore({
           name: `${store === undefined ? `KSTREAM-OUTERSHARED-${thisGenerated.slice(-10)}` : `${store}${shared}`}-store`,
           key: wrapping(unjoinedKey(keySerde), { serde: keySerde }),
-          value: wrapping(unjoinedValues(leftSerde, rightSerde), { serde: leftSerde }, { serde: rightSerde }),
+          value: unjoinedValues(leftSerde, isOuter.right ? rightSerde : null),
           logging,
           logConfig,
         })

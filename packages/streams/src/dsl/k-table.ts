@@ -90,7 +90,7 @@ export class KTable<K, V> {
   }
 
   /** Holds back changes, until their window closes or for some time. */
-  suppress(suppressed: Suppressed): KTable<K, V> {
+  suppress(suppressed: Suppressed<K>): KTable<K, V> {
     if (this.historyMs !== null)
       throw new TopologyError(
         'suppress() is only supported for non-versioned KTables (note that version semantics might be inherited from upstream)',

@@ -2,6 +2,7 @@
 import type { Processor, ProcessorContext, ProcessorSupplier, StreamRecord } from '../processor.js';
 import type { ValueAndTimestamp } from '../state/key-value-store.js';
 import type { SessionStore } from '../state/session-store.js';
+import type { WindowReaders } from '../state/time-segments.js';
 import type { WindowStore } from '../state/window-store.js';
 import type { TaskContext } from '../task/stream-task.js';
 import type { SessionWindows, SlidingWindows, TimeWindows, UnlimitedWindows, Window, Windowed } from '../windows.js';
@@ -30,7 +31,7 @@ abstract class AggregateOperator<K, VIn, KOut, V> implements TableOperator<KOut,
     return true;
   }
 
-  abstract view(): TableView<KOut, V>;
+  abstract view(readsClosed?: boolean): TableView<KOut, V>;
   protected abstract open(context: TaskContext<KOut, Change<V>>): Processor<K, VIn>;
 }
 
@@ -76,26 +77,22 @@ function windowChange<K, V>(
   return { key: { key: record.key, window }, value: { newValue, oldValue, isLatest: true }, timestamp, headers: record.headers };
 }
 
-/** What a processor of windows with final results calls for each record: `before` the record changes the store, and `after` that. */
-interface Closing {
-  before(record: StreamRecord): void;
-  after(record: StreamRecord, closeMs: number): void;
-}
+/** A processor with final results calls it for each record, before the record changes the store. All before `closeMs` is closed. */
+type Closing = (record: StreamRecord, closeMs: number) => void;
 
 interface ClosingOptions<K, V> {
   readonly store: string;
   /** A window closes this long after the time by which `fetch` finds it. */
   readonly lengthMs: number;
-  /** `isLate`: some windows may have closed a while ago, and are too old for others by now. */
-  readonly fetch: (from: number, to: number, isLate: boolean) => readonly (readonly [Windowed<K>, ValueAndTimestamp<V>])[];
+  readonly fetch: (from: number, to: number) => readonly (readonly [Windowed<K>, ValueAndTimestamp<V>])[];
   /** Whether the store deletes a window of this time when it gets the latest one. */
   readonly drops: (time: number, latestTime: number) => boolean;
 }
 
 /**
  * Passes on the results of all windows that have closed since the last search. A search takes long, so there is one each `emitIntervalMs`,
- * and one before the store deletes closed windows: old records can come much faster than the clock goes. How far this is, is committed with
- * the offsets, so that another instance does not repeat results.
+ * and one before the store deletes closed windows: the time of the records can jump. How far this is, is committed with the offsets, so that
+ * another instance does not repeat results.
  */
 function finalResults<K, V>(
   context: TaskContext<Windowed<K>, Change<V>>,
@@ -104,39 +101,30 @@ function finalResults<K, V>(
   const { closedMs } = context;
   let nextEmitMs = 0;
   let latestMs = -1;
-  // The previous instance may have stopped before its next search.
-  let isLate = closedMs.has(store);
-  const emit = ({ headers }: StreamRecord, closeMs: number): void => {
-    const lastMs = closedMs.get(store);
-    if (closeMs >= lengthMs && closeMs > (lastMs ?? -1)) {
-      const results = fetch(lastMs === undefined ? 0 : lastMs - lengthMs + 1, closeMs - lengthMs, isLate);
-      for (const [key, { value, timestamp }] of results)
-        context.forward({ key, value: { newValue: value, oldValue: null, isLatest: true }, timestamp, headers });
-      closedMs.set(store, closeMs);
-    }
-    isLate = false;
+  const firstUnsent = (): number => Math.max(0, (closedMs.get(store) ?? -1) - lengthMs + 1);
+  const isDue = (): boolean => latestMs - lengthMs >= firstUnsent();
+  const emit = (): void => {
+    if (!isDue()) return;
+    const { headers } = context.recordContext;
+    nextEmitMs = context.systemTimeMs + context.emitIntervalMs;
+    for (const [key, { value, timestamp }] of fetch(firstUnsent(), latestMs - lengthMs))
+      context.forward({ key, value: { newValue: value, oldValue: null, isLatest: true }, timestamp, headers });
+    closedMs.set(store, latestMs);
   };
-  return {
-    before: (record) => {
-      const lastMs = closedMs.get(store) ?? -1;
-      if (isLate && latestMs > lastMs && drops(Math.max(0, lastMs - lengthMs + 1), record.timestamp)) emit(record, latestMs);
-    },
-    after: (record, closeMs) => {
-      latestMs = closeMs;
-      if (context.systemTimeMs < nextEmitMs) {
-        isLate = true;
-        return;
-      }
-      nextEmitMs = context.systemTimeMs + context.emitIntervalMs;
-      emit(record, closeMs);
-    },
+  return ({ timestamp }, closeMs) => {
+    latestMs = closeMs;
+    if (!isDue()) return;
+    // A sliding window can begin one millisecond after its record.
+    if (context.systemTimeMs >= nextEmitMs || drops(firstUnsent(), timestamp + 1)) emit();
+    else context.defer(emit);
   };
 }
 
-const nothingCloses: Closing = { before: () => {}, after: () => {} };
+const nothingCloses: Closing = () => {};
 
 /** What tumbling, hopping and sliding windows have in common. */
 abstract class WindowAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windowed<K>, V> {
+  readonly readers: WindowReaders = { readsClosed: false };
   readonly #emitStrategy: EmitStrategy;
 
   constructor(store: string, emitStrategy: EmitStrategy) {
@@ -144,12 +132,13 @@ abstract class WindowAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Wind
     this.#emitStrategy = emitStrategy;
   }
 
-  override view(): TableView<Windowed<K>, V> {
+  override view(readsClosed = false): TableView<Windowed<K>, V> {
+    if (readsClosed || this.#emitStrategy === 'onWindowClose') this.readers.readsClosed = true;
     return {
       stores: [this.store],
       open: (context) => {
         const values = context.getStateStore<WindowValues<K, V>>(this.store);
-        return ({ key, window }) => values.fetch(key, window.start);
+        return ({ key, window }) => values.fetchForJoin!(key, window.start);
       },
     };
   }
@@ -169,7 +158,7 @@ abstract class WindowAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Wind
     const closing = finalResults<K, V>(context, {
       store: this.store,
       lengthMs,
-      fetch: (from, to, isLate) => (isLate ? values.closed(from, to) : values.all(from, to)),
+      fetch: (from, to) => values.closed(from, to),
       drops: (time, latestTime) => values.drops(time, latestTime),
     });
     return { values, forward: () => {}, closing };
@@ -195,12 +184,12 @@ export class TimeWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V> {
       process: (record) => {
         const { key, value, timestamp } = record;
         if (key === null) return context.drop('it has no key, and cannot be aggregated');
-        closing.before(record);
         streamTimeMs = Math.max(streamTimeMs, timestamp);
         const closeMs = streamTimeMs - this.#windows.graceMs;
+        closing(record, closeMs);
         for (const window of this.#windows.windowsFor(timestamp)) {
           if (window.end <= closeMs) {
-            context.drop(`its window from ${window.start} to ${window.end} is closed`);
+            context.late(record, window, `its window from ${window.start} to ${window.end} is closed`);
             continue;
           }
           const old = values.fetch(key, window.start);
@@ -210,13 +199,13 @@ export class TimeWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V> {
           values.put(key, newValue === null ? null : { value: newValue, timestamp: newTimestamp }, window.start);
           forward(windowChange(record, window, newValue, this.sendsOldValues ? oldValue : null, newTimestamp));
         }
-        closing.after(record, closeMs);
       },
     };
   }
 }
 
 export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windowed<K>, V> {
+  readonly readers: WindowReaders = { readsClosed: false };
   readonly #windows: SessionWindows;
   readonly #aggregation: Aggregation<K, VIn, V>;
   readonly #merge: (key: K, left: V, right: V) => V;
@@ -236,13 +225,14 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     this.#merge = merge;
   }
 
-  override view(): TableView<Windowed<K>, V> {
+  override view(readsClosed = false): TableView<Windowed<K>, V> {
+    if (readsClosed || this.#emitStrategy === 'onWindowClose') this.readers.readsClosed = true;
     return {
       stores: [this.store],
       open: (context: ProcessorContext) => {
         const sessions = context.getStateStore<SessionStore<K, V>>(this.store);
         return ({ key, window }) => {
-          const value = sessions.fetchSession(key, window);
+          const value = sessions.fetchForJoin!(key, window);
           return value === null ? null : { value, timestamp: window.end };
         };
       },
@@ -261,7 +251,8 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     const forward = (session: Windowed<K>, newValue: V | null, oldValue: V | null): void => {
       if (!isCached && !isFinal) pass(session, newValue, this.sendsOldValues ? oldValue : null, []);
     };
-    const aggregate = ({ key, value, timestamp }: StreamRecord<K, VIn>, closeMs: number): void => {
+    const aggregate = (record: StreamRecord<K, VIn>, closeMs: number): void => {
+      const { key, value, timestamp } = record;
       let window: Window = { start: timestamp, end: timestamp };
       let result = initializer() as V;
       const merged = sessions.findSessions(key, Math.max(0, timestamp - gapMs), timestamp + gapMs);
@@ -269,7 +260,7 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
         result = this.#merge(key, result, other);
         window = { start: Math.min(window.start, session.window.start), end: Math.max(window.end, session.window.end) };
       }
-      if (window.end < closeMs) return context.drop(`its session from ${window.start} to ${window.end} is closed`);
+      if (window.end < closeMs) return context.late(record, window, `its session from ${window.start} to ${window.end} is closed`);
       if (window.start !== timestamp || window.end !== timestamp) {
         for (const [session, other] of merged) {
           sessions.put(session, null);
@@ -294,11 +285,10 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     return {
       process: (record) => {
         if (record.key === null) return context.drop('it has no key, and cannot be aggregated');
-        closing.before(record);
         streamTimeMs = Math.max(streamTimeMs, record.timestamp);
         const closeMs = streamTimeMs - graceMs - gapMs;
+        closing(record, closeMs);
         aggregate(record, closeMs);
-        closing.after(record, closeMs);
       },
     };
   }
@@ -328,7 +318,7 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
     const update = (record: StreamRecord<K, VIn>, start: number, old: { value: V | null; timestamp: number }): void => {
       const { key, value } = record;
       const window = { start, end: start + sizeMs };
-      if (window.end < streamTimeMs - graceMs) return context.drop(`its window from ${start} to ${window.end} is closed`);
+      if (window.end < streamTimeMs - graceMs) return context.late(record, window, `its window from ${start} to ${window.end} is closed`);
       const newValue: V | null = aggregator(key, value, old.value as V);
       const timestamp = old.value === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
       values.put(key, newValue === null ? null : { value: newValue, timestamp }, start);
@@ -408,12 +398,12 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
       process: (record) => {
         const { key, value, timestamp } = record;
         if (key === null || value === null) return context.drop('it has no key or no value, and cannot be aggregated');
-        closing.before(record);
         streamTimeMs = Math.max(streamTimeMs, timestamp);
-        if (timestamp + sizeMs < streamTimeMs - graceMs) return context.drop('all of its windows are closed');
-        if (timestamp < sizeMs) return processEarly(record);
-        processLater(record);
-        closing.after(record, streamTimeMs - graceMs);
+        if (timestamp + sizeMs < streamTimeMs - graceMs)
+          return context.late(record, { start: timestamp, end: timestamp + sizeMs }, 'all of its windows are closed');
+        closing(record, streamTimeMs - graceMs);
+        if (timestamp < sizeMs) processEarly(record);
+        else processLater(record);
       },
     };
   }

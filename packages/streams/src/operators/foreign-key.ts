@@ -4,7 +4,7 @@
  */
 import type { Serde } from '@millrace/serialization';
 import type { ProcessorSupplier } from '../processor.js';
-import { concat, ints, now, serdeOf, viewOf } from '../serdes.js';
+import { concat, ints, now, serdeOf, viewOf, writeNow } from '../serdes.js';
 import type { KeyValueStore, ValueAndTimestamp } from '../state/key-value-store.js';
 import type { TaskContext } from '../task/stream-task.js';
 import { murmur3 } from './murmur3.js';
@@ -32,7 +32,7 @@ export interface SubscriptionResponse<VForeign> {
 type SubscriptionStore<K> = KeyValueStore<Uint8Array, ValueAndTimestamp<Subscription<K>>>;
 
 export interface ForeignKeyOptions<K, V, KForeign, VForeign, VOut> {
-  readonly foreignKeyOf: (value: V, key: K) => KForeign | null;
+  readonly foreignKeyOf: (value: V, key: K) => KForeign | null | undefined;
   readonly join: (value: V, foreign: VForeign | null) => VOut;
   readonly isLeft: boolean;
   readonly key: Serde<K>;
@@ -41,7 +41,7 @@ export interface ForeignKeyOptions<K, V, KForeign, VForeign, VOut> {
   readonly table: TableView<K, V>;
   readonly foreignTable: TableView<KForeign, VForeign>;
   readonly store: string;
-  /** The name that serdes get as the topic begins with this one. */
+  /** The name that serdes get as the topic is the ID of the application, this one and a suffix. */
   readonly topic: string;
 }
 
@@ -49,11 +49,12 @@ export interface ForeignKeyOptions<K, V, KForeign, VForeign, VOut> {
 export function subscribe<K, V, KForeign, VForeign, VOut>(
   options: ForeignKeyOptions<K, V, KForeign, VForeign, VOut>,
 ): ProcessorSupplier<K, Change<V>, KForeign | null, Subscription<K>> {
-  const { foreignKeyOf, isLeft, foreignKey, value: valueSerde, topic } = options;
+  const { foreignKeyOf, isLeft, foreignKey, value: valueSerde } = options;
   return (given) => {
     const context = given as TaskContext<KForeign | null, Subscription<K>>;
-    const keyOf = (value: V | null, key: K): KForeign | null => (value === null ? null : foreignKeyOf(value, key));
-    const bytesOf = (key: KForeign | null): Uint8Array => now(foreignKey.serializer.serialize(`${topic}-fk`, key)) ?? new Uint8Array();
+    const topic = `${context.applicationId}-${options.topic}`;
+    const keyOf = (value: V | null, key: K): KForeign | null => (value === null ? null : (foreignKeyOf(value, key) ?? null));
+    const bytesOf = (key: KForeign | null): Uint8Array => writeNow<KForeign>(foreignKey, `${topic}-fk`, key) ?? new Uint8Array();
     const isSame = (one: KForeign | null, other: KForeign | null): boolean =>
       (one === null) === (other === null) && Buffer.compare(bytesOf(one), bytesOf(other)) === 0;
     return {
@@ -61,7 +62,7 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
         const { key, value } = record;
         const { newValue, oldValue, isLatest } = value;
         if (!isLatest) return context.drop(SUPERSEDED_REASON);
-        const hash = newValue === null ? null : murmur3(now(valueSerde.serializer.serialize(`${topic}-vh`, newValue)) as Uint8Array);
+        const hash = newValue === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, newValue));
         const send = (to: KForeign | null, instruction: Instruction): void =>
           context.forward({
             ...record,
@@ -79,8 +80,10 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
         if (before === null) {
           if (after !== null) send(after, instructions.respondIfPresent);
         } else if (after === null) send(before, instructions.deleteAndRespond);
+        // Without a partner, the row had no result before either.
+        else if (isSame(before, after)) send(after, instructions.respondIfPresent);
         else {
-          if (!isSame(before, after)) send(before, instructions.delete);
+          send(before, instructions.delete);
           send(after, instructions.respond);
         }
       },
@@ -92,17 +95,18 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
 export function receive<K, V, KForeign, VForeign, VOut>(
   options: ForeignKeyOptions<K, V, KForeign, VForeign, VOut>,
 ): ProcessorSupplier<KForeign | null, Subscription<K>, KForeign | null, Subscription<K>> {
-  const { key: primaryKey, topic, store } = options;
+  const { key: primaryKey, store } = options;
   return (given) => {
     const context = given as TaskContext<KForeign | null, Subscription<K>>;
     const subscriptions = context.getStateStore<SubscriptionStore<K>>(store);
+    const topic = `${context.applicationId}-${options.topic}`;
     return {
       process: (record) => {
         const { key, value, timestamp } = record;
         const { instruction } = value;
         if (key === null && instruction !== instructions.respond) return context.drop('its foreign key is null');
         if (key !== null) {
-          const place = concat(prefixOf(options, key), now(primaryKey.serializer.serialize(`${topic}-pk`, value.primaryKey)) as Uint8Array);
+          const place = concat(prefixOf(options.foreignKey, topic, key), writeNow(primaryKey, `${topic}-pk`, value.primaryKey));
           const isDeleted = instruction === instructions.delete || instruction === instructions.deleteAndRespond;
           subscriptions.put(place, isDeleted ? null : { value, timestamp });
         }
@@ -143,11 +147,12 @@ export function publish<K, V, KForeign, VForeign, VOut>(
   return (given) => {
     const context = given as TaskContext<K, SubscriptionResponse<VForeign>>;
     const subscriptions = context.getStateStore<SubscriptionStore<K>>(options.store);
+    const topic = `${context.applicationId}-${options.topic}`;
     return {
       process: ({ key, value, timestamp, headers }) => {
         if (key === null) return context.drop('it has no key, and cannot be joined');
         if (!value.isLatest) return context.drop(SUPERSEDED_REASON);
-        const prefix = prefixOf(options, key);
+        const prefix = prefixOf(options.foreignKey, topic, key);
         for (const [place, { value: subscription }] of subscriptions.range(prefix, null)) {
           if (Buffer.compare(place.subarray(0, prefix.length), prefix) !== 0) break;
           const { hash, primaryKey, primaryPartition } = subscription;
@@ -162,15 +167,16 @@ export function publish<K, V, KForeign, VForeign, VOut>(
 export function resolve<K, V, KForeign, VForeign, VOut>(
   options: ForeignKeyOptions<K, V, KForeign, VForeign, VOut>,
 ): ProcessorSupplier<K, SubscriptionResponse<VForeign>, K, VOut | null> {
-  const { table, value: valueSerde, isLeft, join, topic } = options;
+  const { table, value: valueSerde, isLeft, join } = options;
   return (given) => {
     const context = given as TaskContext<K, VOut | null>;
     const get = table.open(context);
+    const topic = `${context.applicationId}-${options.topic}`;
     return {
       process: (record) => {
         const { hash, foreignValue } = record.value;
         const row = get(record.key);
-        const current = row === null ? null : murmur3(now(valueSerde.serializer.serialize(`${topic}-vh`, row.value)) as Uint8Array);
+        const current = row === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, row.value));
         if ((hash === null) !== (current === null) || (hash !== null && Buffer.compare(hash, current!) !== 0)) return;
         const isResult = row !== null && (foreignValue !== null || isLeft);
         context.forward({ ...record, value: isResult ? join(row.value, foreignValue) : null });
@@ -180,18 +186,18 @@ export function resolve<K, V, KForeign, VForeign, VOut>(
 }
 
 /** Subscriptions are ordered by their foreign key: its length, its bytes, and those of the primary key. */
-function prefixOf<KForeign>({ foreignKey, topic }: { foreignKey: Serde<KForeign>; topic: string }, key: KForeign): Buffer {
-  const bytes = now(foreignKey.serializer.serialize(`${topic}-fk`, key)) as Uint8Array;
+function prefixOf<KForeign>(foreignKey: Serde<KForeign>, topic: string, key: KForeign): Buffer {
+  const bytes = writeNow(foreignKey, `${topic}-fk`, key);
   return concat(ints(bytes.length), bytes);
 }
 
 const NO_HASH = 0x80;
 
 /** The version, which says whether there is a hash, the instruction, the hash, the primary key and its partition. */
-export function subscriptionSerde<K>(key: Serde<K>, topic: string): Serde<Subscription<K>> {
+export function subscriptionSerde<K>(key: Serde<K>, keyTopicOf: (topic: string) => string): Serde<Subscription<K>> {
   return serdeOf<Subscription<K>>(
-    (_topic, { hash, instruction, primaryKey, primaryPartition }) => {
-      const keyBytes = now(key.serializer.serialize(`${topic}-pk`, primaryKey)) as Uint8Array;
+    (topic, { hash, instruction, primaryKey, primaryPartition }) => {
+      const keyBytes = writeNow(key, keyTopicOf(topic), primaryKey);
       return concat(
         Uint8Array.of(hash === null ? 1 | NO_HASH : 1, instruction),
         hash ?? new Uint8Array(),
@@ -199,14 +205,14 @@ export function subscriptionSerde<K>(key: Serde<K>, topic: string): Serde<Subscr
         ints(primaryPartition ?? 0),
       );
     },
-    (_topic, bytes) => {
+    (topic, bytes) => {
       const hasHash = (bytes[0]! & NO_HASH) === 0;
       const hasPartition = (bytes[0]! & ~NO_HASH) > 0;
       const [from, to] = [hasHash ? 18 : 2, hasPartition ? bytes.length - 4 : bytes.length];
       return {
         hash: hasHash ? bytes.slice(2, 18) : null,
         instruction: bytes[1] as Instruction,
-        primaryKey: now(key.deserializer.deserialize(`${topic}-pk`, bytes.subarray(from, to))),
+        primaryKey: now(key.deserializer.deserialize(keyTopicOf(topic), bytes.subarray(from, to))),
         primaryPartition: hasPartition ? viewOf(bytes).getInt32(to) : undefined,
       };
     },
@@ -220,7 +226,7 @@ export function responseSerde<VForeign>(value: Serde<VForeign>): Serde<Subscript
       concat(
         Uint8Array.of(hash === null ? NO_HASH : 0),
         hash ?? new Uint8Array(),
-        now(value.serializer.serialize(topic, foreignValue)) ?? new Uint8Array(),
+        writeNow(value, topic, foreignValue) ?? new Uint8Array(),
       ),
     (topic, bytes) => {
       const hasHash = (bytes[0]! & NO_HASH) === 0;

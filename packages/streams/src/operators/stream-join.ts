@@ -1,7 +1,8 @@
 /** Joins two streams: records with the same key whose times are close enough. Both sides keep their records in a window store. */
+import { isPromise } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';
-import { concat, ints, longs, now, serdeOf, viewOf } from '../serdes.js';
+import { concat, ints, longs, now, serdeOf, viewOf, wrapping, writeNow } from '../serdes.js';
 import type { KeyValueStore } from '../state/key-value-store.js';
 import type { WindowStore } from '../state/window-store.js';
 import type { TaskContext } from '../task/stream-task.js';
@@ -86,7 +87,8 @@ export interface StreamJoinOptions<K, VLeft, VRight, VOut> {
 
 export class StreamJoin<K, VLeft, VRight, VOut> {
   readonly #options: StreamJoinOptions<K, VLeft, VRight, VOut>;
-  readonly #times = new Map<string, JoinTime>();
+  /** By task, and not by its ID: several instances and test drivers can share a topology. */
+  readonly #times = new WeakMap<object, JoinTime>();
 
   constructor(options: StreamJoinOptions<K, VLeft, VRight, VOut>) {
     this.#options = options;
@@ -95,24 +97,26 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
   readonly left: ProcessorSupplier<K, VLeft, K, VOut> = (context) => this.#side(context as TaskContext<K, VOut>, true);
   readonly right: ProcessorSupplier<K, VRight, K, VOut> = (context) => this.#side(context as TaskContext<K, VOut>, false);
 
-  #side(context: TaskContext<K, VOut>, isLeft: boolean): { process(record: StreamRecord<K>): void; close(): void } {
+  #side(context: TaskContext<K, VOut>, isLeft: boolean): { process(record: StreamRecord<K>): void } {
     const { windows, join, isOuter, stores } = this.#options;
     const beforeMs = isLeft ? windows.beforeMs : windows.afterMs;
     const afterMs = isLeft ? windows.afterMs : windows.beforeMs;
     const isOuterSide = isLeft ? isOuter.left : isOuter.right;
     const others = context.getStateStore<WindowStore<K, unknown>>(isLeft ? stores.right : stores.left);
     const unjoined = stores.unjoined === null ? null : context.getStateStore<UnjoinedStore<K>>(stores.unjoined);
-    const time = this.#times.get(context.taskId) ?? { streamTimeMs: -1, earliestMs: earliestOf(unjoined), nextEmitMs: 0 };
-    this.#times.set(context.taskId, time);
+    const time = this.#times.get(context.task) ?? { streamTimeMs: -1, earliestMs: earliestOf(unjoined), nextEmitMs: 0 };
+    this.#times.set(context.task, time);
     const joined = (key: K, own: unknown, other: unknown): VOut =>
       isLeft ? join(key, own as VLeft | null, other as VRight | null) : join(key, other as VLeft | null, own as VRight | null);
 
-    const emitUnjoined = (store: UnjoinedStore<K>, record: StreamRecord<K>): void => {
-      if (time.earliestMs + afterMs + windows.graceMs >= time.streamTimeMs || context.systemTimeMs < time.nextEmitMs) return;
+    const isDue = (): boolean => time.earliestMs + afterMs + windows.graceMs < time.streamTimeMs;
+    const emitUnjoined = (): void => {
+      if (unjoined === null || !isDue()) return;
+      const { headers } = context.recordContext;
       time.nextEmitMs = context.systemTimeMs + context.emitIntervalMs;
       time.earliestMs = Infinity;
       const isOpen = { left: false, right: false };
-      for (const [unpaired, values] of store.all()) {
+      for (const [unpaired, values] of unjoined.all()) {
         const { key, timestamp } = unpaired;
         time.earliestMs = timestamp;
         if (isOpen.left && isOpen.right) break;
@@ -123,9 +127,9 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
         }
         for (const { value } of values) {
           const result = unpaired.isLeft ? join(key, value as VLeft, null) : join(key, null, value as VRight);
-          context.forward({ key, value: result, timestamp, headers: record.headers });
+          context.forward({ key, value: result, timestamp, headers });
         }
-        store.put(unpaired, null);
+        unjoined.put(unpaired, null);
       }
     };
 
@@ -135,7 +139,10 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
         time.streamTimeMs = Math.max(time.streamTimeMs, timestamp);
         if (isOuterSide && key === null && value !== null) return context.forward({ ...record, value: joined(key, value, null) });
         if (key === null || value === null) return context.drop('it has no key or no value, and cannot be joined');
-        if (unjoined !== null && timestamp === time.streamTimeMs) emitUnjoined(unjoined, record);
+        if (unjoined !== null && timestamp === time.streamTimeMs && isDue()) {
+          if (context.systemTimeMs >= time.nextEmitMs) emitUnjoined();
+          else context.defer(emitUnjoined);
+        }
         const to = Math.max(0, timestamp + afterMs);
         const partners = others.fetchRange(key, Math.max(0, timestamp - beforeMs), to);
         for (const [partnerTime, partner] of partners) {
@@ -149,7 +156,6 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
         const alone = { key, timestamp, isLeft };
         unjoined.put(alone, [...(unjoined.get(alone) ?? []), { isLeft, value }]);
       },
-      close: () => void this.#times.delete(context.taskId),
     };
   }
 }
@@ -163,8 +169,7 @@ function earliestOf<K>(unjoined: UnjoinedStore<K> | null): number {
 /** Ordered by time: the time, the side and the key. */
 export function unjoinedKey<K>(key: Serde<K>): Serde<Unjoined<K>> {
   return serdeOf<Unjoined<K>>(
-    (topic, { key: inner, timestamp, isLeft }) =>
-      concat(longs(timestamp), Uint8Array.of(isLeft ? 1 : 0), now(key.serializer.serialize(topic, inner))),
+    (topic, { key: inner, timestamp, isLeft }) => concat(longs(timestamp), Uint8Array.of(isLeft ? 1 : 0), writeNow(key, topic, inner)),
     (topic, bytes) => ({
       key: now(key.deserializer.deserialize(topic, bytes.subarray(9))),
       timestamp: Number(viewOf(bytes).getBigInt64(0)),
@@ -173,25 +178,39 @@ export function unjoinedKey<K>(key: Serde<K>): Serde<Unjoined<K>> {
   );
 }
 
-/** A list of values, each with its side, in the format of Java's ListSerde: 1, the number of values, and for each its length and bytes. */
-export function unjoinedValues<VLeft, VRight>(left: Serde<VLeft>, right: Serde<VRight>): Serde<UnjoinedValue[]> {
-  const serdeFor = (isLeft: boolean): Serde<unknown> => (isLeft ? left : right) as Serde<unknown>;
-  return serdeOf<UnjoinedValue[]>(
+/** Both sides share a changelog, but their schemas must not share a subject. */
+const rightTopicOf = (topic: string): string => `${topic}-right`;
+
+/**
+ * A list of values, each with its side, in the format of Java's ListSerde: 1, the number of values, and for each its length and bytes. A left
+ * join stores nothing of its right side, and has no serde for it.
+ */
+export function unjoinedValues<VLeft, VRight>(left: Serde<VLeft>, right: Serde<VRight> | null): Serde<UnjoinedValue[]> {
+  const write = (topic: string, { isLeft, value }: UnjoinedValue): Uint8Array =>
+    isLeft ? writeNow(left, topic, value as VLeft) : writeNow(right!, rightTopicOf(topic), value as VRight);
+  const readRight = (topic: string, bytes: Uint8Array): VRight => {
+    const value = right!.deserializer.deserialize(rightTopicOf(topic), bytes);
+    if (!isPromise(value)) return value;
+    // Java and version 0.1.0 register the schemas of both sides for the changelog.
+    value.catch(() => {});
+    return now(right!.deserializer.deserialize(topic, bytes));
+  };
+  const serde = serdeOf<UnjoinedValue[]>(
     (topic, values) => {
-      const parts = values.map(({ isLeft, value }) =>
-        concat(Uint8Array.of(isLeft ? 1 : 0), now(serdeFor(isLeft).serializer.serialize(topic, value)) as Uint8Array),
-      );
+      const parts = values.map((one) => concat(Uint8Array.of(one.isLeft ? 1 : 0), write(topic, one)));
       return concat(Uint8Array.of(1), ints(parts.length), ...parts.flatMap((part) => [ints(part.length), part]));
     },
     (topic, bytes) => {
       const view = viewOf(bytes);
       const values: UnjoinedValue[] = [];
       for (let at = 5; at < bytes.length; at += 4 + view.getInt32(at)) {
-        const part = bytes.subarray(at + 4, at + 4 + view.getInt32(at));
-        const isLeft = part[0] === 1;
-        values.push({ isLeft, value: now(serdeFor(isLeft).deserializer.deserialize(topic, part.subarray(1))) });
+        const isLeft = bytes[at + 4] === 1;
+        const part = bytes.subarray(at + 5, at + 4 + view.getInt32(at));
+        values.push({ isLeft, value: isLeft ? now(left.deserializer.deserialize(topic, part)) : readRight(topic, part) });
       }
       return values;
     },
   );
+  if (right === null) return wrapping(serde, { serde: left });
+  return wrapping(serde, { serde: left }, { serde: right, topicOf: rightTopicOf }, { serde: right, isOnlyRead: true });
 }

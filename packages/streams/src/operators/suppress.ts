@@ -3,7 +3,7 @@ import type { RecordHeader } from '@millrace/protocol';
 import type { Serde } from '@millrace/serialization';
 import { SortedMap } from '../state/sorted-map.js';
 import type { ProcessorSupplier, RecordContext } from '../processor.js';
-import { concat, ints, longs, now, viewOf } from '../serdes.js';
+import { concat, ints, longs, now, viewOf, writeNow } from '../serdes.js';
 import type { ValueAndTimestamp } from '../state/key-value-store.js';
 import { commonParts } from '../state/key-value-store.js';
 import { keyBytes, keyText, type StateStore, type StoreBuilder, type StoreContext, type StoreOptions } from '../state/state-store.js';
@@ -22,7 +22,11 @@ export interface SuppressOptions extends StoreOptions {
   maxBytes?: number | undefined;
 }
 
-export interface Suppressed {
+/** `K` is the type of the keys that it works with. */
+// oxlint-disable-next-line no-explicit-any -- without its parameter, the type fits every table
+export interface Suppressed<K = any> {
+  /** Never set. It lets the compiler refuse `untilWindowCloses` for a table without windows. */
+  readonly needsKey?: (key: K) => void;
   readonly untilWindowCloses: boolean;
   readonly waitMs: number;
   readonly whenFull: 'emit' | 'fail';
@@ -31,7 +35,7 @@ export interface Suppressed {
 
 export const Suppressed: {
   /** One final result for each window. Fails if the limits do not suffice. */
-  untilWindowCloses(options?: SuppressOptions): Suppressed;
+  untilWindowCloses(options?: SuppressOptions): Suppressed<Windowed<unknown>>;
   /** At most one result for each key in this time. The earliest ones are passed on early if the limits do not suffice. */
   untilTimeLimit(wait: Duration, options?: SuppressOptions & { whenFull?: 'emit' | 'fail' }): Suppressed;
 } = {
@@ -152,11 +156,11 @@ export class SuppressBuffer<K, V> implements StateStore {
   }
 
   #keyText(key: K): string {
-    return keyText(now(this.#key.serializer.serialize(this.#context.changelogTopic, key)));
+    return keyText(writeNow(this.#key, this.#context.changelogTopic, key));
   }
 
   #write(value: V | null): Bytes {
-    return now(this.#value.serializer.serialize(this.#context.changelogTopic, value));
+    return writeNow(this.#value, this.#context.changelogTopic, value);
   }
 
   #read(bytes: Bytes): V | null {
@@ -275,7 +279,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
   }
 
   view(): TableView<K, V> {
-    const parent = this.#parent.view();
+    const parent = this.#parent.view(true);
     return {
       stores: [this.#store, ...parent.stores],
       open: (context) => {

@@ -7,7 +7,7 @@ import { openTable, storeView, SUPERSEDED_REASON, type Change, type TableOperato
 
 export interface StreamTableJoinOptions<K, V, KTable, VTable, VOut> {
   readonly isLeft: boolean;
-  readonly keyOf: (key: K, value: V) => KTable | null;
+  readonly keyOf: (key: K, value: V) => KTable | null | undefined;
   readonly join: (key: K, value: V, other: VTable | null, tableKey: KTable | null) => VOut;
   /** The store that holds back the records of the stream. */
   readonly buffer?: string | undefined;
@@ -29,15 +29,14 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
     return {
       process: (record) => {
         const { key, value } = record;
-        const tableKey = keyOf(key, value);
-        const isNullKey = isLeft && key === null && value !== null;
-        if (!isNullKey && (tableKey === null || value === null)) return context.drop('it has no key or no value, and cannot be joined');
+        const tableKey = value === null ? null : (keyOf(key, value) ?? null);
+        if (value === null || (tableKey === null && !isLeft)) return context.drop('it has no key or no value, and cannot be joined');
         // A record without a key has nothing to wait for.
         if (held === null || key === null || !held.put(record)) return joinWith(tableKey, record);
         const current = context.recordContext;
         held.take((due, recordContext) => {
           context.recordContext = recordContext;
-          joinWith(keyOf(due.key, due.value), due);
+          joinWith(keyOf(due.key, due.value) ?? null, due);
         });
         context.recordContext = current;
       },

@@ -2,6 +2,7 @@
  * Tables: what computes them, and how others read their current values. A table is only kept in a store if somebody needs that. The
  * others compute a value from the table before them.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { Processor, ProcessorContext, ProcessorSupplier, StreamRecord } from '../processor.js';
 import type { KeyValueStore, ValueAndTimestamp } from '../state/key-value-store.js';
 import type { VersionedKeyValueStore } from '../state/versioned-store.js';
@@ -29,8 +30,8 @@ export interface TableView<K, V> {
 export interface TableOperator<K, V> {
   /** Returns false if the old values are not there. With `force`, the table gets a store for them. */
   sendOldValues(force: boolean): boolean;
-  /** Reading a table can require a store. */
-  view(): TableView<K, V>;
+  /** Reading a table can require a store. `readsClosed`: windows are looked up after they have closed. */
+  view(readsClosed?: boolean): TableView<K, V>;
 }
 
 type TableStore<K, V> = KeyValueStore<K, ValueAndTimestamp<V>> | VersionedKeyValueStore<K, V>;
@@ -200,9 +201,9 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
     return this.#sendsOldValues;
   }
 
-  view(): TableView<K, V> {
+  view(readsClosed?: boolean): TableView<K, V> {
     if (this.#store !== null) return storeView(this.#store);
-    const parent = this.#parent.view();
+    const parent = this.#parent.view(readsClosed);
     return {
       stores: [...parent.stores, ...this.#otherStores],
       open: (context) => {
@@ -229,7 +230,7 @@ export function tableRepartition<K, V, KOut, VOut>(
       if (!value.isLatest) return;
       const pairOf = (part: V | null): readonly [KOut, VOut] | null => {
         const pair = part === null ? null : select(key, part);
-        return pair === null || pair[0] === null || pair[1] === null ? null : pair;
+        return pair === null || pair[0] === null || pair[0] === undefined || pair[1] === null ? null : pair;
       };
       const next = pairOf(value.newValue);
       const previous = pairOf(value.oldValue);
@@ -244,7 +245,7 @@ export function tableRepartition<K, V, KOut, VOut>(
 
 /** Keys that are objects are compared by their content, as Java's `equals` does. */
 function isEqualKey(left: unknown, right: unknown): boolean {
-  return left === right || (typeof left === 'object' && JSON.stringify(left) === JSON.stringify(right));
+  return left === right || (typeof left === 'object' && isDeepStrictEqual(left, right));
 }
 
 /** Aggregates a grouped table: subtracts old values and adds new ones. */

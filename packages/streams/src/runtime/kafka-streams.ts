@@ -6,7 +6,7 @@ import type { Platform } from '@millrace/platform';
 import { TransactionError } from '@millrace/producer';
 import { partitionForKey } from '@millrace/protocol';
 import { SerdeError } from '@millrace/serialization';
-import { defaultSerdes, now } from '../serdes.js';
+import { defaultSerdes, writeNow } from '../serdes.js';
 import { deleteState, StateDirectory } from '../state/disk-state.js';
 import type { ReadOnlyKeyValueStore } from '../state/key-value-store.js';
 import type { ReadOnlySessionStore } from '../state/session-store.js';
@@ -192,7 +192,7 @@ export class KafkaStreams {
     const taskCount = plan?.taskCounts[id];
     if (plan === undefined || taskCount === undefined) throw new StreamsError(`store ${store}: the application is ${this.#state}`);
     const serde = this.topology.stores.get(store)!.key ?? defaultSerdes.key;
-    const bytes = now(serde.serializer.serialize(changelogName(this.topology, this.#settings.applicationId, store), key));
+    const bytes = writeNow(serde, changelogName(this.topology, this.#settings.applicationId, store), key);
     const partition = partitionForKey(bytes!, taskCount);
     const task = `${id}_${partition}`;
     return {

@@ -18,7 +18,7 @@ export async function prepareSerdes(topology: Topology, applicationId: string): 
     if (node.kind === 'source') read.push(...node.topics.flatMap(uses));
     else if (typeof node.topic === 'string') written.push(...uses(node.topic));
   }
-  for (const { serde, topic } of written) await serde.serializer.prepare?.(topic);
+  for (const { serde, topic, isOnlyRead } of written) if (isOnlyRead !== true) await serde.serializer.prepare?.(topic);
   await prepareReading(read);
 }
 

@@ -319,7 +319,9 @@ export class StreamsWorker {
         const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), task.closedMs);
         const next = task.queues.nextOffset(topic);
         const offset = next === null ? positions.get(key) : { topic, partition, offset: next };
-        return offset === undefined || offset.offset === this.#committed.get(key) ? [] : [{ ...offset, metadata }];
+        // Final results can come after the last record, and must not be repeated.
+        const isSame = offset?.offset === this.#committed.get(key) && task.closedMs.size === 0;
+        return offset === undefined || isSame ? [] : [{ ...offset, metadata }];
       });
     });
   }

@@ -45,15 +45,18 @@ export class StateDirectory {
     this.#release = release;
   }
 
-  /** @throws StreamsError if another instance uses the directory */
-  static async open(path: string, platform: Platform): Promise<StateDirectory> {
+  /**
+   * Deletes old state, if the changelogs can restore it.
+   * @throws StreamsError if another instance uses the directory
+   */
+  static async open(path: string, platform: Platform, isRestorable: (taskId: string) => boolean = () => true): Promise<StateDirectory> {
     const { files, clock } = platform;
     files.makeDirectory(path);
     const lock = files.lock(`${path}/.lock`);
     if (lock === null)
       throw new StreamsError(`stateDir: another instance uses '${path}'. Each instance on a machine needs its own stateDir`);
     try {
-      for (const task of taskIdsIn(path, files)) {
+      for (const task of taskIdsIn(path, files).filter(isRestorable)) {
         const content = files.stat(`${path}/${task}/data.mdb`);
         if (content !== null && content.modifiedMs < clock.now() - MAX_AGE_MS) await files.removeDirectory(`${path}/${task}`);
       }

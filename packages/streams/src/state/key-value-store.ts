@@ -1,6 +1,6 @@
 /** Stores with one value for each key, in the order of the keys' bytes. */
 import type { Serde } from '@millrace/serialization';
-import { now } from '../serdes.js';
+import { now, writeNow } from '../serdes.js';
 import type { Entry } from './entries.js';
 import { KeyedStore } from './keyed-store.js';
 import {
@@ -123,14 +123,14 @@ export const TIMESTAMP_BYTES = 8;
 export function plain<V>(value: Serde<V>, context: StoreContext): EntryFormat<V> {
   const { changelogTopic } = context;
   return {
-    write: (data) => ({ bytes: now(value.serializer.serialize(changelogTopic, data)), timestamp: context.record.timestamp }),
+    write: (data) => ({ bytes: writeNow(value, changelogTopic, data), timestamp: context.record.timestamp }),
     read: ({ bytes }) => now(value.deserializer.deserialize(changelogTopic, bytes)),
   };
 }
 
 export function timestamped<V>(value: Serde<V>, { changelogTopic }: StoreContext): EntryFormat<ValueAndTimestamp<V>> {
   return {
-    write: (data) => ({ bytes: now(value.serializer.serialize(changelogTopic, data.value)), timestamp: data.timestamp }),
+    write: (data) => ({ bytes: writeNow(value, changelogTopic, data.value), timestamp: data.timestamp }),
     read: ({ bytes, timestamp }) => ({ value: now(value.deserializer.deserialize(changelogTopic, bytes)), timestamp }),
   };
 }

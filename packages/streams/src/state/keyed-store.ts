@@ -1,6 +1,6 @@
 /** What the stores for keys, versions, windows and sessions have in common: how they write keys and values, and where they keep them. */
 import type { Serde } from '@millrace/serialization';
-import { now } from '../serdes.js';
+import { now, writeNow } from '../serdes.js';
 import type { Entry } from './entries.js';
 import type { EntryFormat } from './key-value-store.js';
 import { keyBytes, keyText, type StoreContext, type StoreFlushListener } from './state-store.js';
@@ -31,7 +31,7 @@ export abstract class KeyedStore<K, V> {
   }
 
   protected keyText(key: K): string {
-    return keyText(now(this.#key.serializer.serialize(this.#changelogTopic, key)));
+    return keyText(writeNow(this.#key, this.#changelogTopic, key));
   }
 
   protected readKey(text: string): K {

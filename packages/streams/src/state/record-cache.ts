@@ -10,10 +10,13 @@ export const DEFAULT_CACHE_MAX_BYTES: number = 10 * 1024 * 1024;
 /** What all stores of an instance share. */
 export class RecordCache {
   readonly maxBytes: number;
+  /** The most other changes that are passed on with an evicted one. Java passes on all, which would block the event loop. */
+  readonly maxEvictedChanges: number;
   bytes = 0;
 
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, maxEvictedChanges: number = Infinity) {
     this.maxBytes = maxBytes;
+    this.maxEvictedChanges = maxEvictedChanges;
   }
 }
 
@@ -26,9 +29,25 @@ export interface FlushedChange {
   readonly context: RecordContext;
 }
 
-interface CachedEntry {
-  readonly entry: Entry | null;
-  readonly bytes: number;
+/**
+ * An entry is in two rings: that of all entries by their last use, and, while it has a change, that of the changes. The order of a Map cannot
+ * replace them, because finding its first entry takes longer with each deletion.
+ */
+class CachedEntry {
+  readonly key: string;
+  entry: Entry | null = null;
+  bytes = 0;
+  before: Entry | null = null;
+  /** Null if the entry has no change. */
+  context: RecordContext | null = null;
+  older: CachedEntry = this;
+  newer: CachedEntry = this;
+  olderChange: CachedEntry = this;
+  newerChange: CachedEntry = this;
+
+  constructor(key: string) {
+    this.key = key;
+  }
 }
 
 /** Java's estimate for an entry without its key, value, topic and headers. */
@@ -41,10 +60,9 @@ export class StoreCache {
   /** How many bytes Java adds to a value, such as its timestamp. */
   readonly #valueBytes: number;
   readonly #onFlush: (change: FlushedChange) => void;
-  /** The least recently used ones first. */
   readonly #cached = new Map<string, CachedEntry>();
-  /** In the order of the last changes. */
-  readonly #changes = new Map<string, Pick<FlushedChange, 'before' | 'context'>>();
+  /** Closes both rings: the oldest entry follows it, and the newest one is before it. */
+  #end = new CachedEntry('');
   #bytes = 0;
   /** For metrics. */
   onRead: ((isHit: boolean) => void) | null = null;
@@ -60,76 +78,124 @@ export class StoreCache {
     return this.#bytes;
   }
 
+  get hasChanges(): boolean {
+    return this.#end.newerChange !== this.#end;
+  }
+
   /** With `keeps`, an entry that was read stays in the cache. */
   get(key: string, keeps: boolean): Entry | undefined {
     const cached = this.#cached.get(key);
     this.onRead?.(cached !== undefined);
     if (cached !== undefined) {
-      this.#cached.delete(key);
-      this.#cached.set(key, cached);
+      this.#use(cached);
       return cached.entry ?? undefined;
     }
     const entry = this.#entries.get(key);
-    if (keeps && entry !== undefined) this.#keep(key, entry, 0);
+    if (keeps && entry !== undefined) this.#keep(this.#add(key), entry, 0);
     return entry;
   }
 
+  /** Looks only into the cache, which can have windows that the store has deleted. */
+  peek(key: string): Entry | undefined {
+    return this.#cached.get(key)?.entry ?? undefined;
+  }
+
   put(key: string, entry: Entry | null, context: RecordContext): void {
-    const change = this.#changes.get(key);
-    const before = change === undefined ? (this.#cached.get(key)?.entry ?? this.#entries.get(key) ?? null) : change.before;
+    const cached = this.#cached.get(key) ?? this.#add(key);
+    if (cached.context === null) cached.before = cached.entry ?? this.#entries.get(key) ?? null;
+    else unlinkChange(cached);
     this.#entries.set(key, entry);
-    if (change !== undefined) this.#changes.delete(key);
-    this.#changes.set(key, { before, context });
-    this.#keep(key, entry, contextBytes(context));
+    cached.context = context;
+    cached.newerChange = this.#end;
+    cached.olderChange = this.#end.olderChange;
+    cached.olderChange.newerChange = cached;
+    this.#end.olderChange = cached;
+    this.#keep(cached, entry, contextBytes(context));
   }
 
-  flush(): void {
-    this.#account(() => this.#flush([]));
-  }
-
-  #keep(key: string, entry: Entry | null, extraBytes: number): void {
+  /** Passes on the oldest changes, by default all. */
+  flush(maxChanges: number = Infinity): void {
     const before = this.#bytes;
-    this.#drop(key);
-    const bytes = ENTRY_BYTES + key.length + (entry === null ? 0 : entry.bytes.length + this.#valueBytes) + extraBytes;
-    this.#cached.set(key, { entry, bytes });
-    this.#bytes += bytes;
-    this.#shared.bytes += this.#bytes - before;
-    while (this.#shared.bytes > this.#shared.maxBytes && this.#cached.size > 0) this.#account(() => this.#evict());
-  }
-
-  /** The shared size changes at the end, as in Java: what follows an eviction finds the cache full too. */
-  #account(work: () => void): void {
-    const before = this.#bytes;
-    work();
+    this.#flush([], maxChanges);
     this.#shared.bytes += this.#bytes - before;
   }
 
-  /** With a changed entry, all other changes of the store go too. */
+  /** Gives the memory back to the other stores. Changes that were not passed on are lost. */
+  close(): void {
+    this.#shared.bytes -= this.#bytes;
+    this.#bytes = 0;
+    this.#cached.clear();
+    this.#end = new CachedEntry('');
+  }
+
+  #add(key: string): CachedEntry {
+    const cached = new CachedEntry(key);
+    this.#cached.set(key, cached);
+    return cached;
+  }
+
+  #use(cached: CachedEntry): void {
+    unlink(cached);
+    cached.newer = this.#end;
+    cached.older = this.#end.older;
+    cached.older.newer = cached;
+    this.#end.older = cached;
+  }
+
+  #keep(cached: CachedEntry, entry: Entry | null, extraBytes: number): void {
+    const bytes = ENTRY_BYTES + cached.key.length + (entry === null ? 0 : entry.bytes.length + this.#valueBytes) + extraBytes;
+    this.#bytes += bytes - cached.bytes;
+    this.#shared.bytes += bytes - cached.bytes;
+    cached.entry = entry;
+    cached.bytes = bytes;
+    this.#use(cached);
+    while (this.#shared.bytes > this.#shared.maxBytes && this.#cached.size > 0) this.#evict();
+  }
+
+  /** With a changed entry, other changes of the store go too. */
   #evict(): void {
-    const [key, { entry }] = this.#cached.entries().next().value!;
-    this.#drop(key);
-    const change = this.#changes.get(key);
-    if (change === undefined) return;
-    this.#changes.delete(key);
-    this.#flush([{ key, entry, ...change }]);
+    const before = this.#bytes;
+    const oldest = this.#end.newer;
+    this.#drop(oldest);
+    if (oldest.context !== null) this.#flush([takeChange(oldest)], this.#shared.maxEvictedChanges);
+    // The shared size changes at the end, as in Java: what follows an eviction finds the cache full too.
+    this.#shared.bytes += this.#bytes - before;
   }
 
-  #flush(changes: FlushedChange[]): void {
-    const deleted: string[] = [];
-    for (const [key, change] of this.#changes) {
-      const { entry } = this.#cached.get(key)!;
-      changes.push({ key, entry, ...change });
-      if (entry === null) deleted.push(key);
-    }
-    this.#changes.clear();
+  #flush(changes: FlushedChange[], maxChanges: number): void {
+    for (let left = maxChanges; left > 0 && this.hasChanges; left--) changes.push(takeChange(this.#end.newerChange));
     for (const change of changes) this.#onFlush(change);
-    for (const key of deleted) this.#drop(key);
+    for (const { key, entry } of changes) {
+      const deleted = entry === null ? this.#cached.get(key) : undefined;
+      if (deleted?.context === null) this.#drop(deleted);
+    }
   }
 
-  #drop(key: string): void {
-    this.#bytes -= this.#cached.get(key)?.bytes ?? 0;
-    this.#cached.delete(key);
+  #drop(cached: CachedEntry): void {
+    unlink(cached);
+    this.#bytes -= cached.bytes;
+    this.#cached.delete(cached.key);
   }
+}
+
+function unlink({ older, newer }: CachedEntry): void {
+  older.newer = newer;
+  newer.older = older;
+}
+
+function unlinkChange({ olderChange, newerChange }: CachedEntry): void {
+  olderChange.newerChange = newerChange;
+  newerChange.olderChange = olderChange;
+}
+
+function takeChange(cached: CachedEntry): FlushedChange {
+  const change = { key: cached.key, entry: cached.entry, before: cached.before, context: cached.context! };
+  unlinkChange(cached);
+  cached.olderChange = cached;
+  cached.newerChange = cached;
+  cached.before = null;
+  cached.context = null;
+  return change;
 }
 
 function contextBytes({ metadata, headers }: RecordContext): number {

@@ -11,7 +11,7 @@ import {
   type StoreFlushListener,
   type StoreOptions,
 } from './state-store.js';
-import { longText, textLong, TimeSegments } from './time-segments.js';
+import { longText, textLong, TimeSegments, type WindowReaders } from './time-segments.js';
 
 export interface ReadOnlySessionStore<K, V> {
   readonly name: string;
@@ -27,6 +27,8 @@ export interface SessionStore<K, V> extends StateStore, ReadOnlySessionStore<K, 
   closed(earliestEnd: number, latestEnd: number): [Windowed<K>, V][];
   /** Whether a session that ended at this time is deleted when one that ends at `latestEnd` is put. */
   drops(end: number, latestEnd: number): boolean;
+  /** As `fetchSession`, also for a session that has closed a moment ago. */
+  fetchForJoin?(key: K, window: Window): V | null;
   /** Null deletes the session. */
   put(session: Windowed<K>, value: V | null): void;
   /** Returns false without a cache. */
@@ -47,9 +49,9 @@ const START_LENGTH = 8;
 class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionStore<K, V> {
   readonly #segments: TimeSegments;
 
-  constructor(options: SessionStoreOptions<K, V>, context: StoreContext) {
+  constructor(options: SessionStoreOptions<K, V>, context: StoreContext, readers?: WindowReaders) {
     const { value, retentionMs, caching = false } = options;
-    const segments = new TimeSegments(context, retentionMs, { caching, valueBytes: 0, logsHeaders: false });
+    const segments = new TimeSegments(context, retentionMs, { caching, valueBytes: 0, logsHeaders: false }, readers);
     super(options, context, plain(value, context), segments.stored);
     this.#segments = segments;
   }
@@ -60,6 +62,10 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
 
   fetchSession(key: K, { start, end }: Window): V | null {
     return this.read(this.#segments.get(this.keyText(key), end, longText(start)));
+  }
+
+  fetchForJoin(key: K, { start, end }: Window): V | null {
+    return this.read(this.#segments.getForJoin(this.keyText(key), end, longText(start)));
   }
 
   findSessions(key: K, earliestEnd = 0, latestStart: number = Number.MAX_SAFE_INTEGER): [Windowed<K>, V][] {
@@ -114,4 +120,10 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
 export function sessionStore<K, V>(options: SessionStoreOptions<K, V>): StoreBuilder<SessionStore<K, V>> {
   const { name, retentionMs } = options;
   return { ...commonParts(options), isSession: true, name, retentionMs, build: (context) => new SegmentedSessionStore(options, context) };
+}
+
+/** A session includes its end, so a record can still join it at the end of the retention. The store keeps it for one millisecond more. */
+export function sessionTableStore<K, V>(options: SessionStoreOptions<K, V>, readers: WindowReaders): StoreBuilder<SessionStore<K, V>> {
+  const longer = { ...options, retentionMs: options.retentionMs + 1 };
+  return { ...sessionStore(options), build: (context) => new SegmentedSessionStore(longer, context, readers) };
 }

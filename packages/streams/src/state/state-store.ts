@@ -12,7 +12,7 @@ export interface StoreContext {
   /** Of the record that is being processed. */
   record: RecordContext;
   readonly cache: RecordCache;
-  /** A store that has a cache passes it here, for metrics. */
+  /** A store that has a cache passes it here, so that its task can flush, measure and close it. */
   onCache?(cache: StoreCache): void;
   /** Where the store keeps its content: in memory, or on disk with the option `stateDir`. */
   entries(): Entries;

@@ -48,6 +48,15 @@ export class StoredEntries {
     return this.#cache === null ? this.entries.get(key) : this.#cache.get(key, this.#options.prefixLength === 0);
   }
 
+  get hasCache(): boolean {
+    return this.#cache !== null;
+  }
+
+  /** Returns only what is in the cache. */
+  cached(key: string): Entry | undefined {
+    return this.#cache?.peek(key);
+  }
+
   put(key: string, entry: Entry | null): void {
     if (this.#cache !== null) return this.#cache.put(key, entry, this.#context.record);
     this.entries.set(key, entry);

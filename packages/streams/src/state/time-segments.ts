@@ -16,12 +16,22 @@ export function segmentLengthMs(retentionMs: number): number {
 /** The characters of the number of the segment, which come before the key of the changelog. */
 const PREFIX_LENGTH = 8;
 
+/** What a table knows about the joins that read it. It is complete when the topology is built. */
+export interface WindowReaders {
+  /** A join looks up windows after they have closed. */
+  readsClosed: boolean;
+}
+
 export class TimeSegments {
   readonly stored: StoredEntries;
   readonly #retentionMs: number;
   readonly #segmentMs: number;
+  readonly #readsClosed: boolean;
+  /** The start of the first segment that is still there, if it is before those that are kept. */
+  #closedFromMs = Infinity;
 
-  constructor(context: StoreContext, retentionMs: number, options: Omit<StoredEntriesOptions, 'prefixLength'>) {
+  constructor(context: StoreContext, retentionMs: number, options: Omit<StoredEntriesOptions, 'prefixLength'>, readers?: WindowReaders) {
+    this.#readsClosed = readers?.readsClosed ?? false;
     this.stored = new StoredEntries(context, { ...options, prefixLength: PREFIX_LENGTH });
     this.#retentionMs = retentionMs;
     this.#segmentMs = segmentLengthMs(retentionMs);
@@ -41,6 +51,15 @@ export class TimeSegments {
 
   get(key: string, time: number, rest: string): Entry | undefined {
     return time < this.#earliest ? undefined : this.stored.get(this.#textOf(key, time, rest));
+  }
+
+  /**
+   * As `get`, for joins. A cache or `suppress` passes on a window after the time has moved on, and the join must still find its partner then.
+   */
+  getForJoin(key: string, time: number, rest: string): Entry | undefined {
+    if (time >= this.#earliest || !(this.#readsClosed || this.stored.hasCache)) return this.get(key, time, rest);
+    const text = this.#textOf(key, time, rest);
+    return time >= Math.min(this.#closedFromMs, this.#firstSegmentMs) ? this.stored.entries.get(text) : this.stored.cached(text);
   }
 
   /** The entries of a key with a time from `from` to `to`, the earliest first. `restLength` is the length of `rest` in `put`. */
@@ -65,7 +84,7 @@ export class TimeSegments {
    */
   all(from: number, to: number, restLength: number, includesExpired = false): { key: string; time: number; rest: string; entry: Entry }[] {
     const found: { key: string; time: number; rest: string; entry: Entry }[] = [];
-    const earliest = includesExpired ? Math.floor(this.#earliest / this.#segmentMs) * this.#segmentMs : this.#earliest;
+    const earliest = includesExpired ? this.#firstSegmentMs : this.#earliest;
     const first = Math.max(from, earliest);
     const last = Math.min(to, this.stored.entries.progress.latestMs);
     for (const segment of this.#segments(first, last)) {
@@ -88,6 +107,10 @@ export class TimeSegments {
     return Math.max(0, this.stored.entries.progress.latestMs - this.#retentionMs + 1);
   }
 
+  get #firstSegmentMs(): number {
+    return Math.floor(this.#earliest / this.#segmentMs) * this.#segmentMs;
+  }
+
   /** Lets the store's time advance. Returns false for a time that is too old. */
   #isKept(time: number): boolean {
     const { entries } = this.stored;
@@ -95,7 +118,11 @@ export class TimeSegments {
       const before = Math.floor(this.#earliest / this.#segmentMs);
       entries.progress.latestMs = time;
       const first = Math.floor(this.#earliest / this.#segmentMs);
-      if (first > before) entries.deleteBefore(longText(first));
+      if (first > before) {
+        // However far the time jumps, the other side of a join has not seen that yet. So its partners stay until the next deletion.
+        if (this.#readsClosed) this.#closedFromMs = before * this.#segmentMs;
+        entries.deleteBefore(longText(this.#readsClosed ? before : first));
+      }
     }
     return time >= this.#earliest;
   }

@@ -11,7 +11,7 @@ import {
   type StoreFlushListener,
   type StoreOptions,
 } from './state-store.js';
-import { intText, textInt, textLong, TimeSegments } from './time-segments.js';
+import { intText, textInt, textLong, TimeSegments, type WindowReaders } from './time-segments.js';
 
 export interface ReadOnlyWindowStore<K, V> {
   readonly name: string;
@@ -28,6 +28,8 @@ export interface WindowStore<K, V> extends StateStore, ReadOnlyWindowStore<K, V>
   closed(from: number, to: number): [Windowed<K>, V][];
   /** Whether a window that begins at this time is deleted when one that begins at `latestStart` is put. */
   drops(start: number, latestStart: number): boolean;
+  /** As `fetch`, also for a window that has closed a moment ago. */
+  fetchForJoin?(key: K, start: number): V | null;
   /** Null deletes the value. */
   put(key: K, value: V | null, start: number): void;
   /** Returns false without a cache. */
@@ -53,10 +55,16 @@ class SegmentedWindowStore<K, V> extends KeyedStore<K, V> implements WindowStore
   readonly #retainDuplicates: boolean;
   readonly #segments: TimeSegments;
 
-  constructor(options: WindowStoreOptions<K, unknown>, context: StoreContext, format: EntryFormat<V>, valueBytes: number) {
+  constructor(
+    options: WindowStoreOptions<K, unknown>,
+    context: StoreContext,
+    format: EntryFormat<V>,
+    valueBytes: number,
+    readers?: WindowReaders,
+  ) {
     const { windowSizeMs, retentionMs, retainDuplicates = false, caching = false } = options;
     // The stores of joins also keep the headers in their changelogs.
-    const segments = new TimeSegments(context, retentionMs, { caching, valueBytes, logsHeaders: retainDuplicates });
+    const segments = new TimeSegments(context, retentionMs, { caching, valueBytes, logsHeaders: retainDuplicates }, readers);
     super(options, context, format, segments.stored);
     this.#windowSizeMs = windowSizeMs;
     this.#retainDuplicates = retainDuplicates;
@@ -73,6 +81,10 @@ class SegmentedWindowStore<K, V> extends KeyedStore<K, V> implements WindowStore
 
   fetch(key: K, start: number): V | null {
     return this.read(this.#segments.get(this.keyText(key), start, intText(0)));
+  }
+
+  fetchForJoin(key: K, start: number): V | null {
+    return this.read(this.#segments.getForJoin(this.keyText(key), start, intText(0)));
   }
 
   fetchRange(key: K, from: number, to: number): [number, V][] {
@@ -128,8 +140,15 @@ export function windowStore<K, V>(options: WindowStoreOptions<K, V>): StoreBuild
 
 /** A window store that remembers the timestamp of each value, as windowed tables do. */
 export function timestampedWindowStore<K, V>(options: WindowStoreOptions<K, V>): StoreBuilder<WindowStore<K, ValueAndTimestamp<V>>> {
+  return windowTableStore(options, { readsClosed: false });
+}
+
+export function windowTableStore<K, V>(
+  options: WindowStoreOptions<K, V>,
+  readers: WindowReaders,
+): StoreBuilder<WindowStore<K, ValueAndTimestamp<V>>> {
   const { name, value, retentionMs } = options;
   const build = (context: StoreContext): WindowStore<K, ValueAndTimestamp<V>> =>
-    new SegmentedWindowStore(options, context, timestamped(value, context), TIMESTAMP_BYTES);
+    new SegmentedWindowStore(options, context, timestamped(value, context), TIMESTAMP_BYTES, readers);
   return { ...commonParts(options), hasTimestamps: true, name, retentionMs, build };
 }

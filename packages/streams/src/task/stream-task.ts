@@ -9,7 +9,7 @@ import type { RecordCache, StoreCache } from '../state/record-cache.js';
 import type { StateStore, StoreBuilder, StoreContext } from '../state/state-store.js';
 import { StreamsError } from '../streams-error.js';
 import type { SinkNode, Topology, TopologyNode } from '../topology/topology.js';
-import { milliseconds, type Duration } from '../windows.js';
+import { milliseconds, type Duration, type Window } from '../windows.js';
 import type { FailedRecord } from './failed-record.js';
 import { Punctuations } from './punctuations.js';
 import { RecordQueues, type InputRecord } from './record-queues.js';
@@ -92,6 +92,12 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   readonly emitIntervalMs: number;
   /** Reports a record that cannot be processed, such as one without a key. */
   drop(reason: string): void;
+  /** Reports a record whose window is closed. */
+  late(record: StreamRecord, window: Window, reason: string): void;
+  /** Calls `work` once after `emitIntervalMs`, also if no more records come. Until then, further calls with it do nothing. */
+  defer(work: () => void): void;
+  /** The same object for all processors of a task. */
+  readonly task: object;
 }
 
 interface RunningNode {
@@ -130,6 +136,7 @@ export class StreamTask {
   readonly #current: { record: RecordContext } = { record: nothing };
   /** The last change of each store that went to its changelog. */
   readonly #logged = new Map<string, PromiseLike<{ readonly offset: number }>>();
+  readonly #caches: StoreCache[] = [];
   /** The record that is being processed. */
   #input: InputRecord | null = null;
   isCommitRequested = false;
@@ -224,6 +231,7 @@ export class StreamTask {
   }
 
   close(): void {
+    for (const cache of this.#caches) cache.close();
     for (const { processor } of this.#nodes.values()) processor.close?.();
   }
 
@@ -270,7 +278,10 @@ export class StreamTask {
     return {
       changelogTopic,
       cache,
-      onCache: (own) => details?.onCache(name, own),
+      onCache: (own) => {
+        this.#caches.push(own);
+        details?.onCache(name, own);
+      },
       get record() {
         return current.record;
       },
@@ -290,6 +301,7 @@ export class StreamTask {
     const { applicationId, taskId, systemTimeMs, emitIntervalMs, globalStores, warn } = this.#options;
     const current = this.#current;
     const { queues, closedMs, stores: own } = this;
+    const deferred = new Set<() => void>();
     return {
       applicationId,
       taskId,
@@ -323,6 +335,17 @@ export class StreamTask {
       schedule: (interval, type, punctuator) => this.#schedule(node.name, interval, type, punctuator),
       commit: () => {
         this.isCommitRequested = true;
+      },
+      task: this,
+      late: (_record, _window, reason) => warn(`skipped a record: ${reason}`, { taskId, processor: node.name, ...current.record.metadata }),
+      defer: (work) => {
+        if (deferred.has(work)) return;
+        deferred.add(work);
+        const once = this.#schedule(node.name, emitIntervalMs, 'wall-clock-time', () => {
+          once.cancel();
+          deferred.delete(work);
+          work();
+        });
       },
       drop: (reason) => warn(`skipped a record: ${reason}`, { taskId, processor: node.name, ...current.record.metadata }),
     };
