@@ -141,6 +141,7 @@ export class MetadataPublisher {
     for (const topic of changes.topics.deleted) yield* this.#deleteTopic(topic);
     for (const topic of changes.topics.created) yield* this.#updateTopic(image, topic, 0);
     for (const { before, after } of changes.topics.changed) yield* this.#updateTopic(image, after, before.partitions.length);
+    if (before.brokers !== image.brokers) this.#options.replicas.brokersChanged();
     // After an upgrade of metadata.version, the controller learns the directory of each replica.
     if (!this.#hasDirectories(before) && this.#hasDirectories(image)) yield* this.#openAll(image);
   }

@@ -65,6 +65,7 @@ export class InSyncReplicas {
   update(assignment: ReplicaAssignment, now: number): void {
     if (assignment.partitionEpoch < this.#assignment.partitionEpoch) return;
     if (assignment.partitionEpoch > this.#assignment.partitionEpoch) this.#pending = null;
+    for (const id of this.#assignment.isr) if (!assignment.isr.includes(id)) this.#forgetPace(id);
     this.#assignment = assignment;
     this.#track(now);
   }
@@ -73,6 +74,7 @@ export class InSyncReplicas {
   recordFetch(id: number, brokerEpoch: number, fetchOffset: number, logStartOffset: number, leaderEndOffset: number, now: number): boolean {
     const progress = this.#followers.get(id);
     if (progress === undefined) return false;
+    if (brokerEpoch !== progress.brokerEpoch && !this.#assignment.isr.includes(id)) this.#forgetPace(id);
     if (fetchOffset >= leaderEndOffset) progress.lastCaughtUpMs = now;
     // It now has all that the leader had at the last fetch, so it was caught up at that time.
     else if (progress.lastFetchMs >= 0 && fetchOffset >= progress.leaderEndOffset) {
@@ -94,6 +96,19 @@ export class InSyncReplicas {
     let lowest = ownOffset;
     for (const id of this.#assignment.isr) lowest = Math.min(lowest, this.#offsetOf(id, ownOffset));
     for (const id of this.#pending ?? []) lowest = Math.min(lowest, this.#offsetOf(id, ownOffset));
+    return lowest;
+  }
+
+  /**
+   * Returns the lowest offset of the followers that keep pace with the leader but are not in sync yet; Infinity without any. The high
+   * watermark waits for them. Under steady writes it would otherwise always be one round trip ahead, and they could never join.
+   */
+  lowestJoining(maxLagMs: number, now: number, isEligible: (id: number, brokerEpoch: number) => boolean): number {
+    let lowest = Infinity;
+    for (const [id, { lastCaughtUpMs, brokerEpoch, logEndOffset }] of this.#followers) {
+      if (this.#assignment.isr.includes(id) || now - lastCaughtUpMs > maxLagMs) continue;
+      if (isEligible(id, brokerEpoch)) lowest = Math.min(lowest, logEndOffset);
+    }
     return lowest;
   }
 
@@ -123,6 +138,14 @@ export class InSyncReplicas {
   /** The controller did not make the requested change, so the committed set is valid. */
   abandonRequest(): void {
     this.#pending = null;
+  }
+
+  /** A follower that was away or has restarted may be far behind. Until it has caught up again, producers must not wait for it. */
+  #forgetPace(id: number): void {
+    const progress = this.#followers.get(id);
+    if (progress === undefined) return;
+    progress.lastCaughtUpMs = -Infinity;
+    progress.lastFetchMs = -1;
   }
 
   #offsetOf(id: number, ownOffset: number): number {

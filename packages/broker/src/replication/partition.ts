@@ -234,19 +234,23 @@ export class Partition {
     for (const waiter of [...this.#dataWaiters]) waiter.moreData();
   }
 
+  /** Whether a fetch comes from before the restart of its broker. The records that it reports may have been lost since (KIP-903). */
+  isFormerProcess(replicaId: number, brokerEpoch: number): boolean {
+    return brokerEpoch !== -1 && brokerEpoch < (this.#node.activeBrokerEpoch(replicaId) ?? -1);
+  }
+
   /** Records the progress of a follower that fetches from `fetchOffset`. Returns an error code. */
   recordFetch(replicaId: number, brokerEpoch: number, fetchOffset: number, logStartOffset: number): number {
     const replicas = this.#replicas;
     const now = this.#node.clock.monotonic();
-    if (replicas === null) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    if (replicas === null || this.isFormerProcess(replicaId, brokerEpoch)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     if (!replicas.recordFetch(replicaId, brokerEpoch, fetchOffset, logStartOffset, this.log.logEndOffset, now)) {
       return ErrorCode.UNKNOWN_LEADER_EPOCH;
     }
     this.advanceHighWatermark();
     if (!this.#deletedWaiters.isEmpty) this.#deletedWaiters.reached(this.lowWatermark);
     const isr = replicas.withJoining(replicaId, this.log.highWatermark, this.#epochStartOffset);
-    const activeEpoch = this.#node.activeBrokerEpoch(replicaId);
-    if (isr !== null && activeEpoch !== null && (brokerEpoch === -1 || brokerEpoch === activeEpoch)) this.#requestIsr(replicas, isr);
+    if (isr !== null && this.#isEligible(replicaId, brokerEpoch)) this.#requestIsr(replicas, isr);
     if (now - this.#refusedMs <= HAND_OVER_WINDOW_MS) this.#handOver(replicas, now);
     return ErrorCode.NONE;
   }
@@ -259,6 +263,13 @@ export class Partition {
     if (this.isOffline) return;
     const isr = this.#replicas?.withoutLagging(this.log.logEndOffset, this.#node.maxLagMs, this.#node.clock.monotonic()) ?? null;
     if (isr !== null) this.#requestIsr(this.#replicas!, isr);
+    this.stopWaitingForAbsent();
+  }
+
+  /** Completes what waits only for followers that were fenced or have stopped before they joined the in-sync set. */
+  stopWaitingForAbsent(): void {
+    if (this.isUnderReplicated && !this.isOffline) this.advanceHighWatermark();
+    if (this.isLeader && !this.#deletedWaiters.isEmpty) this.#deletedWaiters.reached(this.lowWatermark);
   }
 
   /** Whether this leader still waits for the result of the change. The metadata can be faster than the response. */
@@ -336,9 +347,22 @@ export class Partition {
     const replicas = this.#replicas;
     const { log } = this;
     if (replicas === null || replicas.isr.length < this.#minIsr(replicas)) return;
-    if (!log.updateHighWatermark(Math.min(replicas.highWatermark(this.#ownOffset()), log.logEndOffset))) return;
+    const inSync = Math.min(replicas.highWatermark(this.#ownOffset()), log.logEndOffset);
+    if (!log.updateHighWatermark(replicas.isr.length < replicas.all.length ? Math.min(inSync, this.#lowestJoining(replicas)) : inSync))
+      return;
     this.#committedWaiters.reached(log.highWatermark);
     this.notifyData();
+  }
+
+  #lowestJoining(replicas: InSyncReplicas): number {
+    const { clock, maxLagMs } = this.#node;
+    return replicas.lowestJoining(maxLagMs, clock.monotonic(), (id, brokerEpoch) => this.#isEligible(id, brokerEpoch));
+  }
+
+  /** Whether the controller would accept this follower in the in-sync set (KIP-841, KIP-903). */
+  #isEligible(replicaId: number, brokerEpoch: number): boolean {
+    const activeEpoch = this.#node.activeBrokerEpoch(replicaId);
+    return activeEpoch !== null && (brokerEpoch === -1 || brokerEpoch === activeEpoch);
   }
 
   #lead(registration: PartitionRegistration): void {

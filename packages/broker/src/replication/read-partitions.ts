@@ -47,6 +47,8 @@ export function recordProgress(node: BrokerServices, requested: readonly FetchPa
       continue;
     // If the logs have diverged, the follower must truncate first. Its end offset means nothing yet.
     if (divergence(partition, one) !== null || one.fetchOffset > partition.log.logEndOffset) continue;
+    // The follower must begin again at the start of this log. Until then it does not keep pace, whatever its offset says.
+    if (one.fetchOffset < partition.log.logStartOffset) continue;
     partition.recordFetch(follower.id, follower.brokerEpoch, one.fetchOffset, one.logStartOffset);
   }
 }
@@ -89,8 +91,8 @@ function readPartition(
   if (epochError !== ErrorCode.NONE) return notServed(node, requested, epochError);
   // Only a consumer of version 11 or later may read from a follower.
   if (!partition.isLeader && limits.rack === null) return notServed(node, requested, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-  if (limits.follower !== null && partition.replicas?.follower(limits.follower.id) === undefined)
-    return notServed(node, requested, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  const followerError = limits.follower === null ? ErrorCode.NONE : checkFollower(partition, limits.follower, requested);
+  if (followerError !== ErrorCode.NONE) return notServed(node, requested, followerError);
   if (requested.fetchOffset < partition.log.logStartOffset) return failed(requested, partition, ErrorCode.OFFSET_OUT_OF_RANGE);
   const diverging = divergence(partition, requested);
   if (diverging === 'unknown') return failed(requested, partition, ErrorCode.OFFSET_OUT_OF_RANGE);
@@ -115,6 +117,13 @@ function readPartition(
       preferredReadReplica: preferred,
     };
   return readLog(partition, requested, limits, bytesLeft, minOneBatch);
+}
+
+function checkFollower(partition: Partition, { id, brokerEpoch }: NonNullable<ReadLimits['follower']>, requested: FetchPartition): number {
+  if (partition.isFormerProcess(id, brokerEpoch)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  if (partition.replicas?.follower(id) !== undefined) return ErrorCode.NONE;
+  // A reassignment adds replicas without a new leader epoch, and the new replica may learn of it before the leader does.
+  return requested.currentLeaderEpoch < 0 ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_LEADER_EPOCH;
 }
 
 /** Whether a follower that is not in sync must wait, because the leader's quota for replication is used up (KIP-73). */

@@ -119,6 +119,11 @@ export class ReplicaManager {
     return this.#apply(partition, registration);
   }
 
+  /** Call this when a broker may have been fenced or has begun to shut down. */
+  brokersChanged(): void {
+    for (const partition of this.partitions.all()) partition.stopWaitingForAbsent();
+  }
+
   /** Applies num.replica.fetchers. */
   resizeFetchers(perLeader: number): void {
     this.#fetchers.resize(perLeader);
