@@ -1,6 +1,6 @@
 /** Writes the markers that end a transaction: into the partitions of this node, or through the brokers that lead the others. */
 import { api, type Api } from '@millrace/network-client';
-import { batchProducerEpoch, buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
 import {
   writeTxnMarkersRequest,
   type WriteTxnMarkersRequest,
@@ -21,6 +21,8 @@ const writeTxnMarkers: Api<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = ap
 const NO_LEADER = -1;
 /** From this version on, a marker has a higher epoch than the transaction that it ends (KIP-890). */
 const FIRST_VERSION_WITH_EPOCH_BUMP = 2;
+/** A transaction in this epoch can be ended only by a marker of the same epoch. */
+const LAST_PRODUCER_EPOCH = 0x7fff;
 
 /** Sends the marker to all leaders, and reports the result of each. */
 export function writeMarkerToLeaders(node: BrokerServices, marker: Marker, report: (result: MarkerResult) => void): void {
@@ -94,16 +96,13 @@ function writeTo(node: BrokerServices, partition: Partition | ErrorCode, marker:
     timestamp: now,
   });
   const state = partition.log.producerState.find(batch, 0);
-  if (
-    state !== undefined &&
-    (marker.transactionVersion ?? 0) >= FIRST_VERSION_WITH_EPOCH_BUMP &&
-    batchProducerEpoch(batch, 0) <= state.epoch
-  ) {
+  const bumpsEpoch = (marker.transactionVersion ?? 0) >= FIRST_VERSION_WITH_EPOCH_BUMP;
+  if (state !== undefined && bumpsEpoch && producerEpoch <= state.epoch) {
     // The marker was written before, and its response was lost.
     if (state.epoch === producerEpoch && state.currentTransactionFirstOffset < 0) return committed(partition);
-    return ErrorCode.INVALID_PRODUCER_EPOCH;
+    if (producerEpoch !== LAST_PRODUCER_EPOCH) return ErrorCode.INVALID_PRODUCER_EPOCH;
   }
-  node.verifications.cancel(partition, producerId);
+  node.verifications.cancel(partition, producerId, bumpsEpoch ? producerEpoch : null);
   const { errorCode } = partition.append(batch, 'coordinator', now);
   if (errorCode !== ErrorCode.NONE) return errorCode as ErrorCode;
   if (partition.topic === GROUP_METADATA_TOPIC) node.groups.onTransactionEnded(partition.index, producerId, isCommit);

@@ -37,6 +37,9 @@ export interface TransactionalProducer {
 interface Verification {
   readonly partition: Partition;
   readonly producerId: number;
+  readonly producerEpoch: number;
+  /** Markers that another leader appends cancel nothing, so the response is valid only in the epoch of its request. */
+  leaderEpoch: number;
   isCancelled: boolean;
 }
 
@@ -57,8 +60,8 @@ export class Verifications {
     if (hasFailed) this.#failures.mark();
   }
 
-  begin(partition: Partition, producerId: number): Verification {
-    const verification = { partition, producerId, isCancelled: false };
+  begin(partition: Partition, { producerId, producerEpoch }: TransactionalProducer): Verification {
+    const verification = { partition, producerId, producerEpoch, leaderEpoch: partition.leaderEpoch, isCancelled: false };
     this.#open.add(verification);
     return verification;
   }
@@ -67,8 +70,11 @@ export class Verifications {
     this.#open.delete(verification);
   }
 
-  cancel(partition: Partition, producerId: number): void {
-    for (const open of this.#open) if (open.partition === partition && open.producerId === producerId) open.isCancelled = true;
+  /** @param nextEpoch the epoch of the transaction after the marker, which the marker cannot end; null if it keeps its epoch */
+  cancel(partition: Partition, producerId: number, nextEpoch: number | null): void {
+    for (const open of this.#open) {
+      if (open.partition === partition && open.producerId === producerId && open.producerEpoch !== nextEpoch) open.isCancelled = true;
+    }
   }
 }
 
@@ -131,7 +137,7 @@ export async function joinTransaction<T>(
   verifyOnly: boolean,
   append: (errorCodeOf: (partition: Partition) => ErrorCode) => T,
 ): Promise<T> {
-  const verifications = partitions.map((partition) => node.verifications.begin(partition, producer.producerId));
+  const verifications = partitions.map((partition) => node.verifications.begin(partition, producer));
   const topics = partitions.map(({ topic, index }) => ({ name: topic, partitions: [index], unknownTags: undefined }));
   const transaction = { ...producer, verifyOnly, topics: merged(topics), unknownTags: undefined };
   const { backoffMs, maxMs } = node.settings.addPartitionsRetry;
@@ -139,7 +145,10 @@ export async function joinTransaction<T>(
   const begunMs = clock.monotonic();
   const ask = (): Promise<Result> => {
     // The coordinator knows of the markers that came before this request.
-    for (const verification of verifications) verification.isCancelled = false;
+    for (const verification of verifications) {
+      verification.isCancelled = false;
+      verification.leaderEpoch = verification.partition.leaderEpoch;
+    }
     return send(node, transaction);
   };
   let result = await ask();
@@ -153,12 +162,13 @@ export async function joinTransaction<T>(
   for (const verification of verifications) node.verifications.end(verification);
   node.verifications.measure(clock.monotonic() - begunMs, firstError(result) !== ErrorCode.NONE);
   const errorCodes = new Map<Partition, ErrorCode>();
-  for (const { partition, isCancelled } of verifications) {
+  for (const { partition, isCancelled, leaderEpoch } of verifications) {
     const found = result.topicResults
       .find(({ name }) => name === partition.topic)
       ?.resultsByPartition.find(({ partitionIndex }) => partitionIndex === partition.index);
     const errorCode = (found?.partitionErrorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR) as ErrorCode;
-    errorCodes.set(partition, isCancelled && errorCode === ErrorCode.NONE ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode);
+    const isOutdated = isCancelled || leaderEpoch !== partition.leaderEpoch;
+    errorCodes.set(partition, isOutdated && errorCode === ErrorCode.NONE ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode);
   }
   return append((partition) => errorCodes.get(partition) ?? ErrorCode.NONE);
 }

@@ -21,7 +21,7 @@ import { type RecordsRefused, validateLargeRecords, validateRecords } from '../r
 import { findPartition, findPartitionById, type FoundPartition } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
 import { type AnyHandler, CloseConnection, handler, type RequestContext } from './handler.js';
-import { FIRST_VERSION_THAT_ADDS, hasTransactional, unverified } from './transactional-batches.js';
+import { FIRST_VERSION_THAT_ADDS, hasSeveralProducers, hasTransactional, unverified } from './transactional-batches.js';
 
 const FIRST_VERSION_WITH_ABORTABLE = 11;
 const FIRST_VERSION_WITH_LEADERS = 10;
@@ -50,8 +50,9 @@ export const produce: AnyHandler = handler({
   handle(node: BrokerServices, request: Decoded<ProduceRequest>, context: RequestContext): Response {
     const { acks } = request;
     if (acks !== 0 && acks !== 1 && acks !== -1) return refuseAll(request, ErrorCode.INVALID_REQUIRED_ACKS);
-    if (request.transactionalId === null && hasTransactional(request)) {
-      const refusal = refuseAll(request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    const hasId = request.transactionalId !== null;
+    if (hasId ? hasSeveralProducers(request) : hasTransactional(request)) {
+      const refusal = refuseAll(request, hasId ? ErrorCode.INVALID_PRODUCER_ID_MAPPING : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
       return acks === 0 ? noResponse(refusal.responses) : refusal;
     }
     return appendInOrder(node, request, context);
@@ -157,6 +158,8 @@ async function verifyAndAppend(
     knowsAbortable: context.apiVersion >= FIRST_VERSION_WITH_ABORTABLE,
     retriableErrorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
   };
+  const now = node.platform.clock.now();
+  for (const { partition, records } of batches) partition.log.producerState.beginVerification(records, 0, !verifyOnly, now);
   return joinTransaction(node, producer, partitions, verifyOnly, (errorCodeOf) => {
     // Meanwhile this node may have become the leader of further partitions. Their batches would begin a transaction that nobody ends.
     const late = new Set(unverified(node, request, context).map(({ partition }) => partition));

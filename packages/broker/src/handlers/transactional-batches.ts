@@ -1,5 +1,5 @@
 /** Finds the batches of a Produce request that belong to a transaction. */
-import { BATCH_HEADER_BYTES, batchMagic, type Decoded, isTransactional } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, batchMagic, batchProducerEpoch, batchProducerId, type Decoded, isTransactional } from '@millrace/protocol';
 import type { ProduceRequest } from '@millrace/protocol/messages/produce';
 import { hasOpenTransaction } from '../coordinators/transaction-partitions.js';
 import type { BrokerServices } from '../node/broker-services.js';
@@ -19,6 +19,20 @@ export function unverified(node: BrokerServices, request: Decoded<ProduceRequest
 
 export function hasTransactional({ topicData }: Decoded<ProduceRequest>): boolean {
   return topicData.some(({ partitionData }) => partitionData.some(({ records }) => isTransactionalBatch(records)));
+}
+
+/** Only one producer of a request is verified. The batches of another one would begin a transaction that nobody ends. */
+export function hasSeveralProducers({ topicData }: Decoded<ProduceRequest>): boolean {
+  let first: Uint8Array | null = null;
+  for (const { partitionData } of topicData) {
+    for (const { records } of partitionData) {
+      if (!isTransactionalBatch(records)) continue;
+      first ??= records;
+      if (batchProducerId(records, 0) !== batchProducerId(first, 0) || batchProducerEpoch(records, 0) !== batchProducerEpoch(first, 0))
+        return true;
+    }
+  }
+  return false;
 }
 
 function isTransactionalBatch(records: Uint8Array | null): records is Uint8Array {

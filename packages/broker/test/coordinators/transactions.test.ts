@@ -1,6 +1,7 @@
 /** Transactions of clients, over the network: markers, isolation, offsets, verification, and what a restart continues. */
 import { ErrorCode } from '@millrace/protocol';
-import { expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { writeMarker } from '../../src/coordinators/transaction-markers.js';
 import {
   addOffsetsToTxn,
   addPartitionsToTxn,
@@ -133,7 +134,7 @@ test('takes a batch whose partition got the marker of the last transaction while
     const handle = node.transactions.handle.bind(node.transactions);
     node.transactions.handle = (_transactionalId, _decide, refuse) => {
       node.transactions.handle = handle;
-      node.verifications.cancel(node.partitions.get(topicId, 0)!, producer.producerId);
+      node.verifications.cancel(node.partitions.get(topicId, 0)!, producer.producerId, null);
       return Promise.resolve(refuse(ErrorCode.CONCURRENT_TRANSACTIONS));
     };
     expect(await send(story, producer, 'next', newVersions.produce)).toBe(0);
@@ -292,4 +293,164 @@ test('commits a transaction whose marker found no room on the disk', () =>
     await story.wait(10_000);
     expect(await send(story, next, 'b', newVersions.produce)).toBe(ErrorCode.NONE);
     expect(await committedValues(story)).toEqual(['0:a', expect.stringMatching(/^1:/)]);
+  }));
+
+describe('while a partition is verified', () => {
+  /** Runs `meanwhile` when the coordinator has decided about the next request, before the leader gets its response. */
+  function beforeResponse(story: Story, meanwhile: () => unknown): void {
+    const { transactions } = story.node.node;
+    const handle = transactions.handle.bind(transactions);
+    vi.spyOn(transactions, 'handle').mockImplementationOnce(async (...request) => {
+      const response = await handle(...request);
+      await meanwhile();
+      return response;
+    });
+  }
+
+  function marker(story: Story, producer: Producer, transactionVersion: number) {
+    const topics = [{ name: 't', partitionIndexes: [0] }];
+    const written = writeMarker(story.node.node, {
+      ...producer,
+      transactionResult: false,
+      coordinatorEpoch: 0,
+      transactionVersion,
+      topics,
+    });
+    return written.then((result) => result.topics[0]!.partitions[0]!.errorCode);
+  }
+
+  function failOnce(story: Story, errorCode: number): void {
+    vi.spyOn(story.node.node.transactions, 'handle').mockImplementationOnce((_id, _decide, refuse) => Promise.resolve(refuse(errorCode)));
+  }
+
+  test.each([11, 12])('the second batch of a producer does not overtake the first, which got a retriable error (v%i)', (version) =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t');
+      const producer = await begin(story);
+      if (version === 11) await add(story, producer, [0]);
+      failOnce(story, ErrorCode.NOT_COORDINATOR);
+      const results = [];
+      for (const sequence of [0, 1, 0, 1]) results.push(await send(story, producer, `s${sequence}`, version, sequence));
+      expect(results).toEqual([ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, 0, 0]);
+      expect(valuesIn((await story.fetchFrom('t', 0, 0)).records)).toEqual(['0:s0', '1:s1']);
+    }),
+  );
+
+  test.each([
+    [11, ErrorCode.NONE],
+    [12, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER],
+  ])('an unknown producer that begins after sequence 0 in v%i gets error %i', (version, errorCode) =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t');
+      const producer = await begin(story);
+      if (version === 11) await add(story, producer, [0]);
+      expect(await send(story, producer, 'a', version, 5)).toBe(errorCode);
+    }),
+  );
+
+  test.each([
+    [11, ErrorCode.NOT_COORDINATOR, ErrorCode.NOT_ENOUGH_REPLICAS],
+    [11, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ErrorCode.NOT_ENOUGH_REPLICAS],
+    [11, ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.NOT_ENOUGH_REPLICAS],
+    [12, ErrorCode.COORDINATOR_NOT_AVAILABLE, ErrorCode.NOT_ENOUGH_REPLICAS],
+    [12, ErrorCode.NETWORK_EXCEPTION, ErrorCode.NOT_ENOUGH_REPLICAS],
+    [12, ErrorCode.PRODUCER_FENCED, ErrorCode.INVALID_PRODUCER_EPOCH],
+    [12, ErrorCode.INVALID_PRODUCER_ID_MAPPING, ErrorCode.INVALID_PRODUCER_ID_MAPPING],
+  ])("v%i turns the coordinator's error %i into %i", (version, ofCoordinator, ofLeader) =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t');
+      const producer = await begin(story);
+      failOnce(story, ofCoordinator);
+      expect(await send(story, producer, 'a', version)).toBe(ofLeader);
+      expect(story.partition('t', 0)!.log.logEndOffset).toBe(0);
+    }),
+  );
+
+  test('a marker may have ended the transaction, so the batch is refused', () =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t');
+      const producer = await begin(story);
+      await add(story, producer, [0]);
+      beforeResponse(story, () => marker(story, producer, 0));
+      expect(await send(story, producer, 'a', old.produce)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+    }));
+
+  test('the marker that began the epoch of the batch does not disturb it', () =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t');
+      const producer = await begin(story);
+      beforeResponse(story, () => marker(story, producer, 2));
+      expect(await send(story, producer, 'a', newVersions.produce)).toBe(0);
+    }));
+
+  test('another leader may have appended a marker, so the batch is refused', () =>
+    withBroker({}, async (story) => {
+      const topicId = await story.createTopic('t');
+      const producer = await begin(story);
+      await add(story, producer, [0]);
+      const registration = story.node.node.image.topicById(topicId)!.partitions[0]!;
+      beforeResponse(story, () => {
+        story.partition('t', 0)!.update({ ...registration, leader: 2, leaderEpoch: 1 });
+        story.partition('t', 0)!.update({ ...registration, leaderEpoch: 2 });
+      });
+      expect(await send(story, producer, 'a', old.produce)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+      expect(await send(story, producer, 'a', old.produce)).toBe(0);
+    }));
+
+  test.each([
+    [7, ErrorCode.INVALID_PRODUCER_EPOCH, 0],
+    [32_767, ErrorCode.NONE, 2],
+  ])('a marker of transaction.version 2 for a transaction in its own epoch %i gets error %i', (producerEpoch, errorCode, stableOffset) =>
+    withBroker({ 'transaction.partition.verification.enable': 'false' }, async (story) => {
+      await story.createTopic('t');
+      const producer = { producerId: 5, producerEpoch };
+      expect(await send(story, producer, 'a', old.produce)).toBe(0);
+      expect(await marker(story, producer, 2)).toBe(errorCode);
+      expect(story.partition('t', 0)!.log.lastStableOffset).toBe(stableOffset);
+    }),
+  );
+});
+
+test.each([
+  ['ID', { producerId: 1, producerEpoch: 0 }],
+  ['epoch', { producerId: 0, producerEpoch: 1 }],
+])('refuses a request whose transactional batches differ in the producer %s, because only one is verified', (_, offset) =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t', {}, 2);
+    const first = await begin(story);
+    const second = { producerId: first.producerId + offset.producerId, producerEpoch: first.producerEpoch + offset.producerEpoch };
+    const partitionData = [first, second].map((producer, index) => ({
+      index,
+      records: batch(['a'], { ...producer, baseSequence: 0, transactional: true }),
+    }));
+    const { responses } = await story.request(
+      produce,
+      { transactionalId: 'tx', acks: -1, timeoutMs: 1_000, topicData: [{ name: 't', partitionData }] },
+      12,
+    );
+    expect(responses[0]!.partitionResponses.map(({ errorCode }) => errorCode)).toEqual(
+      [0, 1].map(() => ErrorCode.INVALID_PRODUCER_ID_MAPPING),
+    );
+    expect(story.partitionsOf('t').map(({ log }) => log.logEndOffset)).toEqual([0, 0]);
+  }),
+);
+
+test('asks the coordinator only about the transactional batches of partitions that this node leads', () =>
+  withBroker({}, async (story) => {
+    const topicId = await story.createTopic('t', {}, 2);
+    const producer = await begin(story);
+    const registration = story.node.node.image.topicById(topicId)!.partitions[1]!;
+    story.partition('t', 1)!.update({ ...registration, leader: 2, leaderEpoch: 1 });
+    const handle = vi.spyOn(story.node.node.transactions, 'handle');
+    const partitionData = [0, 1].map((index) => ({
+      index,
+      records: batch(['a'], { ...producer, baseSequence: 0, transactional: index === 1 }),
+    }));
+    const { responses } = await story.request(
+      produce,
+      { transactionalId: 'tx', acks: -1, timeoutMs: 1_000, topicData: [{ name: 't', partitionData }] },
+      12,
+    );
+    expect(responses[0]!.partitionResponses.map(({ errorCode }) => errorCode)).toEqual([0, ErrorCode.NOT_LEADER_OR_FOLLOWER]);
+    expect(handle).not.toHaveBeenCalled();
   }));

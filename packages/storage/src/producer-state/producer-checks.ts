@@ -34,6 +34,13 @@ export function checkProducer(
   return null;
 }
 
+/** For a producer that the log does not know. `highest` is from `FirstSequences`. */
+export function checkFirstSequence(bytes: Uint8Array, at: number, highest: number): ProducerRefusal | null {
+  const sequence = batchBaseSequence(bytes, at);
+  if (sequence <= highest) return null;
+  return refuse(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, `sequence ${sequence} in the first batch of the producer, expected ${highest}`);
+}
+
 function checkMarker(entry: ProducerEntry | undefined, bytes: Uint8Array, at: number): ProducerRefusal | null {
   const marker = readEndTransactionMarker(bytes, at);
   if (marker === null || entry === undefined || entry.coordinatorEpoch <= marker.coordinatorEpoch) return null;

@@ -17,8 +17,9 @@ import { type RawInt64, numberOfRaw, readRawInt64 } from '../raw-int64.js';
 import { MAX_TIMESTAMP_AT, PRODUCER_ID_AT } from '../segment/batch-fields.js';
 import { StorageError } from '../storage-error.js';
 import { readEndTransactionMarker } from './end-transaction-marker.js';
+import { FirstSequences } from './first-sequences.js';
 import { OpenTransactions } from './open-transactions.js';
-import { checkProducer, type ProducerRefusal } from './producer-checks.js';
+import { checkFirstSequence, checkProducer, type ProducerRefusal } from './producer-checks.js';
 import { addBatch, findDuplicate, moveToEpoch, newProducerEntry, type ProducerEntry, type RetainedBatch } from './producer-entry.js';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.js';
 import type { SnapshotFiles } from './snapshot-files.js';
@@ -42,6 +43,7 @@ export class ProducerState {
   /** The offset of the last snapshot. Offset 0 needs none. */
   #snapshotOffset = 0;
   #producers: Map<number | string, ProducerEntry> = new Map();
+  readonly #firstSequences = new FirstSequences();
 
   constructor(snapshots: SnapshotFiles, expirationMs: number) {
     this.snapshots = snapshots;
@@ -72,7 +74,20 @@ export class ProducerState {
   }
 
   check(bytes: Uint8Array, at: number, fromClient: boolean): ProducerRefusal | null {
-    return checkProducer(this.find(bytes, at), bytes, at, fromClient);
+    const key = producerKeyAt(bytes, at);
+    const entry = this.#producers.get(key);
+    if (entry !== undefined || !fromClient) return checkProducer(entry, bytes, at, fromClient);
+    return checkFirstSequence(bytes, at, this.#firstSequences.highest(key, batchProducerEpoch(bytes, at)));
+  }
+
+  /**
+   * Call this before the transaction coordinator is asked about this batch. No later batch of its producer is accepted before it.
+   * @param beginsAtZero whether the producer begins each transaction with a new epoch and sequence 0 (transaction.version 2)
+   */
+  beginVerification(bytes: Uint8Array, at: number, beginsAtZero: boolean, now: number): void {
+    const key = producerKeyAt(bytes, at);
+    if (this.#producers.has(key)) return;
+    this.#firstSequences.note(key, batchProducerEpoch(bytes, at), beginsAtZero ? 0 : batchBaseSequence(bytes, at), now);
   }
 
   /** Adds an appended batch to the state. Returns the transaction that it ended, if any. */
@@ -105,6 +120,7 @@ export class ProducerState {
   #add(key: number | string, bytes: Uint8Array, at: number): ProducerEntry {
     const entry = newProducerEntry(readRawInt64(bytes, at + PRODUCER_ID_AT));
     this.#producers.set(key, entry);
+    this.#firstSequences.forget(key);
     return entry;
   }
 
@@ -132,6 +148,7 @@ export class ProducerState {
   /** Forgets producers whose last batch is older than `expirationMs`. */
   expire(now: number): void {
     for (const [key, entry] of this.#producers) if (this.#isExpired(entry, now)) this.#producers.delete(key);
+    this.#firstSequences.forgetUpTo(now - this.expirationMs);
   }
 
   #isExpired(entry: ProducerEntry, now: number): boolean {
