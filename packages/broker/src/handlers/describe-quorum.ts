@@ -1,5 +1,4 @@
 /** DescribeQuorum (KIP-595, KIP-836, KIP-853): the state of the metadata quorum. */
-import { api, type Api } from '@millrace/network-client';
 import type { Decoded } from '@millrace/protocol';
 import {
   describeQuorumRequest,
@@ -7,10 +6,9 @@ import {
   type DescribeQuorumRequest,
   type DescribeQuorumResponse,
 } from '@millrace/protocol/messages/describe-quorum';
+import { describeQuorum as toLeader } from '../metadata/controller-requests.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
-
-const toLeader: Api<DescribeQuorumRequest, DescribeQuorumResponse> = api(describeQuorumRequest, describeQuorumResponse);
 
 export const describeQuorum: AnyHandler = handler({
   request: describeQuorumRequest,

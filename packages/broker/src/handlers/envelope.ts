@@ -1,10 +1,12 @@
 /** Envelope (KIP-590): a client's request that a broker forwards to the controller, with the client's principal and address. */
 import { decodeRequestHeader, encodeResponseFrame, ErrorCode, KafkaError, MAX_REQUEST_ELEMENTS, Reader } from '@millrace/protocol';
+import type { Api } from '@millrace/network-client';
 import { envelopeRequest, envelopeResponse, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
-import { type ControllerRequest, controllerRequest } from '../metadata/controller-requests.js';
+import { allocateProducerIds, controllerRequest, describeQuorum } from '../metadata/controller-requests.js';
 import { Access } from '../access/node-authorizer.js';
 import { runAllowed } from '../access/table.js';
 import { decodePrincipal } from '../metadata/forwarded-principal.js';
+import type { BrokerServices } from '../node/broker-services.js';
 import { type AnyHandler, handler } from './handler.js';
 
 export const envelope: AnyHandler = handler({
@@ -16,16 +18,19 @@ export const envelope: AnyHandler = handler({
     if (user === null) return { responseData: null, errorCode: ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE };
     const reader = new Reader(request.requestData, 0, request.requestData.length, MAX_REQUEST_ELEMENTS);
     const { requestApiKey, requestApiVersion, correlationId, clientId } = decodeRequestHeader(reader);
-    const known = controllerRequest(requestApiKey) as unknown as ControllerRequest<unknown, unknown> | undefined;
-    if (known === undefined || !known.isForwarded) return { responseData: null, errorCode: ErrorCode.INVALID_REQUEST };
-    const { request: codec, response: responseCodec } = known.api;
+    const api = forwardable(requestApiKey);
+    if (api === undefined) return { responseData: null, errorCode: ErrorCode.INVALID_REQUEST };
+    const { request: codec, response: responseCodec } = api;
     if (requestApiVersion < codec.minVersion || requestApiVersion > codec.maxVersion)
       return { responseData: null, errorCode: ErrorCode.UNSUPPORTED_VERSION };
     try {
       const client = { user, clientId: clientId ?? '' };
       // The ACLs are those for the client, not for the broker that forwards the request.
-      const access = new Access(node.authorizer, { user, host: addressText(request.clientHostAddress), api: known.api.name });
-      const run = (allowed: unknown): Promise<unknown> => node.controller.decide(known.api, allowed, requestApiVersion, client);
+      const access = new Access(node.authorizer, { user, host: addressText(request.clientHostAddress), api: api.name });
+      const run = (allowed: unknown): unknown =>
+        requestApiKey === describeQuorum.key
+          ? describeAsLeader(node, allowed, requestApiVersion)
+          : node.controller.decide(api, allowed, requestApiVersion, client);
       const context = { node, apiVersion: requestApiVersion };
       const response = await runAllowed(access, 'controller', requestApiKey, codec.decode(reader, requestApiVersion), context, run);
       const frame = encodeResponseFrame(correlationId, responseCodec, response, requestApiVersion) as Uint8Array[];
@@ -37,6 +42,19 @@ export const envelope: AnyHandler = handler({
     }
   },
 });
+
+/** The APIs that Apache Kafka accepts in an Envelope. Its brokers forward two that ours send in their own name. */
+function forwardable(apiKey: number): Api<unknown, unknown> | undefined {
+  if (apiKey === describeQuorum.key) return describeQuorum as Api<unknown, unknown>;
+  const known = controllerRequest(apiKey);
+  return known?.isForwarded === true || apiKey === allocateProducerIds.key ? (known?.api as Api<unknown, unknown>) : undefined;
+}
+
+/** The forwarding broker looks for the leader only if the Envelope itself fails with NOT_CONTROLLER. */
+function describeAsLeader({ nodeId, quorum }: BrokerServices, request: unknown, apiVersion: number): unknown {
+  if (quorum.leaderId !== nodeId) throw new KafkaError(ErrorCode.NOT_CONTROLLER);
+  return quorum.describe(request as Parameters<typeof quorum.describe>[0], apiVersion);
+}
 
 /** The address of a client, which the broker sends as 4 or 16 bytes. */
 function addressText(bytes: Uint8Array): string {

@@ -79,6 +79,12 @@ import {
   type DeleteTopicsResponse,
 } from '@millrace/protocol/messages/delete-topics';
 import {
+  describeQuorumRequest,
+  describeQuorumResponse,
+  type DescribeQuorumRequest,
+  type DescribeQuorumResponse,
+} from '@millrace/protocol/messages/describe-quorum';
+import {
   electLeadersRequest,
   electLeadersResponse,
   type ElectLeadersRequest,
@@ -276,6 +282,8 @@ export const listPartitionReassignments: Api<ListPartitionReassignmentsRequest, 
   listPartitionReassignmentsResponse,
   { keepsBytes: false },
 );
+/** The leader of the quorum responds to it without a decision, so it is not in the table. */
+export const describeQuorum: Api<DescribeQuorumRequest, DescribeQuorumResponse> = api(describeQuorumRequest, describeQuorumResponse);
 
 type AnyRequest = ControllerRequest<never, unknown>;
 
