@@ -31,8 +31,9 @@ export async function autoCreateTopics(node: BrokerServices, names: readonly str
   // The cluster has no controller at the moment. The client will try again.
   if (response === null) for (const { name } of wanted) errors.set(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   for (const topic of response?.topics ?? []) {
-    if (topic.errorCode === ErrorCode.NONE || topic.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
-    errors.set(topic.name, topic.errorCode);
+    if (topic.errorCode !== ErrorCode.NONE && topic.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) errors.set(topic.name, topic.errorCode);
+    // The image of this node lags far behind. Every client asks again after this error, but kafkajs gives up on an unknown topic.
+    else if (node.image.topicByName(topic.name) === undefined) errors.set(topic.name, ErrorCode.LEADER_NOT_AVAILABLE);
   }
   return errors;
 }

@@ -1,6 +1,6 @@
 /**
  * Sends requests to the active controller, in this process or over the network to its controller listener. If there is no active controller
- * or it changes, requests are repeated until their timeout.
+ * or it changes, requests are repeated until their timeout. A change to the metadata is in this node's image when its response is returned.
  */
 import {
   api,
@@ -21,8 +21,9 @@ import type { VoterChangeMessage } from '@millrace/raft';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { ClientQuotas, QuotaClient } from '../quotas/client-quotas.js';
 import type { ActiveController } from './active-controller.js';
-import { controllerRequest } from './controller-requests.js';
+import { controllerRequest, describeQuorum, listPartitionReassignments } from './controller-requests.js';
 import { encodePrincipal } from './forwarded-principal.js';
+import { CLUSTER_METADATA_TOPIC } from './internal-topics.js';
 import type { MetadataQuorum } from './metadata-quorum.js';
 import type { QuorumPeers } from './quorum-peers.js';
 
@@ -57,6 +58,8 @@ const strictMutationsSince: ReadonlyMap<number, number> = new Map([
   [20, 5],
   [37, 3],
 ]);
+/** A node whose image lags for longer responds without the change in it. The change itself has succeeded. */
+const MAX_CATCH_UP_MS = 2000;
 const MAX_RESPONSE_BYTES = 128 * 1024 * 1024;
 /** The requests with connections of their own, and what Kafka calls these. The others count as registrations. */
 const channels = {
@@ -78,6 +81,8 @@ export class ControllerChannel {
   readonly #options: ControllerChannelOptions;
   readonly #pool: ConnectionPool;
   readonly #waiting: (() => void)[] = [];
+  /** False if the active controller's ACLs deny DescribeQuorum to this node. Asking again would only fill its log with denials. */
+  #mayDescribeQuorum = true;
   #closed = false;
 
   constructor(
@@ -143,6 +148,7 @@ export class ControllerChannel {
         const response = await connection.send(of, request as Versioned<Request>, { timeoutMs: remainingMs, maxVersion });
         const { errorCode } = response as { errorCode?: number };
         if (errorCode === ErrorCode.NOT_CONTROLLER) throw new KafkaError(errorCode);
+        await this.#catchUpAfter(of.key);
         return response as Response;
       },
     );
@@ -186,6 +192,7 @@ export class ControllerChannel {
         };
         const { errorCode, responseData } = await connection.send(envelope, message, { timeoutMs: remainingMs });
         if (errorCode !== ErrorCode.NONE || responseData === null) throw new KafkaError(errorCode);
+        await this.#catchUpAfter(codecs.request.apiKey!);
         const reader = new Reader(responseData);
         decodeResponseHeader(reader, codecs.response, apiVersion);
         return codecs.response.decode(reader, apiVersion) as unknown as Response;
@@ -227,6 +234,31 @@ export class ControllerChannel {
     return (throttleTimeMs > 0 ? { ...(response as object), throttleTimeMs } : response) as Response;
   }
 
+  /**
+   * Waits until this node has the change that another node's controller has just made. Otherwise this node would not know a topic that it has
+   * created, and a client would not find its own change on the same connection. No response has the offset of its records, so this asks for
+   * the high watermark of the metadata log.
+   */
+  async #catchUpAfter(apiKey: number): Promise<void> {
+    if (controllerRequest(apiKey)?.isForwarded !== true || apiKey === listPartitionReassignments.key || !this.#mayDescribeQuorum) return;
+    const catchUp = async (): Promise<void> => {
+      const connection = await this.#connection('CatchUp');
+      const request = { topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }] };
+      const { errorCode, topics } = await connection.send(describeQuorum, request);
+      if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) this.#mayDescribeQuorum = false;
+      await this.#quorum.applied((topics[0]?.partitions[0]?.highWatermark ?? 0) - 1);
+    };
+    await new Promise<void>((resolve) => {
+      const limit = this.#platform.timers.schedule(MAX_CATCH_UP_MS, resolve);
+      const end = (): void => {
+        limit.cancel();
+        resolve();
+      };
+      // A failure must not reach the caller, which would repeat the change.
+      catchUp().then(end, end);
+    });
+  }
+
   /** A request to the controller of this node has no time-out, unless the metadata log waits for room. The node could not even stop then. */
   #unlessFull<Response>(response: Promise<Response>, timeoutMs: number): Promise<Response> {
     const { timers } = this.#platform;
@@ -248,6 +280,7 @@ export class ControllerChannel {
 
   /** Call this when the active controller has changed. Waiting requests are repeated at once. */
   controllerChanged(): void {
+    this.#mayDescribeQuorum = true;
     for (const resume of this.#waiting.splice(0)) resume();
   }
 
