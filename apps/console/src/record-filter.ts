@@ -2,7 +2,8 @@
  * Filters for records: text in the key, in a header or anywhere, and expressions in Google's Common Expression Language (CEL). An
  * expression cannot run code, and its loops have a time limit.
  */
-import { createContext, Script } from 'node:vm';
+import { MAX_PATTERN_WORK, PatternCache, patternSize, patternSizeProblem } from '@millrace/config/internal';
+import { type Context, createContext, Script } from 'node:vm';
 import { Environment } from '@marcbachmann/cel-js';
 import { RE2JS } from 're2js';
 import type { Decoded, DecodedRecord } from './record-content.js';
@@ -57,7 +58,11 @@ const MAX_PARSED_CHARS = 1024 * 1024;
 const loops = ['all', 'exists', 'exists_one', 'map', 'filter', 'bind'];
 const MAX_EVALUATION_MS = 1_000;
 
-const patterns = new Map<string, RE2JS>();
+const patterns = new PatternCache((pattern) => {
+  const problem = patternSizeProblem(pattern);
+  if (problem !== null) throw new FilterError(`regex(): ${problem}`);
+  return { compiled: RE2JS.compile(pattern), size: patternSize(pattern) };
+});
 
 const environment = new Environment()
   .registerVariable('key', 'dyn')
@@ -69,12 +74,9 @@ const environment = new Environment()
   .registerVariable('size', 'int')
   // `matches` of the library uses patterns that can take exponential time.
   .registerFunction('string.regex(string): bool', (text: string, pattern: string) => {
-    let compiled = patterns.get(pattern);
-    if (compiled === undefined) {
-      if (patterns.size > 100) patterns.clear();
-      patterns.set(pattern, (compiled = RE2JS.compile(pattern)));
-    }
-    return compiled.matcher(text).find();
+    const { compiled, size } = patterns.get(pattern);
+    const find = (): boolean => compiled.matcher(text).find();
+    return size * text.length <= MAX_PATTERN_WORK ? find() : inTime(find, `regex() took more than ${MAX_EVALUATION_MS} ms for one text`);
   });
 
 function expressionFilter(expression: string): RecordFilter {
@@ -103,7 +105,8 @@ function expressionFilter(expression: string): RecordFilter {
           size: BigInt(value.bytes),
         }) === true
       );
-    } catch {
+    } catch (error) {
+      if (error instanceof FilterError) throw error;
       // Such as a record without the field.
       return false;
     }
@@ -111,17 +114,22 @@ function expressionFilter(expression: string): RecordFilter {
   return calls(evaluate.ast, loops) ? withTimeLimit(filter) : filter;
 }
 
-/** Only `node:vm` can interrupt code that runs on this thread. */
 function withTimeLimit(filter: RecordFilter): RecordFilter {
-  const [script, context] = [new Script('run()'), createContext()];
-  return (record) => {
-    context['run'] = (): boolean => filter(record);
-    try {
-      return script.runInContext(context, { timeout: MAX_EVALUATION_MS }) as boolean;
-    } catch {
-      throw new FilterError(`the expression took more than ${MAX_EVALUATION_MS} ms for the record at offset ${record.record.offset}`);
-    }
-  };
+  return (record) =>
+    inTime(() => filter(record), `the expression took more than ${MAX_EVALUATION_MS} ms for the record at offset ${record.record.offset}`);
+}
+
+let sandbox: { readonly script: Script; readonly context: Context } | undefined;
+
+/** Only `node:vm` can interrupt code that runs on this thread. */
+function inTime(run: () => boolean, tooLong: string): boolean {
+  const { script, context } = (sandbox ??= { script: new Script('run()'), context: createContext() });
+  context['run'] = run;
+  try {
+    return script.runInContext(context, { timeout: MAX_EVALUATION_MS }) as boolean;
+  } catch (error) {
+    throw error instanceof FilterError ? error : new FilterError(tooLong);
+  }
 }
 
 function plainValue({ format, text }: Decoded): unknown {

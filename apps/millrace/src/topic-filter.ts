@@ -1,4 +1,5 @@
 /** Which topics and partitions flags mean: `orders|bills`, `0,3`, or `a:0,b:1-3,c:2-,d`. */
+import { wholeJavaPattern } from '@millrace/config/internal';
 import type { TopicPartition } from './admin-port.js';
 import { ToolError } from './tool.js';
 
@@ -17,9 +18,11 @@ export function topicExpression(text: string): RegExp {
     .replace(/^["']+/, '')
     .replace(/["']+$/, '');
   try {
-    return new RegExp(`^(?:${pattern})$`, 'u');
-  } catch {
-    throw new ToolError(`${text} is an invalid regex.`);
+    return wholeJavaPattern(pattern);
+  } catch (error) {
+    const { message } = error as Error;
+    // Kafka's tools give no reason, but they would accept a pattern that is only unsupported here.
+    throw new ToolError(message.endsWith('is not supported') ? `${text}: ${message}.` : `${text} is an invalid regex.`);
   }
 }
 

@@ -2,6 +2,7 @@
  * Replaces variables such as `${file:/etc/secrets.properties:password}`, so that secrets need not be in the settings (KIP-297, KIP-421). The
  * providers are those of Kafka: a properties file, a directory with one file for each value, and environment variables.
  */
+import { wholeJavaPattern } from './patterns/java-pattern.js';
 import { propertiesRecord } from './properties.js';
 
 /** Where providers find values. */
@@ -58,13 +59,21 @@ function providerOf(name: string, settings: Properties, { readText, environment 
     case `${CLASSES}DirectoryConfigProvider`:
       return (path, key) => (/[/\\]|^\.\.?$/.test(key) ? undefined : read(`${path}/${key}`));
     case `${CLASSES}EnvVarConfigProvider`: {
-      const allowed = new RegExp(`^(?:${setting('param.allowlist.pattern') ?? '.*'})$`);
+      const allowed = allowlist(name, setting('param.allowlist.pattern') ?? '.*');
       return (_path, key) => (allowed.test(key) ? ownValue(environment, key) : undefined);
     }
     default:
       throw new Error(
         `config.providers.${name}.class=${className}: expected FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider of ${CLASSES.slice(0, -1)}`,
       );
+  }
+}
+
+function allowlist(provider: string, pattern: string): RegExp {
+  try {
+    return wholeJavaPattern(pattern);
+  } catch (error) {
+    throw new Error(`config.providers.${provider}.param.allowlist.pattern=${pattern}: ${(error as Error).message}`, { cause: error });
   }
 }
 

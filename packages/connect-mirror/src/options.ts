@@ -1,4 +1,5 @@
 /** What the three connectors have in common: options, filters and clients for both clusters. */
+import { translateJavaPattern } from '@millrace/config/internal';
 import { Admin, adminOptionTable, type AdminOptions } from '@millrace/admin';
 import { clientOptionsOf, type Config, type TaskContext } from '@millrace/connect';
 import { Consumer, consumerOptionTable, type ConsumerOptions } from '@millrace/consumer';
@@ -60,7 +61,7 @@ export const topicFilterOptions = {
 /** Patterns come from users, so they run in linear time. */
 export function nameFilter(include: readonly string[], exclude: readonly string[] = []): (name: string) => boolean {
   const [included, excluded] = [include, exclude].map((patterns) =>
-    patterns.flatMap((pattern) => (pattern.trim() === '' ? [] : [RE2JS.compile(pattern.trim())])),
+    patterns.flatMap((pattern) => (pattern.trim() === '' ? [] : [RE2JS.compile(translateJavaPattern(pattern.trim(), 're2').source)])),
   ) as [RE2JS[], RE2JS[]];
   return (name) => included.some((pattern) => pattern.matches(name)) && !excluded.some((pattern) => pattern.matches(name));
 }

@@ -1,4 +1,5 @@
 /** Selects tables by `table.include.list` and `table.exclude.list`. */
+import { patternSizeProblem, translateJavaPattern } from '@millrace/config/internal';
 import { RE2JS } from 're2js';
 
 export interface TableName {
@@ -12,10 +13,18 @@ export type TableFilter = (name: TableName) => boolean;
 /** An empty `include` selects all tables. @throws Error if a pattern is invalid */
 export function tableFilter(include: readonly string[], exclude: readonly string[]): TableFilter {
   const compile = (patterns: readonly string[]): RE2JS[] =>
-    patterns.flatMap((pattern) => (pattern === '' ? [] : [RE2JS.compile(pattern, RE2JS.CASE_INSENSITIVE)]));
+    patterns.flatMap((pattern) => (pattern === '' ? [] : [compileIgnoringCase(pattern)]));
   const [included, excluded] = [compile(include), compile(exclude)];
   return ({ schema, table }) => {
     const matches = (pattern: RE2JS): boolean => pattern.matches(`${schema}.${table}`);
     return (included.length === 0 || included.some(matches)) && !excluded.some(matches);
   };
+}
+
+/** The flag of RE2 adds the letters outside ASCII, which names of tables can have. */
+function compileIgnoringCase(pattern: string): RE2JS {
+  const { source } = translateJavaPattern(pattern, 're2', { ignoresCase: true });
+  const problem = patternSizeProblem(source, Infinity, true);
+  if (problem !== null) throw new TypeError(problem);
+  return RE2JS.compile(source, RE2JS.CASE_INSENSITIVE);
 }

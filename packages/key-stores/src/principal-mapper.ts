@@ -1,10 +1,11 @@
 /** `ssl.principal.mapping.rules`: the first rule that matches the name in a certificate makes the name of the principal. */
+import { JavaReplacement, translateJavaPattern } from '@millrace/config/internal';
 
 /** Returns null if no rule matches. Such a client must not connect. */
 export type PrincipalMapper = (distinguishedName: string) => string | null;
 
 /** `DEFAULT`, `RULE:pattern/replacement/` with L or U at its end, or nothing, up to a comma or the end. A backslash takes the next character as it is. */
-const nextRule: RegExp = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))?\s*(?:,|$)/y;
+const nextRule: RegExp = /\s*(?:(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*)?(?:,|$)/y;
 
 /** @throws TypeError naming the rule that cannot be understood */
 export function principalMapper(rules: string): PrincipalMapper {
@@ -31,38 +32,24 @@ export function principalMapper(rules: string): PrincipalMapper {
 }
 
 function ruleMapper(pattern: string, replacement: string, letters: string | undefined): PrincipalMapper {
-  const whole = expression(`^(?:${pattern})$`, pattern, '');
-  const each = expression(pattern, pattern, 'g');
+  const { whole, each, filler } = compile(pattern, replacement);
   return (name) => {
     if (!whole.test(name)) return null;
-    const mapped = name.replaceAll(each, (...parts: unknown[]) => filled(replacement, groupsOf(parts)));
+    // The match and its groups come first among the arguments.
+    const mapped = name.replaceAll(each, (...groups: (string | undefined)[]) => filler.expand(groups));
     return letters === 'L' ? mapped.toLowerCase() : letters === 'U' ? mapped.toUpperCase() : mapped;
   };
 }
 
-function expression(source: string, pattern: string, flags: string): RegExp {
+function compile(pattern: string, replacement: string): { whole: RegExp; each: RegExp; filler: JavaReplacement } {
   try {
-    return new RegExp(source, flags);
+    const translated = translateJavaPattern(pattern, 'javascript', { readsGroups: true });
+    return {
+      whole: new RegExp(`^(?:${translated.source})$`, 'u'),
+      each: new RegExp(translated.source, 'gu'),
+      filler: new JavaReplacement(replacement, translated, true),
+    };
   } catch (error) {
     throw new TypeError(`ssl.principal.mapping.rules: ${pattern}: ${(error as Error).message}`, { cause: error });
   }
-}
-
-/** The match and its groups come before the offset, which is the first number. */
-function groupsOf(parts: readonly unknown[]): readonly (string | undefined)[] {
-  return parts.slice(
-    0,
-    parts.findIndex((part) => typeof part === 'number'),
-  ) as (string | undefined)[];
-}
-
-/** As in Java, `$12` means group 1 and a 2 if there are fewer than 12 groups. A reference to a missing group stays as it is. */
-function filled(replacement: string, groups: readonly (string | undefined)[]): string {
-  return replacement.replaceAll(/\\(.)|\$(\d+)/gs, (text, plain: string | undefined, digits: string | undefined) => {
-    if (digits === undefined) return plain!;
-    let length = digits.length;
-    while (length > 1 && Number(digits.slice(0, length)) >= groups.length) length--;
-    const group = Number(digits.slice(0, length));
-    return group < groups.length ? (groups[group] ?? '') + digits.slice(length) : text;
-  });
 }

@@ -33,6 +33,10 @@ describe('ssl.principal.mapping.rules', () => {
     [' ,, RULE:^CN=(.*)$/$1\\/$2$12/ ,,', 'CN=x', 'x/$2x2'],
     ['RULE:^CN=a$/b/', 'CN=c', null],
     ['', 'CN=c', null],
+    ['RULE:^CN=(\\p{Alnum}+),.*$/$1/,DEFAULT', 'CN=alice,O=x', 'alice'],
+    ['RULE:(?i)\\Acn=([a-z&&[^x]]+),\\QO=x\\E\\z/$1/,DEFAULT', 'CN=alice,O=x', 'alice'],
+    ['RULE:^CN=(?<user>\\w+),O=(\\w+)$/${user}@$2/', 'CN=alice,O=x', 'alice@x'],
+    ['RULE:^CN=(?!admin)(\\w+),O=\\1$/$1/', 'CN=x,O=x', 'x'],
   ])('%s maps %s to %s', (rules, name, expected) => expect(principalMapper(rules)(name)).toBe(expected));
 
   test.each([
@@ -45,5 +49,8 @@ describe('ssl.principal.mapping.rules', () => {
     'RULE:^CN=(.*?),OU=ServiceUsers.*$/L',
     'RULE:^CN=(.*?),OU=ServiceUsers.*$/LU',
     'DEFAULT, RULE:(/$1/',
+    'RULE:^CN=(.*)$/${user}/',
+    'RULE:^CN=(.*)$/$x/',
+    'RULE:^CN=(.*+)$/$1/',
   ])('refuses %s', (rules) => expect(() => principalMapper(rules)).toThrow('ssl.principal.mapping.rules: '));
 });

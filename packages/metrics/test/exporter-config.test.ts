@@ -14,8 +14,8 @@ test.each([
   ['rules: [{ name: a }]', 'rules[0] has name, but no pattern'],
   ['rules: [{ pattern: a, help: b }]', 'rules[0] has labels or help, but no name'],
   ['rules: [{ pattern: "a(b" }]', 'rules[0].pattern: missing closing )'],
-  ['rules: [{ pattern: "(?=a)b" }]', 'rules[0].pattern: invalid or unsupported Perl syntax: `(?=`. Lookaheads'],
-  ['rules: [{ pattern: "[a-z&&[^b]]" }]', 'rules[0].pattern: the intersection of character classes (&&) is not supported'],
+  ['rules: [{ pattern: "(?=a)b" }]', 'rules[0].pattern: the lookahead (?=…) is not supported'],
+  ['rules: [{ pattern: "a++" }]', 'rules[0].pattern: the possessive quantifier ++ is not supported'],
   ['rules: [{ pattern: "(.)", name: a$2 }]', 'rules[0].name: a$2: the pattern has no group $2. Write \\$ for a dollar sign'],
   ['rules: [{ pattern: "(.)", name: a, labels: { b: $ } }]', 'rules[0].labels.b: $: the pattern has no group $'],
 ])('refuses %s', (text, message) => {

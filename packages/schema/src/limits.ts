@@ -23,3 +23,9 @@ export const MAX_COMPARISON_DEPTH = 300;
 
 /** Steps of one comparison: the pairs of types compared, plus the differences found. */
 export const MAX_COMPARISON_STEPS = 200_000;
+
+/** Steps of all different patterns that one comparison runs. They fit into the cache of compiled patterns. */
+export const MAX_COMPARED_PATTERN_SIZE = 40_000;
+
+/** The steps of patterns times the characters that they read, in one comparison or one validation. That is half a second at worst. */
+export const MAX_PATTERN_MATCHING = 25_000_000;

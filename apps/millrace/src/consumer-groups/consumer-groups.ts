@@ -1,4 +1,5 @@
 /** `kafka-consumer-groups`: list, describe, reset and delete groups. */
+import { patternSizeProblem } from '@millrace/config/internal';
 import type { AdminPort } from '../admin-port.js';
 import { withAdmin } from '../cluster.js';
 import type { ToolIo } from '../io.js';
@@ -48,6 +49,8 @@ export async function runConsumerGroups(options: GroupsOptions, admin: AdminPort
 
 /** Whether a broker would accept a subscription to this pattern, in Kafka's words. An invalid pattern is a result, not an error. */
 async function regexResult(pattern: string): Promise<string> {
+  const problem = patternSizeProblem(pattern);
+  if (problem !== null) return `The regular expression \`${pattern}\` is invalid: ${problem}.`;
   const { RE2JS, RE2JSSyntaxException } = await import('re2js');
   try {
     RE2JS.compile(pattern);

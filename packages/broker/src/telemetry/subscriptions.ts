@@ -1,8 +1,9 @@
 /** The subscriptions to client metrics (KIP-714): settings of the type `client-metrics`, which name metrics and choose clients. */
+import { PatternCache, translateJavaPattern } from '@millrace/config/internal';
 import { clientMetricsTable } from '@millrace/config';
 import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
 import { crc32c } from '@millrace/protocol';
-import { RE2JS, RE2JSSyntaxException } from 're2js';
+import { RE2JS } from 're2js';
 
 /** A client by the names that the setting `match` has for its properties. */
 export type ClientProperties = Readonly<
@@ -45,15 +46,20 @@ export function subscriptionOf(image: SubscriptionSource, client: ClientProperti
   return { id, metrics: names, intervalMs };
 }
 
-/** Why the setting `match` cannot be used; null if all of its patterns are regular expressions of RE2. */
+/** An error says why the pattern cannot be used. */
+const compiled = new PatternCache((pattern): RE2JS | Error => {
+  try {
+    return RE2JS.compile(translateJavaPattern(pattern, 're2').source);
+  } catch (error) {
+    return error as Error;
+  }
+});
+
+/** Why the setting `match` cannot be used; null if all of its patterns can. */
 export function matchProblem(match: string | undefined): string | null {
   for (const pattern of listOf(match)) {
-    try {
-      RE2JS.compile(pattern.split('=')[1]?.trim() ?? '');
-    } catch (error) {
-      if (error instanceof RE2JSSyntaxException) return `Illegal client matching pattern: ${pattern}: ${error.message}`;
-      throw error;
-    }
+    const result = compiled.get(pattern.split('=')[1]?.trim() ?? '');
+    if (result instanceof Error) return `Illegal client matching pattern: ${pattern}: ${result.message}`;
   }
   return null;
 }
@@ -68,12 +74,8 @@ function listOf(value: string | null | undefined): string[] {
 function matches(patterns: readonly string[], client: ClientProperties): boolean {
   return patterns.every((pattern) => {
     const [name = '', expression = ''] = pattern.split('=').map((part) => part.trim());
-    try {
-      return RE2JS.compile(expression).matches(client[name as keyof ClientProperties]);
-    } catch (error) {
-      // Apache Kafka may have stored a pattern that only Java understands. It matches no client.
-      if (error instanceof RE2JSSyntaxException) return false;
-      throw error;
-    }
+    const result = compiled.get(expression);
+    // Apache Kafka may have stored a pattern that only Java understands. It matches no client.
+    return !(result instanceof Error) && result.matcher(client[name as keyof ClientProperties]).matches();
   });
 }

@@ -5,7 +5,7 @@
 import { adminTable, consumerTable, producerTable, type SettingsTable } from '@millrace/config';
 import { similarOption } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
-import { RE2JS } from 're2js';
+import { linearPattern } from '../transforms/topics.js';
 import type { Connector, SourceConnector } from '../connector.js';
 import { RequestError } from '../errors.js';
 import type { Plugins } from '../plugins.js';
@@ -299,7 +299,7 @@ class Rows {
         'topics',
         `The DLQ topic '${deadLetters}' may not be included in the list of topics ('topics=[${topics.join(', ')}]') consumed by the connector`,
       );
-    if (regex !== '' && this.#rows.get('topics.regex')?.result.errors.length === 0 && RE2JS.matches(regex, deadLetters))
+    if (regex !== '' && this.#rows.get('topics.regex')?.result.errors.length === 0 && linearPattern(regex).matches(deadLetters))
       this.addError(
         'topics.regex',
         `The DLQ topic '${deadLetters}' may not be matched by the regex for the topics ('topics.regex=${regex}') consumed by the connector`,

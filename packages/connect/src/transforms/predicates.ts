@@ -1,9 +1,8 @@
 /** Predicates choose the records that a transformation applies to. */
-import { RE2JS } from 're2js';
 import { readOptions, type OptionsOf, type OptionTable } from '../options/option.js';
 import { CONNECT_VERSION } from '../version.js';
 import { PREFIX } from './parts.js';
-import { validRegex } from './topics.js';
+import { linearPattern, validRegex } from './topics.js';
 import type { Predicate, PredicatePlugin } from './transformation.js';
 
 function predicate<const Table extends OptionTable>(
@@ -34,7 +33,7 @@ export const predicates: readonly PredicatePlugin[] = [
       pattern: { type: 'STRING', check: 'non-empty string', validate: validRegex, doc: 'A pattern that the whole topic name must match.' },
     },
     ({ pattern }) => {
-      const regex = RE2JS.compile(pattern);
+      const regex = linearPattern(pattern);
       return (record) => regex.matches(record.topic);
     },
   ),

@@ -1,14 +1,19 @@
 /** Transformations of topic names and schema names, and the filter. */
+import { JavaReplacement, translateJavaPattern } from '@millrace/config/internal';
 import { RE2JS } from 're2js';
 import { ConfigError, DataError } from '../errors.js';
 import { keyAndValue, replaceNullWithDefault, transformation } from './parts.js';
 import { simpleDateFormat } from './simple-date-format.js';
 import type { TransformationPlugin } from './transformation.js';
 
-/** Patterns come from users, so they run in linear time. RE2 has no lookahead and no backreferences. */
+/** Patterns come from users, so they run in linear time. RE2 has no lookahead and no backreferences. @throws Error with the reason */
+export function linearPattern(javaPattern: string): RE2JS {
+  return RE2JS.compile(translateJavaPattern(javaPattern, 're2').source);
+}
+
 export function validRegex(value: unknown): string | null {
   try {
-    RE2JS.compile(String(value));
+    linearPattern(String(value));
     return null;
   } catch (error) {
     return `Invalid regex: ${(error as Error).message}`;
@@ -22,11 +27,30 @@ const regexRouter = transformation(
     replacement: { type: 'STRING', importance: 'HIGH', doc: 'The new name. `$1` is the first group.' },
   },
   ({ regex, replacement }) => {
-    const pattern = RE2JS.compile(regex);
-    return (record) =>
-      pattern.matches(record.topic) ? { ...record, topic: pattern.matcher(record.topic).replaceFirst(replacement) } : record;
+    const rename = renamer(regex, replacement);
+    return (record) => {
+      const topic = rename(record.topic);
+      return topic === null ? record : { ...record, topic };
+    };
   },
 );
+
+/** Replaces the first match in a name that matches as a whole, and returns null for other names. */
+function renamer(regex: string, replacement: string): (topic: string) => string | null {
+  try {
+    const translated = translateJavaPattern(regex, 're2', { readsGroups: true });
+    const [pattern, filler] = [RE2JS.compile(translated.source), new JavaReplacement(replacement, translated)];
+    return (topic) => {
+      if (!pattern.matches(topic)) return null;
+      const match = pattern.matcher(topic);
+      match.find();
+      const groups = Array.from({ length: translated.groupCount + 1 }, (_, group) => match.group(group));
+      return topic.slice(0, match.start()) + filler.expand(groups) + topic.slice(match.end());
+    };
+  } catch (error) {
+    throw new ConfigError(`RegexRouter with regex=${regex}: ${(error as Error).message}`);
+  }
+}
 
 const timestampRouter = transformation(
   'TimestampRouter',

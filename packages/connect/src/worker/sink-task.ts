@@ -1,4 +1,5 @@
 /** Runs a task of a sink: a consumer in the group `connect-<name>` reads records, and converters and transformations prepare them. */
+import { wholeJavaPattern } from '@millrace/config/internal';
 import { Consumer, consumerOptionTable, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
 import { partitionKey, type OffsetToCommit, type TopicPartition } from '@millrace/network-client';
 import type { SinkConnector, SinkRecord, SinkTask as OpenedSink } from '../connector.js';
@@ -119,7 +120,7 @@ export class SinkTask implements Task {
   #subscribe(): void {
     const { topics, 'topics.regex': regex } = this.#options;
     if (regex === '') this.#consumer.subscribe(topics.filter((topic) => topic !== ''));
-    else this.#consumer.subscribe({ pattern: new RegExp(`^(?:${regex})$`) });
+    else this.#consumer.subscribe({ pattern: wholeJavaPattern(regex) });
   }
 
   /** Polls once, also while the task is paused or its sink is away: the group needs the polls. */

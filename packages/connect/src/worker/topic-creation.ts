@@ -1,7 +1,8 @@
 /** Creates the topics of a source with the settings of `topic.creation.*`. Without them the broker creates topics, if it is allowed to. */
 import { Admin, adminOptionTable, type AdminOptions } from '@millrace/admin';
 import { ErrorCode } from '@millrace/protocol';
-import { RE2JS } from 're2js';
+import type { RE2JS } from 're2js';
+import { linearPattern } from '../transforms/topics.js';
 import { configWithPrefix, type Config } from '../options/option.js';
 import { connectorClientOptions } from './client-options.js';
 import type { TaskServices } from './task.js';
@@ -80,5 +81,5 @@ function groupOf(config: Config, name: string): Group {
 }
 
 function patterns(list: string): RE2JS[] {
-  return list.split(',').flatMap((pattern) => (pattern.trim() === '' ? [] : [RE2JS.compile(pattern.trim())]));
+  return list.split(',').flatMap((pattern) => (pattern.trim() === '' ? [] : [linearPattern(pattern.trim())]));
 }

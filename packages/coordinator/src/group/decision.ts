@@ -27,6 +27,8 @@ export type GroupEvent =
   | { readonly type: 'topics-compared'; readonly groupId: string; readonly topics: GroupTopics }
   /** The regular expressions of a consumer group will be matched against the topics that this client may see. */
   | { readonly type: 'regexes-due'; readonly groupId: string; readonly mayDescribe: TopicFilter | undefined }
+  /** The match needs a further turn, or has ended (null). */
+  | { readonly type: 'regexes-matched'; readonly groupId: string; readonly refresh: RegexRefresh | null }
   /** The metadata hash was compared with these topics, and the share coordinator may have been asked to begin new partitions. */
   | {
       readonly type: 'share-group-checked';
@@ -76,4 +78,17 @@ const clientErrors: ReadonlyMap<number, number> = new Map<number, number>([
 /** Converts the error code of a refused append to `__consumer_offsets` into the one that the client gets. */
 export function appendErrorCode(errorCode: number): number {
   return clientErrors.get(errorCode) ?? errorCode;
+}
+
+/** How far the regular expressions of a consumer group are matched against the names of one version of the topics. */
+export interface RegexRefresh {
+  readonly names: readonly string[];
+  readonly version: number;
+  readonly matches: ReadonlyMap<string, RegexMatches>;
+}
+
+export interface RegexMatches {
+  /** The index of the first name that was not tried. */
+  readonly next: number;
+  readonly matched: readonly string[];
 }

@@ -92,6 +92,11 @@ export class Groups {
         if (group !== null) group.comparedTopics = event.topics;
         return;
       }
+      case 'regexes-matched': {
+        const group = this.consumer(event.groupId);
+        if (group !== null) group.regexRefresh = event.refresh;
+        return;
+      }
       case 'regexes-due': {
         const group = this.consumer(event.groupId);
         if (group !== null) group.mayDescribe = event.mayDescribe;

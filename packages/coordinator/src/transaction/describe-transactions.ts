@@ -59,10 +59,11 @@ export function listTransactions(
   context: TransactionContext,
 ): TransactionDecision {
   const { stateFilters, producerIdFilters, durationFilter } = request;
+  const [states, producerIds] = [new Set(stateFilters), new Set(producerIdFilters)];
   // A producer without a transaction has the start -1, so it passes every duration filter, as in Kafka.
   const isListed = ({ transactionalId, state, producerId, startMs }: Transaction): boolean =>
-    (producerIdFilters.length === 0 || producerIdFilters.includes(producerId)) &&
-    (stateFilters.length === 0 || stateFilters.includes(state)) &&
+    (producerIdFilters.length === 0 || producerIds.has(producerId)) &&
+    (stateFilters.length === 0 || states.has(state)) &&
     (durationFilter < 0 || context.now - startMs > durationFilter) &&
     matchesPattern(transactionalId);
   const body: ListTransactionsResponse = {

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Driver } from '../driver.js';
 import { GROUP } from '../requests.js';
 import { beat, BILLS, describeGroup, ORDERS, twoTopics, written } from './requests.js';
@@ -164,6 +164,22 @@ test('matches regular expressions after the heartbeat, and again when a topic wa
   expect(beat(driver, 'a', 3, { subscribedTopicRegex: '(' }).errorCode).toBe(128);
   beat(driver, 'a', -1);
   expect(written(driver)).toContain('regular-expression deleted');
+});
+
+test('refuses a regular expression whose program is too large', () => {
+  const regex = { subscribedTopicNames: null, subscribedTopicRegex: '.{0,999}'.repeat(11) };
+  expect(beat(driverWithTopics(), 'a', 0, regex).errorCode).toBe(128);
+});
+
+test('matches a large regular expression against many topics in several turns', () => {
+  const driver = driverWithTopics();
+  const others = Array.from({ length: 1000 }, (_, index) => String(index).padEnd(30, 'x'));
+  driver.topics = { ...driver.topics, names: () => [...others, 'orders', 'bills'] };
+  const turns = vi.spyOn(driver.coordinator, 'deadline');
+  beat(driver, 'a', 0, { subscribedTopicNames: null, subscribedTopicRegex: 'orders|y{1,500}|bills' });
+  driver.pass(0);
+  expect(turns.mock.calls.length).toBeGreaterThan(5);
+  expect(beat(driver, 'a', 1).assignment).toEqual({ [ORDERS]: [0, 1, 2, 3], [BILLS]: [0, 1] });
 });
 
 test('an expression in the log that does not compile here matches nothing', () => {

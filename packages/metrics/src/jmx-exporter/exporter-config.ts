@@ -1,6 +1,7 @@
 /** Reads the YAML file of the Prometheus JMX exporter. */
+import { JavaReplacement } from '@millrace/config/internal';
 import { parse } from 'yaml';
-import { JavaPattern, Replacement } from './java-pattern.js';
+import { JavaPattern } from './java-pattern.js';
 import { ObjectNamePattern, parseObjectName } from './object-name.js';
 
 export interface ExporterConfig {
@@ -18,12 +19,12 @@ export interface Rule {
   /** Null matches everything. */
   readonly pattern: JavaPattern | null;
   /** Null builds the name from the MBean's. */
-  readonly name: Replacement | null;
+  readonly name: JavaReplacement | null;
   readonly type: 'counter' | 'gauge' | 'untyped';
-  readonly help: Replacement | null;
-  readonly labels: readonly { readonly name: Replacement; readonly value: Replacement }[];
+  readonly help: JavaReplacement | null;
+  readonly labels: readonly { readonly name: JavaReplacement; readonly value: JavaReplacement }[];
   /** Null takes the attribute's value. */
-  readonly value: Replacement | null;
+  readonly value: JavaReplacement | null;
   readonly valueFactor: number;
   readonly attrNameSnakeCase: boolean;
   /** `cache: true` hides the value from the pattern. */
@@ -94,11 +95,11 @@ function refuse(file: YamlMap): void {
 function readRule(rule: YamlMap, place: string): Rule {
   const pattern =
     rule['pattern'] === undefined ? null : checked(`${place}.pattern`, () => new JavaPattern(textOf(rule['pattern'], `${place}.pattern`)));
-  const replacement = (value: unknown, key: string): Replacement => {
+  const replacement = (value: unknown, key: string): JavaReplacement => {
     if (pattern === null) throw new ExporterConfigError(`${place} has ${key}, but no pattern`);
-    return checked(`${place}.${key}`, () => new Replacement(textOf(value, `${place}.${key}`), pattern));
+    return checked(`${place}.${key}`, () => new JavaReplacement(textOf(value, `${place}.${key}`), pattern));
   };
-  const optional = (key: string): Replacement | null => ((rule[key] ?? '') === '' ? null : replacement(rule[key], key));
+  const optional = (key: string): JavaReplacement | null => ((rule[key] ?? '') === '' ? null : replacement(rule[key], key));
   const labels = Object.entries(mapOf(rule['labels'] ?? {}, `${place}.labels`));
   const name = 'name' in rule ? replacement(rule['name'], 'name') : null;
   if (name === null && ('labels' in rule || 'help' in rule)) throw new ExporterConfigError(`${place} has labels or help, but no name`);

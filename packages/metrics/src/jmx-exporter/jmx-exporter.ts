@@ -2,10 +2,10 @@
  * Turns MBeans into metrics, as the Java agent of the Prometheus JMX exporter does: the first rule whose pattern matches an
  * attribute decides.
  */
+import type { Groups } from '@millrace/config/internal';
 import type { MBean, MBeanAttribute } from '../mbean.js';
 import { compareText, type Label, type MetricFamily, type Sample } from '../prometheus-text.js';
 import { canonicalName, type ExporterConfig, type Rule } from './exporter-config.js';
-import type { Groups } from './java-pattern.js';
 import { safeName, snakeCase, withoutReservedSuffix } from './names.js';
 import { type ObjectName, parseObjectName } from './object-name.js';
 

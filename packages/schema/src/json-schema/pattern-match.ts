@@ -1,16 +1,23 @@
+import { MAX_PATTERN_LENGTH, PatternCache, patternSize, patternSizeProblem } from '@millrace/config/internal';
 import { RE2JS } from 're2js';
 
-/** Compiled patterns that are kept; the oldest is dropped first. */
-const MAX_COMPILED = 1_000;
-const compiled = new Map<string, RE2JS | undefined>();
+const patterns = new PatternCache((pattern) => {
+  const problem = patternSizeProblem(pattern);
+  const compiled = problem === null ? (tryCompile(pattern) ?? tryCompile(translated(pattern))) : undefined;
+  return { compiled, size: problem === null ? patternSize(pattern) : Infinity };
+});
 
 /**
  * Whether a pattern matches somewhere in a text, in linear time. Returns undefined for a pattern that RE2 does not support
- * (look-around, back references): a registry stores such patterns, but they are not run here.
+ * (look-around, back references) or that is too large: a registry stores such patterns, but they are not run here.
  */
 export function patternFinds(pattern: string, text: string): boolean | undefined {
-  if (!compiled.has(pattern)) remember(pattern);
-  return compiled.get(pattern)?.matcher(text).find();
+  return pattern.length > MAX_PATTERN_LENGTH ? undefined : patterns.get(pattern).compiled?.matcher(text).find();
+}
+
+/** The steps that each character of a text can cost. Infinity for a pattern that is too large to run. */
+export function patternSteps(pattern: string): number {
+  return pattern.length > MAX_PATTERN_LENGTH ? Infinity : patterns.get(pattern).size;
 }
 
 /** Runs a pattern that RE2 does not support as RegExp, in exponential time at worst. Invalid patterns return undefined. */
@@ -24,12 +31,6 @@ export function patternFindsNatively(pattern: string, text: string): boolean | u
   }
 }
 
-function remember(pattern: string): void {
-  const oldest = compiled.keys().next().value;
-  if (compiled.size >= MAX_COMPILED && oldest !== undefined) compiled.delete(oldest);
-  compiled.set(pattern, tryCompile(pattern) ?? tryCompile(translated(pattern)));
-}
-
 /** Rewrites ECMAScript syntax that RE2 spells differently, such as `\\u0041`. */
 function translated(pattern: string): string {
   try {
@@ -41,7 +42,7 @@ function translated(pattern: string): string {
 
 function tryCompile(pattern: string): RE2JS | undefined {
   try {
-    return RE2JS.compile(pattern);
+    return patternSizeProblem(pattern, Infinity) === null ? RE2JS.compile(pattern) : undefined;
   } catch {
     return undefined;
   }

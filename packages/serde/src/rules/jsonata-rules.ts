@@ -1,4 +1,5 @@
 /** JSONata rules, mostly used for migrations. Expressions come from the registry, so their time and the time of patterns are limited. */
+import { patternSizeProblem } from '@millrace/config/internal';
 import jsonata from 'jsonata';
 import { RE2JS } from 're2js';
 import { RuleError, type RuleExecutor } from './rule-context.js';
@@ -12,7 +13,10 @@ class LinearPattern {
   constructor(pattern: RegExp) {
     const flags =
       (pattern.ignoreCase ? RE2JS.CASE_INSENSITIVE : 0) | (pattern.multiline ? RE2JS.MULTILINE : 0) | (pattern.dotAll ? RE2JS.DOTALL : 0);
-    this.#pattern = RE2JS.compile(RE2JS.translateRegExp(pattern.source), flags);
+    const source = RE2JS.translateRegExp(pattern.source);
+    const problem = patternSizeProblem(source, undefined, pattern.ignoreCase);
+    if (problem !== null) throw new Error(problem);
+    this.#pattern = RE2JS.compile(source, flags);
   }
 
   exec(text: string): (string[] & { index: number; input: string }) | null {

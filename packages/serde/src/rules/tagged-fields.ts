@@ -1,4 +1,5 @@
 /** Applies field rules to the fields that have one of the rule's tags. */
+import { patternSizeProblem } from '@millrace/config/internal';
 import { RE2JS } from 're2js';
 import { isPrimitive, type Field } from './field-visitor.js';
 import { RuleError, type RuleContext } from './rule-context.js';
@@ -40,6 +41,8 @@ export function wildcard(pattern: string): (name: string) => boolean {
     if (piece === '*') return '[^.]*';
     return piece === '?' ? '[^.]' : RE2JS.quote(piece);
   });
+  const problem = patternSizeProblem(source);
+  if (problem !== null) throw new Error(`a path in the tags of the schema's metadata is too long: ${problem}`);
   const compiled = RE2JS.compile(source);
   return (name) => compiled.matches(name);
 }

@@ -1,6 +1,6 @@
 import { type GroupRecord, tombstone } from '../../group-records.js';
 import type { CoordinatorRecord } from '../../records.js';
-import type { TopicFilter } from '../decision.js';
+import type { RegexRefresh, TopicFilter } from '../decision.js';
 import { draftOf, type Keyed } from '../draft.js';
 import type { GroupTopics } from '../group-environment.js';
 import type { Committer, LoggedGroup } from '../logged-group.js';
@@ -45,6 +45,8 @@ export class ConsumerGroup implements LoggedGroup {
   comparedTopics: GroupTopics | null = null;
   /** For the next match of the regular expressions. Volatile, but set by every heartbeat that asks for a match. */
   mayDescribe: TopicFilter | undefined;
+  /** Volatile: a match of the regular expressions that needs further turns. */
+  regexRefresh: RegexRefresh | null = null;
   readonly members: Keyed<string, ConsumerMember>;
   /** Member ID by instance ID. */
   readonly staticMembers: Keyed<string, string>;
@@ -76,6 +78,7 @@ export class ConsumerGroup implements LoggedGroup {
     this.hasPartitionMetadata = base.hasPartitionMetadata;
     this.comparedTopics = base.comparedTopics;
     this.mayDescribe = base.mayDescribe;
+    this.regexRefresh = base.regexRefresh;
   }
 
   get hasMembers(): boolean {

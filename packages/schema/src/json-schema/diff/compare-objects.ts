@@ -3,7 +3,6 @@ import type { ObjectNode, SchemaNode } from '../schema-node.js';
 import { compareLimit } from './compare-limits.js';
 import { compareUnevaluated, isFalse, kindOf } from './compare-unevaluated.js';
 import { at, type ComparePair, type DiffContext, type Differences, differs, type JsonDifference } from './diff-context.js';
-import { patternFinds } from '../pattern-match.js';
 
 export function compareObjects(context: DiffContext, original: ObjectNode, update: ObjectNode, compare: ComparePair): JsonDifference[] {
   return [
@@ -136,10 +135,7 @@ function isOpen(node: ObjectNode): boolean {
 
 /** The schema of an unnamed property: that of a matching pattern, or else that of additional properties. */
 function partialSchema(context: DiffContext, node: ObjectNode, name: string): SchemaNode | undefined {
-  for (const [pattern, schema] of node.patternProperties) {
-    context.spend(1 + ((pattern.length + name.length) >> 6));
-    if (patternFinds(pattern, name) === true) return schema;
-  }
+  for (const [pattern, schema] of node.patternProperties) if (context.matches(pattern, name)) return schema;
   if (node.additional !== undefined) return node.additional;
   if (!node.permitsAdditional || node.unevaluated === undefined) return undefined;
   return node.unevaluated.kind === 'false' || node.unevaluated.kind === 'empty' ? undefined : node.unevaluated;

@@ -3,8 +3,9 @@ import { ComparisonBudget } from '../../compatibility/difference.js';
 import type { CompatibilityPolicy } from '../../compatibility/compatibility-level.js';
 import { jsonText } from '../../json/json-text.js';
 import { isJsonArray, isJsonObject, type JsonValue } from '../../json/json-value.js';
-import { MAX_COMPARISON_DEPTH } from '../../limits.js';
+import { MAX_COMPARED_PATTERN_SIZE, MAX_COMPARISON_DEPTH, MAX_PATTERN_MATCHING } from '../../limits.js';
 import { SchemaError } from '../../schema-error.js';
+import { patternFinds, patternSteps } from '../pattern-match.js';
 import type { SchemaNode } from '../schema-node.js';
 import { isCompatibleType, type JsonDifferenceType } from './difference-types.js';
 
@@ -29,6 +30,9 @@ export class DiffContext {
   #dependsOn = Infinity;
   readonly #valueIds = new Map<string, number>();
   readonly #knownIds = new Map<JsonValue, number>();
+  readonly #patterns = new Set<string>();
+  #patternSize = 0;
+  #patternWork = 0;
 
   constructor(policy: CompatibilityPolicy) {
     this.policy = policy;
@@ -36,6 +40,18 @@ export class DiffContext {
 
   spend(steps: number): void {
     this.#budget.spend(steps, '#');
+  }
+
+  /** Whether a key of `patternProperties` matches a name. */
+  matches(pattern: string, name: string): boolean {
+    this.spend(1 + ((pattern.length + name.length) >> 6));
+    const steps = patternSteps(pattern);
+    if (!this.#patterns.has(pattern)) this.#patternSize += steps;
+    this.#patterns.add(pattern);
+    this.#patternWork += steps * (name.length + 1);
+    if (this.#patternSize > MAX_COMPARED_PATTERN_SIZE || this.#patternWork > MAX_PATTERN_MATCHING)
+      throw new SchemaError('LIMIT_EXCEEDED', '#', 'The patterns of patternProperties are too large to compare the schemas');
+    return patternFinds(pattern, name) === true;
   }
 
   isCompatible(differences: Differences): boolean {

@@ -2,10 +2,11 @@ import { getTextEncoding } from '@bufbuild/protobuf/wire';
 import { isUtf8 } from '../../data/byte-reader.js';
 import type { DataCheck, DataProblem } from '../../data/data-problem.js';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../json/json-value.js';
+import { MAX_PATTERN_MATCHING } from '../../limits.js';
 import { isModern } from '../dialect.js';
 import type { JsonSchema } from '../json-schema.js';
 import { schemaDocuments } from '../load-schema.js';
-import { patternFinds, patternFindsNatively } from '../pattern-match.js';
+import { patternFinds, patternFindsNatively, patternSteps } from '../pattern-match.js';
 import type { SchemaDocument, SchemaDocuments, Target } from '../schema-documents.js';
 import { arrayChecks, unevaluatedItemsCheck } from './array-checks.js';
 import { combinedChecks, passedOn } from './combined-checks.js';
@@ -35,13 +36,23 @@ export interface JsonCheckOptions {
   readonly patterns?: 'linear' | 'native' | undefined;
 }
 
+/** Patterns such as `^.{1,1000}$` are common, and use few of their steps at once. So only further steps count. */
+const USUAL_PATTERN_STEPS = 2_100;
+
 /**
  * Compiles a JSON Schema into a check that runs in bounded time. `format` is checked in drafts 4 to 7, and `$dynamicRef` is
  * resolved like `$ref`.
  */
 export function jsonValueCheck(schema: JsonSchema, { patterns = 'linear' }: JsonCheckOptions = {}): JsonCheck {
-  const check = new JsonCompiler(schema, patterns === 'native' ? patternFindsNatively : patternFinds).root();
+  let work = 0;
+  const findsInTime: PatternFinder = (pattern, text) => {
+    work += Math.max(0, patternSteps(pattern) - USUAL_PATTERN_STEPS) * (text.length + 1);
+    if (work > MAX_PATTERN_MATCHING) throw new ValidationLimit('a pattern of the schema is too large for this value');
+    return patternFinds(pattern, text);
+  };
+  const check = new JsonCompiler(schema, patterns === 'native' ? patternFindsNatively : findsInTime).root();
   return (value) => {
+    work = 0;
     try {
       const found = check(value, { steps: 0, depth: 0 }, undefined);
       return found === undefined ? undefined : dataProblem(found);
