@@ -3,13 +3,25 @@
  * packages, installs them into an empty directory, and tries `npx millrace start`, the tools and an embedded broker.
  */
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { publint } from 'publint';
-import { afterAll, afterEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, describe, expect, onTestFinished, test } from 'vitest';
+import { startBroker } from '@millrace/broker';
 import { blockWith } from './samples/page-samples.js';
 import { withoutProgress } from '../processes/program.js';
 
@@ -27,7 +39,9 @@ afterAll(async () => {
 });
 
 const REPOSITORY = 'https://git.example.com/owner/millrace';
-const environment = { ...process.env, NO_COLOR: '1', CI: '', MILLRACE_REPOSITORY: REPOSITORY };
+// Nothing listens on that port, so an installation fails if it asks a registry for our scope.
+const noRegistry = { 'npm_config_@millrace:registry': 'http://127.0.0.1:1' };
+const environment = { ...process.env, NO_COLOR: '1', CI: '', MILLRACE_REPOSITORY: REPOSITORY, ...noRegistry };
 
 /** The names of packages in imports, without those of Node.js. */
 const importedPackages = /(?:^(?:import|export)\b[^;'"]* from |^import |\bimport\()['"]((?:@[\w-]+\/)?\w[\w.-]*)[/'"]/gm;
@@ -403,3 +417,103 @@ describe('the packages', () => {
     expect(ended).toMatchObject({ code: 0, err: expect.stringContaining('2 passed, 2 total') as string });
   });
 });
+
+function emptyProject(name: string): string {
+  const project = join(home, name);
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), '{"name":"empty","private":true,"type":"module"}');
+  return project;
+}
+
+const archive = (name: string): string =>
+  join(
+    home,
+    'packed',
+    readdirSync(join(home, 'packed')).find((file) => file.replace(/-[\d.]+\.tgz$/, '') === name)!,
+  );
+
+/** Writes a record with each codec and reads them all. */
+const everyCodec = (client: string): string => `
+  import { Kafka } from '${client}';
+  async function main([bootstrapServers, topic]) {
+    const kafka = new Kafka({ bootstrapServers, logLevel: 'silent' });
+    for (const compression of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
+      const producer = kafka.producer({ compression });
+      await producer.send({ topic, partition: 0, value: compression.repeat(500) });
+      await producer.close();
+    }
+    const consumer = kafka.consumer({ autoOffsetReset: 'earliest' });
+    consumer.assign([{ topic, partition: 0 }]);
+    for await (const { offset, valueText } of consumer) {
+      console.log(valueText.slice(0, valueText.length / 500));
+      if (offset === 4) break;
+    }
+    await consumer.close();
+  }
+  main(process.argv.slice(2));`;
+const CODECS = 'none\ngzip\nsnappy\nlz4\nzstd\n';
+
+describe('one archive', () => {
+  test('of the client installs at most 12 packages and 6 MB, no native binary, and has every codec, also in a bundle', async () => {
+    const project = emptyProject('client');
+    expect(await run('npm', ['install', archive('millrace-client')], project)).toMatchObject({ code: 0 });
+    const { packages } = JSON.parse(readFileSync(join(project, 'node_modules/.package-lock.json'), 'utf8'));
+    expect(Object.keys(packages).length).toBeLessThanOrEqual(12);
+    const files = readdirSync(join(project, 'node_modules'), { recursive: true, encoding: 'utf8' });
+    expect(files.filter((file) => file.endsWith('.node'))).toEqual([]);
+    expect(files.reduce((sum, file) => sum + statSync(join(project, 'node_modules', file)).size, 0)).toBeLessThanOrEqual(6_000_000);
+
+    writeFileSync(join(project, 'codecs.js'), everyCodec('@millrace/client'));
+    const esbuild = join(root, 'node_modules/.bin/esbuild');
+    await run(esbuild, ['codecs.js', '--bundle', '--platform=node', '--outfile=bundle.cjs'], project);
+    await run(esbuild, ['codecs.js', '--bundle', '--platform=node', '--format=esm', '--outfile=bundle.mjs'], project);
+    const broker = await startBroker({ logLevel: 'silent' });
+    onTestFinished(() => broker.stop());
+    for (const program of ['codecs.js', 'bundle.cjs', 'bundle.mjs'])
+      expect(await run(process.execPath, [program, broker.bootstrapServers, program], project), program).toMatchObject({
+        code: 0,
+        out: CODECS,
+      });
+  });
+
+  test('installs with pnpm, and so do all, with one copy of each package', async () => {
+    const prefix = emptyProject('pnpm');
+    expect(await run('npm', ['install', '--ignore-scripts', 'pnpm@10.34.10'], prefix)).toMatchObject({ code: 0 });
+    const add = (project: string, files: string[]) =>
+      run(join(prefix, 'node_modules/.bin/pnpm'), ['add', '--store-dir', join(prefix, 'store'), ...files], project);
+    const project = emptyProject('with-pnpm');
+    expect(await add(project, [archive('millrace')])).toMatchObject({ code: 0 });
+    const all = readdirSync(join(home, 'packed')).map((name) => join(home, 'packed', name));
+    expect(await add(project, all)).toMatchObject({ code: 0 });
+    const args = startArgs(join(project, 'data')).filter((argument) => argument !== '--');
+    const started = start(join(project, 'node_modules/.bin/millrace'), args, project);
+    writeFileSync(join(project, 'codecs.js'), everyCodec('@millrace/client'));
+    expect(await run(process.execPath, ['codecs.js', await started.address, 'codecs'], project)).toMatchObject({ code: 0, out: CODECS });
+    const platforms = readFileSync(join(project, 'pnpm-lock.yaml'), 'utf8')
+      .split('\nsnapshots:')[1]!
+      .match(/^ {2}'@millrace\/platform@/gm);
+    expect(platforms).toHaveLength(1);
+  });
+
+  test('that was moved installs together with the others', async () => {
+    const project = emptyProject('moved');
+    const names = ['millrace-storage', 'millrace-platform', 'millrace-protocol'];
+    for (const name of names) cpSync(archive(name), join(project, `${name}.tgz`));
+    renameSync(join(home, 'packed'), join(home, 'away'));
+    onTestFinished(() => renameSync(join(home, 'away'), join(home, 'packed')));
+    expect(await run('npm', ['install', ...names.map((name) => `./${name}.tgz`)], project)).toMatchObject({ code: 0 });
+    expect(await run('npm', ['ci'], project)).toMatchObject({ code: 0 });
+  });
+});
+
+test('a git URL installs the programs and the libraries', async () => {
+  const git = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
+  for (const command of ['init -q', 'add -A', 'commit -qm all']) execFileSync('git', [...git, ...command.split(' ')], { cwd: clone });
+  const project = emptyProject('from-git');
+  expect(await run('npm', ['install', `git+file://${clone}`], project)).toMatchObject({ code: 0 });
+  const started = start('npx', ['millrace', ...startArgs(join(project, 'data')).filter((argument) => argument !== '--')], project);
+  const address = await started.address;
+  await tryTheGreeting(started, address, project);
+  writeFileSync(join(project, 'codecs.js'), everyCodec('millrace-monorepo/client'));
+  expect(await run(process.execPath, ['codecs.js', address, 'codecs'], project)).toMatchObject({ code: 0, out: CODECS });
+}, 1_200_000);

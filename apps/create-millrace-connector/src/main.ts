@@ -1,10 +1,10 @@
-/** `npm create millrace-connector <directory>` */
+/** `create-millrace-connector <directory>` */
 import { createProject } from './create-project.js';
 
 const [directory, ...more] = process.argv.slice(2);
 try {
   if (directory === undefined || directory.startsWith('-') || more.length > 0) {
-    console.log('Usage: npm create millrace-connector <directory>');
+    console.log('Usage: create-millrace-connector <directory>');
     process.exitCode = directory === '--help' ? 0 : 1;
   } else {
     createProject(directory);

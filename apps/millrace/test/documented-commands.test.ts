@@ -64,13 +64,21 @@ test('a page that starts a program with npx names its package', () => {
   expect(mistakes).toEqual([]);
 });
 
+test('no command installs one of our names from a registry, where they are not ours', () => {
+  const byName =
+    /\b(?:npm|pnpm|yarn|bun|deno) (?:i|install|add|create|dlx) (?:.* )?(?:npm:)?(?:@millrace\/|(?:create-)?millrace[\w-]*(?: |$))/;
+  expect(
+    ['npm install millrace', 'pnpm add -D @millrace/broker', 'npm create millrace-connector x'].filter((line) => !byName.test(line)),
+  ).toEqual([]);
+  expect(pages.flatMap((page) => codeOf(read(page)).flatMap((line) => (byName.test(line) ? [`${page}: ${line}`] : [])))).toEqual([]);
+});
+
 test('the installation in docs/operations.md provides the program, user and settings of the systemd unit', () => {
   const [, user, prefix, settings] = /User=(\w+)[^]*ExecStart=(\S+)\/node_modules\/.bin\/millrace-broker (\S+)/.exec(
     read('deploy/millrace.service'),
   )!;
-  const { name } = JSON.parse(read('apps/millrace-broker/package.json')) as { name: string };
   const lines = ['docs/operations.md', 'docs/security.md'].flatMap((page) => codeOf(read(page)));
-  expect(lines).toContain(`npm install --prefix ${prefix} millrace ${name}`);
+  expect(lines).toContain(`npm install --prefix ${prefix} millrace-packages/*.tgz`);
   expect(lines).toContain(`useradd --system ${user}`);
   const formats = lines.filter((line) => line.includes('storage format') && line.includes(settings!));
   expect(formats.map((line) => line.split(' -- ')[0])).toEqual([`runuser -u ${user}`, `runuser -u ${user}`]);
