@@ -1,6 +1,6 @@
 /** Calls the REST API of a Kafka Connect worker. */
 import { ConsoleError } from './errors.js';
-import { fetchFailure, serviceUrl } from './service-address.js';
+import { fetchFailure, loginHeaders, serviceUrl, shownUrl } from './service-address.js';
 
 /** A validation may connect to the database that a connector will read. */
 const TIMEOUT_MS = 20_000;
@@ -12,10 +12,9 @@ export class ConnectWorker {
 
   /** `url` may have a login: `https://user:password@connect.example:8083`. @throws TypeError */
   constructor(url: string) {
-    const { protocol, host, pathname, username, password } = serviceUrl('the Connect worker', url);
-    this.url = `${protocol}//${host}${pathname.replace(/\/$/, '')}`;
-    const login = Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`).toString('base64');
-    this.#headers = { 'content-type': 'application/json', ...(username !== '' && { authorization: `Basic ${login}` }) };
+    const address = serviceUrl('the Connect worker', url);
+    this.url = shownUrl(address).replace(/\/$/, '');
+    this.#headers = { 'content-type': 'application/json', ...loginHeaders(address) };
   }
 
   /** `path` has encoded names. @throws ConsoleError with the message of the worker */

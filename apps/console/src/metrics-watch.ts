@@ -5,7 +5,7 @@
 import type { Clock } from '@millrace/platform';
 import type { BrokerCharts, History } from './api.js';
 import { Measurements } from './measurements.js';
-import { fetchFailure, serviceUrl } from './service-address.js';
+import { fetchFailure, loginHeaders, serviceUrl, shownUrl } from './service-address.js';
 import { SharedRead } from './shared-read.js';
 
 const TIMEOUT_MS = 3_000;
@@ -23,7 +23,7 @@ const charts: Readonly<Record<Chart, { readonly sample: RegExp; readonly isCount
 const names = Object.keys(charts) as Chart[];
 
 interface Source {
-  readonly url: string;
+  readonly url: URL;
   readonly values: Readonly<Record<Chart, Measurements>>;
   problem: string | null;
 }
@@ -41,7 +41,7 @@ export class MetricsWatch {
       requests: new Measurements(),
       produceMs: new Measurements(),
     });
-    this.#sources = urls.map((url) => ({ url: serviceUrl('metrics', url).href, values: values(), problem: null }));
+    this.#sources = urls.map((url) => ({ url: serviceUrl('metrics', url), values: values(), problem: null }));
     this.#shared = new SharedRead(clock, () => this.#take());
   }
 
@@ -60,10 +60,7 @@ export class MetricsWatch {
       }
     const linesOf = (chart: Chart): Record<string, History> =>
       Object.fromEntries(
-        this.#sources.map(({ url, values }) => [
-          new URL(url).host,
-          charts[chart].isCounter ? values[chart].rateHistory : values[chart].history,
-        ]),
+        this.#sources.map(({ url, values }) => [url.host, charts[chart].isCounter ? values[chart].rateHistory : values[chart].history]),
       );
     return {
       received: linesOf('received'),
@@ -76,14 +73,18 @@ export class MetricsWatch {
 
   /** Null, with a problem, if the broker does not respond. */
   async #scrape(source: Source): Promise<Readonly<Record<Chart, number | null>> | null> {
+    const shown = shownUrl(source.url);
     try {
-      const response = await fetch(source.url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const response = await fetch(`${shown}${source.url.search}`, {
+        headers: loginHeaders(source.url),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+      });
       if (!response.ok) throw new Error(`HTTP status ${response.status}`);
       const found = samples(await response.text());
-      source.problem = found.received === null ? `${source.url} has no metrics with the names of docs/monitoring/jmx-exporter.yml.` : null;
+      source.problem = found.received === null ? `${shown} has no metrics with the names of docs/monitoring/jmx-exporter.yml.` : null;
       return found;
     } catch (error) {
-      source.problem = `${source.url}: ${fetchFailure(error)}`;
+      source.problem = `${shown}: ${fetchFailure(error)}`;
       return null;
     }
   }

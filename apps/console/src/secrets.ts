@@ -6,6 +6,8 @@ import type { ConsumerRecord } from '@millrace/client';
 import type { ShownRecord } from './record-content.js';
 
 const HIDDEN = '••••••';
+/** Shorter texts occur in a trace by accident. */
+const MIN_SECRET_CHARS = 4;
 const secretName =
   /pass(?:word|phrase|wd|$)|pwd|secret|token|credential|private|jaas|(?:api|account|license)[._-]?key|keystore\.key|access\.key$|authorization$|user\.info|headers\.additional/i;
 /** The login of a URL, and its parameters, which often have a password or the key of an API. */
@@ -37,9 +39,21 @@ export function settingWithoutSecrets(name: string, value: string | null): strin
   return value === null ? null : textWithoutSecrets(value);
 }
 
-/** Drivers quote their URL in errors. */
-export function traceWithoutSecrets(trace: string): string {
-  return trace.split('\n').map(textWithoutSecrets).join('\n');
+/** Drivers quote their URL in errors, and connectors their settings. The worker may be Apache's, which hides neither. */
+export function traceWithoutSecrets(trace: string, config: Readonly<Record<string, string | null>>): string {
+  let shown = trace;
+  for (const [name, value] of Object.entries(config)) {
+    if (value === null) continue;
+    const isSecret = secretName.test(name);
+    // Of a value from a config provider, only the place in the usual errors is known.
+    if (isSecret || value.includes('${')) {
+      const setting = name.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+      shown = shown.replaceAll(new RegExp(`(?<=${setting} ?=).+|(?<=Invalid value ).+(?= for configuration ${setting})`, 'g'), HIDDEN);
+    }
+    for (const part of isSecret ? [value, ...value.split(/[,:\s]+/)] : [])
+      if (part.length >= MIN_SECRET_CHARS) shown = shown.replaceAll(part, HIDDEN);
+  }
+  return shown.split('\n').map(textWithoutSecrets).join('\n');
 }
 
 function textWithoutSecrets(text: string): string {

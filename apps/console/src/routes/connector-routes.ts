@@ -133,7 +133,8 @@ export async function connectorRows(worker: ConnectWorker, hidesSecrets: boolean
 }
 
 function rowOf(name: string, config: Config, { connector, tasks, type }: Status, hidesSecrets: boolean): ConnectorRow {
-  const shown = (trace: string | null = null): string | null => (trace !== null && hidesSecrets ? traceWithoutSecrets(trace) : trace);
+  const shown = (trace: string | null = null): string | null =>
+    trace !== null && hidesSecrets ? traceWithoutSecrets(trace, config) : trace;
   return {
     name,
     type,
