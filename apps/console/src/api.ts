@@ -9,6 +9,16 @@ export interface ApiError {
 /** Viewers see everything but secrets. Editors change topics, records, groups, schemas and connectors. Administrators change everything. */
 export type Role = 'viewer' | 'editor' | 'admin';
 
+/** The most powerful first. */
+export const roles: readonly Role[] = ['admin', 'editor', 'viewer'];
+
+export interface LoginChoices {
+  readonly hasPasswords: boolean;
+  readonly hasOpenId: boolean;
+  /** Why the last login at the OpenID provider failed. */
+  readonly problem: string | null;
+}
+
 export interface ConsoleSettings {
   readonly bootstrapServers: string;
   /** Whether Kafka's tools need a properties file to connect, for TLS or a login. */
@@ -26,6 +36,7 @@ export interface ConsoleSettings {
 
 export interface TopicRow {
   readonly name: string;
+  /** A topic of Kafka itself, of a schema registry, of Connect or of MirrorMaker. */
   readonly isInternal: boolean;
   readonly partitions: number;
   readonly replicationFactor: number;
@@ -37,6 +48,18 @@ export interface TopicRow {
   readonly bytes: number | null;
   /** Records that were written per second; null until it is measured. */
   readonly rate: number | null;
+}
+
+/** `cleanup.policy`, `retention.ms` and `retention.bytes`. -1 means no limit. */
+export interface Retention {
+  readonly policy: string;
+  readonly ms: number;
+  readonly bytes: number;
+}
+
+export interface ListedTopic extends TopicRow {
+  /** Null if unknown. */
+  readonly retention: Retention | null;
 }
 
 export interface PartitionRow {

@@ -119,7 +119,7 @@ export class ClusterWatch {
             );
       if (appended !== null) measurements.appended.add(nowMs, appended);
       if (bytes !== null) measurements.bytes.add(nowMs, bytes);
-      if (!description.isInternal) allAppended += appended ?? 0;
+      if (!isInternalTopic(description)) allAppended += appended ?? 0;
       watched.set(description.topic, { description, partitionRows, row: topicRow(description, partitionRows, bytes, measurements) });
     }
     this.#topics = measured;
@@ -138,15 +138,24 @@ export class ClusterWatch {
   }
 }
 
+/** Kafka marks only its own topics. Those of registries, Connect and MirrorMaker are known by their usual names. */
+function isInternalTopic({ topic, isInternal }: TopicDescription): boolean {
+  return (
+    isInternal ||
+    /^_|(?:^|[._-])connect[._-](?:.*[._-])?(?:configs?|offsets?|status|statuses)$|^mm2-.*\.internal$|\.checkpoints\.internal$/.test(topic)
+  );
+}
+
 function topicRow(
-  { topic, isInternal, partitions }: TopicDescription,
+  description: TopicDescription,
   rows: readonly PartitionRow[],
   bytes: number | null,
   { appended }: TopicMeasurements,
 ): TopicRow {
+  const { topic, partitions } = description;
   return {
     name: topic,
-    isInternal,
+    isInternal: isInternalTopic(description),
     partitions: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? 0,
     withoutLeader: partitions.filter(({ leader }) => leader === null).length,

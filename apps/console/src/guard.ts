@@ -7,6 +7,8 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Role } from './api.js';
 import { ConsoleError } from './errors.js';
 import type { ConsoleUser, Logins } from './login.js';
+import { OPENID_CALLBACK } from './routes/login-routes.js';
+import { nameOf } from './segments.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -38,12 +40,15 @@ export function addGuard(
     checkHost(request, allowedHosts);
     // The route decides, not the text of the URL: the router also finds /api/topics for /%61pi/topics.
     if (pages.has(request.routeOptions.url)) return;
+    // The provider is another site. The state in the cookie proves that this browser began the login.
+    if (request.routeOptions.url === OPENID_CALLBACK) return;
     checkOrigin(request);
-    if (request.routeOptions.url === '/api/login') return;
+    if (request.routeOptions.url === '/api/login' || request.routeOptions.url === '/api/login/openid') return;
     const user = await logins.userOf(request);
     if (user === null) throw new ConsoleError(401, 'LOGIN_REQUIRED', 'Log in to use the console.');
     checkRole(request, user, isReadOnly);
     request.user = user;
+    readDotNames(request);
   });
 }
 
@@ -74,4 +79,18 @@ function checkRole({ method, routeOptions: { url } }: FastifyRequest, { name, ro
   const needed: Role = administration.test(url ?? '') ? 'admin' : 'editor';
   if (role !== 'admin' && role !== needed)
     throw new ConsoleError(403, 'NOT_ALLOWED', `This needs the role ${needed}, and user ${name} has the role ${role}.`);
+}
+
+/** Gives the routes the names `.`, `..` and the empty one; see `segmentOf`. */
+function readDotNames(request: FastifyRequest): void {
+  const segments = request.url.replace(/\?.*/s, '').split('/');
+  for (const [index, pattern] of (request.routeOptions.url ?? '').split('/').entries()) {
+    if (!pattern.startsWith(':')) continue;
+    const name = nameOf(segments[index] ?? '');
+    if (!/^\.{0,2}$/.test(name)) continue;
+    // These names go on into the address of another service, where they would select another resource.
+    if ([':subject', ':connector', ':plugin'].includes(pattern))
+      throw new ConsoleError(400, 'WRONG_REQUEST', `The ${pattern.slice(1)} '${name}' cannot be used, because no URL can have this name.`);
+    (request.params as Record<string, string>)[pattern.slice(1)] = name;
+  }
 }

@@ -1,8 +1,9 @@
 /** Who uses the console, and what they may do. */
 import type { Clock, Random } from '@millrace/platform';
 import type { Users } from '@millrace/schema-registry/users';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { Role } from './api.js';
+import type { FastifyRequest } from 'fastify';
+import { roles, type Role } from './api.js';
+import { cookieOf } from './cookies.js';
 import { ConsoleError } from './errors.js';
 
 export interface ConsoleUser {
@@ -14,6 +15,7 @@ export interface ConsoleUser {
 interface Session {
   readonly user: ConsoleUser;
   lastUseMs: number;
+  readonly endMs: number;
 }
 
 /** Of one user from one address. */
@@ -25,20 +27,26 @@ interface Attempts {
   last: Promise<unknown>;
 }
 
-/** The most powerful first. */
-const roles: readonly Role[] = ['admin', 'editor', 'viewer'];
-
 const MAX_IDLE_MS = 12 * 3_600_000;
+/** After this time the provider decides again, so that a user whom it has removed loses the console too. */
+const MAX_PROVIDER_SESSION_MS = 8 * 3_600_000;
 const MAX_SESSIONS = 1_000;
 /** The limit on wrong passwords for one user from one address within `FAILURE_WINDOW_MS`. */
 const MAX_FAILURES = 10;
 const FAILURE_WINDOW_MS = 60_000;
 const MAX_ATTEMPTS_KEPT = 10_000;
-/** Everybody can try to log in, and the name of each attempt is kept. */
-const MAX_LOGIN_BYTES = 4_096;
+
+interface LoginOptions {
+  readonly users: Users | null;
+  readonly hasOpenId: boolean;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly isReadOnly: boolean;
+}
 
 export class Logins {
   readonly #users: Users | null;
+  readonly #hasLogin: boolean;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #isReadOnly: boolean;
@@ -46,7 +54,8 @@ export class Logins {
   readonly #sessions = new Map<string, Session>();
   readonly #attempts = new Map<string, Attempts>();
 
-  constructor({ users, clock, random, isReadOnly }: { users: Users | null; clock: Clock; random: Random; isReadOnly: boolean }) {
+  constructor({ users, hasOpenId, clock, random, isReadOnly }: LoginOptions) {
+    this.#hasLogin = users !== null || hasOpenId;
     this.#users = users;
     this.#clock = clock;
     this.#random = random;
@@ -55,41 +64,49 @@ export class Logins {
 
   /** By the cookie of a session, or by basic authentication for scripts. Null: the request needs a login. */
   async userOf(request: FastifyRequest): Promise<ConsoleUser | null> {
-    if (this.#users === null) return { name: null, role: this.#isReadOnly ? 'viewer' : 'admin' };
+    if (!this.#hasLogin) return { name: null, role: this.#isReadOnly ? 'viewer' : 'admin' };
     const { authorization } = request.headers;
     if (authorization !== undefined) return this.#check(nameOf(authorization), authorization, request.ip);
-    const token = tokenOf(request);
+    const token = cookieOf(request, 'session');
     const session = this.#sessions.get(token);
     if (session === undefined) return null;
     this.#sessions.delete(token);
     const nowMs = this.#clock.monotonic();
-    if (nowMs - session.lastUseMs > MAX_IDLE_MS) return null;
+    if (nowMs - session.lastUseMs > MAX_IDLE_MS || nowMs > session.endMs) return null;
     session.lastUseMs = nowMs;
     this.#sessions.set(token, session);
     return session.user;
   }
 
-  addRoutes(server: FastifyInstance, isSecure: boolean): void {
-    // Other sites cannot make a browser send this cookie, and scripts cannot read it.
-    const attributes = `Path=/; HttpOnly; SameSite=Strict${isSecure ? '; Secure' : ''}`;
-    server.post<{ Body: { name: string; password: string } }>('/api/login', { bodyLimit: MAX_LOGIN_BYTES }, async (request, reply) => {
-      const { name, password } = request.body;
-      if (typeof name !== 'string' || typeof password !== 'string')
-        throw new ConsoleError(400, 'WRONG_REQUEST', 'expected name and password');
-      // With a colon, a part of the password could be in the name, which has its own limit of attempts.
-      if (name.includes(':')) throw new ConsoleError(401, 'WRONG_PASSWORD', 'The name or the password is wrong.');
-      const user = await this.#check(name, `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`, request.ip);
-      if (user === null) throw new ConsoleError(401, 'WRONG_PASSWORD', 'The name or the password is wrong.');
-      const token = Buffer.from(this.#random.bytes(32)).toString('base64url');
-      const [oldest] = this.#sessions.keys();
-      if (this.#sessions.size >= MAX_SESSIONS && oldest !== undefined) this.#sessions.delete(oldest);
-      this.#sessions.set(token, { user, lastUseMs: this.#clock.monotonic() });
-      return reply.header('set-cookie', `${cookieOf(request)}=${token}; ${attributes}`).send({});
-    });
-    server.delete('/api/login', { bodyLimit: MAX_LOGIN_BYTES }, (request, reply) => {
-      this.#sessions.delete(tokenOf(request));
-      return reply.header('set-cookie', `${cookieOf(request)}=; Max-Age=0; ${attributes}`).send({});
-    });
+  get hasPasswords(): boolean {
+    return this.#users !== null;
+  }
+
+  /** Returns the token of a new session. @throws ConsoleError */
+  async withPassword(name: string, password: string, address: string): Promise<string> {
+    const authorization = `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`;
+    // With a colon, a part of the password could be in the name, which has its own limit of attempts.
+    const user = name.includes(':') ? null : await this.#check(name, authorization, address);
+    if (user === null) throw new ConsoleError(401, 'WRONG_PASSWORD', 'The name or the password is wrong.');
+    return this.#begin(user, Infinity);
+  }
+
+  /** Returns the token of a new session for a user whom the OpenID provider has confirmed. */
+  ofProvider({ name, role }: ConsoleUser): string {
+    return this.#begin({ name, role: this.#isReadOnly ? 'viewer' : role }, MAX_PROVIDER_SESSION_MS);
+  }
+
+  end(token: string): void {
+    this.#sessions.delete(token);
+  }
+
+  #begin(user: ConsoleUser, maxAgeMs: number): string {
+    const token = Buffer.from(this.#random.bytes(32)).toString('base64url');
+    const [oldest] = this.#sessions.keys();
+    if (this.#sessions.size >= MAX_SESSIONS && oldest !== undefined) this.#sessions.delete(oldest);
+    const nowMs = this.#clock.monotonic();
+    this.#sessions.set(token, { user, lastUseMs: nowMs, endMs: nowMs + maxAgeMs });
+    return token;
   }
 
   /** @throws ConsoleError after too many wrong passwords, and for users that have no role of the console */
@@ -120,17 +137,6 @@ export class Logins {
       throw new ConsoleError(403, 'NO_ROLE', `User ${name} has none of the roles ${roles.join(', ')} in the users file of the console.`);
     return { name, role: this.#isReadOnly ? 'viewer' : role };
   }
-}
-
-/** Browsers share cookies between all ports of a host. */
-function cookieOf({ socket }: FastifyRequest): string {
-  return `millrace_console_${socket.localPort}`;
-}
-
-function tokenOf(request: FastifyRequest): string {
-  const name = `${cookieOf(request)}=`;
-  const cookies = (request.headers.cookie ?? '').split(/; */);
-  return cookies.find((cookie) => cookie.startsWith(name))?.slice(name.length) ?? '';
 }
 
 function nameOf(authorization: string): string {

@@ -13,20 +13,24 @@ import { GroupWatch } from './group-watch.js';
 import { addGuard } from './guard.js';
 import { Logins } from './login.js';
 import { MetricsWatch } from './metrics-watch.js';
+import { openIdSettings } from './open-id-settings.js';
+import { OpenIdProvider } from './open-id.js';
 import { addPages } from './pages.js';
 import { RecordDecoder } from './record-content.js';
+import { RetentionWatch } from './retention-watch.js';
 import { addAccessRoutes } from './routes/access-routes.js';
 import { addClusterRoutes } from './routes/cluster-routes.js';
 import { addConfigRoutes } from './routes/config-routes.js';
 import { addConnectorRoutes } from './routes/connector-routes.js';
 import { addGroupRoutes } from './routes/group-routes.js';
+import { addLoginRoutes } from './routes/login-routes.js';
 import { addRecordRoutes } from './routes/record-routes.js';
 import { addReplicaRoutes } from './routes/replica-routes.js';
 import { addSchemaRoutes } from './routes/schema-routes.js';
 import { addStreamsRoutes } from './routes/streams-routes.js';
 import { addTopicRoutes } from './routes/topic-routes.js';
 import { addTransactionRoutes } from './routes/transaction-routes.js';
-import { serviceUrl } from './service-address.js';
+import { isThisMachine, serviceUrl } from './service-address.js';
 import { StreamsWatch } from './streams-watch.js';
 
 export interface ConsoleOptions {
@@ -42,7 +46,7 @@ export interface ConsoleOptions {
   metricsUrls?: readonly string[] | undefined;
   /** Where instances of `@millrace/streams` run `serveQueries`, such as `http://:token@host-1:7070`. Default: nowhere. */
   streamsUrls?: readonly string[] | undefined;
-  /** The address to listen on. Default 127.0.0.1. Any other than this machine requires `users`. */
+  /** The address to listen on. Default 127.0.0.1. Any other than this machine requires `users` or `openId`. */
   host?: string | undefined;
   /** Default 8080; 0 for a free one. */
   port?: number | undefined;
@@ -50,6 +54,8 @@ export interface ConsoleOptions {
   isReadOnly?: boolean | undefined;
   /** The text of a users file, with a line for each user: `name: password, role`. Default: no login, and everybody may do everything. */
   users?: string | undefined;
+  /** The text of a properties file with the settings for a login by OpenID Connect; see README.md. Default: no such login. */
+  openId?: string | undefined;
   /** For HTTPS: a private key and the chain of its certificate, as PEM text. */
   certificate?: string | undefined;
   /** Names under which browsers may reach the console, besides localhost and IP addresses. */
@@ -73,6 +79,7 @@ export interface Services {
   readonly changes: Admin;
   readonly producer: Producer;
   readonly cluster: ClusterWatch;
+  readonly retention: RetentionWatch;
   readonly groups: GroupWatch;
   readonly metrics: MetricsWatch;
   readonly streams: StreamsWatch;
@@ -84,19 +91,20 @@ export interface Services {
 /** A value may be larger than its record was: `max.message.bytes` is 1 MiB, and JSON escapes need room. */
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
 
-const thisMachine = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
-
 /** Connects to the cluster when the first page needs it. @throws if the port is in use, or if a login is missing */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const { bootstrapServers, schemaRegistryUrl, connectUrl, host = '127.0.0.1', port = 8080 } = options;
-  const { metricsUrls = [], isReadOnly = false, allowedHosts = [], users, certificate } = options;
-  if (users === undefined && !thisMachine.test(host))
+  const { metricsUrls = [], isReadOnly = false, users, certificate } = options;
+  const provider = options.openId === undefined ? null : new OpenIdProvider(openIdSettings(options.openId));
+  const allowedHosts = [...(options.allowedHosts ?? []), provider?.settings.consoleUrl?.hostname ?? 'localhost'];
+  if (users === undefined && provider === null && !isThisMachine(host))
     throw new TypeError(`host=${host}: everybody who reaches this address could use the console, so it needs users who log in`);
   for (const url of schemaRegistryUrl?.split(',') ?? []) serviceUrl('the schema registry', url.trim());
   const clock = nodeClock();
   const logins = new Logins({
     users: users === undefined ? null : Users.parse(users),
-    clock: nodeClock(),
+    hasOpenId: provider !== null,
+    clock,
     random: nodeRandom(),
     isReadOnly,
   });
@@ -118,6 +126,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     changes,
     producer,
     cluster,
+    retention: new RetentionWatch(admin, clock),
     groups: new GroupWatch(admin, clock, cluster),
     metrics: new MetricsWatch(metricsUrls, clock),
     streams: new StreamsWatch(options.streamsUrls ?? [], clock),
@@ -136,7 +145,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   });
   addErrors(server, bootstrapServers);
   addGuard(server, { isReadOnly, allowedHosts, logins });
-  logins.addRoutes(server, certificate !== undefined);
+  addLoginRoutes(server, logins, provider, certificate !== undefined);
   server.get('/api/settings', ({ user: { name, role } }): ConsoleSettings => ({
     bootstrapServers,
     isSecured: (client.securityProtocol ?? 'PLAINTEXT') !== 'PLAINTEXT' || client.sasl !== undefined,

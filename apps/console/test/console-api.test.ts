@@ -5,8 +5,9 @@ import { createCertificate } from '@millrace/key-stores';
 import { serveHttp } from '@millrace/platform';
 import { request as httpRequest } from 'node:http';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { GroupDetails, Overview, RecordRow, TopicDetails, TopicRow } from '../src/api.js';
+import type { GroupDetails, ListedTopic, Overview, RecordRow, TopicDetails, TopicRow } from '../src/api.js';
 import { type ConsoleOptions, type RunningConsole, startConsole } from '../src/index.js';
+import { segmentOf } from '../src/segments.js';
 
 let broker: RunningBroker;
 let kafka: Kafka;
@@ -96,6 +97,16 @@ describe('topics', () => {
 
     await call('DELETE', '/api/topics/invoices');
     expect(await call('GET', '/api/topics/invoices')).toMatchObject({ status: 404, body: { code: 'UNKNOWN_TOPIC_OR_PARTITION' } });
+  });
+
+  test('are listed with their retention, and those of a registry and of Connect as internal', async () => {
+    const names = ['_schemas', 'connect-configs', 'connect-events', 'docker-connect-status'];
+    for (const name of names) await call('POST', '/api/topics', { name, configs: { 'cleanup.policy': 'compact,delete' } });
+    await call('GET', '/api/topics');
+    await call('PATCH', '/api/topics/_schemas/configs', { name: 'retention.ms', value: '5000' });
+    const listed = (await call<ListedTopic[]>('GET', '/api/topics')).body.filter(({ name }) => names.includes(name));
+    expect(listed.map(({ isInternal }) => isInternal)).toEqual([true, true, false, true]);
+    expect(listed[0]?.retention).toEqual({ policy: 'compact,delete', ms: 5000, bytes: -1 });
   });
 
   test('name a wrong value as the broker does', async () => {
@@ -213,6 +224,19 @@ describe('records', () => {
 });
 
 describe('groups', () => {
+  test('are opened and deleted whatever their name is', async () => {
+    await write('dots', 1);
+    const names = ['..', '.', '=..', '%2e%2e'];
+    const admin = kafka.admin();
+    for (const name of names) await admin.alterConsumerGroupOffsets(name, [{ topic: 'dots', partition: 0, offset: 0 }]);
+    await admin.close();
+    for (const name of names) {
+      await expect.poll(async () => (await call<GroupDetails>('GET', `/api/groups/${segmentOf(name)}`)).body.groupId).toBe(name);
+      expect((await call('DELETE', `/api/groups/${segmentOf(name)}`)).status).toBe(200);
+    }
+    expect(await call('DELETE', `/api/connectors/${segmentOf('..')}`)).toMatchObject({ status: 400 });
+  });
+
   test('have their lag, and new offsets after a preview', async () => {
     await write('jobs', 10);
     const consumer = kafka.consumer({ groupId: 'a/b %', autoOffsetReset: 'earliest', enableAutoCommit: false });

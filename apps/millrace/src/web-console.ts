@@ -15,6 +15,7 @@ interface ConsoleFlags {
   metrics?: string[];
   streams?: string[];
   users?: string;
+  openid?: string;
   hashPassword?: true;
   tlsCertificate?: string;
   host: string;
@@ -30,8 +31,10 @@ export const webConsoleTool: Tool = {
     const { bootstrapServer, commandConfig, schemaRegistry, connect, metrics, users, tlsCertificate, host, port, allowedHost, readOnly } =
       flags;
     const isOpen = !['127.0.0.1', '::1', 'localhost'].includes(host);
-    if (isOpen && users === undefined)
-      throw new ToolError(`--host ${host}: everybody who reaches this address could use the console. Add --users with a file of users.`);
+    if (isOpen && users === undefined && flags.openid === undefined)
+      throw new ToolError(
+        `--host ${host}: everybody who reaches this address could use the console. Add --users with a file of users, or --openid.`,
+      );
     const properties = propertiesFile(io, commandConfig);
     const { servers } = clusterAddress(bootstrapServer, properties, io);
     const interrupted = new Promise<void>((resolve) => {
@@ -53,6 +56,7 @@ export const webConsoleTool: Tool = {
         metricsUrls: metrics,
         streamsUrls: flags.streams,
         users: users === undefined ? undefined : io.readText(users),
+        openId: flags.openid === undefined ? undefined : io.readText(flags.openid),
         certificate: tlsCertificate === undefined ? undefined : io.readText(tlsCertificate),
         host,
         port,
@@ -82,10 +86,11 @@ function consoleCommand(io: ToolIo): Command {
       repeated('--metrics <url>', 'the metrics of a broker, such as http://kafka-1.example:9404/metrics; may be given several times'),
     )
     .addOption(streamsOption())
-    .option('--host <address>', 'the address to listen on; any other than this machine needs --users', '127.0.0.1')
+    .option('--host <address>', 'the address to listen on; any other than this machine needs --users or --openid', '127.0.0.1')
     .option('--port <port>', 'the port to listen on; 0 for a free one', wholeNumber, 8080)
     .addOption(repeated('--allowed-host <name>', 'a name under which browsers reach the console; may be given several times'))
     .option('--users <file>', 'who may log in: a line `name: password, role` for each user, with the role viewer, editor or admin')
+    .option('--openid <file>', 'log in by OpenID Connect: a properties file with issuer, client.id, client.secret and who has each role')
     .option('--hash-password', 'read a password from standard input, print it as the users file should have it, and end')
     .option('--tls-certificate <file>', 'serve HTTPS, with the private key and the certificate chain in this PEM file')
     .option('--read-only', 'refuse all changes');

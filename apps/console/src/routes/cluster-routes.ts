@@ -5,6 +5,8 @@ import type { BrokerCharts, Overview, Problem, QuorumRow } from '../api.js';
 import { type ClusterPicture, sum } from '../cluster-watch.js';
 import type { ConnectWorker } from '../connect-worker.js';
 import type { WatchedGroup } from '../group-watch.js';
+import { lagProblem } from '../lag-problem.js';
+import { path } from '../segments.js';
 import { SharedRead } from '../shared-read.js';
 import type { Services } from '../start-console.js';
 import { connectorRows } from './connector-routes.js';
@@ -12,9 +14,6 @@ import { connectorRows } from './connector-routes.js';
 const BUSIEST = 6;
 /** A disk that is fuller needs attention. */
 const FULL = 0.85;
-/** Fewer waiting records are normal, and so are those of the last seconds: consumers commit every five seconds. */
-const LAG_WORTH_A_LOOK = 1_000;
-const NORMAL_DELAY_S = 30;
 const TREND_MS = 60_000;
 
 export function addClusterRoutes(server: FastifyInstance, { admin, cluster, groups, metrics, connect, clock }: Services): void {
@@ -94,22 +93,9 @@ function problemsOf(
   partitionProblem((row) => row.underReplicated - row.withoutLeader, 'warning', 'under-replicated');
   for (const { row } of groups) {
     const { groupId, lag, state } = row;
-    if (lag === null || lag < LAG_WORTH_A_LOOK) continue;
-    const link = `/groups/${encodeURIComponent(groupId)}`;
-    const waiting = `${lag.toLocaleString('en')} records wait`;
-    const before = lagBefore(groupId);
-    if (state === 'Empty') problems.push({ severity: 'warning', title: groupId, detail: `${waiting}, and the group has no members`, link });
-    else if (
-      before !== null &&
-      lag > 1.1 * before &&
-      lag > NORMAL_DELAY_S * (sum(row.topics.map((topic) => topics.get(topic)?.row.rate ?? 0)) ?? 0)
-    )
-      problems.push({
-        severity: 'warning',
-        title: groupId,
-        detail: `falls behind: ${waiting}, ${(lag - before).toLocaleString('en')} more than a minute ago`,
-        link,
-      });
+    const rate = sum(row.topics.map((topic) => topics.get(topic)?.row.rate ?? null));
+    const detail = lagProblem({ state, lag, lagBefore: lagBefore(groupId), rate });
+    if (detail !== null) problems.push({ severity: 'warning', title: groupId, detail, link: path('groups', groupId) });
   }
   return problems;
 }

@@ -5,7 +5,7 @@ import type { BrokerDetails, ConfigRequest, ConfigRow } from '../api.js';
 import { ConsoleError } from '../errors.js';
 import type { Services } from '../start-console.js';
 
-export function addConfigRoutes(server: FastifyInstance, { admin, changes, cluster }: Services): void {
+export function addConfigRoutes(server: FastifyInstance, { admin, changes, cluster, retention }: Services): void {
   server.get<{ Params: { broker: string } }>('/api/brokers/:broker', async ({ params }): Promise<BrokerDetails> => {
     const { brokers } = await cluster.read();
     const broker = brokers.find(({ nodeId }) => String(nodeId) === params.broker);
@@ -24,6 +24,7 @@ export function addConfigRoutes(server: FastifyInstance, { admin, changes, clust
   async function change(resource: ConfigResource, { name, value }: ConfigRequest): Promise<object> {
     const [result] = await changes.alterConfigs([{ ...resource, changes: [{ name, value }] }]);
     if (result !== undefined && result.error !== null) throw result.error;
+    retention.refresh();
     return {};
   }
 }

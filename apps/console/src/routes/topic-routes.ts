@@ -1,6 +1,6 @@
 /** Topics: list, details, create, change and delete. */
 import type { FastifyInstance } from 'fastify';
-import type { TopicDetails, TopicRow } from '../api.js';
+import type { ListedTopic, TopicDetails } from '../api.js';
 import { ConsoleError } from '../errors.js';
 import type { WatchedGroup } from '../group-watch.js';
 import type { Services } from '../start-console.js';
@@ -19,8 +19,12 @@ interface Named {
   Params: { topic: string };
 }
 
-export function addTopicRoutes(server: FastifyInstance, { admin, changes, cluster, groups }: Services): void {
-  server.get('/api/topics', async (): Promise<TopicRow[]> => [...(await cluster.read()).topics.values()].map(({ row }) => row));
+export function addTopicRoutes(server: FastifyInstance, { admin, changes, cluster, retention, groups }: Services): void {
+  server.get('/api/topics', async (): Promise<ListedTopic[]> => {
+    const { topics } = await cluster.read();
+    const found = await retention.read([...topics.keys()]);
+    return [...topics.values()].map(({ row }) => ({ ...row, retention: found.get(row.name) ?? null }));
+  });
 
   server.get<Named>('/api/topics/:topic', async ({ params }): Promise<TopicDetails> => {
     const name = params.topic;
@@ -45,6 +49,7 @@ export function addTopicRoutes(server: FastifyInstance, { admin, changes, cluste
     const { name: topic, partitions, replicationFactor, configs } = body;
     const [created] = await changes.createTopics([{ topic, partitions, replicationFactor, configs }]);
     if (created !== undefined && created.error !== null) throw created.error;
+    retention.refresh();
     cluster.refresh();
     return { name: topic };
   });

@@ -96,5 +96,4 @@ export function usePaused<T>(value: T): T {
   return paused;
 }
 
-export const path = (...segments: readonly (string | number)[]): string =>
-  `/${segments.map((segment) => encodeURIComponent(segment)).join('/')}`;
+export { path } from '../segments.js';

@@ -2,6 +2,7 @@
 import { Component, useEffect, useState, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { usePathname } from 'wouter/use-browser-location';
+import { nameOf } from '../segments.js';
 import { call, useChange, useSettings } from './api-client.js';
 import { Icon, Logo, type IconName } from './icons.js';
 import { AccessPage } from './pages/access.js';
@@ -40,7 +41,7 @@ const places: readonly { text: string; href: string; icon: IconName; isSecondary
 export function App() {
   // Names of groups may contain slashes and percent signs, so they are decoded after the address is split.
   const pathname = usePathname();
-  const segments = pathname.split('/').filter(Boolean).map(decoded);
+  const segments = pathname.split('/').filter(Boolean).map(nameOf);
   const [isSearching, setSearching] = useState(false);
   useEffect(() => {
     const onKey = (event: KeyboardEvent): void => {
@@ -64,14 +65,6 @@ export function App() {
       {isSearching && <Search onClose={() => setSearching(false)} />}
     </div>
   );
-}
-
-function decoded(segment: string): string {
-  try {
-    return decodeURIComponent(segment);
-  } catch {
-    return segment;
-  }
 }
 
 /** A mistake in a page must not leave the window empty. */

@@ -12,7 +12,16 @@ export interface Column<Row> {
   readonly isNumber?: boolean;
   /** Left out on a phone. */
   readonly isSecondary?: boolean;
+  /** Left out unless the table is wide. */
+  readonly isExtra?: boolean;
+  /** A name is never cut: it takes more lines. */
   readonly isName?: boolean;
+}
+
+/** The keys of the rows that the user has ticked. */
+export interface Selection {
+  readonly keys: ReadonlySet<string>;
+  readonly onChange: (keys: ReadonlySet<string>) => void;
 }
 
 const ROW_HEIGHT = 34;
@@ -25,6 +34,7 @@ export function DataTable<Row>({
   empty,
   onOpen,
   isOpen,
+  selection,
 }: {
   label: string;
   rows: readonly Row[];
@@ -34,6 +44,7 @@ export function DataTable<Row>({
   empty: ReactNode;
   onOpen?: (row: Row) => void;
   isOpen?: (row: Row) => boolean;
+  selection?: Selection | undefined;
 }) {
   const [sort, setSort] = useState<{ title: string; isDescending: boolean } | null>(null);
   const sorted = useMemo(() => {
@@ -58,17 +69,21 @@ export function DataTable<Row>({
     if (Math.abs(now - top) > 1) setTop(now);
   });
   const virtual = useWindowVirtualizer({ count: sorted.length, estimateSize: () => ROW_HEIGHT, overscan: 12, scrollMargin: top });
-  const widths = (shown: readonly Column<Row>[]): string => shown.map(({ width }) => width).join(' ');
+  const widths = (shown: readonly Column<Row>[]): string =>
+    [...(selection === undefined ? [] : ['16px']), ...shown.map(({ width }) => width)].join(' ');
+  const usual = columns.filter(({ isExtra }) => isExtra !== true);
   const style = {
-    '--columns': widths(columns),
-    '--narrow-columns': widths(columns.filter(({ isSecondary }) => isSecondary !== true)),
+    '--wide-columns': widths(columns),
+    '--columns': widths(usual),
+    '--narrow-columns': widths(usual.filter(({ isSecondary }) => isSecondary !== true)),
   } as CSSProperties;
-  const classOf = ({ isNumber, isSecondary, isName }: Column<Row>): string =>
-    [isNumber === true ? 'right' : '', isSecondary === true ? 'secondary' : '', isName === true ? 'name' : ''].join(' ').trim();
+  const classOf = ({ isNumber, isSecondary, isExtra, isName }: Column<Row>): string =>
+    [isNumber && 'right', isSecondary && 'secondary', isExtra && 'extra', isName && 'name'].filter(Boolean).join(' ');
   return (
     <div className="table" role="table" aria-label={label} aria-rowcount={sorted.length + 1} style={style}>
       <div role="rowgroup" className="head">
         <div role="row" aria-rowindex={1}>
+          {selection !== undefined && <Tick role="columnheader" label="Select all" keys={rows.map(keyOf)} selection={selection} />}
           {columns.map((column) => {
             const isSorted = sort?.title === column.title;
             const direction = sort?.isDescending === true ? 'descending' : 'ascending';
@@ -99,12 +114,15 @@ export function DataTable<Row>({
             <div
               key={keyOf(row)}
               role="row"
+              ref={virtual.measureElement}
+              data-index={index}
               aria-rowindex={index + 2}
               aria-selected={isOpen?.(row)}
               className={onOpen === undefined ? undefined : 'clickable'}
               onClick={onOpen === undefined ? undefined : () => onOpen(row)}
               style={{ transform: `translateY(${start - top}px)` }}
             >
+              {selection !== undefined && <Tick role="cell" label={`Select ${keyOf(row)}`} keys={[keyOf(row)]} selection={selection} />}
               {columns.map((column) => (
                 <div key={column.title} role="cell" className={classOf(column)}>
                   {column.show(row)}
@@ -114,6 +132,23 @@ export function DataTable<Row>({
           );
         })}
       </div>
+    </div>
+  );
+}
+
+function Tick({ role, label, keys, selection }: { role: string; label: string; keys: readonly string[]; selection: Selection }) {
+  return (
+    <div role={role} className="tick">
+      <input
+        type="checkbox"
+        aria-label={label}
+        checked={keys.length > 0 && keys.every((key) => selection.keys.has(key))}
+        onChange={(event) => {
+          const next = new Set(selection.keys);
+          for (const key of keys) next[event.target.checked ? 'add' : 'delete'](key);
+          selection.onChange(next);
+        }}
+      />
     </div>
   );
 }

@@ -1,7 +1,7 @@
 /** A list of the cluster with a field that filters it. What is typed there is in the address of the page. */
 import { useMemo, type ReactNode } from 'react';
 import { useAddressState } from './address.js';
-import { DataTable, type Column } from './data-table.js';
+import { DataTable, type Column, type Selection } from './data-table.js';
 import { plural } from './format.js';
 
 export function FilteredTable<Row>({
@@ -16,6 +16,7 @@ export function FilteredTable<Row>({
   action,
   summary,
   empty,
+  selection,
 }: {
   label: string;
   /** One row, such as `topic`. */
@@ -35,6 +36,7 @@ export function FilteredTable<Row>({
   summary?: (rows: readonly Row[]) => string;
   /** Shown if there are no rows even without a filter. */
   empty: ReactNode;
+  selection?: Selection | undefined;
 }) {
   const [{ q = '' }, setAddress] = useAddressState();
   const shown = useMemo(
@@ -66,6 +68,7 @@ export function FilteredTable<Row>({
         rows={shown}
         columns={columns}
         keyOf={keyOf}
+        selection={selection}
         empty={rows.length === 0 ? empty : `No ${noun} matches “${q}”.`}
       />
     </>

@@ -5,7 +5,7 @@ import { call, path, useApi, useChange, useSettings } from '../api-client.js';
 import { plural } from '../format.js';
 import { Confirm, Figures, Loaded, Page, Panel, Tabs } from '../parts.js';
 import { ConnectorForm } from './connector-form.js';
-import { ConnectorState } from './connectors.js';
+import { ConnectorHealth, ConnectorState } from './connectors.js';
 
 /** What each button does, and what is said before. */
 const actions = {
@@ -48,7 +48,7 @@ export function ConnectorPage({ name, tab }: { name: string; tab: string }) {
     <Page
       title={name}
       crumb={['Connectors', '/connectors']}
-      badge={connector !== undefined && <ConnectorState state={connector.state} />}
+      badge={connector !== undefined && <ConnectorHealth connector={connector} />}
       actions={
         connector !== undefined &&
         !isReadOnly &&

@@ -12,6 +12,13 @@ export function ConnectorState({ state }: { state: string }) {
   return <span className={`badge ${kind}`}>{state.toLowerCase()}</span>;
 }
 
+/** Connect calls a connector running even if all its tasks have failed. */
+export function ConnectorHealth({ connector: { state, tasks } }: { connector: ConnectorRow }) {
+  const failed = tasks.filter((task) => task.state === 'FAILED').length;
+  if (state !== 'RUNNING' || failed === 0) return <ConnectorState state={state} />;
+  return <span className="badge error">{failed === 1 ? 'task failed' : 'tasks failed'}</span>;
+}
+
 const columns: readonly Column<ConnectorRow>[] = [
   {
     title: 'Connector',
@@ -20,9 +27,15 @@ const columns: readonly Column<ConnectorRow>[] = [
     by: ({ name }) => name,
     show: ({ name }) => <Link href={path('connectors', name)}>{name}</Link>,
   },
-  { title: 'State', width: 'minmax(80px, 120px)', by: ({ state }) => state, show: ({ state }) => <ConnectorState state={state} /> },
+  {
+    title: 'State',
+    width: 'minmax(80px, 120px)',
+    by: ({ state, tasks }) => (tasks.some((task) => task.state === 'FAILED') ? 'FAILED' : state),
+    show: (connector) => <ConnectorHealth connector={connector} />,
+  },
   {
     title: 'Tasks',
+    isSecondary: true,
     width: 'minmax(100px, 1.5fr)',
     by: ({ tasks }) => tasks.length,
     show: ({ tasks }) => {
@@ -39,7 +52,7 @@ const columns: readonly Column<ConnectorRow>[] = [
   {
     title: 'Class',
     width: 'minmax(120px, 2fr)',
-    isSecondary: true,
+    isExtra: true,
     by: ({ className }) => className,
     show: ({ className }) => <span title={className}>{className.split('.').at(-1)}</span>,
   },

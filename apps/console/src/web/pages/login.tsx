@@ -1,5 +1,6 @@
-import { useQueryClient } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect } from 'react';
+import type { LoginChoices } from '../../api.js';
 import { call, useChange } from '../api-client.js';
 import { Logo } from '../icons.js';
 import { Field, typed } from '../parts.js';
@@ -10,10 +11,19 @@ export function LoginPage() {
     (body: { name: string; password: string }) => call('POST', '/api/login', body),
     ({ name }) => `Welcome, ${name}.`,
   );
+  // The console reports a problem only once, so this is not read again.
+  const { data: choices } = useQuery({
+    queryKey: ['login'],
+    queryFn: () => call<LoginChoices>('GET', '/api/login'),
+    refetchInterval: false,
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+  const problem = login.error?.message ?? choices?.problem ?? null;
   useEffect(() => {
     document.title = 'Log in – Millrace';
     // Nothing of the last user may be left for the next one.
-    queries.removeQueries({ predicate: ({ queryKey }) => queryKey[0] !== 'settings' });
+    queries.removeQueries({ predicate: ({ queryKey }) => queryKey[0] !== 'settings' && queryKey[0] !== 'login' });
   }, [queries]);
   return (
     <main className="login">
@@ -28,21 +38,30 @@ export function LoginPage() {
         <h1 className="brand">
           <Logo /> Millrace
         </h1>
-        <Field label="Name">
-          {/* eslint-disable-next-line jsx-a11y/no-autofocus */}
-          <input name="name" autoComplete="username" autoCapitalize="none" autoFocus required />
-        </Field>
-        <Field label="Password">
-          <input name="password" type="password" autoComplete="current-password" required />
-        </Field>
-        {login.error !== null && (
+        {problem !== null && (
           <p className="notice error" role="alert">
-            {login.error.message}
+            {problem}
           </p>
         )}
-        <button type="submit" className="button primary" disabled={login.isPending}>
-          Log in
-        </button>
+        {choices?.hasOpenId === true && (
+          <a className="button primary" href={`/api/login/openid?${new URLSearchParams({ page: location.pathname + location.search })}`}>
+            Log in with single sign-on
+          </a>
+        )}
+        {choices?.hasPasswords === true && (
+          <>
+            <Field label="Name">
+              {/* eslint-disable-next-line jsx-a11y/no-autofocus */}
+              <input name="name" autoComplete="username" autoCapitalize="none" autoFocus required />
+            </Field>
+            <Field label="Password">
+              <input name="password" type="password" autoComplete="current-password" required />
+            </Field>
+            <button type="submit" className={choices.hasOpenId ? 'button' : 'button primary'} disabled={login.isPending}>
+              Log in
+            </button>
+          </>
+        )}
       </form>
     </main>
   );

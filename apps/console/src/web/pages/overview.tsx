@@ -85,8 +85,9 @@ function Health({ overview: { problems, brokers } }: { overview: Overview }) {
         <li key={`${title} ${detail}`}>
           <Link href={link}>
             <span className={`dot ${severity}`} role="img" aria-label={severity} />
-            <strong>{title}</strong>
-            <span className="muted">{detail}</span>
+            <span>
+              <strong>{title}</strong> <span className="muted">{detail}</span>
+            </span>
           </Link>
         </li>
       ))}

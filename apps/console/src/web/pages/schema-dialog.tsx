@@ -1,3 +1,4 @@
+import { formatJson } from '@millrace/text';
 import { useQuery } from '@tanstack/react-query';
 import { useDeferredValue, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -96,7 +97,7 @@ export function SchemaDialog({ latest, onClose }: { latest?: SubjectDetails; onC
 
 export function prettySchema(schema: string): string {
   try {
-    return JSON.stringify(JSON.parse(schema), null, 2);
+    return formatJson(schema);
   } catch {
     return schema;
   }

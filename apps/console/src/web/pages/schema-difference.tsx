@@ -1,6 +1,6 @@
 /** A version of a schema, alone or side by side with another one. */
 import { diffArrays } from 'diff';
-import { useMemo } from 'react';
+import { useLayoutEffect, useMemo, useRef } from 'react';
 import type { SubjectDetails } from '../../api.js';
 import { prettySchema } from './schema-dialog.js';
 
@@ -11,9 +11,17 @@ type Line = { readonly text: string; readonly kind: Kind } | undefined;
 
 export function SchemaDifference({ shown, other }: { shown: Version; other: Version | undefined }) {
   const rows = useMemo(() => pairedLines(other ?? shown, shown), [shown, other]);
+  const region = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const panel = region.current!;
+    const change = panel.querySelector('.added, .removed');
+    // The first change comes into sight, with some lines above it. Only the panel scrolls, not the page.
+    panel.scrollTop = 0;
+    if (change !== null) panel.scrollTop = change.getBoundingClientRect().top - panel.getBoundingClientRect().top - panel.clientHeight / 4;
+  }, [shown.version, other?.version]);
   return (
     // eslint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- scrolls by keyboard
-    <div className="panel difference" tabIndex={0} role="region" aria-label={`Version ${shown.version}`}>
+    <div ref={region} className="panel difference" tabIndex={0} role="region" aria-label={`Version ${shown.version}`}>
       <table>
         <thead>
           <tr>

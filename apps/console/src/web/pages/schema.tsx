@@ -1,6 +1,6 @@
 import { useState } from 'react';
-import { useLocation } from 'wouter';
-import type { SubjectDetails } from '../../api.js';
+import { Link, useLocation } from 'wouter';
+import type { SubjectDetails, TopicRow } from '../../api.js';
 import { useAddressState } from '../address.js';
 import { call, path, useApi, useChange, useSettings } from '../api-client.js';
 import { Confirm, Figures, Loaded, Page } from '../parts.js';
@@ -73,6 +73,8 @@ function Versions({ details: { subject, compatibility, versions } }: { details: 
     (level) => `New versions must be compatible: ${level}.`,
   );
   const [wanted, setWanted] = useState<string | null>(null);
+  // The usual name of a subject. Others follow other strategies.
+  const topic = useApi<TopicRow[]>('/api/topics').data?.find(({ name }) => subject === `${name}-value` || subject === `${name}-key`);
   const shown = versions.find(({ version }) => String(version) === address['version']) ?? versions.at(-1);
   const before = versions.findLast(({ version }) => version < (shown?.version ?? 0));
   const other = versions.find(({ version }) => String(version) === address['with']) ?? (address['with'] === 'none' ? undefined : before);
@@ -84,6 +86,7 @@ function Versions({ details: { subject, compatibility, versions } }: { details: 
           ['Type', { AVRO: 'Avro', JSON: 'JSON Schema', PROTOBUF: 'Protobuf' }[shown.schemaType] ?? shown.schemaType],
           ['Versions', versions.length],
           ['Schema ID', shown.id],
+          ...(topic === undefined ? [] : [['Topic', <Link href={path('topics', topic.name)}>{topic.name}</Link>] as const]),
         ]}
       />
       <div className="toolbar">

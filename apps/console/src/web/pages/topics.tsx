@@ -1,16 +1,17 @@
 import { useMemo, useState } from 'react';
 import { Link, useLocation } from 'wouter';
-import type { TopicRow } from '../../api.js';
+import type { ListedTopic, Retention, TopicRow } from '../../api.js';
 import { createTopic } from '../../commands.js';
 import { useAddressState } from '../address.js';
 import { call, path, useApi, useChange, useSettings } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
-import { bytes, count, plural, rate, shortCount } from '../format.js';
+import { bytes, configMeaning, count, plural, rate, shortCount } from '../format.js';
 import { Icon } from '../icons.js';
 import { Dialog, Field, FormEnd, Loaded, Page, SameInShell, typed } from '../parts.js';
+import { TopicSelection } from './topic-selection.js';
 
-const columns: readonly Column<TopicRow>[] = [
+const columns: readonly Column<ListedTopic>[] = [
   {
     title: 'Name',
     width: 'minmax(120px, 3fr)',
@@ -22,32 +23,54 @@ const columns: readonly Column<TopicRow>[] = [
       </>
     ),
   },
-  { title: 'Records/s', width: 'minmax(66px, 90px)', isNumber: true, by: (topic) => topic.rate, show: (topic) => rate(topic.rate) },
+  { title: 'Records/s', width: '72px', isNumber: true, isSecondary: true, by: (topic) => topic.rate, show: (topic) => rate(topic.rate) },
   {
     title: 'Records',
-    width: 'minmax(64px, 120px)',
+    width: '62px',
     isNumber: true,
     by: ({ records }) => records,
     show: ({ records }) => shortCount(records),
   },
-  { title: 'Size', width: '90px', isNumber: true, isSecondary: true, by: (topic) => topic.bytes, show: (topic) => bytes(topic.bytes) },
+  { title: 'Size', width: '66px', isNumber: true, isExtra: true, by: (topic) => topic.bytes, show: (topic) => bytes(topic.bytes) },
   {
     title: 'Partitions',
-    width: '80px',
+    width: '70px',
     isNumber: true,
-    isSecondary: true,
+    isExtra: true,
     by: ({ partitions }) => partitions,
     show: ({ partitions }) => count(partitions),
   },
   {
     title: 'Replicas',
-    width: '70px',
+    width: '62px',
     isNumber: true,
-    isSecondary: true,
+    isExtra: true,
     by: ({ replicationFactor }) => replicationFactor,
     show: ({ replicationFactor }) => replicationFactor,
   },
+  {
+    title: 'Clean-up',
+    width: '112px',
+    isExtra: true,
+    by: ({ retention }) => retention?.policy ?? null,
+    show: ({ retention }) => retention?.policy.replace(',', ', ') ?? '–',
+  },
+  {
+    title: 'Retention',
+    width: '84px',
+    isNumber: true,
+    isSecondary: true,
+    by: ({ retention }) =>
+      retention === null ? null : retention.ms < 0 || !retention.policy.includes('delete') ? Number.MAX_VALUE : retention.ms,
+    show: ({ retention }) => (retention === null ? '–' : <span title={retentionText(retention)}>{retentionText(retention)}</span>),
+  },
 ];
+
+function retentionText({ policy, ms, bytes: size }: Retention): string {
+  if (!policy.includes('delete')) return policy.includes('compact') ? 'compacted' : 'no limit';
+  const limits = [...(ms < 0 ? [] : [configMeaning('retention.ms', String(ms)) || `${ms} ms`]), ...(size < 0 ? [] : [bytes(size)])];
+  return limits.join(', ') || 'no limit';
+}
 
 const isUnhealthy = ({ withoutLeader, underReplicated }: TopicRow): boolean => withoutLeader + underReplicated > 0;
 
@@ -58,10 +81,12 @@ export function TopicHealth({ topic: { withoutLeader, underReplicated, isInterna
 }
 
 export function TopicsPage() {
-  const query = useApi<TopicRow[]>('/api/topics');
+  const query = useApi<ListedTopic[]>('/api/topics');
   const [{ show = '' }, setAddress] = useAddressState();
   const { isReadOnly } = useSettings();
   const [isCreating, setCreating] = useState(false);
+  const [keys, setKeys] = useState<ReadonlySet<string>>(new Set());
+  const selected = (query.data ?? []).filter(({ name }) => keys.has(name));
   const rows = useMemo(
     () => (query.data ?? []).filter((topic) => (show === 'unhealthy' ? isUnhealthy(topic) : show === 'all' || !topic.isInternal)),
     [query.data, show],
@@ -87,6 +112,7 @@ export function TopicsPage() {
             textOf={({ name }) => name}
             columns={columns}
             keyOf={({ name }) => name}
+            selection={isReadOnly ? undefined : { keys, onChange: setKeys }}
             choices={
               <select aria-label="Which topics" value={show} onChange={(event) => setAddress({ show: event.target.value })}>
                 <option value="">Without internal topics</option>
@@ -113,6 +139,7 @@ export function TopicsPage() {
           />
         )}
       </Loaded>
+      {selected.length > 0 && <TopicSelection topics={selected} onClear={() => setKeys(new Set())} />}
       {isCreating && <CreateTopic onClose={() => setCreating(false)} />}
     </Page>
   );

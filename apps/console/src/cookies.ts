@@ -1,0 +1,34 @@
+/** The cookies of the console. Scripts cannot read them. */
+import type { FastifyReply, FastifyRequest } from 'fastify';
+
+type Purpose = 'session' | 'openid' | 'problem';
+
+interface CookieOptions {
+  readonly isSecure: boolean;
+  /** 0 removes the cookie. Default: until the browser ends. */
+  readonly maxAgeS?: number;
+  /** The browser sends it also when another site leads to the console, as a provider does after the login. */
+  readonly isSentFromOtherSites?: boolean;
+}
+
+export function setCookie(reply: FastifyReply, purpose: Purpose, text: string, options: CookieOptions): void {
+  const attributes = [
+    `${nameOf(reply.request, purpose)}=${Buffer.from(text).toString('base64url')}`,
+    ...(options.maxAgeS === undefined ? [] : [`Max-Age=${options.maxAgeS}`]),
+    `Path=/; HttpOnly; SameSite=${options.isSentFromOtherSites === true ? 'Lax' : 'Strict'}`,
+    ...(options.isSecure ? ['Secure'] : []),
+  ];
+  reply.header('set-cookie', attributes.join('; '));
+}
+
+/** Empty if there is none. */
+export function cookieOf(request: FastifyRequest, purpose: Purpose): string {
+  const name = `${nameOf(request, purpose)}=`;
+  const cookie = (request.headers.cookie ?? '').split(/; */).find((one) => one.startsWith(name));
+  return Buffer.from(cookie?.slice(name.length) ?? '', 'base64url').toString();
+}
+
+/** Browsers share cookies between all ports of a host. */
+function nameOf({ socket }: FastifyRequest, purpose: Purpose): string {
+  return `millrace_console_${socket.localPort}${purpose === 'session' ? '' : `_${purpose}`}`;
+}
