@@ -1,13 +1,26 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
+import fc from 'fast-check';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runTool } from '../src/run-tool.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
+import { anyRecords } from './random-records.js';
 
 const root = mkdtempSync(join(tmpdir(), 'millrace-backup-'));
 let broker: RunningBroker;
@@ -110,6 +123,101 @@ test('saves the results and the position of a transaction that commits while the
   expect(await positionOf('copier', 'copy.busy')).toMatchObject({ offset: 1 });
 });
 
+/** Runs `between` after the first request for offsets of a backup has its response. */
+function afterFirstOffsets(between: () => Promise<unknown>): void {
+  const listed = vi.spyOn(Admin.prototype, 'listOffsets').mockImplementationOnce(async (...query) => {
+    const offsets = await admin.listOffsets(...query);
+    await between();
+    return offsets;
+  });
+  onTestFinished(() => listed.mockRestore());
+}
+
+test.each([
+  ['an old', 2],
+  ['a new', 1],
+])('saves all of a transaction that writes to %s partition and commits between two requests', async (_, partitions) => {
+  const topic = `torn-${partitions}`;
+  await admin.createTopics([{ topic, partitions }]);
+  await using writer = new Producer({ bootstrapServers: broker.bootstrapServers, transactionalId: topic });
+  const transaction = await writer.beginTransaction();
+  await transaction.send({ topic, partition: 0, value: 'debit' });
+  afterFirstOffsets(async () => {
+    if (partitions === 1) await admin.createPartitions([{ topic, totalCount: 2 }]);
+    await transaction.send({ topic, partition: 1, value: 'credit' });
+    await transaction.commit();
+  });
+  expect(await run('backup', topic, ['--max-wait-ms', '300000'])).toMatch(/^0 The backup .* records: 2,/);
+});
+
+test('has no doubt about records outside transactions that arrive while it begins', async () => {
+  await send('plain', 'a');
+  afterFirstOffsets(() => send('plain', 'b'));
+  expect(await run('backup', 'plain', ['--max-wait-ms', '0', '--require-consistent'])).toMatch(/^0 The backup .* records: 1,/);
+});
+
+test('says so if the cluster deletes records before they are read', async () => {
+  await send('expiring', 'a', 'b', 'c');
+  const polled = vi.spyOn(Consumer.prototype, 'poll').mockImplementationOnce(async function (this: Consumer, options) {
+    await admin.deleteRecords([{ topic: 'expiring', partition: 0, beforeOffset: 2 }]);
+    return this.poll(options);
+  });
+  onTestFinished(() => polled.mockRestore());
+  expect(await run('backup', 'expiring')).toMatch(/^0 Topic expiring has gaps: the cluster deleted 2 of its offsets.* records: 1,/);
+});
+
+test('says so if topics are from different runs, and keeps the last backup with --require-consistent', async () => {
+  await Promise.all([send('left', 'a'), send('right', 'a')]);
+  const save = async (include: string, ...more: string[]): Promise<string> => {
+    const io = fakeIo();
+    const flags = ['--bootstrap-server', broker.bootstrapServers, '--directory', join(root, 'sides'), '--include', include];
+    return `${await runTool(['backup', ...flags, ...more], io)} ${io.complaints.join()}${io.printed()}`;
+  };
+  const first = await save('left|right');
+  await send('left', 'b');
+  expect(await save('left', '--require-consistent')).toMatch(/^1 --require-consistent: Topic right is from an earlier run/);
+  expect(await save('left', '--check', '--require-consistent')).toBe(first);
+  expect(await save('left')).toMatch(/^0 Topic right is from an earlier run.* records: 3,.*\nIt may not be a consistent cut/);
+  expect(await save('left', '--check', '--require-consistent')).toMatch(/^1 .*may not be a consistent cut/);
+});
+
+test('restores any record with the same bytes', async () => {
+  const records = fc.sample(anyRecords, { seed: 3, numRuns: 300 });
+  await producer.sendBatch('random', records);
+  await run('backup', 'random');
+  expect(await run('restore', 'random')).toMatch(/^0 .*records: 300/);
+  expect(await read('copy.random')).toEqual(await read('random'));
+});
+
+function openToOthers(directory: string): string[] {
+  const paths = ['', ...readdirSync(directory, { recursive: true, encoding: 'utf8' })];
+  return paths.filter((path) => (statSync(join(directory, path)).mode & 0o077) !== 0);
+}
+
+test('lets only the owner read a backup', async () => {
+  await send('private', 'password');
+  await run('backup', 'private');
+  expect(openToOthers(join(root, 'private'))).toEqual([]);
+});
+
+test('restores and continues a backup of the first format, which has no doubts', async () => {
+  const directory = join(root, 'released');
+  cpSync(join(import.meta.dirname, 'released-backup'), directory, { recursive: true });
+  chmodSync(directory, 0o755);
+  expect(await run('restore', 'released')).toMatch(/^0 This backup does not record whether.*records: 2, groups: 1/);
+  expect(await positionOf('readers', 'copy.released')).toMatchObject({ offset: 1 });
+
+  // The topic of this broker takes the place of the one that was saved.
+  await send('released', 'a', 'b', 'c');
+  const [described] = await admin.describeTopics(['released']);
+  const manifest = join(directory, 'backup.json');
+  writeFileSync(manifest, readFileSync(manifest, 'utf8').replace(/(?<="topicId": ")[^"]+/, described!.topicId));
+  expect(await run('backup', 'released')).toMatch(/^0 The backup .* records: 3,/);
+  expect(openToOthers(directory)).toEqual([]);
+  await run('restore', 'released');
+  expect((await read('copy.released')).map(({ value }) => value)).toEqual(['a', 'b', 'c']);
+});
+
 test('names the groups and topics that did not come to rest in time', async () => {
   await send('restless', 'a', 'b');
   const commit = (offset: number) => admin.alterConsumerGroupOffsets('running', [{ topic: 'restless', partition: 0, offset }]);
@@ -123,6 +231,9 @@ test('names the groups and topics that did not come to rest in time', async () =
   const output = await run('backup', 'restless', ['--groups', 'running', '--max-wait-ms', '0']);
   listed.mockRestore();
   expect(output).toMatch(/^0 Group running went on.*\nTopic restless had open transactions.*records: 2,/s);
+  const later = /^0 Group running went on.*\nTopic restless had open transactions.*may not be a consistent cut/s;
+  expect(await run('backup', 'restless', ['--check'])).toMatch(later);
+  expect(await run('restore', 'restless', ['--groups', ''])).toMatch(later);
 });
 
 test('continues an interrupted backup and an interrupted restore, and adds new records', async () => {
@@ -137,6 +248,15 @@ test('continues an interrupted backup and an interrupted restore, and adds new r
   expect(await run('restore', 'large', [], impatient())).toMatch(/^1 Restoring copy.large-0.*\nInterrupted/);
   expect(await run('restore', 'large')).toMatch(/^0 /);
   expect(await read('copy.large')).toEqual(await read('large'));
+});
+
+test('restores the last complete run after a later one was interrupted', async () => {
+  await send('nightly', 'a');
+  await run('backup', 'nightly');
+  await send('nightly', ...Array.from({ length: 1_500 }, (_, index) => String(index).padEnd(1_000)));
+  expect(await run('backup', 'nightly', [], impatient())).toMatch(/^1 Saving.*Interrupted/s);
+  expect(await run('restore', 'nightly')).toMatch(/^0 A later run has not finished.* records: 1,/);
+  expect(await run('backup', 'nightly')).toMatch(/^0 The backup .* records: 1501,/);
 });
 
 test('leaves out aborted records, and moves positions to the same record', async () => {

@@ -17,6 +17,7 @@ export interface BackupFlags extends SharedFlags {
   compression: (typeof codecs)[number];
   maxWaitMs: number;
   check?: true;
+  requireConsistent?: true;
 }
 
 export interface RestoreFlags extends SharedFlags {
@@ -49,6 +50,7 @@ function backupCommand(io: ToolIo): Command {
   return sharedCommand('Save topics and the positions of their consumer groups in a directory. Run it again to add what is new.', io)
     .addOption(new Option('--compression <codec>', 'how the records are compressed').choices(codecs).default('zstd'))
     .option('--max-wait-ms <number>', 'how long to look for a moment between transactions and commits', wholeNumber, 10_000)
+    .option('--require-consistent', 'fail and keep the last backup, instead of saving one that may not be a consistent cut')
     .option('--check', 'only check the files of the backup; this needs no cluster');
 }
 

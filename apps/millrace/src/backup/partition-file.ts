@@ -4,6 +4,8 @@ import { dirname, join } from 'node:path';
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { File, Files } from '@millrace/platform';
 import { BATCH_LOG_OVERHEAD, RecordBatchBuilder, RecordReader, type RecordView } from '@millrace/protocol';
+import type { ToolIo } from '../io.js';
+import { progressPace, shareText } from '../progress.js';
 import { ToolError } from '../tool.js';
 import type { SavedPartition, SavedTopic } from './manifest.js';
 
@@ -27,7 +29,7 @@ export function partitionFiles(files: Files, directory: string, topics: readonly
   );
 }
 
-/** Yields the records of each batch. Call `checkFile` first. */
+/** Yields the records of each batch. Call `checkFiles` first. */
 export function* savedBatches(source: PartitionFile): Generator<RecordView[]> {
   for (const bytes of batchesOf(source)) {
     const reader = new RecordReader(bytes, { maxDecompressedBytes: MAX_INT32 });
@@ -38,11 +40,20 @@ export function* savedBatches(source: PartitionFile): Generator<RecordView[]> {
   }
 }
 
-/** @throws ToolError if the file is not what the manifest says */
-export function checkFile(source: PartitionFile): void {
-  let checksum = '';
-  for (const bytes of batchesOf(source)) checksum = nextChecksum(checksum, bytes);
-  if (checksum !== source.saved.checksum) throw new ToolError(`${source.path} is damaged: its checksum is not the one in backup.json.`);
+/** @throws ToolError if a file is not what the manifest says */
+export function checkFiles(sources: readonly PartitionFile[], io: ToolIo): void {
+  const total = sources.reduce((bytes, { saved }) => bytes + saved.bytes, 0);
+  const isDue = progressPace(io);
+  let done = 0;
+  for (const source of sources) {
+    let checksum = '';
+    for (const bytes of batchesOf(source)) {
+      checksum = nextChecksum(checksum, bytes);
+      done += bytes.length;
+      if (isDue()) io.progress(`Checking ${source.topic}-${source.partition}: ${shareText(done, total, 'bytes')}`);
+    }
+    if (checksum !== source.saved.checksum) throw new ToolError(`${source.path} is damaged: its checksum is not the one in backup.json.`);
+  }
 }
 
 export class PartitionWriter {
@@ -59,6 +70,7 @@ export class PartitionWriter {
     const { files, path, saved } = target;
     requireSize(target);
     files.makeDirectory(dirname(path));
+    files.syncDirectory(dirname(dirname(path)));
     this.#file = files.open(path, 'create');
     files.syncDirectory(dirname(path));
     this.#file.truncate(saved.bytes);
@@ -74,6 +86,10 @@ export class PartitionWriter {
     this.#batch.append(timestamp, key, value, headers, offset - this.#baseOffset);
     if (this.#written.records++ === 0) this.#written.firstOffset = offset;
     this.#written.lastOffset = offset;
+  }
+
+  countLost(offsets: number): void {
+    this.#written.lostOffsets = (this.#written.lostOffsets ?? 0) + offsets;
   }
 
   /** Makes the records durable, and only then updates the entry of the manifest. */

@@ -1,21 +1,22 @@
 /** Writes a backup to a cluster. It checks the files and the existing records before it writes the first record. */
 import { join } from 'node:path';
 import { partitionKey } from '@millrace/network-client';
-import { nodeFiles } from '@millrace/platform';
+import { nodeFiles, type Platform } from '@millrace/platform';
 import { keyValues } from '../command.js';
 import type { ToolIo } from '../io.js';
 import { ToolError } from '../tool.js';
 import { topicPattern } from '../topic-filter.js';
 import type { RestoreFlags } from './backup-tools.js';
-import { ACLS_FILE, readCompleteManifest, type Position, type SavedTopic } from './manifest.js';
-import { checkFile, partitionFiles, savedBatches, type PartitionFile } from './partition-file.js';
+import { ACLS_FILE, readCompleteManifest, warningsOf, type Position, type SavedTopic } from './manifest.js';
+import { checkFiles, partitionFiles, savedBatches, type PartitionFile } from './partition-file.js';
 import { comparePartition, foreignRecord, translateOffsets, writePartition, type Target } from './restore-partition.js';
 import { applyLateSettings, checkSettings, createTopics } from './restore-topics.js';
 import { copyingProducer, offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
-export async function restore(flags: RestoreFlags, io: ToolIo): Promise<void> {
+/** @param platform by default that of this machine */
+export async function restore(flags: RestoreFlags, io: ToolIo, platform?: Platform): Promise<void> {
   const { directory, include = '.*', prefix = '' } = flags;
-  const files = nodeFiles();
+  const files = platform?.files ?? nodeFiles();
   const manifest = readCompleteManifest(files, directory);
   const [isTopic, isGroup] = [topicPattern(include), topicPattern(flags.groups)];
   const chosen = manifest.topics.filter(({ topic }) => isTopic(topic));
@@ -28,8 +29,12 @@ export async function restore(flags: RestoreFlags, io: ToolIo): Promise<void> {
   const targets = chosen.flatMap((saved, index) =>
     partitionFiles(files, directory, [saved]).map((file) => targetOf(file, topics[index]!, flags)),
   );
-  for (const { file } of targets) checkFile(file);
-  await withTransfer(flags, io, async (transfer) => {
+  checkFiles(
+    targets.map(({ file }) => file),
+    io,
+  );
+  for (const warning of warningsOf(files, directory, manifest)) io.err(warning);
+  const write = async (transfer: Transfer): Promise<void> => {
     await createTopics(transfer, topics, flags.replicationFactor);
     await writeRecords(transfer, targets, (await compare(transfer, targets)).map(resumeOffset));
     await deleteFillers(transfer, targets);
@@ -49,7 +54,9 @@ export async function restore(flags: RestoreFlags, io: ToolIo): Promise<void> {
         ? 'All records have their former offsets.'
         : `Records of these topics have new offsets, and the positions of groups follow them: ${[...new Set(moved.map(({ topic }) => topic))].join(', ')}`,
     );
-  });
+    if ((manifest.doubts ?? []).length > 0) io.out('The backup may not be a consistent cut.');
+  };
+  await withTransfer(flags, io, write, platform);
   // Old ACLs could allow what somebody has forbidden since, so the user decides.
   const acls = join(directory, ACLS_FILE);
   if (files.exists(acls)) io.err(`The ACLs are not restored. To add them: millrace acls --add --file ${acls}`);

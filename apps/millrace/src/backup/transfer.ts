@@ -5,13 +5,14 @@ import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import { partitionKey, type TopicPartition } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
-import { ensureCodec } from '@millrace/protocol';
+import { ensureCodec, ErrorCode } from '@millrace/protocol';
 import { clientOptions, clientSettings } from '../client-settings.js';
 import { clusterAddress, CONNECT_LIMIT_MS } from '../cluster.js';
 import { propertiesFile, type CommonOptions } from '../command.js';
-import { watchConnections } from '../connection-watch.js';
+import { ConnectionWatch, watchConnections } from '../connection-watch.js';
 import { producerOptions } from '../console/connect-producer.js';
 import type { ToolIo } from '../io.js';
+import { progressPace, shareText } from '../progress.js';
 import { ToolError } from '../tool.js';
 import { codecs } from './backup-tools.js';
 
@@ -26,7 +27,6 @@ export interface Transfer {
   readonly signal: AbortSignal;
 }
 
-const PROGRESS_INTERVAL_MS = 2_000;
 const MAX_STALL_MS = 300_000;
 const POLL_TIMEOUT_MS = 50;
 
@@ -39,11 +39,17 @@ const producerDefaults = {
 };
 
 /** Runs `use` with clients, and closes them. @throws ToolError after seconds if no broker responds */
-export async function withTransfer(flags: CommonOptions, io: ToolIo, use: (transfer: Transfer) => Promise<void>): Promise<void> {
-  const given = propertiesFile(io, flags.commandConfig);
-  const { servers, origin } = clusterAddress(flags.bootstrapServer, given, io);
-  const properties = { ...given, 'bootstrap.servers': servers };
-  const watch = watchConnections({ origin, limitMs: CONNECT_LIMIT_MS, io });
+export async function withTransfer(
+  flags: CommonOptions,
+  io: ToolIo,
+  use: (transfer: Transfer) => Promise<void>,
+  given?: Platform,
+): Promise<void> {
+  const ofFile = propertiesFile(io, flags.commandConfig);
+  const { servers, origin } = clusterAddress(flags.bootstrapServer, ofFile, io);
+  const properties = { ...ofFile, 'bootstrap.servers': servers };
+  const options = { origin, limitMs: CONNECT_LIMIT_MS, io };
+  const watch = given === undefined ? watchConnections(options) : new ConnectionWatch(given, options);
   const { platform } = watch;
   await ensureCodec(codecs.indexOf('zstd'));
   await using admin = new Admin({ ...clientOptions(clientSettings(adminTable, properties)), platform });
@@ -51,7 +57,8 @@ export async function withTransfer(flags: CommonOptions, io: ToolIo, use: (trans
     ...clientOptions(clientSettings(consumerTable, properties)),
     platform,
     isolationLevel: 'read_committed',
-    autoOffsetReset: 'earliest',
+    // A reset would skip deleted records without a sign.
+    autoOffsetReset: 'none',
     allowAutoCreateTopics: false,
     // The fetch at the end of one partition would delay the next partition.
     fetchMaxWaitMs: 10,
@@ -96,23 +103,44 @@ export async function offsetsAt(
   return partitions.map(({ topic, partition }) => offsets.get(partitionKey(topic, partition))!);
 }
 
-/** Yields the committed records from `start` up to before `end`, in parts, each with the offset after it. */
+export interface RangePart {
+  readonly records: readonly ConsumerRecord[];
+  /** The offset after the part. */
+  readonly next: number;
+  /** The cluster deleted these offsets before they were read. */
+  readonly isDeleted: boolean;
+}
+
+/** Yields the committed records from `start` up to before `end`, in parts. */
 export async function* readRange(
-  { consumer, platform: { clock }, signal }: Transfer,
+  transfer: Transfer,
   { topic, partition }: TopicPartition,
   start: number,
   end: number,
-): AsyncGenerator<{ readonly records: readonly ConsumerRecord[]; readonly next: number }> {
+): AsyncGenerator<RangePart> {
+  const { consumer, signal } = transfer;
+  const { clock } = transfer.platform;
   consumer.assign([{ topic, partition }]);
   consumer.seek({ topic, partition }, start);
   for (let next = start, movedMs = clock.monotonic(); next < end;) {
     signal.throwIfAborted();
-    const polled = await consumer.poll({ timeoutMs: POLL_TIMEOUT_MS });
+    const polled = await consumer.poll({ timeoutMs: POLL_TIMEOUT_MS }).catch((error: Error & { code?: unknown }) => {
+      if (error.code === ErrorCode.OFFSET_OUT_OF_RANGE) return null;
+      throw error;
+    });
+    if (polled === null) {
+      const [first = 0] = await offsetsAt(transfer, [{ topic, partition }], 'earliest');
+      if (first <= next) throw new ToolError(`${topic}-${partition} was truncated from offset ${next} while it was read.`);
+      next = Math.min(first, end);
+      consumer.seek({ topic, partition }, first);
+      yield { records: [], next, isDeleted: true };
+      continue;
+    }
     const position = Math.min(end, await consumer.position({ topic, partition }));
     if (position < next) throw new ToolError(`${topic}-${partition} was truncated from offset ${next} while it was read.`);
     if (position > next) {
       next = position;
-      yield { records: polled.records.filter(({ offset }) => offset < end), next };
+      yield { records: polled.records.filter(({ offset }) => offset < end), next, isDeleted: false };
       movedMs = clock.monotonic();
     } else if (clock.monotonic() - movedMs > MAX_STALL_MS)
       throw new ToolError(`Cannot read ${topic}-${partition} at offset ${next}. Run the same command again when its leader is back.`);
@@ -122,12 +150,11 @@ export async function* readRange(
 /** Returns a function that adds to the work that is done. Every two seconds it prints a line and returns true. */
 export function progressOf({ io }: Transfer, verb: string, total: number): (more: number, where: TopicPartition) => boolean {
   let done = 0;
-  let printedMs = io.nowMs();
+  const isDue = progressPace(io);
   return (more, { topic, partition }) => {
     done += more;
-    if (io.nowMs() - printedMs < PROGRESS_INTERVAL_MS) return false;
-    printedMs = io.nowMs();
-    io.err(`${verb} ${topic}-${partition}: ${done} of ${total} offsets (${Math.floor((100 * done) / total)} %)`);
+    if (!isDue()) return false;
+    io.err(`${verb} ${topic}-${partition}: ${shareText(done, total, 'offsets')}`);
     return true;
   };
 }

@@ -4,6 +4,7 @@ import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
 import type { Producer } from '@millrace/producer';
 import { ErrorCode } from '@millrace/protocol';
+import { consistentCut } from '../backup/consistent-cut.js';
 import { lateSetting } from '../backup/restore-topics.js';
 import {
   copyingProducer,
@@ -35,6 +36,7 @@ interface Copied {
 const LONG_MAX = '9223372036854775807';
 /** Reading goes on while the records of this many polls are not acknowledged. */
 const MAX_PENDING_POLLS = 16;
+const MAX_CUT_WAIT_MS = 1_000;
 
 export async function forkTopic(options: TopicsOptions, io: ToolIo): Promise<void> {
   const { topic = '', to = '', at = Infinity } = options;
@@ -68,13 +70,18 @@ async function settingsOf({ admin }: Transfer, topic: string): Promise<readonly 
 /** Each range ends before the first open transaction, because its outcome is not known. */
 async function committedRanges(transfer: Transfer, topic: string, count: number): Promise<Range[]> {
   const partitions = Array.from({ length: count }, (_, partition) => ({ topic, partition }));
-  // The high watermarks come first, so that new records do not look like an open transaction.
-  const highWatermarks = await transfer.admin.listOffsets(partitions.map((partition) => ({ ...partition, at: 'latest' })));
-  const [starts, ends] = [await offsetsAt(transfer, partitions, 'earliest'), await offsetsAt(transfer, partitions, 'latest')];
-  for (const { partition, offset } of highWatermarks)
-    if (ends[partition]! < offset)
-      transfer.io.err(`${topic}-${partition} has an open transaction. The records from offset ${ends[partition]} on are left out.`);
-  return partitions.map(({ partition }) => ({ topic, partition, start: starts[partition]!, end: ends[partition]! }));
+  const { ends, open, busy } = await consistentCut(transfer, partitions, '', MAX_CUT_WAIT_MS);
+  const starts = await offsetsAt(transfer, partitions, 'earliest');
+  for (const { partition } of open)
+    transfer.io.err(`${topic}-${partition} has an open transaction. The records from offset ${ends[partition]} on are left out.`);
+  if (open.length === 0 && busy.length > 0 && count > 1)
+    transfer.io.err(`Transactions wrote to ${topic} all the time. The fork may have only a part of the last ones.`);
+  return partitions.map(({ partition }) => ({
+    topic,
+    partition,
+    start: Math.min(starts[partition]!, ends[partition]!),
+    end: ends[partition]!,
+  }));
 }
 
 /** While it is written, the fork accepts and keeps every timestamp, whatever the defaults of the brokers are. */
@@ -121,7 +128,11 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
     for (const range of ranges) {
       let position = range.start;
       // Producers choose the timestamps, so an early record can follow a late one. That is why the whole range is read.
-      for await (const { records, next } of readRange(transfer, range, range.start, range.end)) {
+      for await (const { records, next, isDeleted } of readRange(transfer, range, range.start, range.end)) {
+        if (isDeleted)
+          transfer.io.err(
+            `Offsets ${position} to ${next - 1} of ${range.topic}-${range.partition} were deleted before they could be copied.`,
+          );
         const wanted = records.filter(({ timestamp }) => timestamp <= at);
         for (const { timestamp } of wanted) if (timestamp >= 0) oldestTimestamp = Math.min(oldestTimestamp, timestamp);
         count += wanted.length;

@@ -43,15 +43,15 @@ function statOf(file: string): FileStat | null {
  * Creates the parents too. The recursive `mkdirSync` of Node.js never returns if a parent exists but cannot have directories. That is so
  * in /proc, and in a working directory that was removed.
  */
-function makeDirectory(directory: string): void {
+function makeDirectory(directory: string, mode: number): void {
   try {
-    fs.mkdirSync(directory);
+    fs.mkdirSync(directory, mode);
   } catch (error) {
     if (isDirectory(directory)) return;
     const parent = path.dirname(directory);
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || fs.existsSync(parent)) throw error;
-    makeDirectory(parent);
-    makeDirectory(directory);
+    makeDirectory(parent, mode);
+    makeDirectory(directory, mode);
   }
 }
 
@@ -85,8 +85,8 @@ async function syncDirectoryAsync(directory: string): Promise<void> {
   }
 }
 
-function writeWhole(file: string, content: Uint8Array): void {
-  const descriptor = fs.openSync(file, openFlags.truncate, 0o644);
+function writeWhole(file: string, content: Uint8Array, mode: number): void {
+  const descriptor = fs.openSync(file, openFlags.truncate, mode);
   try {
     let done = 0;
     while (done < content.length) done += fs.writeSync(descriptor, content, done, content.length - done, done);
@@ -96,8 +96,8 @@ function writeWhole(file: string, content: Uint8Array): void {
   }
 }
 
-async function writeWholeAsync(file: string, content: Uint8Array): Promise<void> {
-  const handle = await fs.promises.open(file, openFlags.truncate, 0o644);
+async function writeWholeAsync(file: string, content: Uint8Array, mode: number): Promise<void> {
+  const handle = await fs.promises.open(file, openFlags.truncate, mode);
   try {
     let done = 0;
     while (done < content.length) done += (await handle.write(content, done, content.length - done, done)).bytesWritten;
@@ -107,13 +107,15 @@ async function writeWholeAsync(file: string, content: Uint8Array): Promise<void>
   }
 }
 
-export function nodeFiles(): Files {
+/** With `isPrivate`, only their owner may use new files and directories. */
+export function nodeFiles({ isPrivate = false }: { readonly isPrivate?: boolean } = {}): Files {
+  const fileMode = isPrivate ? 0o600 : 0o644;
   return {
-    open: (file, mode): File => call('open', file, () => new NodeFile(file, fs.openSync(file, openFlags[mode], 0o644))),
+    open: (file, mode): File => call('open', file, () => new NodeFile(file, fs.openSync(file, openFlags[mode], fileMode))),
     exists: (file) => fs.existsSync(file),
     stat: (file) => call('stat', file, () => statOf(file)),
     list: (directory) => call('list', directory, () => fs.readdirSync(directory).toSorted()),
-    makeDirectory: (directory) => call('makeDirectory', directory, () => makeDirectory(directory)),
+    makeDirectory: (directory) => call('makeDirectory', directory, () => makeDirectory(directory, isPrivate ? 0o700 : 0o777)),
     rename: (from, to) => call('rename', from, () => fs.renameSync(from, to)),
     renameAsync: (from, to) => callAsync('rename', from, () => fs.promises.rename(from, to)),
     remove: (file) => callAsync('remove', file, () => removeFile(file)),
@@ -125,13 +127,13 @@ export function nodeFiles(): Files {
     readAll: (file) => call('read', file, () => fs.readFileSync(file)),
     replace: (file, content) =>
       call('replace', file, () => {
-        writeWhole(`${file}.tmp`, content);
+        writeWhole(`${file}.tmp`, content, fileMode);
         fs.renameSync(`${file}.tmp`, file);
         syncDirectory(path.dirname(file));
       }),
     replaceAsync: (file, content) =>
       callAsync('replace', file, async () => {
-        await writeWholeAsync(`${file}.tmp`, content);
+        await writeWholeAsync(`${file}.tmp`, content, fileMode);
         await fs.promises.rename(`${file}.tmp`, file);
         await syncDirectoryAsync(path.dirname(file));
       }),

@@ -1,0 +1,18 @@
+/** Progress of tools that run for long. It goes to standard error, so that scripts read the same output with and without it. */
+import type { ToolIo } from './io.js';
+
+const PROGRESS_INTERVAL_MS = 2_000;
+
+/** Returns a function that says whether the next line of progress is due. A tool that ends sooner prints none. */
+export function progressPace(io: Pick<ToolIo, 'nowMs'>, intervalMs: number = PROGRESS_INTERVAL_MS): () => boolean {
+  let printedMs = io.nowMs();
+  return () => {
+    if (io.nowMs() - printedMs < intervalMs) return false;
+    printedMs = io.nowMs();
+    return true;
+  };
+}
+
+export function shareText(done: number, total: number, unit: string): string {
+  return `${done} of ${total} ${unit} (${total === 0 ? 100 : Math.floor((100 * done) / total)} %)`;
+}

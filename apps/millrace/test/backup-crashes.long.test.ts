@@ -1,0 +1,184 @@
+/** Backups of a broker in virtual time: runs that are killed at each file call, and transactions that race with the cut. */
+import { Admin } from '@millrace/admin';
+import { apiTable, format, startNode } from '@millrace/broker';
+import { loadBrokerConfig } from '@millrace/config';
+import { Consumer } from '@millrace/consumer';
+import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
+import { Producer } from '@millrace/producer';
+import { codecByName, ensureCodec } from '@millrace/protocol';
+import { expect, test } from 'vitest';
+import { backup } from '../src/backup/backup.js';
+import { readCompleteManifest } from '../src/backup/manifest.js';
+import { restore } from '../src/backup/restore.js';
+import { fakeIo } from './fake-io.js';
+
+const BROKER = 'broker:9092';
+const topics = ['credits', 'debits'];
+const flags = { bootstrapServer: BROKER, directory: '/saved/nightly', include: 'credits|debits', groups: 'bank' };
+
+/** Each transfer writes its number to both topics, and moves the position of the group, in one transaction. */
+class Bank {
+  readonly simulation: Simulation;
+  readonly admin: Admin;
+  readonly #client;
+  readonly #producer: Producer;
+  readonly #member: Consumer;
+  transfers = 0;
+
+  constructor(simulation: Simulation) {
+    this.simulation = simulation;
+    this.#client = { bootstrapServers: BROKER, platform: simulation.node('bank').platform };
+    this.admin = new Admin(this.#client);
+    this.#producer = new Producer({ ...this.#client, transactionalId: 'bank', lingerMs: 0 });
+    this.#member = new Consumer({ ...this.#client, groupId: 'bank' });
+  }
+
+  async transfer(commitsPosition = true): Promise<void> {
+    const transaction = await this.#producer.beginTransaction();
+    for (const topic of topics) await transaction.send({ topic, value: String(this.transfers) });
+    // Each transfer takes two offsets: its record and its marker.
+    if (commitsPosition) await transaction.sendOffsets(this.#member, [{ topic: 'debits', partition: 0, offset: 2 * ++this.transfers }]);
+    await transaction.commit();
+  }
+
+  wait(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.simulation.after(delayMs, resolve));
+  }
+
+  /** Returns the warnings, or null if the machine crashed. The run notes its progress after each step. */
+  save(node: SimulatedNode, more: object = {}): Promise<string[] | null> {
+    const { platform } = node;
+    let nowMs = 0;
+    const io = fakeIo({ nowMs: () => (nowMs += 60_000) });
+    const options = { ...flags, compression: 'none', maxWaitMs: 10_000, ...more } as const;
+    return new Promise((resolve, reject) => {
+      node.onCrash = () => resolve(null);
+      backup(options, io, { files: platform.files, restrict: () => {} }, platform).then(
+        () => resolve(io.complaints.filter((line) => !line.startsWith('Saving'))),
+        (error: Error) => node.crashed || reject(error),
+      );
+    });
+  }
+
+  /** Restores the backup of the node, checks that it has the first transfers and their position, and returns their number. */
+  async restored(node: SimulatedNode, prefix: string): Promise<number> {
+    await restore({ ...flags, prefix }, fakeIo(), node.platform);
+    const ends = await this.admin.listOffsets(topics.map((topic) => ({ topic: prefix + topic, partition: 0, at: 'latest' })));
+    const count = ends[0]!.offset;
+    expect(ends.map(({ offset }) => offset)).toEqual([count, count]);
+    const positions = await this.admin.listConsumerGroupOffsets('bank', [{ topic: `${prefix}debits`, partition: 0 }]);
+    expect(positions.map(({ offset }) => offset)).toEqual([count]);
+    await this.admin.deleteTopics(topics.map((topic) => prefix + topic));
+    return count;
+  }
+}
+
+async function inBank(seed: number, story: (bank: Bank) => Promise<void>): Promise<void> {
+  // Loading a module takes real time, while the simulation would go on.
+  for (const api of apiTable) await api.load();
+  for (const name of ['lz4', 'zstd']) await ensureCodec(codecByName(name)!.id);
+  const simulation = new Simulation(seed);
+  const { config } = loadBrokerConfig({
+    properties: {
+      'process.roles': 'broker,controller',
+      'node.id': '1',
+      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      'advertised.listeners': `PLAINTEXT://${BROKER}`,
+      'controller.listener.names': 'CONTROLLER',
+      'controller.quorum.bootstrap.servers': 'broker:9093',
+      'log.dirs': '/data',
+      'offsets.topic.replication.factor': '1',
+      'offsets.topic.num.partitions': '1',
+      'transaction.state.log.replication.factor': '1',
+      'transaction.state.log.min.isr': '1',
+      'transaction.state.log.num.partitions': '1',
+      'log.retention.ms': '-1',
+    },
+  });
+  const { platform } = simulation.node('broker');
+  format(platform, config, { clusterId: 'AAAAAAAAAAAAAAAAAAAAAA', initialVoters: 'standalone', features: new Map() });
+  const told = async (): Promise<void> => {
+    await startNode(platform, config, { preloadHandlers: true });
+    const bank = new Bank(simulation);
+    await bank.admin.createTopics(topics.map((topic) => ({ topic, partitions: 1 })));
+    await story(bank);
+  };
+  await simulation.complete(told());
+}
+
+test.each([true, false])('restores the last complete run after a kill at any file call (power lost: %s)', async (powerLost) => {
+  await inBank(1, async (bank) => {
+    const outcomes = new Set<number>();
+    for (let call = 1; ; call++) {
+      const node = bank.simulation.node(`machine-${call}`);
+      await bank.transfer();
+      expect(await bank.save(node)).toEqual([]);
+      const before = bank.transfers;
+      await bank.transfer();
+      node.crashAtFileCall(call, { powerLost });
+      const hasFinished = (await bank.save(node)) !== null;
+      node.crash({ powerLost });
+      await bank.wait(1);
+      node.restart();
+      const added = (await bank.restored(node, `${call}.`)) - before;
+      expect(hasFinished ? [1] : [0, 1], `call ${call}`).toContain(added);
+      outcomes.add(added);
+      expect(await bank.save(node)).toEqual([]);
+      expect(await bank.restored(node, `${call}.again.`)).toBe(bank.transfers);
+      node.crash();
+      if (hasFinished) break;
+    }
+    expect(outcomes).toEqual(new Set([0, 1]));
+    expect(bank.simulation.faults.crashes).toBeGreaterThan(80);
+  });
+});
+
+test('finishes a first run that was killed at any file call', async () => {
+  await inBank(2, async (bank) => {
+    await bank.transfer();
+    for (let call = 1, hasFinished = false; !hasFinished; call++) {
+      const node = bank.simulation.node(`machine-${call}`);
+      node.crashAtFileCall(call);
+      hasFinished = (await bank.save(node)) !== null;
+      node.crash();
+      await bank.wait(1);
+      node.restart();
+      if (!hasFinished) expect(await bank.save(node)).toEqual([]);
+      const saved = readCompleteManifest(node.platform.files, flags.directory).topics;
+      expect(saved.map(({ partitions }) => partitions[0]!.records)).toEqual([1, 1]);
+      node.crash();
+    }
+  });
+});
+
+test('saves whole transactions or says that it may not have, while a producer commits all the time', async () => {
+  await inBank(3, async (bank) => {
+    const { random } = bank.simulation;
+    const state = { isRunning: true };
+    await bank.transfer(false);
+    const producing = (async () => {
+      while (state.isRunning) await bank.transfer(false).then(() => bank.wait(random.below(80)));
+    })();
+    let consistent = 0;
+    for (let run = 0; run < 60; run++) {
+      const node = bank.simulation.node(`machine-${run}`);
+      // A slow machine leaves room for a whole commit between two of its requests.
+      const stall = (): void => {
+        if (node.crashed) return;
+        node.pause(random.below(20));
+        bank.simulation.after(21, stall);
+      };
+      stall();
+      const warnings = await bank.save(node, { maxWaitMs: 0 });
+      const { topics: saved, doubts } = readCompleteManifest(node.platform.files, flags.directory);
+      node.crash();
+      expect(doubts).toEqual(warnings);
+      if (warnings!.length > 0) continue;
+      consistent++;
+      expect(saved[0]!.partitions[0]!.records, `run ${run}`).toBe(saved[1]!.partitions[0]!.records);
+    }
+    state.isRunning = false;
+    await producing;
+    expect(consistent).toBeGreaterThan(3);
+  });
+});
