@@ -123,7 +123,8 @@ test('a failed record waits in each retry topic while its partition goes on, and
     const [first = 0, second = 0, third = 0] = calls.filter(({ text }) => text.startsWith('bad')).map(({ atMs }) => atMs);
     expect(second - first).toBeCloseTo(5_000, -1);
     expect(third - second).toBeCloseTo(20_000, -1);
-    expect(letters.map(({ keyText, valueText, timestamp }) => [keyText, valueText, timestamp])).toEqual([['bad', 'bad', 7]]);
+    expect(letters.map(({ keyText, valueText }) => [keyText, valueText])).toEqual([['bad', 'bad']]);
+    expect(shop.simulation.node('reader').platform.clock.now() - letters[0]!.timestamp).toBeLessThan(1_000);
     expect(headersOf(letters[0]!).map((text) => text.replace('__consumer.errors.', '.').split('\n')[0])).toEqual([
       'trace=t',
       '.topic=orders',

@@ -10,13 +10,16 @@ import {
   type ClientOptions,
   type CommittedOffset,
   type ControllerOptions,
+  type Health,
+  type HealthOptions,
   type OffsetResponse,
   type OffsetToCommit,
   type OptionTable,
+  type SignalOptions,
   type TopicPartition,
   type VersionRange,
 } from '@millrace/network-client';
-import { checkSharedOptions } from '@millrace/network-client/internal';
+import { abortable, checkHealth, checkSharedOptions } from '@millrace/network-client/internal';
 import { createAcls, deleteAcls, describeAcls, type Acl, type AclFilter, type DeletedAcls } from './acls.js';
 import type { AdminContext, ItemResult, QuotaOptions } from './admin-context.js';
 import { alterReplicaLogDirs, type ReplicaMove } from './alter-replica-log-dirs.js';
@@ -116,7 +119,8 @@ const MAX_IN_FLIGHT_REQUESTS = 20;
  *
  * Calls about several items return a result for each of them, with `error: KafkaError | null`. A failure of the whole call rejects:
  * with a TypeError or RangeError for a wrong argument, before anything is sent; with a KafkaError when a broker refused; with a
- * NetworkError when no broker could be reached for `defaultApiTimeoutMs`.
+ * NetworkError when no broker could be reached for `defaultApiTimeoutMs`. The last argument of each call takes a `signal`. After it,
+ * nothing more is sent, but the cluster may carry out what it has got.
  */
 export class Admin {
   readonly #context: AdminContext;
@@ -137,241 +141,298 @@ export class Admin {
    * `validateOnly` checks without creating. An existing topic has the error TOPIC_ALREADY_EXISTS.
    * If the quota for changes is used up, waits and tries again, unless `retryOnQuotaViolation` is false.
    */
-  async createTopics(topics: readonly NewTopic[], options?: QuotaOptions & { validateOnly?: boolean }): Promise<CreatedTopic[]> {
+  async createTopics(
+    topics: readonly NewTopic[],
+    options?: SignalOptions & QuotaOptions & { validateOnly?: boolean },
+  ): Promise<CreatedTopic[]> {
     check.newTopics('createTopics: topics', topics);
     check.switches('validateOnly', 'retryOnQuotaViolation')('createTopics: options', options);
-    return createTopics(this.#context, topics, options);
+    return this.#call(options, (context) => createTopics(context, topics, options));
   }
 
   /** Deletes topics, each given by its name or as `{ topicId }`. */
-  async deleteTopics(topics: readonly (string | { readonly topicId: string })[], options?: QuotaOptions): Promise<DeletedTopic[]> {
+  async deleteTopics(
+    topics: readonly (string | { readonly topicId: string })[],
+    options?: SignalOptions & QuotaOptions,
+  ): Promise<DeletedTopic[]> {
     check.topicsToDelete('deleteTopics: topics', topics);
     check.switches('retryOnQuotaViolation')('deleteTopics: options', options);
-    return deleteTopics(this.#context, topics, options);
+    return this.#call(options, (context) => deleteTopics(context, topics, options));
   }
 
   /** Returns the names and ids of all topics, sorted by name. `includeInternal` adds those such as `__consumer_offsets`. */
-  async listTopics(options?: { includeInternal?: boolean }): Promise<TopicListing[]> {
+  async listTopics(options?: SignalOptions & { includeInternal?: boolean }): Promise<TopicListing[]> {
     check.switches('includeInternal')('listTopics: options', options);
-    return listTopics(this.#context, options);
+    return this.#call(options, (context) => listTopics(context, options));
   }
 
   /** Returns partitions, leaders and replicas of these topics, or of all topics for null. Creates no topic. */
-  async describeTopics(topics: readonly string[] | null): Promise<TopicDescription[]> {
+  async describeTopics(topics: readonly string[] | null, options?: SignalOptions): Promise<TopicDescription[]> {
     check.topicNames('describeTopics: topics', topics);
-    return describeTopics(this.#context, topics);
+    check.signalOption('describeTopics: options', options);
+    return this.#call(options, (context) => describeTopics(context, topics));
   }
 
   /** Adds partitions until a topic has `totalCount` of them. `validateOnly` checks without adding. */
   async createPartitions(
     topics: readonly NewPartitions[],
-    options?: QuotaOptions & { validateOnly?: boolean },
+    options?: SignalOptions & QuotaOptions & { validateOnly?: boolean },
   ): Promise<(ItemResult & { readonly topic: string })[]> {
     check.newPartitions('createPartitions: topics', topics);
     check.switches('validateOnly', 'retryOnQuotaViolation')('createPartitions: options', options);
-    return createPartitions(this.#context, topics, options);
+    return this.#call(options, (context) => createPartitions(context, topics, options));
   }
 
   /** Deletes the records of partitions before `beforeOffset`; -1 stands for the high watermark, which deletes all. */
-  async deleteRecords(records: readonly RecordsToDelete[]): Promise<DeletedRecords[]> {
+  async deleteRecords(records: readonly RecordsToDelete[], options?: SignalOptions): Promise<DeletedRecords[]> {
     check.recordsToDelete('deleteRecords: records', records);
-    return deleteRecords(this.#context, records);
+    check.signalOption('deleteRecords: options', options);
+    return this.#call(options, (context) => deleteRecords(context, records));
   }
 
   /** Returns the configs of topics, brokers, groups and others, all or those in `names`. */
   async describeConfigs(
     resources: readonly ConfigQuestion[],
-    options?: { includeSynonyms?: boolean; includeDocumentation?: boolean },
+    options?: SignalOptions & { includeSynonyms?: boolean; includeDocumentation?: boolean },
   ): Promise<ConfigDescription[]> {
     check.configQuestions('describeConfigs: resources', resources);
     check.switches('includeSynonyms', 'includeDocumentation')('describeConfigs: options', options);
-    return describeConfigs(this.#context, resources, options);
+    return this.#call(options, (context) => describeConfigs(context, resources, options));
   }
 
   /** Changes configs and keeps those that are not named (KIP-339). `validateOnly` checks without changing. */
-  async alterConfigs(resources: readonly ConfigChanges[], options?: { validateOnly?: boolean }): Promise<(ConfigResource & ItemResult)[]> {
+  async alterConfigs(
+    resources: readonly ConfigChanges[],
+    options?: SignalOptions & { validateOnly?: boolean },
+  ): Promise<(ConfigResource & ItemResult)[]> {
     check.configChanges('alterConfigs: resources', resources);
     check.switches('validateOnly')('alterConfigs: options', options);
-    return alterConfigs(this.#context, resources, options);
+    return this.#call(options, (context) => alterConfigs(context, resources, options));
   }
 
   /** Returns everything that has configs, or only resources of these types (KIP-1142). */
-  async listConfigResources(types?: readonly ConfigResourceType[]): Promise<ConfigResource[]> {
+  async listConfigResources(types?: readonly ConfigResourceType[], options?: SignalOptions): Promise<ConfigResource[]> {
     check.optional(check.resourceTypes)('listConfigResources: types', types);
-    return listConfigResources(this.#context, types);
+    check.signalOption('listConfigResources: options', options);
+    return this.#call(options, (context) => listConfigResources(context, types));
   }
 
   /** Returns the quotas whose entity matches all filters, and with `strict: false` also those of entities with further parts. */
-  async describeClientQuotas(filters: readonly QuotaFilter[], options?: { strict?: boolean }): Promise<EntityQuotas[]> {
+  async describeClientQuotas(filters: readonly QuotaFilter[], options?: SignalOptions & { strict?: boolean }): Promise<EntityQuotas[]> {
     check.quotaFilters('describeClientQuotas: filters', filters);
     check.switches('strict')('describeClientQuotas: options', options);
-    return describeClientQuotas(this.#context, filters, options);
+    return this.#call(options, (context) => describeClientQuotas(context, filters, options));
   }
 
   /** Sets quotas of users, client ids and addresses, and removes those that are null. `validateOnly` checks without changing. */
   async alterClientQuotas(
     changes: readonly QuotaChanges[],
-    options?: { validateOnly?: boolean },
+    options?: SignalOptions & { validateOnly?: boolean },
   ): Promise<({ readonly entity: QuotaEntity } & ItemResult)[]> {
     check.quotaChanges('alterClientQuotas: changes', changes);
     check.switches('validateOnly')('alterClientQuotas: options', options);
-    return alterClientQuotas(this.#context, changes, options);
+    return this.#call(options, (context) => alterClientQuotas(context, changes, options));
   }
 
   /** Returns the mechanisms and iterations of these users' SCRAM credentials, or of all users for null. */
-  async describeUserScramCredentials(users: readonly string[] | null): Promise<UserScramCredentials[]> {
+  async describeUserScramCredentials(users: readonly string[] | null, options?: SignalOptions): Promise<UserScramCredentials[]> {
     check.userNames('describeUserScramCredentials: users', users);
-    return describeUserScramCredentials(this.#context, users);
+    check.signalOption('describeUserScramCredentials: options', options);
+    return this.#call(options, (context) => describeUserScramCredentials(context, users));
   }
 
   /** Sets SCRAM credentials of users, and removes those without a `password`. The password itself is never sent. */
-  async alterUserScramCredentials(changes: readonly ScramChange[]): Promise<({ readonly user: string } & ItemResult)[]> {
+  async alterUserScramCredentials(
+    changes: readonly ScramChange[],
+    options?: SignalOptions,
+  ): Promise<({ readonly user: string } & ItemResult)[]> {
     check.scramChanges('alterUserScramCredentials: changes', changes);
-    return alterUserScramCredentials(this.#context, changes);
+    check.signalOption('alterUserScramCredentials: options', options);
+    return this.#call(options, (context) => alterUserScramCredentials(context, changes));
   }
 
   /** Returns the ACLs that match, or all. */
-  async describeAcls(filter?: AclFilter): Promise<Acl[]> {
+  async describeAcls(filter?: AclFilter, options?: SignalOptions): Promise<Acl[]> {
     check.optional(check.aclFilter)('describeAcls: filter', filter);
-    return describeAcls(this.#context, filter);
+    check.signalOption('describeAcls: options', options);
+    return this.#call(options, (context) => describeAcls(context, filter));
   }
 
   /** Creates ACLs. Those that exist already are left as they are. */
-  async createAcls(acls: readonly Acl[]): Promise<(Acl & ItemResult)[]> {
+  async createAcls(acls: readonly Acl[], options?: SignalOptions): Promise<(Acl & ItemResult)[]> {
     check.acls('createAcls: acls', acls);
-    return createAcls(this.#context, acls);
+    check.signalOption('createAcls: options', options);
+    return this.#call(options, (context) => createAcls(context, acls));
   }
 
   /** Deletes the ACLs that match any of the filters, and returns them. An empty filter matches all. */
-  async deleteAcls(filters: readonly AclFilter[]): Promise<DeletedAcls[]> {
+  async deleteAcls(filters: readonly AclFilter[], options?: SignalOptions): Promise<DeletedAcls[]> {
     check.aclFilters('deleteAcls: filters', filters);
-    return deleteAcls(this.#context, filters);
+    check.signalOption('deleteAcls: options', options);
+    return this.#call(options, (context) => deleteAcls(context, filters));
   }
 
   /** Creates a delegation token, with which workers log in instead of the password of its owner. */
-  async createDelegationToken(token: NewDelegationToken = {}): Promise<DelegationToken> {
+  async createDelegationToken(token: NewDelegationToken = {}, options?: SignalOptions): Promise<DelegationToken> {
     check.delegationToken('createDelegationToken: token', token);
-    return createDelegationToken(this.#context, token);
+    check.signalOption('createDelegationToken: options', options);
+    return this.#call(options, (context) => createDelegationToken(context, token));
   }
 
   /** Extends the life of a token, by default by `delegation.token.expiry.time.ms`. Returns when it expires, in milliseconds since 1970. */
-  async renewDelegationToken(hmac: string, renewPeriodMs?: number): Promise<number> {
+  async renewDelegationToken(hmac: string, renewPeriodMs?: number, options?: SignalOptions): Promise<number> {
     check.text('renewDelegationToken: hmac', hmac);
     check.optional(check.integer)('renewDelegationToken: renewPeriodMs', renewPeriodMs);
-    return renewDelegationToken(this.#context, hmac, renewPeriodMs);
+    check.signalOption('renewDelegationToken: options', options);
+    return this.#call(options, (context) => renewDelegationToken(context, hmac, renewPeriodMs));
   }
 
   /** Ends a token after `expiryPeriodMs`, by default at once. Returns when it expires, in milliseconds since 1970. */
-  async expireDelegationToken(hmac: string, expiryPeriodMs?: number): Promise<number> {
+  async expireDelegationToken(hmac: string, expiryPeriodMs?: number, options?: SignalOptions): Promise<number> {
     check.text('expireDelegationToken: hmac', hmac);
     check.optional(check.integer)('expireDelegationToken: expiryPeriodMs', expiryPeriodMs);
-    return expireDelegationToken(this.#context, hmac, expiryPeriodMs);
+    check.signalOption('expireDelegationToken: options', options);
+    return this.#call(options, (context) => expireDelegationToken(context, hmac, expiryPeriodMs));
   }
 
   /** Returns the tokens that these users own or may renew, such as `User:alice`, or all for null, as far as this client may see them. */
-  async describeDelegationTokens(owners: readonly string[] | null): Promise<DelegationToken[]> {
+  async describeDelegationTokens(owners: readonly string[] | null, options?: SignalOptions): Promise<DelegationToken[]> {
     check.principals('describeDelegationTokens: owners', owners);
-    return describeDelegationTokens(this.#context, owners);
+    check.signalOption('describeDelegationTokens: options', options);
+    return this.#call(options, (context) => describeDelegationTokens(context, owners));
   }
 
   /** Returns the cluster's id, its controller and its brokers. */
-  async describeCluster(options?: { includeFencedBrokers?: boolean }): Promise<ClusterDescription> {
+  async describeCluster(options?: SignalOptions & { includeFencedBrokers?: boolean }): Promise<ClusterDescription> {
     check.switches('includeFencedBrokers')('describeCluster: options', options);
-    return describeCluster(this.#context, options);
+    return this.#call(options, (context) => describeCluster(context, options));
   }
 
   /** Returns all groups, sorted by id, or only those in these states, of these types and of these protocol types. */
-  async listGroups(options?: GroupFilter & { protocolTypes?: readonly string[] }): Promise<GroupListing[]> {
+  async listGroups(options?: SignalOptions & GroupFilter & { protocolTypes?: readonly string[] }): Promise<GroupListing[]> {
     check.groupFilter('listGroups: options', options);
-    return listGroups(this.#context, options);
+    return this.#call(options, (context) => listGroups(context, options));
   }
 
   /** Returns the groups of consumers, sorted by id, or only those in these states and of these types. */
-  async listConsumerGroups(options?: GroupFilter): Promise<GroupListing[]> {
+  async listConsumerGroups(options?: SignalOptions & GroupFilter): Promise<GroupListing[]> {
     check.consumerGroupFilter('listConsumerGroups: options', options);
-    return listConsumerGroups(this.#context, options);
+    return this.#call(options, (context) => listConsumerGroups(context, options));
   }
 
   /** Returns the state, members and assignments of groups, classic ones and those of KIP-848. */
-  async describeConsumerGroups(groupIds: readonly string[]): Promise<GroupDescription[]> {
+  async describeConsumerGroups(groupIds: readonly string[], options?: SignalOptions): Promise<GroupDescription[]> {
     check.groupIds('describeConsumerGroups: groupIds', groupIds);
-    return describeConsumerGroups(this.#context, groupIds);
+    check.signalOption('describeConsumerGroups: options', options);
+    return this.#call(options, (context) => describeConsumerGroups(context, groupIds));
   }
 
   /** Deletes groups with their committed offsets. A group that has members has the error NON_EMPTY_GROUP. */
-  async deleteConsumerGroups(groupIds: readonly string[]): Promise<(ItemResult & { readonly groupId: string })[]> {
+  async deleteConsumerGroups(groupIds: readonly string[], options?: SignalOptions): Promise<(ItemResult & { readonly groupId: string })[]> {
     check.groupIds('deleteConsumerGroups: groupIds', groupIds);
-    return deleteConsumerGroups(this.#context, groupIds);
+    check.signalOption('deleteConsumerGroups: options', options);
+    return this.#call(options, (context) => deleteConsumerGroups(context, groupIds));
   }
 
   /** Returns the committed offsets of these partitions, or of all partitions that have one. */
-  async listConsumerGroupOffsets(groupId: string, partitions?: readonly TopicPartition[] | null): Promise<CommittedOffset[]> {
+  async listConsumerGroupOffsets(
+    groupId: string,
+    partitions?: readonly TopicPartition[] | null,
+    options?: SignalOptions,
+  ): Promise<CommittedOffset[]> {
     check.groupId('listConsumerGroupOffsets: groupId', groupId);
     if (partitions !== null) check.optional(check.partitions)('listConsumerGroupOffsets: partitions', partitions);
-    return listConsumerGroupOffsets(this.#context, groupId, partitions);
+    check.signalOption('listConsumerGroupOffsets: options', options);
+    return this.#call(options, (context) => listConsumerGroupOffsets(context, groupId, partitions));
   }
 
   /** Sets committed offsets. The group must have no members, or the call rejects with UNKNOWN_MEMBER_ID. */
-  async alterConsumerGroupOffsets(groupId: string, offsets: readonly OffsetToCommit[]): Promise<void> {
+  async alterConsumerGroupOffsets(groupId: string, offsets: readonly OffsetToCommit[], options?: SignalOptions): Promise<void> {
     check.groupId('alterConsumerGroupOffsets: groupId', groupId);
     check.offsetsToCommit('alterConsumerGroupOffsets: offsets', offsets);
-    return alterConsumerGroupOffsets(this.#context, groupId, offsets);
+    check.signalOption('alterConsumerGroupOffsets: options', options);
+    return this.#call(options, (context) => alterConsumerGroupOffsets(context, groupId, offsets));
   }
 
   /** Deletes committed offsets. A topic that the group is subscribed to has the error GROUP_SUBSCRIBED_TO_TOPIC. */
-  async deleteConsumerGroupOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<(TopicPartition & ItemResult)[]> {
+  async deleteConsumerGroupOffsets(
+    groupId: string,
+    partitions: readonly TopicPartition[],
+    options?: SignalOptions,
+  ): Promise<(TopicPartition & ItemResult)[]> {
     check.groupId('deleteConsumerGroupOffsets: groupId', groupId);
     check.partitions('deleteConsumerGroupOffsets: partitions', partitions);
-    return deleteConsumerGroupOffsets(this.#context, groupId, partitions);
+    check.signalOption('deleteConsumerGroupOffsets: options', options);
+    return this.#call(options, (context) => deleteConsumerGroupOffsets(context, groupId, partitions));
   }
 
   /** Returns the state, topology, members and tasks of streams groups. `listConsumerGroupOffsets` returns their offsets. */
-  async describeStreamsGroups(groupIds: readonly string[]): Promise<StreamsGroupDescription[]> {
+  async describeStreamsGroups(groupIds: readonly string[], options?: SignalOptions): Promise<StreamsGroupDescription[]> {
     check.groupIds('describeStreamsGroups: groupIds', groupIds);
-    return describeStreamsGroups(this.#context, groupIds);
+    check.signalOption('describeStreamsGroups: options', options);
+    return this.#call(options, (context) => describeStreamsGroups(context, groupIds));
   }
 
   /** Returns the state, members and assignments of share groups. */
-  async describeShareGroups(groupIds: readonly string[]): Promise<ShareGroupDescription[]> {
+  async describeShareGroups(groupIds: readonly string[], options?: SignalOptions): Promise<ShareGroupDescription[]> {
     check.groupIds('describeShareGroups: groupIds', groupIds);
-    return describeShareGroups(this.#context, groupIds);
+    check.signalOption('describeShareGroups: options', options);
+    return this.#call(options, (context) => describeShareGroups(context, groupIds));
   }
 
   /** Returns where a share group is in these partitions, or in all of its partitions. */
-  async listShareGroupOffsets(groupId: string, partitions?: readonly TopicPartition[] | null): Promise<ShareGroupOffset[]> {
+  async listShareGroupOffsets(
+    groupId: string,
+    partitions?: readonly TopicPartition[] | null,
+    options?: SignalOptions,
+  ): Promise<ShareGroupOffset[]> {
     check.groupId('listShareGroupOffsets: groupId', groupId);
     if (partitions !== null) check.optional(check.partitions)('listShareGroupOffsets: partitions', partitions);
-    return listShareGroupOffsets(this.#context, groupId, partitions);
+    check.signalOption('listShareGroupOffsets: options', options);
+    return this.#call(options, (context) => listShareGroupOffsets(context, groupId, partitions));
   }
 
   /** Lets a share group continue at these offsets. It must have no members, or the call rejects with NON_EMPTY_GROUP. */
   async alterShareGroupOffsets(
     groupId: string,
     offsets: readonly (TopicPartition & { readonly offset: number })[],
+    options?: SignalOptions,
   ): Promise<(TopicPartition & ItemResult)[]> {
     check.groupId('alterShareGroupOffsets: groupId', groupId);
     check.offsetsToCommit('alterShareGroupOffsets: offsets', offsets);
-    return alterShareGroupOffsets(this.#context, groupId, offsets);
+    check.signalOption('alterShareGroupOffsets: options', options);
+    return this.#call(options, (context) => alterShareGroupOffsets(context, groupId, offsets));
   }
 
   /** A share group forgets these topics. It must have no members, or the call rejects with NON_EMPTY_GROUP. */
-  async deleteShareGroupOffsets(groupId: string, topics: readonly string[]): Promise<(ItemResult & { readonly topic: string })[]> {
+  async deleteShareGroupOffsets(
+    groupId: string,
+    topics: readonly string[],
+    options?: SignalOptions,
+  ): Promise<(ItemResult & { readonly topic: string })[]> {
     check.groupId('deleteShareGroupOffsets: groupId', groupId);
     check.topicList('deleteShareGroupOffsets: topics', topics);
-    return deleteShareGroupOffsets(this.#context, groupId, topics);
+    check.signalOption('deleteShareGroupOffsets: options', options);
+    return this.#call(options, (context) => deleteShareGroupOffsets(context, groupId, topics));
   }
 
   /** Removes members from a classic group, which then rebalances. */
-  async removeMembersFromConsumerGroup(groupId: string, members: readonly MemberToRemove[] | 'all'): Promise<RemovedMember[]> {
+  async removeMembersFromConsumerGroup(
+    groupId: string,
+    members: readonly MemberToRemove[] | 'all',
+    options?: SignalOptions,
+  ): Promise<RemovedMember[]> {
     check.groupId('removeMembersFromConsumerGroup: groupId', groupId);
     check.membersToRemove('removeMembersFromConsumerGroup: members', members);
-    return removeMembersFromConsumerGroup(this.#context, groupId, members);
+    check.signalOption('removeMembersFromConsumerGroup: options', options);
+    return this.#call(options, (context) => removeMembersFromConsumerGroup(context, groupId, members));
   }
 
   /** Deletes share groups with their offsets. A group that has members has the error NON_EMPTY_GROUP. */
-  async deleteShareGroups(groupIds: readonly string[]): Promise<(ItemResult & { readonly groupId: string })[]> {
+  async deleteShareGroups(groupIds: readonly string[], options?: SignalOptions): Promise<(ItemResult & { readonly groupId: string })[]> {
     check.groupIds('deleteShareGroups: groupIds', groupIds);
-    return deleteConsumerGroups(this.#context, groupIds);
+    check.signalOption('deleteShareGroups: options', options);
+    return this.#call(options, (context) => deleteConsumerGroups(context, groupIds));
   }
 
   /**
@@ -381,11 +442,11 @@ export class Admin {
    */
   async listOffsets(
     questions: readonly (TopicPartition & { readonly at: OffsetSpec })[],
-    options?: { readCommitted?: boolean },
+    options?: SignalOptions & { readCommitted?: boolean },
   ): Promise<OffsetResponse[]> {
     check.places('listOffsets: questions', questions);
     check.switches('readCommitted')('listOffsets: options', options);
-    return listOffsets(this.#context, questions, options);
+    return this.#call(options, (context) => listOffsets(context, questions, options));
   }
 
   /**
@@ -393,10 +454,11 @@ export class Admin {
    * takes a replica that is not in sync if no other is left: the records that it lacks are lost. A partition that has the right leader already
    * has the error ELECTION_NOT_NEEDED, or is left out with null.
    */
-  async electLeaders(type: ElectionType, partitions: readonly TopicPartition[] | null): Promise<ElectionResult[]> {
+  async electLeaders(type: ElectionType, partitions: readonly TopicPartition[] | null, options?: SignalOptions): Promise<ElectionResult[]> {
     check.electionType('electLeaders: type', type);
     check.partitionsOrAll('electLeaders: partitions', partitions);
-    return electLeaders(this.#context, type, partitions);
+    check.signalOption('electLeaders: options', options);
+    return this.#call(options, (context) => electLeaders(context, type, partitions));
   }
 
   /**
@@ -405,88 +467,102 @@ export class Admin {
    */
   async alterPartitionReassignments(
     reassignments: readonly NewReassignment[],
-    options?: { allowReplicationFactorChange?: boolean },
+    options?: SignalOptions & { allowReplicationFactorChange?: boolean },
   ): Promise<(TopicPartition & ItemResult)[]> {
     check.reassignments('alterPartitionReassignments: reassignments', reassignments);
     check.switches('allowReplicationFactorChange')('alterPartitionReassignments: options', options);
-    return alterPartitionReassignments(this.#context, reassignments, options);
+    return this.#call(options, (context) => alterPartitionReassignments(context, reassignments, options));
   }
 
   /** Returns the reassignments in progress, of all partitions or of these. */
-  async listPartitionReassignments(partitions?: readonly TopicPartition[]): Promise<PartitionReassignment[]> {
+  async listPartitionReassignments(partitions?: readonly TopicPartition[], options?: SignalOptions): Promise<PartitionReassignment[]> {
     check.optional(check.partitions)('listPartitionReassignments: partitions', partitions);
-    return listPartitionReassignments(this.#context, partitions);
+    check.signalOption('listPartitionReassignments: options', options);
+    return this.#call(options, (context) => listPartitionReassignments(context, partitions));
   }
 
   /**
    * Starts to move replicas to other log directories of their brokers. Follow it with `describeLogDirs`: the copy has `isFuture` until it
    * replaces the replica.
    */
-  async alterReplicaLogDirs(moves: readonly ReplicaMove[]): Promise<(ReplicaMove & ItemResult)[]> {
+  async alterReplicaLogDirs(moves: readonly ReplicaMove[], options?: SignalOptions): Promise<(ReplicaMove & ItemResult)[]> {
     check.replicaMoves('alterReplicaLogDirs: moves', moves);
-    return alterReplicaLogDirs(this.#context, moves);
+    check.signalOption('alterReplicaLogDirs: options', options);
+    return this.#call(options, (context) => alterReplicaLogDirs(context, moves));
   }
 
   /** Returns the log directories of these brokers (default: all) and the sizes in bytes of their replicas (default: all). */
-  async describeLogDirs(nodeIds?: readonly number[], partitions?: readonly TopicPartition[]): Promise<LogDirDescription[]> {
+  async describeLogDirs(
+    nodeIds?: readonly number[],
+    partitions?: readonly TopicPartition[],
+    options?: SignalOptions,
+  ): Promise<LogDirDescription[]> {
     check.optional(check.nodeIds)('describeLogDirs: nodeIds', nodeIds);
     check.optional(check.partitions)('describeLogDirs: partitions', partitions);
-    return describeLogDirs(this.#context, nodeIds, partitions);
+    check.signalOption('describeLogDirs: options', options);
+    return this.#call(options, (context) => describeLogDirs(context, nodeIds, partitions));
   }
 
   /** Returns the idempotent and transactional producers that have written to partitions, as the leaders or the replicas on one broker know them. */
-  async describeProducers(partitions: readonly TopicPartition[], nodeId?: number): Promise<PartitionProducers[]> {
+  async describeProducers(partitions: readonly TopicPartition[], nodeId?: number, options?: SignalOptions): Promise<PartitionProducers[]> {
     check.partitions('describeProducers: partitions', partitions);
     check.optional(check.integer)('describeProducers: nodeId', nodeId);
-    return describeProducers(this.#context, partitions, nodeId);
+    check.signalOption('describeProducers: options', options);
+    return this.#call(options, (context) => describeProducers(context, partitions, nodeId));
   }
 
   /** Lists transactional producers with the state of their last transaction. */
-  async listTransactions(filter?: TransactionFilter): Promise<TransactionListing[]> {
+  async listTransactions(filter?: TransactionFilter, options?: SignalOptions): Promise<TransactionListing[]> {
     check.transactionFilter('listTransactions: filter', filter);
-    return listTransactions(this.#context, filter);
+    check.signalOption('listTransactions: options', options);
+    return this.#call(options, (context) => listTransactions(context, filter));
   }
 
   /** Describes the last transaction of each transactional ID. */
-  async describeTransactions(transactionalIds: readonly string[]): Promise<TransactionDescription[]> {
+  async describeTransactions(transactionalIds: readonly string[], options?: SignalOptions): Promise<TransactionDescription[]> {
     check.transactionalIds('describeTransactions: transactionalIds', transactionalIds);
-    return describeTransactions(this.#context, transactionalIds);
+    check.signalOption('describeTransactions: options', options);
+    return this.#call(options, (context) => describeTransactions(context, transactionalIds));
   }
 
   /**
    * Aborts a transaction in one partition, past its coordinator. Only for one that hangs: the coordinator no longer knows it, and it holds
    * up `read_committed` consumers. @throws KafkaError
    */
-  async abortTransaction(transaction: HangingTransaction): Promise<void> {
+  async abortTransaction(transaction: HangingTransaction, options?: SignalOptions): Promise<void> {
     check.hangingTransaction('abortTransaction: transaction', transaction);
-    return abortTransaction(this.#context, transaction);
+    check.signalOption('abortTransaction: options', options);
+    return this.#call(options, (context) => abortTransaction(context, transaction));
   }
 
   /** Aborts the open transaction of a transactional ID, and fences its producer. @throws KafkaError */
-  async fenceProducer(transactionalId: string): Promise<void> {
+  async fenceProducer(transactionalId: string, options?: SignalOptions): Promise<void> {
     check.transactionalId('fenceProducer: transactionalId', transactionalId);
-    return fenceProducer(this.#context, transactionalId);
+    check.signalOption('fenceProducer: options', options);
+    return this.#call(options, (context) => fenceProducer(context, transactionalId));
   }
 
   /** Returns the feature levels that one broker (default: any) supports, and those in force in the cluster. */
-  async describeFeatures(nodeId?: number): Promise<FeatureMetadata> {
+  async describeFeatures(nodeId?: number, options?: SignalOptions): Promise<FeatureMetadata> {
     check.optional(check.integer)('describeFeatures: nodeId', nodeId);
-    return describeFeatures(this.#context, nodeId);
+    check.signalOption('describeFeatures: options', options);
+    return this.#call(options, (context) => describeFeatures(context, nodeId));
   }
 
   /** Changes the feature levels in force. `validateOnly` checks without changing. */
   async updateFeatures(
     updates: readonly FeatureUpdate[],
-    options?: { validateOnly?: boolean },
+    options?: SignalOptions & { validateOnly?: boolean },
   ): Promise<(ItemResult & { readonly feature: string })[]> {
     check.featureUpdates('updateFeatures: updates', updates);
     check.switches('validateOnly')('updateFeatures: options', options);
-    return updateFeatures(this.#context, updates, options);
+    return this.#call(options, (context) => updateFeatures(context, updates, options));
   }
 
   /** Returns the leader, voters and observers of the KRaft quorum. */
-  async describeMetadataQuorum(): Promise<QuorumDescription> {
-    return describeMetadataQuorum(this.#context);
+  async describeMetadataQuorum(options?: SignalOptions): Promise<QuorumDescription> {
+    check.signalOption('describeMetadataQuorum: options', options);
+    return this.#call(options, (context) => describeMetadataQuorum(context));
   }
 
   /**
@@ -497,39 +573,42 @@ export class Admin {
     voterId: number,
     voterDirectoryId: string,
     endpoints: readonly RaftVoterEndpoint[],
-    options?: { clusterId?: string },
+    options?: SignalOptions & { clusterId?: string },
   ): Promise<void> {
     check.integer('addRaftVoter: voterId', voterId);
     check.directoryId('addRaftVoter: voterDirectoryId', voterDirectoryId);
     check.endpoints('addRaftVoter: endpoints', endpoints);
     check.clusterIdOption('addRaftVoter: options', options);
-    return addRaftVoter(this.#context, voterId, voterDirectoryId, endpoints, options);
+    return this.#call(options, (context) => addRaftVoter(context, voterId, voterDirectoryId, endpoints, options));
   }
 
   /** Removes a controller from the voters of the quorum (KIP-853). Stop it afterwards. */
-  async removeRaftVoter(voterId: number, voterDirectoryId: string, options?: { clusterId?: string }): Promise<void> {
+  async removeRaftVoter(voterId: number, voterDirectoryId: string, options?: SignalOptions & { clusterId?: string }): Promise<void> {
     check.integer('removeRaftVoter: voterId', voterId);
     check.directoryId('removeRaftVoter: voterDirectoryId', voterDirectoryId);
     check.clusterIdOption('removeRaftVoter: options', options);
-    return removeRaftVoter(this.#context, voterId, voterDirectoryId, options);
+    return this.#call(options, (context) => removeRaftVoter(context, voterId, voterDirectoryId, options));
   }
 
   /** Removes the registration of a broker that does not come back. Move its partitions away and stop it first. */
-  async unregisterBroker(brokerId: number): Promise<void> {
+  async unregisterBroker(brokerId: number, options?: SignalOptions): Promise<void> {
     check.integer('unregisterBroker: brokerId', brokerId);
-    return unregisterBroker(this.#context, brokerId);
+    check.signalOption('unregisterBroker: options', options);
+    return this.#call(options, (context) => unregisterBroker(context, brokerId));
   }
 
   /** Removes the registration of a controller that does not come back. Needs metadata.version 4.4-IV2. */
-  async unregisterController(controllerId: number): Promise<void> {
+  async unregisterController(controllerId: number, options?: SignalOptions): Promise<void> {
     check.integer('unregisterController: controllerId', controllerId);
-    return unregisterController(this.#context, controllerId);
+    check.signalOption('unregisterController: options', options);
+    return this.#call(options, (context) => unregisterController(context, controllerId));
   }
 
   /** Returns the versions of each API that a broker supports, by API key. */
-  async apiVersions(nodeId: number): Promise<ReadonlyMap<number, VersionRange>> {
+  async apiVersions(nodeId: number, options?: SignalOptions): Promise<ReadonlyMap<number, VersionRange>> {
     check.integer('apiVersions: nodeId', nodeId);
-    return apiVersions(this.#context, nodeId);
+    check.signalOption('apiVersions: options', options);
+    return this.#call(options, (context) => apiVersions(context, nodeId));
   }
 
   /**
@@ -538,6 +617,11 @@ export class Admin {
    */
   on<Name extends keyof ClientEvents>(name: Name, listener: (event: ClientEvent<ClientEvents, Name>) => void): () => void {
     return this.#context.client.events.on(name, listener);
+  }
+
+  /** Whether a broker responds. Resolves also if not. */
+  health(options: HealthOptions = {}): Promise<Health> {
+    return checkHealth(this.#context.client, options);
   }
 
   /** Closes the connections. Calls that are not finished reject. */
@@ -549,5 +633,11 @@ export class Admin {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  #call<T>(options: SignalOptions | undefined, work: (context: AdminContext) => Promise<T>): Promise<T> {
+    const signal = options?.signal;
+    signal?.throwIfAborted();
+    return abortable(signal, work({ ...this.#context, client: this.#context.client.withSignal(signal) }));
   }
 }

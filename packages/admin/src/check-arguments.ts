@@ -3,6 +3,7 @@
  * values from outside, and for calls written for another client. Whether a value makes sense is for the broker to judge.
  */
 import { offsetTimestamps, valueText } from '@millrace/network-client';
+import { checkSignal } from '@millrace/network-client/internal';
 import { aclOperations, aclResourceTypes } from './acls.js';
 
 /** @throws TypeError that begins with `where`, says what was expected and shows the value */
@@ -64,6 +65,8 @@ const exactObject =
   (members: Members, example: string, otherNames: Readonly<Record<string, string>> = {}): Check =>
   (where, value) => {
     if (typeof value === 'object' && value !== null) {
+      // A signal has no members of its own, and would be ignored.
+      expect(!('throwIfAborted' in value), where, `an object such as ${example}`, value);
       for (const member of Object.keys(value)) {
         if (Object.hasOwn(members, member)) continue;
         const known = Object.hasOwn(otherNames, member)
@@ -91,10 +94,14 @@ export const nodeIds: Check = listOf(integer, '1, 2');
 export const userNames: Check = orNull(listOf(name('name of a user'), "'alice'"), 'all users');
 export const resourceTypes: Check = listOf(configResource.type, "'topic'");
 
+const signal: Check = (where, value) => void checkSignal(where.replace(/\.signal$/, ''), value);
+/** The options of a call that has no others. */
+export const signalOption: Check = optional(exactObject({ signal }, '{ signal }'));
+
 /** Options that are true or false, or lists of strings. */
 export const switches = (...names: readonly string[]): Check =>
-  optional(exactObject(Object.fromEntries(names.map((option) => [option, optional(boolean)])), `{ ${names[0]}: true }`));
-const groupFilters = { states: optional(listOf(text, "'Stable'")), types: optional(listOf(text, "'classic'")) };
+  optional(exactObject({ ...Object.fromEntries(names.map((option) => [option, optional(boolean)])), signal }, `{ ${names[0]}: true }`));
+const groupFilters = { states: optional(listOf(text, "'Stable'")), types: optional(listOf(text, "'classic'")), signal };
 export const consumerGroupFilter: Check = optional(exactObject(groupFilters, "{ states: ['Stable'] }"));
 export const groupFilter: Check = optional(
   exactObject({ ...groupFilters, protocolTypes: optional(listOf(text, "'consumer'")) }, "{ types: ['share'] }"),
@@ -301,7 +308,9 @@ export const endpoints: Check = listOf(
   exactObject({ name: name('name of a listener'), host: name('host of a listener'), port: integer }, ENDPOINT_EXAMPLE),
   ENDPOINT_EXAMPLE,
 );
-export const clusterIdOption: Check = optional(exactObject({ clusterId: optional(text) }, "{ clusterId: 'MkU3OEVBNTcwNTJENDM2Qk' }"));
+export const clusterIdOption: Check = optional(
+  exactObject({ clusterId: optional(text), signal }, "{ clusterId: 'MkU3OEVBNTcwNTJENDM2Qk' }"),
+);
 
 const PLACE_EXAMPLE = "{ topic: 'orders', partition: 0, at: 'latest' }";
 const placeNames = Object.keys(offsetTimestamps);

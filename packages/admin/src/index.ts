@@ -44,4 +44,5 @@ export type {
   TopicPartition,
   VersionRange,
 } from '@millrace/network-client';
+export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export { ErrorCode, KafkaError, NetworkError, type ClientEvent, type ClientEvents, type ClientLogger } from '@millrace/network-client';

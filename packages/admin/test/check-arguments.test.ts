@@ -122,7 +122,7 @@ test.each(refusals)('%s(%j) rejects with an error that names the argument', asyn
 });
 
 test('every call that takes arguments is tried with a wrong one', () => {
-  const withoutArguments = ['constructor', 'describeMetadataQuorum', 'close', 'on'];
+  const withoutArguments = ['constructor', 'describeMetadataQuorum', 'health', 'close', 'on'];
   const calls = Object.getOwnPropertyNames(Admin.prototype).filter((name) => !withoutArguments.includes(name));
   expect(new Set(refusals.map(([call]) => call))).toEqual(new Set(calls));
 });

@@ -1,7 +1,15 @@
 /** One place for the options that all clients of an application share. */
 import { Admin, type AdminOptions } from '@millrace/admin';
 import { Consumer, ShareConsumer, type ConsumerOptions, type ShareConsumerOptions } from '@millrace/consumer';
-import { checkOptions, clientOptionTable, clientSettings, refuseKafkajsOptions, type ClientOptions } from '@millrace/network-client';
+import {
+  checkOptions,
+  clientOptionTable,
+  clientSettings,
+  refuseKafkajsOptions,
+  type ClientOptions,
+  type Health,
+  type HealthOptions,
+} from '@millrace/network-client';
 import { Producer, type Data, type ProducerOptions } from '@millrace/producer';
 import { kafkajsOptions } from './kafkajs-options.js';
 
@@ -42,5 +50,15 @@ export class Kafka {
   admin(options: Omit<AdminOptions, Address | 'bootstrapControllers'> = {}): Admin {
     refuseKafkajsOptions('admin()', options, kafkajsOptions);
     return new Admin({ ...this.#options, ...options });
+  }
+
+  /** Whether a broker responds over a new connection. Resolves also if not. Each client has a `health` of its own, which says more. */
+  async health(options?: HealthOptions): Promise<Health> {
+    const admin = this.admin();
+    try {
+      return await admin.health(options);
+    } finally {
+      await admin.close();
+    }
   }
 }

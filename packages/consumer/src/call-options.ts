@@ -1,7 +1,9 @@
 /** The options of single calls, which all consumers have. */
-import { checkedNumber, checkOptionNames } from '@millrace/network-client';
+import { checkedNumber, checkOptionNames, type SignalOptions } from '@millrace/network-client';
+import { checkSignal, onAbort } from '@millrace/network-client/internal';
+import type { Timers } from '@millrace/platform';
 
-export interface PollOptions {
+export interface PollOptions extends SignalOptions {
   /** How long to wait for records. Default 1000. */
   timeoutMs?: number;
   /** Default `maxPollRecords`. */
@@ -11,19 +13,42 @@ export interface PollOptions {
 export interface CloseOptions {
   /** How long to wait for the brokers. Default 30000. */
   timeoutMs?: number;
+  /** Ends the wait as `timeoutMs` does: the consumer disconnects, and `close` resolves. */
+  signal?: AbortSignal | undefined;
 }
 
-/** The options with their defaults. @throws TypeError or RangeError naming the wrong one */
-export function pollSettings(options: PollOptions, maxPollRecords: number): Required<PollOptions> {
-  checkOptionNames<PollOptions>('poll', options, { timeoutMs: {}, maxRecords: {} }, '{ timeoutMs: 1000 }');
-  const { timeoutMs = 1_000, maxRecords = maxPollRecords } = options;
+export interface PollSettings {
+  readonly timeoutMs: number;
+  readonly maxRecords: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The options with their defaults. @throws TypeError or RangeError naming the wrong one, and the reason of an aborted signal */
+export function pollSettings(options: PollOptions, maxPollRecords: number): PollSettings {
+  checkOptionNames<PollOptions>('poll', options, { timeoutMs: {}, maxRecords: {}, signal: {} }, '{ timeoutMs: 1000 }');
+  const { timeoutMs = 1_000, maxRecords = maxPollRecords, signal } = options;
   if (!(timeoutMs >= 0)) throw new RangeError(`poll: timeoutMs=${timeoutMs}: expected a number of at least 0`);
   if (maxRecords !== Infinity) checkedNumber('poll: maxRecords', maxRecords, 1);
-  return { timeoutMs, maxRecords };
+  checkSignal('poll', signal)?.throwIfAborted();
+  return { timeoutMs, maxRecords, signal };
 }
 
 /** @throws TypeError or RangeError */
 export function closeTimeoutMs(options: CloseOptions): number {
-  checkOptionNames<CloseOptions>('close', options, { timeoutMs: {} }, '{ timeoutMs: 5000 }');
+  checkOptionNames<CloseOptions>('close', options, { timeoutMs: {}, signal: {} }, '{ timeoutMs: 5000 }');
+  checkSignal('close', options.signal);
   return checkedNumber('close: timeoutMs', options.timeoutMs ?? 30_000, 0);
+}
+
+/** Resolves when `farewell` has ended, after `timeoutMs`, or when the signal is aborted. */
+export function waitForFarewell(timers: Timers, farewell: Promise<void>, timeoutMs: number, signal: AbortSignal): Promise<void> {
+  return new Promise<void>((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      resolve();
+    };
+    const timer = timers.schedule(timeoutMs, end);
+    onAbort(signal, end);
+    void farewell.finally(end);
+  });
 }

@@ -1,9 +1,10 @@
 /** Wakes a waiting `poll` when something has changed: fetched records, a rebalance, a failure. */
+import { onAbort } from '@millrace/network-client/internal';
 import type { Timers } from '@millrace/platform';
 
 export class ChangeSignal {
   readonly #timers: Timers;
-  #waiters: (() => void)[] = [];
+  #waiters = new Set<() => void>();
 
   constructor(timers: Timers) {
     this.#timers = timers;
@@ -12,18 +13,24 @@ export class ChangeSignal {
   /** Wakes all waiters. */
   raise(): void {
     const waiters = this.#waiters;
-    this.#waiters = [];
+    if (waiters.size === 0) return;
+    this.#waiters = new Set();
     for (const resume of waiters) resume();
   }
 
-  /** Resolves at the next `raise`, or after `timeoutMs`. */
-  wait(timeoutMs: number): Promise<void> {
+  /** Resolves at the next `raise`, after `timeoutMs`, or when the signal is aborted. */
+  wait(timeoutMs: number, signal?: AbortSignal): Promise<void> {
+    if (signal?.aborted === true) return Promise.resolve();
     return new Promise((resolve) => {
-      const timer = this.#timers.schedule(timeoutMs, resolve);
-      this.#waiters.push(() => {
+      const resume = (): void => {
         timer.cancel();
+        forget();
+        this.#waiters.delete(resume);
         resolve();
-      });
+      };
+      const timer = this.#timers.schedule(timeoutMs, resume);
+      const forget = onAbort(signal, resume);
+      this.#waiters.add(resume);
     });
   }
 }

@@ -1,5 +1,12 @@
 /** Commits offsets: when the application asks for it, every `autoCommitIntervalMs`, and before partitions are given up. */
-import { commitOffsets, LEAVING_CHANNEL, type Committer, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
+import {
+  commitOffsets,
+  isRetriableFailure,
+  LEAVING_CHANNEL,
+  type Committer,
+  type NetworkClient,
+  type OffsetToCommit,
+} from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';
@@ -11,7 +18,7 @@ const withoutMember: Committer = { memberId: '', generation: -1, groupInstanceId
 export interface CommitSource {
   /** Null without a group, and while the partitions are chosen with `assign`. */
   membership(): GroupMembership | null;
-  /** The positions after the records that are processed. */
+  /** The positions after the records that are known to be processed. */
   consumed(): OffsetToCommit[];
 }
 
@@ -35,16 +42,19 @@ export class Commits {
   }
 
   /** Commits with retries. @throws KafkaError, and TypeError without a group */
-  async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
-    await this.#commit(offsets, this.#settings.defaultApiTimeoutMs, false);
+  async commit(offsets: readonly OffsetToCommit[], signal?: AbortSignal): Promise<void> {
+    await this.#commit(offsets, this.#settings.defaultApiTimeoutMs, false, this.#client.withSignal(signal));
   }
 
   /** Commits if that is automatic, and if it is possible now. */
   async autoCommit(timeoutMs: number = this.#client.settings.requestTimeoutMs): Promise<void> {
     if (!this.#settings.enableAutoCommit || this.#settings.groupId === null || this.#mustWait) return;
-    this.#nextAutoCommitMs = this.#client.platform.clock.monotonic() + this.#settings.autoCommitIntervalMs;
-    await this.#commit(this.#source.consumed(), timeoutMs, true).catch((error: Error) => {
-      this.#client.platform.logger.warn('offsets could not be committed', { group: this.#settings.groupId, error: error.message });
+    const { platform, settings } = this.#client;
+    this.#nextAutoCommitMs = platform.clock.monotonic() + this.#settings.autoCommitIntervalMs;
+    await this.#commit(this.#source.consumed(), timeoutMs, true, this.#client).catch((error: Error) => {
+      if (isRetriableFailure(error))
+        this.#nextAutoCommitMs = Math.min(this.#nextAutoCommitMs, platform.clock.monotonic() + settings.retryBackoffMaxMs);
+      platform.logger.warn('offsets could not be committed', { group: this.#settings.groupId, error: error.message });
     });
   }
 
@@ -60,13 +70,13 @@ export class Commits {
     });
   }
 
-  async #commit(offsets: readonly OffsetToCommit[], timeoutMs: number, isAutomatic: boolean): Promise<void> {
+  async #commit(offsets: readonly OffsetToCommit[], timeoutMs: number, isAutomatic: boolean, client: NetworkClient): Promise<void> {
     const { groupId } = this.#settings;
     if (groupId === null) throw new TypeError('commit: the option groupId is required');
     if (offsets.length === 0) return;
     const committer = this.committer;
     const attempt = (): Promise<void> =>
-      this.#commitOnce(groupId, committer, offsets).catch((error: unknown) => {
+      this.#commitOnce(client, groupId, committer, offsets).catch((error: unknown) => {
         // The offsets of the other partitions are committed. Retrying for a deleted partition would delay the whole group.
         if (!isAutomatic || !(error instanceof KafkaError) || error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw error;
         this.#client.platform.logger.warn('an offset could not be committed', { group: groupId, error: error.message });
@@ -76,25 +86,27 @@ export class Commits {
     const commit = (): Promise<void> =>
       timeoutMs === ONCE
         ? attempt()
-        : this.#client.retry(`OffsetCommit for group '${groupId}'`, Math.max(0, deadlineMs - clock.monotonic()), attempt);
+        : client.retry(`OffsetCommit for group '${groupId}'`, Math.max(0, deadlineMs - clock.monotonic()), attempt);
     // One after the other: a retry of an earlier commit could undo a later one.
     this.#last = this.#last.then(commit, commit);
     await this.#last;
   }
 
-  async #commitOnce(groupId: string, committer: Committer, offsets: readonly OffsetToCommit[]): Promise<void> {
+  async #commitOnce(client: NetworkClient, groupId: string, committer: Committer, offsets: readonly OffsetToCommit[]): Promise<void> {
     if (this.#mustWait) throw new KafkaError(ErrorCode.REBALANCE_IN_PROGRESS, `commit: group '${groupId}' is rebalancing`);
     // In a new generation another member may own the partitions and have committed more.
     const member = this.#renewed(committer);
     if (member === null) throw new KafkaError(ErrorCode.REBALANCE_IN_PROGRESS, `commit: group '${groupId}' has a new generation`);
     try {
       const isHeld = this.#source.membership()?.isJoining === true;
-      await commitOffsets(this.#client, groupId, member, offsets, isHeld ? { channel: LEAVING_CHANNEL } : {});
+      // The coordinator would take a static member without an ID for a second one with the same groupInstanceId.
+      const named = member.memberId === '' ? { ...member, groupInstanceId: null } : member;
+      await commitOffsets(client, groupId, named, offsets, isHeld ? { channel: LEAVING_CHANNEL } : {});
     } catch (error) {
       const isInGroup = error instanceof KafkaError && member.generation >= 0 && this.#renewed(member) !== null;
       const isFixed = isInGroup && (await this.#source.membership()?.onOffsetError(error.code, member));
       if (isFixed !== true) throw error;
-      await this.#commitOnce(groupId, committer, offsets);
+      await this.#commitOnce(client, groupId, committer, offsets);
     }
   }
 

@@ -37,7 +37,7 @@ export interface ConsumerOptions extends ClientOptions {
   fetchMinBytes?: number;
   /** Default 500. */
   fetchMaxWaitMs?: number;
-  /** The largest fetch response; one batch is always returned. Default 52428800. */
+  /** The most bytes that are fetched ahead in all; one batch is always returned. Default 52428800. */
   fetchMaxBytes?: number;
   /** The largest share of one partition in a fetch response. Default 1048576. */
   maxPartitionFetchBytes?: number;
@@ -49,6 +49,8 @@ export interface ConsumerOptions extends ClientOptions {
   partitionAssignors?: readonly (AssignorName | Assignor)[];
   /** Lets the broker create a topic that is subscribed to and missing. Default true. */
   allowAutoCreateTopics?: boolean;
+  /** A RegExp in `subscribe` matches no internal topic. Default true. */
+  excludeInternalTopics?: boolean;
   /** The rack of this consumer: it then fetches from a replica there (KIP-392). */
   clientRack?: string;
   /** Checks the checksum of every batch. Default true. */
@@ -94,6 +96,7 @@ export interface ConsumerSettings {
   readCommitted: boolean;
   assignors: readonly Assignor[];
   allowAutoCreateTopics: boolean;
+  excludeInternalTopics: boolean;
   clientRack: string;
   checkCrcs: boolean;
   defaultApiTimeoutMs: number;
@@ -124,7 +127,7 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
   },
   enableAutoCommit: {
     type: 'boolean',
-    about: 'Commits the positions every `autoCommitIntervalMs` and on close. Default: true with a group.',
+    about: 'Commits the processed records every `autoCommitIntervalMs` and on close. Default: true with a group.',
   },
   autoCommitIntervalMs: { type: 'number', default: 5_000, about: 'The time between automatic commits.' },
   sessionTimeoutMs: {
@@ -142,7 +145,11 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
   maxPollIntervalMs: { type: 'number', default: 300_000, min: 1, about: 'A consumer that does not poll for this long leaves its group.' },
   fetchMinBytes: { type: 'number', default: 1, about: 'The broker waits until it has this many bytes, …' },
   fetchMaxWaitMs: { type: 'number', default: 500, about: '… or until this time is over.' },
-  fetchMaxBytes: { type: 'number', default: 52_428_800, about: 'The largest fetch response. One batch is always returned, however large.' },
+  fetchMaxBytes: {
+    type: 'number',
+    default: 52_428_800,
+    about: 'The most bytes that are fetched ahead, of all partitions and brokers together. One batch is always returned, however large.',
+  },
   maxPartitionFetchBytes: {
     type: 'number',
     default: 1_048_576,
@@ -162,6 +169,7 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
       "In order of preference. Default: `['range', 'cooperative-sticky']`. Rebalances are cooperative if all of them are. Only with `groupProtocol: 'classic'`.",
   },
   allowAutoCreateTopics: { type: 'boolean', default: true, about: 'Lets the broker create a topic that is subscribed to and missing.' },
+  excludeInternalTopics: { type: 'boolean', default: true, about: 'A `RegExp` in `subscribe` matches no internal topic.' },
   clientRack: { type: 'string', default: '', about: 'The rack of this consumer: it then fetches from a replica there (KIP-392).' },
   checkCrcs: { type: 'boolean', default: true, about: 'Checks the checksum of every batch.' },
   defaultApiTimeoutMs: { type: 'number', default: 60_000, min: 1, about: 'How long calls such as `commit` and `position` retry.' },
@@ -197,13 +205,17 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     throw new TypeError(`isolationLevel='${String(isolationLevel)}': expected 'read_uncommitted' or 'read_committed'`);
   const partitionAssignors = options.partitionAssignors ?? ['range', 'cooperative-sticky'];
   if (partitionAssignors.length === 0) throw new TypeError('partitionAssignors: expected at least one assignor');
+  const chosen = partitionAssignors.map(namedAssignor);
+  const twin = chosen.find((one) => chosen.some((other) => other !== one && other.name === one.name));
+  if (twin !== undefined)
+    throw new TypeError(`partitionAssignors: two assignors have the name '${twin.name}'; the group could not tell them apart`);
   return {
     groupId: options.groupId ?? null,
     groupInstanceId: options.groupInstanceId ?? null,
     groupProtocol,
     groupRemoteAssignor: options.groupRemoteAssignor ?? null,
     autoOffsetReset: reset,
-    enableAutoCommit: options.enableAutoCommit ?? options.groupId !== undefined,
+    enableAutoCommit: (options.enableAutoCommit ?? null) === null ? options.groupId !== undefined : boolean('enableAutoCommit'),
     autoCommitIntervalMs: number('autoCommitIntervalMs'),
     sessionTimeoutMs,
     heartbeatIntervalMs,
@@ -214,8 +226,9 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     maxPartitionFetchBytes: number('maxPartitionFetchBytes'),
     maxPollRecords: number('maxPollRecords'),
     readCommitted: isolationLevel === 'read_committed',
-    assignors: partitionAssignors.map(namedAssignor),
+    assignors: chosen,
     allowAutoCreateTopics: boolean('allowAutoCreateTopics'),
+    excludeInternalTopics: boolean('excludeInternalTopics'),
     clientRack: options.clientRack ?? '',
     checkCrcs: boolean('checkCrcs'),
     defaultApiTimeoutMs: number('defaultApiTimeoutMs'),

@@ -144,20 +144,50 @@ class RecordIterator implements Iterator<ConsumerRecord> {
   }
 }
 
+/** How far the application has got with the records of one `poll`. */
+export interface PollProgress {
+  /** The number of records that a loop has left behind. All of them if the application took a list, whose use cannot be seen. */
+  finished: number;
+}
+
+/** A loop asks for the next record when it has finished the last one. */
+class ProgressIterator implements IterableIterator<ConsumerRecord> {
+  readonly #records: Iterator<ConsumerRecord>;
+  readonly #progress: PollProgress;
+  #calls = 0;
+
+  constructor(records: Iterator<ConsumerRecord>, progress: PollProgress) {
+    this.#records = records;
+    this.#progress = progress;
+  }
+
+  next(): IteratorResult<ConsumerRecord> {
+    this.#progress.finished = this.#calls++;
+    return this.#records.next();
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+}
+
 /** The records of one `poll`. Those of one partition are in order of their offsets. */
 export class ConsumerRecords implements Iterable<ConsumerRecord> {
   readonly count: number;
   readonly #source: Iterable<ConsumerRecord>;
+  readonly #progress: PollProgress;
   #records: readonly ConsumerRecord[] | null = null;
 
   /** Takes a list, or another iterable that knows its length. */
-  constructor(records: Iterable<ConsumerRecord> & { readonly length: number }) {
+  constructor(records: Iterable<ConsumerRecord> & { readonly length: number }, progress: PollProgress = { finished: 0 }) {
+    this.#progress = progress;
     this.count = records.length;
     this.#source = records;
   }
 
   /** All records in a list. To read them once, iterate instead: that needs less memory. */
   get records(): readonly ConsumerRecord[] {
+    if (this.#records === null) this.#progress.finished = this.count;
     this.#records ??= [...this.#source];
     return this.#records;
   }
@@ -172,6 +202,6 @@ export class ConsumerRecords implements Iterable<ConsumerRecord> {
   }
 
   [Symbol.iterator](): Iterator<ConsumerRecord> {
-    return (this.#records ?? this.#source)[Symbol.iterator]();
+    return new ProgressIterator((this.#records ?? this.#source)[Symbol.iterator](), this.#progress);
   }
 }

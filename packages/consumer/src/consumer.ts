@@ -16,25 +16,31 @@ import {
   type ClientEvents,
   type CommittedOffset,
   type Committer,
+  type Health,
+  type HealthOptions,
   type OffsetResponse,
   type OffsetToCommit,
+  type SignalOptions,
   type TopicPartition,
 } from '@millrace/network-client';
+import { abortable, checkHealth, checkSignal, onAbort, signalOf, TimeSlice } from '@millrace/network-client/internal';
 import type { Measurement } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import { closeTimeoutMs, pollSettings, type CloseOptions, type PollOptions } from './call-options.js';
+import { closeTimeoutMs, pollSettings, waitForFarewell, type CloseOptions, type PollOptions, type PollSettings } from './call-options.js';
 import { ChangeSignal } from './change-signal.js';
 import { Commits } from './commits.js';
 import { memberReadings, PollMetrics, RebalanceMetrics } from './consumer-metrics.js';
 import { consumerSettings, type ConsumerOptions, type ConsumerSettings } from './consumer-options.js';
-import { ConsumerRecords, PolledRecords, type ConsumerRecord } from './consumer-record.js';
+import { ConsumerRecords, PolledRecords, type ConsumerRecord, type PollProgress } from './consumer-record.js';
 import { Fetcher } from './fetcher.js';
 import { ClassicMembership } from './group/classic-membership.js';
 import { ConsumerGroupMembership } from './group/consumer-group-membership.js';
 import type { GroupMembership, MembershipOwner } from './group/group-membership.js';
 import { StreamsGroupMembership } from './group/streams-group-membership.js';
+import { HandedOut } from './handed-out.js';
 import { PartitionState } from './partition-state.js';
 import { Positions } from './positions.js';
+import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
 import { RecordRunner } from './run/record-runner.js';
 import { runSettings, type RunOptions, type RunSettings } from './run/run-options.js';
 import { ensureTopic, ensureTopics, matchingTopics, subscribedTopics, type Subscription, type TopicPattern } from './subscription.js';
@@ -42,6 +48,8 @@ import { partitionsOf, TopicRefresher } from './topic-refresher.js';
 
 /** The longest wait inside `poll`. Each round tells the group that the consumer still polls. */
 const LONGEST_SLEEP_MS = 1_000;
+/** How long `close` waits for the body of a `for await` loop. It cannot wait until the end, because the body may await `close`. */
+const LOOP_BODY_WAIT_MS = 1_000;
 
 export class Consumer implements AsyncIterable<ConsumerRecord> {
   readonly #client: NetworkClient;
@@ -67,8 +75,13 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   #runner: RecordRunner | null = null;
   #running: Promise<void> = Promise.resolve();
   #isStopping = false;
-  /** Records that `for await` has polled and not yielded yet, in reverse order. */
-  #ahead: ConsumerRecord[] = [];
+  readonly #handed = new HandedOut(this.#assigned);
+  readonly #slice: TimeSlice;
+  /** Aborted when `close` must stop waiting. */
+  readonly #hurry = new AbortController();
+  #stepping: Promise<void> | null = null;
+  #lastPollMs = 0;
+  #hasWarnedOfDoubt = false;
 
   /** Connects on first use. @throws TypeError or RangeError naming the wrong option */
   constructor(options: ConsumerOptions) {
@@ -76,6 +89,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#client = new NetworkClient(clientSettings(options, 'millrace-consumer'));
     this.#client.metadata.allowAutoTopicCreation = this.#settings.allowAutoCreateTopics;
     this.#changed = new ChangeSignal(this.#client.platform.timers);
+    this.#slice = new TimeSlice(this.#client.platform);
+    feeds.set(this, this.#newFeed());
     const chosen = (): Iterable<PartitionState> => (this.#subscription.kind === 'partitions' ? this.#assigned.values() : []);
     this.#topics = new TopicRefresher(this.#client, this.#changed, () => subscribedTopics(this.#subscription), chosen);
     const membership = (): GroupMembership | null => (this.#subscription.kind === 'partitions' ? null : this.#membership);
@@ -133,7 +148,13 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       throw new TypeError('assign: topics are chosen with subscribe; call unsubscribe first');
     checkPartitions('assign', partitions);
     const wanted = new Map(partitions.map((partition) => [partitionKey(partition.topic, partition.partition), partition]));
-    for (const key of this.#assigned.keys()) if (!wanted.has(key)) this.#assigned.delete(key);
+    const going = [...this.#assigned.values()].filter(({ key }) => !wanted.has(key));
+    // The next automatic commit would lack these partitions.
+    if (going.length > 0) void this.#commits.autoCommit();
+    for (const state of going) {
+      this.#handed.forget(state);
+      this.#assigned.delete(state.key);
+    }
     for (const [key, { topic, partition }] of wanted) {
       this.#client.metadata.watch(topic);
       if (!this.#assigned.has(key)) this.#assigned.set(key, new PartitionState(topic, partition));
@@ -143,7 +164,14 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** Gives up all partitions and leaves the group. */
-  async unsubscribe(): Promise<void> {
+  async unsubscribe(options?: SignalOptions): Promise<void> {
+    await abortable(
+      signalOf('unsubscribe', options),
+      this.#unsubscribe().finally(() => this.#handed.dropUnassigned()),
+    );
+  }
+
+  async #unsubscribe(): Promise<void> {
     const { kind } = this.#subscription;
     this.#subscription = { kind: 'none' };
     this.#retryTopics.clear();
@@ -182,7 +210,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       throw new TypeError('consumedOffsets: run has not finished with these records; pass the offsets that you have processed');
     if (this.#settings.enableAutoCommit)
       throw new TypeError('consumedOffsets: the consumer commits by itself; set enableAutoCommit: false');
-    return this.#consumed();
+    return this.#acceptedOffsets();
   }
 
   /** The next `poll` returns these records again, such as after an aborted transaction. Partitions given up since then are left out. */
@@ -201,20 +229,24 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
    * @throws KafkaError if a retry would not help: no authorization, damaged records, no offset to begin at
    */
   async poll(options: PollOptions = {}): Promise<ConsumerRecords> {
-    this.#ensureOpen('poll');
-    if (this.#runner !== null) throw new TypeError('poll: this consumer processes records with run; stop it first');
-    return new ConsumerRecords(await this.#pollOnce(options));
+    this.#ensureFree('poll');
+    const settings = pollSettings(options, this.#settings.maxPollRecords);
+    if (!this.#isPolling) this.#readOn();
+    let progress: PollProgress | undefined;
+    const records = await this.#pollOnce(settings, (polled) => {
+      progress = this.#handed.polled(polled);
+    });
+    return new ConsumerRecords(records, progress);
   }
 
   /** `onRecords` is called in the same turn in which the positions move: a commit in between must not include the records. */
-  async #pollOnce(options: PollOptions, onRecords?: (records: PolledRecords) => void): Promise<PolledRecords> {
-    const { timeoutMs, maxRecords } = pollSettings(options, this.#settings.maxPollRecords);
+  async #pollOnce(settings: PollSettings, onRecords: (records: PolledRecords) => void): Promise<PolledRecords> {
     if (this.#isPolling) throw new TypeError('poll: the previous poll has not ended; await it first');
     if (this.#subscription.kind === 'none') throw new TypeError('poll: subscribe to topics or assign partitions first');
     this.#isPolling = true;
     this.#polls.begin();
     try {
-      return await this.#poll(timeoutMs, maxRecords, onRecords);
+      return await this.#poll(settings, onRecords);
     } finally {
       this.#isPolling = false;
       this.#polls.end();
@@ -222,29 +254,21 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     }
   }
 
-  /** Yields records until the consumer is closed. After `break`, the position is after the last yielded record. */
-  async *[Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void> {
-    while (this.#closing === null) {
-      this.#ensureOpen('poll');
-      if (this.#runner !== null) throw new TypeError('for await: this consumer processes records with run; stop it first');
-      await this.#pollOnce({}, (records) => {
-        this.#ahead = [...records].reverse();
-      });
-      try {
-        for (let record = this.#ahead.pop(); record !== undefined; record = this.#ahead.pop()) {
-          yield record;
-          if (this.#closing !== null) return await this.close();
-        }
-      } finally {
-        this.#putBackAhead();
-      }
-    }
-    // Programs exit after the loop: the offsets must be committed by then.
-    await this.#closing;
+  /**
+   * Yields records until the consumer is closed. A record counts as processed when the loop asks for the next one. After `break` or an
+   * error, `close` does not commit the last record; `commit` does, and another loop or `poll` goes on after it.
+   */
+  [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void> {
+    return this.records();
+  }
+
+  /** The records for `for await`, as the consumer itself yields them. The loop throws when the signal is aborted. */
+  records(options?: SignalOptions): AsyncGenerator<ConsumerRecord, void, void> {
+    return recordLoop(feeds.get(this)!, signalOf('records', options));
   }
 
   /**
-   * Calls `eachMessage` or `eachBatch` for the records, until `stop` or `close`. The records of a partition are processed in
+   * Calls `eachMessage` or `eachBatch` for the records, until `stop`, `close` or its signal. The records of a partition are processed in
    * order, and only processed records are committed. Heartbeats and rebalances go on meanwhile.
    * @returns a promise that resolves after the stop. It rejects if a record fails for good and there is no dead-letter topic
    */
@@ -253,8 +277,12 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const settings = runSettings(options);
     if (this.#runner !== null) throw new TypeError('run: this consumer is running already');
     if (this.#subscription.kind === 'none') throw new TypeError('run: subscribe to topics or assign partitions first');
+    this.#ensureFree('run');
+    settings.signal?.throwIfAborted();
+    this.#readOn();
     this.#subscribeToRetryTopics(settings);
     const runner = new RecordRunner(settings, {
+      slice: this.#slice,
       platform: this.#client.platform,
       groupId: this.#settings.groupId,
       clientId: this.#client.settings.clientId,
@@ -265,10 +293,12 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       },
       onProgress: () => (runner.hasFailed ? this.wakeup() : this.#changed.raise()),
     });
-    this.#runner = runner;
+    this.#runner = this.#fetcher.memory.runner = runner;
     this.#isStopping = false;
+    const forgetSignal = onAbort(settings.signal, () => void this.stop());
     const running = this.#run(runner).finally(() => {
-      this.#runner = null;
+      this.#runner = this.#fetcher.memory.runner = null;
+      forgetSignal();
     });
     this.#running = running.catch(() => {}); // the caller of run gets the error
     try {
@@ -280,11 +310,12 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** Ends `run`: resolves when the records in progress are processed, or abandoned after `stopTimeoutMs`. Do not await it in `eachMessage`. */
-  async stop(): Promise<void> {
+  async stop(options?: SignalOptions): Promise<void> {
+    const signal = signalOf('stop', options);
     if (this.#runner === null) return;
     this.#isStopping = true;
     this.wakeup();
-    await this.#running;
+    await abortable(signal, this.#running);
   }
 
   /** Ends the poll under way, or the next one, at once. */
@@ -297,25 +328,33 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
    * Commits these offsets, or the positions after all polled records. @throws KafkaError; after REBALANCE_IN_PROGRESS,
    * ILLEGAL_GENERATION and UNKNOWN_MEMBER_ID the partitions may belong to another member
    */
-  async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
+  commit(options?: SignalOptions): Promise<void>;
+  commit(offsets?: readonly OffsetToCommit[], options?: SignalOptions): Promise<void>;
+  async commit(first?: readonly OffsetToCommit[] | SignalOptions, second?: SignalOptions): Promise<void> {
     // A rebalance listener may commit while the consumer closes.
     if (this.#client.isClosed) this.#ensureOpen('commit');
+    const hasOnlyOptions = typeof first === 'object' && first !== null && 'signal' in first;
+    const offsets = hasOnlyOptions ? undefined : (first as readonly OffsetToCommit[] | undefined);
     if (offsets !== undefined) checkOffsets('commit', offsets);
-    await this.#commits.commit(offsets ?? this.#consumed());
+    const signal = signalOf('commit', hasOnlyOptions ? first : second);
+    await abortable(signal, this.#commits.commit(offsets ?? this.#acceptedOffsets(), signal));
   }
 
   /** The committed offsets of these partitions. Those without one are left out. */
-  async committed(partitions: readonly TopicPartition[]): Promise<CommittedOffset[]> {
+  async committed(partitions: readonly TopicPartition[], options?: SignalOptions): Promise<CommittedOffset[]> {
     this.#ensureOpen('committed');
     checkPartitions('committed', partitions);
-    return fetchCommitted(this.#client, this.#groupId('committed'), partitions, this.#settings.defaultApiTimeoutMs);
+    const groupId = this.#groupId('committed');
+    return this.#call('committed', options, (client) => fetchCommitted(client, groupId, partitions, this.#settings.defaultApiTimeoutMs));
   }
 
   /** The offset of the next record that `poll` returns. Waits until it is known. */
-  async position(partition: TopicPartition): Promise<number> {
+  async position(partition: TopicPartition, options?: SignalOptions): Promise<number> {
+    const signal = signalOf('position', options);
     const deadlineMs = this.#client.platform.clock.monotonic() + this.#settings.defaultApiTimeoutMs;
     for (;;) {
       this.#ensureOpen('position');
+      signal?.throwIfAborted();
       const state = this.#state(partition, 'position');
       if (state.hasPosition) return state.position;
       this.#positions.find();
@@ -325,7 +364,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
           ErrorCode.REQUEST_TIMED_OUT,
           `position of ${partitionText(partition)}: not within ${this.#settings.defaultApiTimeoutMs} ms`,
         );
-      await this.#changed.wait(Math.min(leftMs, LONGEST_SLEEP_MS));
+      await this.#changed.wait(Math.min(leftMs, LONGEST_SLEEP_MS), signal);
     }
   }
 
@@ -351,27 +390,32 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** The first offset at or after each timestamp; -1 if no record is that late. */
-  offsetsForTimes(questions: readonly (TopicPartition & { readonly timestamp: number })[]): Promise<OffsetResponse[]> {
-    return this.#listOffsets('offsetsForTimes', questions, ({ timestamp }) => checkedNumber('offsetsForTimes: timestamp', timestamp, 0));
+  offsetsForTimes(
+    questions: readonly (TopicPartition & { readonly timestamp: number })[],
+    options?: SignalOptions,
+  ): Promise<OffsetResponse[]> {
+    return this.#listOffsets('offsetsForTimes', questions, options, ({ timestamp }) =>
+      checkedNumber('offsetsForTimes: timestamp', timestamp, 0),
+    );
   }
 
-  beginningOffsets(partitions: readonly TopicPartition[]): Promise<OffsetResponse[]> {
-    return this.#listOffsets('beginningOffsets', partitions, () => offsetTimestamps.earliest);
+  beginningOffsets(partitions: readonly TopicPartition[], options?: SignalOptions): Promise<OffsetResponse[]> {
+    return this.#listOffsets('beginningOffsets', partitions, options, () => offsetTimestamps.earliest);
   }
 
   /** With read_committed these are the last stable offsets. */
-  endOffsets(partitions: readonly TopicPartition[]): Promise<OffsetResponse[]> {
-    return this.#listOffsets('endOffsets', partitions, () => offsetTimestamps.latest);
+  endOffsets(partitions: readonly TopicPartition[], options?: SignalOptions): Promise<OffsetResponse[]> {
+    return this.#listOffsets('endOffsets', partitions, options, () => offsetTimestamps.latest);
   }
 
   /**
    * The partitions of a topic. Waits up to five seconds for an unknown one, because a new topic reaches some brokers late.
    * @throws KafkaError UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED or INVALID_TOPIC_EXCEPTION
    */
-  async partitionsFor(topic: string): Promise<TopicPartition[]> {
+  async partitionsFor(topic: string, options?: SignalOptions): Promise<TopicPartition[]> {
     this.#ensureOpen('partitionsFor');
     ensureTopic('partitionsFor', topic);
-    return partitionsOf(this.#client, topic, this.#settings.defaultApiTimeoutMs);
+    return this.#call('partitionsFor', options, (client) => partitionsOf(client, topic, this.#settings.defaultApiTimeoutMs));
   }
 
   /** The number of offsets between the position and the end of the partition in the last fetch; null if unknown. */
@@ -384,7 +428,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** Returns no records of these partitions until `resume`. */
   pause(partitions: readonly TopicPartition[]): void {
     checkPartitions('pause', partitions);
-    for (const partition of partitions) this.#state(partition, 'pause').isPaused = true;
+    for (const partition of partitions) {
+      const state = this.#state(partition, 'pause');
+      state.isPaused = true;
+      this.#handed.putBackAhead(state);
+    }
   }
 
   resume(partitions: readonly TopicPartition[]): void {
@@ -400,7 +448,17 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** Commits if `enableAutoCommit` is on, leaves the group unless the member is static, and disconnects. */
   close(options: CloseOptions = {}): Promise<void> {
     this.#closing ??= this.#close(closeTimeoutMs(options));
+    void this.#closing.finally(onAbort(checkSignal('close', options?.signal), () => this.#hurry.abort()));
     return this.#closing;
+  }
+
+  /** Whether a broker responds, and a consumer with a subscription is a member of its group. Resolves also if not. */
+  health(options: HealthOptions = {}): Promise<Health> {
+    return checkHealth(this.#client, options, () =>
+      this.#groupTopics() !== null && this.#membership!.generation < 0
+        ? [`the consumer is not a member of group '${this.#settings.groupId}'`]
+        : [],
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -466,7 +524,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     };
     try {
       while (!isEnding()) {
-        await this.#pollOnce({}, dispatch);
+        await this.#pollOnce({ timeoutMs: LONGEST_SLEEP_MS, maxRecords: this.#settings.maxPollRecords, signal: undefined }, dispatch);
         runner.abandonUnless((state) => this.#isAssigned(state));
       }
     } finally {
@@ -476,45 +534,96 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     runner.throwFailure();
   }
 
-  async #poll(timeoutMs: number, maxRecords: number, onRecords?: (records: PolledRecords) => void): Promise<PolledRecords> {
+  async #poll({ timeoutMs, maxRecords, signal }: PollSettings, onRecords: (records: PolledRecords) => void): Promise<PolledRecords> {
     const { clock } = this.#client.platform;
     const deadlineMs = clock.monotonic() + timeoutMs;
+    // With a backlog, each poll returns without any I/O.
+    if (this.#slice.isOver) await this.#slice.next();
     for (;;) {
       this.#client.checkBootstrap();
-      if (this.#subscription.kind !== 'partitions') await this.#membership?.step();
+      this.#lastPollMs = clock.monotonic();
+      if (this.#subscription.kind !== 'partitions' && this.#membership !== null) await abortable(signal, this.#step(this.#membership));
       if (this.#commits.committer.generation >= 0) this.#lastMember = this.#commits.committer;
+      // `close` commits the positions: they must not move any more.
+      if (this.#closing !== null) return new PolledRecords();
+      signal?.throwIfAborted();
       this.#commits.autoCommitIfDue();
       this.#topics.refreshIfNeeded();
       this.#positions.find();
-      // `close` commits the positions: they must not move any more.
-      if (this.#closing !== null) return new PolledRecords();
       const records = this.#fetcher.collect(maxRecords);
-      onRecords?.(records);
+      if (records.length > 0) onRecords(records);
       this.#fetcher.fetch();
       const leftMs = deadlineMs - clock.monotonic();
       if (records.length > 0 || leftMs <= 0 || this.#isWoken) return records;
-      await this.#changed.wait(Math.min(leftMs, LONGEST_SLEEP_MS));
+      await this.#changed.wait(Math.min(leftMs, LONGEST_SLEEP_MS), signal);
     }
+  }
+
+  /** An aborted poll leaves its step of a rebalance running, and the next poll waits for that. */
+  #step(membership: GroupMembership): Promise<void> {
+    this.#stepping ??= membership.step().finally(() => {
+      this.#stepping = null;
+      this.#handed.dropUnassigned();
+    });
+    return this.#stepping;
+  }
+
+  #newFeed(): RecordFeed {
+    const handed = this.#handed;
+    return {
+      handed,
+      platform: this.#client.platform,
+      begin: (caller) => {
+        this.#ensureFree(caller);
+        this.#readOn();
+        handed.beginLoop();
+      },
+      closing: () => this.#closing,
+      take: () => (handed.hasAhead && !this.#slice.isOver ? handed.next() : undefined),
+      advance: (wantsRecords, signal) => this.#advance(wantsRecords, signal),
+      wake: () => (this.#isPolling ? this.wakeup() : this.#changed.raise()),
+    };
+  }
+
+  /** Polls for no records while some wait: however slowly they are processed, the member commits and takes part in rebalances. */
+  async #advance(wantsRecords: boolean, signal: AbortSignal | undefined): Promise<void> {
+    if (this.#runner !== null) throw new TypeError('for await: this consumer processes records with run; stop it first');
+    const { maxPollRecords: maxRecords, maxPollIntervalMs } = this.#settings;
+    if (wantsRecords && !this.#handed.hasAhead) {
+      await this.#pollOnce({ timeoutMs: LONGEST_SLEEP_MS, maxRecords, signal }, (records) => this.#handed.load(records));
+      return;
+    }
+    const intervalMs = Math.min(LONGEST_SLEEP_MS, maxPollIntervalMs / 4);
+    const dueInMs = (): number => this.#lastPollMs + intervalMs - this.#client.platform.clock.monotonic();
+    await (wantsRecords ? this.#slice.next() : this.#changed.wait(dueInMs()));
+    if (dueInMs() < 1 && this.#closing === null) await this.#pollOnce({ timeoutMs: 0, maxRecords: 0, signal }, () => {});
+  }
+
+  #readOn(): void {
+    const doubt = this.#handed.readOn();
+    if (doubt === undefined || this.#hasWarnedOfDoubt || !this.#settings.enableAutoCommit) return;
+    this.#hasWarnedOfDoubt = true;
+    const advice = 'If the loop failed, call rewind first; if it was done, call commit';
+    this.#client.platform.logger.warn(
+      `${partitionText(doubt)}: a loop ended early at offset ${doubt.offset}. Reading on commits the records that it was given. ${advice}`,
+    );
   }
 
   async #close(timeoutMs: number): Promise<void> {
     this.#changed.raise();
-    const { timers } = this.#client.platform;
-    await new Promise<void>((resolve) => {
-      const timer = timers.schedule(timeoutMs, resolve);
-      void this.#farewell().finally(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    await waitForFarewell(this.#client.platform.timers, this.#farewell(timeoutMs), timeoutMs, this.#hurry.signal);
     this.#membership?.stop();
-    await this.#metrics.finish();
+    if (!this.#hurry.signal.aborted) await this.#metrics.finish();
     this.#client.close();
     this.#metrics.close();
     this.#changed.raise();
   }
 
-  async #farewell(): Promise<void> {
+  async #farewell(timeoutMs: number): Promise<void> {
+    const { clock } = this.#client.platform;
+    const untilMs = clock.monotonic() + Math.min(LOOP_BODY_WAIT_MS, timeoutMs / 2);
+    const isAtWork = (): boolean => this.#handed.isInLoopBody && this.#handed.current !== null;
+    while (isAtWork() && untilMs - clock.monotonic() >= 1) await this.#changed.wait(untilMs - clock.monotonic());
     try {
       await this.#runner?.release();
       if (this.#subscription.kind === 'partitions') await this.#commits.autoCommit();
@@ -528,16 +637,23 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     ]);
   }
 
-  /** The positions after the records returned by `poll`, yielded by the `for await` loop, or processed by `run`. */
+  /** The positions after the records that are known to be processed. */
   #consumed(): OffsetToCommit[] {
-    const ahead = new Map(this.#ahead.map((record) => [partitionKey(record.topic, record.partition), record]));
-    return [...this.#assigned]
-      .filter(([, state]) => state.hasPosition)
-      .map(([key, { topic, partition, position, positionEpoch }]) => {
-        const next = this.#runner?.unprocessed(this.#assigned.get(key)!) ?? ahead.get(key);
+    const unprocessed = this.#handed.unprocessed();
+    return [...this.#assigned.values()]
+      .filter((state) => state.hasPosition)
+      .map((state) => {
+        const { topic, partition, position, positionEpoch } = state;
+        const next = this.#runner?.unprocessed(state) ?? unprocessed.get(state);
         if (next === undefined || next.offset >= position) return { topic, partition, offset: position, leaderEpoch: positionEpoch };
         return { topic, partition, offset: next.offset, leaderEpoch: next.leaderEpoch };
       });
+  }
+
+  /** An application that commits has finished the records of its last poll, and the one in its loop. A listener in `close` cannot know that. */
+  #acceptedOffsets(): OffsetToCommit[] {
+    if (this.#closing === null) this.#handed.accept();
+    return this.#consumed();
   }
 
   /** The topics for the group; null outside of it. */
@@ -546,18 +662,10 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     return this.#closing !== null || kind === 'none' || kind === 'partitions' ? null : subscribedTopics(this.#subscription);
   }
 
-  /** Moves the positions back to the first record that was not yielded. */
-  #putBackAhead(): void {
-    for (const record of this.#ahead.splice(0)) {
-      const state = this.#assigned.get(partitionKey(record.topic, record.partition));
-      if (state !== undefined && state.position > record.offset) state.seek(record.offset, record.leaderEpoch);
-    }
-  }
-
   #onMetadata(): void {
     const { view } = this.#client.metadata;
     if (this.#subscription.kind === 'pattern') {
-      const topics = matchingTopics(this.#subscription.pattern, view.topics.values());
+      const topics = matchingTopics(this.#subscription.pattern, view.topics.values(), this.#settings.excludeInternalTopics);
       const isChanged = topics.join('\n') !== this.#subscription.topics.join('\n');
       this.#subscription = { ...this.#subscription, topics };
       if (isChanged) this.#membership?.onSubscriptionChange('the topics that match have changed');
@@ -584,13 +692,19 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   async #listOffsets<T extends TopicPartition>(
     caller: string,
     partitions: readonly T[],
+    options: SignalOptions | undefined,
     timestampOf: (partition: T) => number,
   ): Promise<OffsetResponse[]> {
     this.#ensureOpen(caller);
     checkPartitions(caller, partitions);
     const questions = partitions.map((each) => ({ topic: each.topic, partition: each.partition, timestamp: timestampOf(each) }));
     const { defaultApiTimeoutMs: timeoutMs, readCommitted } = this.#settings;
-    return listOffsets(this.#client, questions, { timeoutMs, readCommitted });
+    return this.#call(caller, options, (client) => listOffsets(client, questions, { timeoutMs, readCommitted }));
+  }
+
+  #call<T>(caller: string, options: SignalOptions | undefined, work: (client: NetworkClient) => Promise<T>): Promise<T> {
+    const signal = signalOf(caller, options);
+    return abortable(signal, work(this.#client.withSignal(signal)));
   }
 
   #state(partition: TopicPartition, what: string): PartitionState {
@@ -607,7 +721,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** For a seek: drops the polled records of the partition that `for await` or `run` has not reached. */
   #sought(partition: TopicPartition, what: string): PartitionState {
     const state = this.#state(partition, what);
-    this.#ahead = this.#ahead.filter((record) => record.topic !== state.topic || record.partition !== state.partition);
+    this.#handed.forget(state);
     this.#runner?.onSeek(state);
     return state;
   }
@@ -615,6 +729,12 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   #groupId(what: string): string {
     if (this.#settings.groupId === null) throw new TypeError(`${what}: the option groupId is required`);
     return this.#settings.groupId;
+  }
+
+  #ensureFree(what: string): void {
+    this.#ensureOpen(what);
+    if (this.#runner !== null) throw new TypeError(`${what}: this consumer processes records with run; stop it first`);
+    if (this.#handed.isStreaming) throw new TypeError(`${what}: this consumer feeds a stream; stop or destroy that first`);
   }
 
   #ensureOpen(what: string): void {

@@ -9,11 +9,16 @@ export const fetchApi: Api<FetchRequest, FetchResponse> = api(fetchRequest, fetc
 /** Later versions name topics by ID only (KIP-516). */
 export const LAST_VERSION_BY_NAME = 12;
 
-export function fetchRequestOf(session: SessionRequest, settings: ConsumerSettings, maxWaitMs: number): (version: number) => FetchRequest {
+export function fetchRequestOf(
+  session: SessionRequest,
+  settings: ConsumerSettings,
+  maxWaitMs: number,
+  maxBytes: number,
+): (version: number) => FetchRequest {
   const request: FetchRequest = {
     maxWaitMs,
-    minBytes: settings.fetchMinBytes,
-    maxBytes: settings.fetchMaxBytes,
+    minBytes: Math.min(settings.fetchMinBytes, maxBytes),
+    maxBytes,
     isolationLevel: settings.readCommitted ? 1 : 0,
     sessionId: session.sessionId,
     sessionEpoch: session.sessionEpoch,

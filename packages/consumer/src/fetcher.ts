@@ -1,6 +1,6 @@
 /**
  * Fetches in the background. Each broker has at most one request in flight, and it covers only partitions without fetched
- * records: so at most one response per partition waits in memory. `collect` returns the records.
+ * records. `FetchMemory` limits the sum of all responses. `collect` returns the records.
  */
 import {
   partitionKey,
@@ -16,10 +16,12 @@ import type { ChangeSignal } from './change-signal.js';
 import { PolledRecords } from './consumer-record.js';
 import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';
 import { FetchMetrics } from './consumer-metrics.js';
+import { FetchMemory } from './fetch-memory.js';
 import { fetchApi, fetchRequestOf, LAST_VERSION_BY_NAME } from './fetch-request.js';
 import { FetchSession, type FetchTarget } from '@millrace/network-client';
 import { FetchedRecords } from './fetched-records.js';
-import type { PartitionState } from './partition-state.js';
+import type { FetchedResponse, PartitionState } from './partition-state.js';
+import { PositionValidator } from './position-validator.js';
 
 type PartitionResponse = Decoded<FetchResponse>['responses'][number]['partitions'][number];
 
@@ -28,6 +30,7 @@ const CHANNEL = 'fetch';
 const BACKLOG_WAIT_MS = 25;
 
 export class Fetcher {
+  readonly memory: FetchMemory;
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
   readonly #assigned: ReadonlyMap<string, PartitionState>;
@@ -36,7 +39,11 @@ export class Fetcher {
   readonly #sessions = new Map<number, FetchSession>();
   readonly #busy = new Set<number>();
   readonly #metrics: FetchMetrics;
-  #failure: Error | null = null;
+  readonly #validator: PositionValidator;
+  /** When each broker got its last request. If memory is short, the one that has waited longest comes first. */
+  readonly #sentAtMs = new Map<number, number>();
+  /** The failure of a partition is void after a seek, and when the partition is gone. */
+  #failure: { readonly error: Error; readonly state?: PartitionState; readonly position?: number } | null = null;
   #isRefreshing = false;
   /** The partition that `collect` begins with, so that none starves. */
   #turn = 0;
@@ -55,6 +62,14 @@ export class Fetcher {
     this.#assigned = assigned;
     this.#changed = changed;
     this.#metrics = new FetchMetrics(client, metrics, assigned, (state) => this.#lagOf(state));
+    this.memory = new FetchMemory(settings, assigned);
+    this.#validator = new PositionValidator(client, {
+      resetOf: (state) => this.#resetOf(state),
+      fail: (state, detail) => this.#fail(state, ErrorCode.OFFSET_OUT_OF_RANGE, detail),
+      onPartitionError: (state, errorCode) => this.#onPartitionError(state, errorCode),
+      onRequestFailure: (error, states) => this.#onRequestFailure(error, states),
+      onChange: () => changed.raise(),
+    });
   }
 
   /** How many records of a partition the consumer has not returned yet; NaN if that is unknown. */
@@ -67,11 +82,15 @@ export class Fetcher {
   fetch(): void {
     const nowMs = this.#client.platform.clock.monotonic();
     const byNode = new Map<BrokerNode, PartitionState[]>();
+    const unvalidated: PartitionState[] = [];
     let isLeaderUnknown = false;
     for (const state of this.#assigned.values()) {
-      if (!this.#needsRecords(state) || state.fetchingFrom !== null || state.notBeforeMs > nowMs) continue;
+      if (!this.#needsRecords(state) || state.fetchingFrom !== null || state.isValidating || state.notBeforeMs > nowMs) continue;
       const node = this.#nodeToRead(state, nowMs);
-      if (node === undefined) isLeaderUnknown = true;
+      if (node === undefined) {
+        isLeaderUnknown = true;
+        this.#failIfRefused(state);
+      } else if (!this.#validator.isValid(state)) unvalidated.push(state);
       else if (!this.#busy.has(node.nodeId)) {
         const states = byNode.get(node);
         if (states === undefined) byNode.set(node, [state]);
@@ -80,15 +99,25 @@ export class Fetcher {
     }
     if (isLeaderUnknown) this.#refresh();
     this.#metrics.follow();
-    for (const [node, states] of byNode) void this.#fetchFrom(node, states);
+    if (unvalidated.length > 0) this.#validator.validate(unvalidated);
+    if (byNode.size === 0) return;
+    const nodes = [...byNode.keys()].sort((one, other) => (this.#sentAtMs.get(one.nodeId) ?? 0) - (this.#sentAtMs.get(other.nodeId) ?? 0));
+    for (const [index, maxBytes] of this.memory.reserve(nodes.map(({ nodeId }) => nodeId)).entries()) {
+      const node = nodes[index]!;
+      const states = byNode.get(node)!;
+      if (states.length * this.#settings.maxPartitionFetchBytes > maxBytes)
+        states.sort((one, other) => one.fetchedAtMs - other.fetchedAtMs);
+      this.#sentAtMs.set(node.nodeId, nowMs);
+      void this.#fetchFrom(node, states, maxBytes);
+    }
   }
 
   /** Returns up to `maxRecords` fetched records and moves the positions past them. @throws a failure that a retry would not cure */
   collect(maxRecords: number): PolledRecords {
     if (this.#failure !== null) {
-      const failure = this.#failure;
+      const { error, state, position } = this.#failure;
       this.#failure = null;
-      throw failure;
+      if (state === undefined || (this.#isAssigned(state) && state.position === position)) throw error;
     }
     const records = new PolledRecords();
     const states = [...this.#assigned.values()];
@@ -107,9 +136,9 @@ export class Fetcher {
       [...this.#sessions].map(async ([nodeId, session]) => {
         const node = this.#client.metadata.view.brokers.get(nodeId);
         const request = session.closing();
-        if (node === undefined || request === null || this.#busy.has(nodeId) || this.#client.pool.openedConnection(node, CHANNEL) === null)
-          return;
-        const message = fetchRequestOf(request, this.#settings, 0);
+        if (node === undefined || request === null || this.#busy.has(nodeId)) return;
+        if (this.#client.pool.openedConnection(node, CHANNEL)?.throttledMs !== 0) return;
+        const message = fetchRequestOf(request, this.#settings, 0, 0);
         await this.#client.send(node, fetchApi, message, { channel: CHANNEL, timeoutMs }).catch(() => {}); // the broker drops it in time
       }),
     );
@@ -120,15 +149,18 @@ export class Fetcher {
     const { fetched } = state;
     if (fetched === null || state.isPaused || state.isProcessing) return false;
     const before = records.length;
+    state.polledFrom = state.fetchedIn;
     try {
       while (records.length < maxRecords) {
         const taken = fetched.take(maxRecords - records.length);
+        // Markers and aborted records move the position too, so its epoch is that of the last batch of any kind.
+        const hasMoved = fetched.nextOffset !== state.position;
+        if (hasMoved && fetched.leaderEpoch !== state.positionEpoch) state.enterEpoch(fetched.leaderEpoch, state.position);
         state.position = fetched.nextOffset;
         if (taken === undefined) {
           state.fetched = null;
           return false;
         }
-        state.positionEpoch = taken.leaderEpoch;
         records.add(taken);
       }
       return true;
@@ -141,7 +173,7 @@ export class Fetcher {
       );
       state.fetched = null;
       if (records.length === 0) throw failure;
-      this.#failure = failure;
+      this.#failure = { error: failure, state, position: state.position };
       return false;
     } finally {
       if (records.length > before) this.#metrics.consumed(state, records.length - before);
@@ -170,7 +202,7 @@ export class Fetcher {
     return view.leader(state.topic, state.partition);
   }
 
-  async #fetchFrom(node: BrokerNode, states: PartitionState[]): Promise<void> {
+  async #fetchFrom(node: BrokerNode, states: PartitionState[], maxBytes: number): Promise<void> {
     const session = this.#session(node.nodeId);
     this.#busy.add(node.nodeId);
     for (const state of states) state.fetchingFrom = node;
@@ -184,7 +216,7 @@ export class Fetcher {
       const request = session.request(fetches);
       const hasIds = !topicNames.has(ZERO_TOPIC_ID);
       const timeoutMs = this.#client.settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs;
-      const response = await connection.send(fetchApi, fetchRequestOf(request, this.#settings, this.#maxWaitMs()), {
+      const response = await connection.send(fetchApi, fetchRequestOf(request, this.#settings, this.#maxWaitMs(), maxBytes), {
         timeoutMs,
         ...(hasIds ? {} : { maxVersion: LAST_VERSION_BY_NAME }),
       });
@@ -195,6 +227,7 @@ export class Fetcher {
       this.#onRequestFailure(error as Error, states);
     } finally {
       this.#busy.delete(node.nodeId);
+      this.memory.release(node.nodeId);
       for (const state of states) state.fetchingFrom = null;
       this.#changed.raise();
     }
@@ -220,6 +253,7 @@ export class Fetcher {
     const nowMs = this.#client.platform.clock.monotonic();
     for (const state of states) {
       if (!this.#needsRecords(state) || !this.#isAssigned(state) || this.#nodeToRead(state, nowMs)?.nodeId !== nodeId) continue;
+      if (!this.#validator.isValid(state)) continue;
       fetches.set(state.key, {
         topic: state.topic,
         topicId: this.#topicId(state.topic),
@@ -238,9 +272,12 @@ export class Fetcher {
     fetches: ReadonlyMap<string, FetchTarget>,
     topicNames: ReadonlyMap<string, string>,
   ): void {
+    const memory: FetchedResponse = { bytes: 0 };
+    const nowMs = this.#client.platform.clock.monotonic();
     for (const topic of response.responses) {
       const name = topic.topic === '' ? topicNames.get(topic.topicId) : topic.topic;
       for (const partition of topic.partitions) {
+        memory.bytes += partition.records?.length ?? 0;
         if (name === undefined) continue;
         const key = partitionKey(name, partition.partitionIndex);
         const state = this.#assigned.get(key);
@@ -250,22 +287,32 @@ export class Fetcher {
           const { leaderId, leaderEpoch } = partition.currentLeader;
           this.#client.metadata.learnLeader(state.topic, state.partition, leaderId, leaderEpoch, response.nodeEndpoints);
         }
-        if (partition.errorCode === ErrorCode.NONE) this.#keep(state, partition, node);
-        else this.#onPartitionError(state, partition.errorCode);
+        if (partition.errorCode !== ErrorCode.NONE) this.#onPartitionError(state, partition.errorCode);
+        else if (this.#keep(state, partition, node, fetches.get(key)!)) {
+          state.fetchedIn = memory;
+          state.fetchedAtMs = nowMs;
+        }
       }
     }
   }
 
-  #keep(state: PartitionState, response: PartitionResponse, node: BrokerNode): void {
+  /** Returns true if the response has records. */
+  #keep(state: PartitionState, response: PartitionResponse, node: BrokerNode, target: FetchTarget): boolean {
     const { preferredReadReplica: nodeId } = response;
-    if (nodeId >= 0 && nodeId !== node.nodeId) return this.#readFrom(state, nodeId);
+    if (nodeId >= 0 && nodeId !== node.nodeId) {
+      this.#readFrom(state, nodeId);
+      return false;
+    }
+    state.topicId = target.topicId;
+    state.validatedEpoch = target.leaderEpoch;
     state.highWatermark = response.highWatermark;
     state.lastStableOffset = response.lastStableOffset;
     state.logStartOffset = response.logStartOffset;
-    if (response.records === null || response.records.length === 0) return;
+    if (response.records === null || response.records.length === 0) return false;
     this.#metrics.fetched(state, response.records.length);
     const aborted = this.#settings.readCommitted ? (response.abortedTransactions ?? []) : null;
     state.fetched = new FetchedRecords(state.topic, state.partition, response.records, state.position, this.#settings.checkCrcs, aborted);
+    return true;
   }
 
   /** The leader sent no records but named a replica in this consumer's rack. Ask the leader again after `metadataMaxAgeMs`. */
@@ -287,10 +334,9 @@ export class Fetcher {
       case ErrorCode.OFFSET_OUT_OF_RANGE:
         // A follower may lag behind the leader. Only the leader knows whether the offset exists.
         if (wasReplica) return;
-        if (this.#retryTopics.has(state.topic)) this.#reset(state, 'earliest');
-        else if (this.#settings.autoOffsetReset === 'none')
+        if (this.#resetOf(state) === 'none')
           this.#fail(state, errorCode, `offset ${state.position} is out of range and autoOffsetReset is 'none'`);
-        else this.#reset(state, this.#settings.autoOffsetReset);
+        else this.#reset(state, this.#resetOf(state));
         return;
       case ErrorCode.NOT_LEADER_OR_FOLLOWER:
       case ErrorCode.REPLICA_NOT_AVAILABLE:
@@ -310,6 +356,17 @@ export class Fetcher {
     }
   }
 
+  #resetOf({ topic }: PartitionState): AutoOffsetReset {
+    return this.#retryTopics.has(topic) ? 'earliest' : this.#settings.autoOffsetReset;
+  }
+
+  /** Such a topic never gets a leader, and would look like one without records. */
+  #failIfRefused(state: PartitionState): void {
+    const errorCode = this.#client.metadata.view.topics.get(state.topic)?.errorCode;
+    if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED || errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION)
+      this.#fail(state, errorCode, errorMessage(errorCode));
+  }
+
   /** Warns, because records were deleted before they were read, or the position is wrong. */
   #reset(state: PartitionState, to: AutoOffsetReset): void {
     const where = typeof to === 'object' ? `the records of the last ${to.byDurationMs} ms` : `the ${to} offset`;
@@ -319,7 +376,8 @@ export class Fetcher {
 
   #fail(state: PartitionState, errorCode: number, detail: string): void {
     this.#delay(state);
-    this.#failure ??= new KafkaError(errorCode, `Fetch of ${state.topic}-${state.partition}: ${detail}`);
+    const error = new KafkaError(errorCode, `Fetch of ${state.topic}-${state.partition}: ${detail}`);
+    this.#failure ??= { error, state, position: state.position };
   }
 
   #onSessionOver(errorCode: number, states: PartitionState[]): void {
@@ -335,7 +393,9 @@ export class Fetcher {
     }
     if (this.#client.isClosed) return;
     this.#client.platform.logger.debug('a fetch failed', { error: failure.message });
-    if (failure instanceof KafkaError && !failure.retriable) this.#failure ??= failure;
+    // A leader that the metadata no longer lists is replaced soon.
+    if (failure instanceof KafkaError && !failure.retriable && failure.code !== ErrorCode.BROKER_NOT_AVAILABLE)
+      this.#failure ??= { error: failure };
     this.#refresh();
   }
 
@@ -351,7 +411,11 @@ export class Fetcher {
     const { metadata, platform, settings } = this.#client;
     metadata
       .refresh()
-      .catch((error: Error) => platform.logger.debug('metadata could not be refreshed', { error: error.message }))
+      .catch((error: Error) => {
+        platform.logger.debug('metadata could not be refreshed', { error: error.message });
+        // A consumer with chosen partitions and positions sends no other request that would show a wrong password.
+        if (error instanceof KafkaError && !error.retriable) this.#failure ??= { error };
+      })
       .finally(() => {
         platform.timers.schedule(
           settings.retryBackoffMs,

@@ -27,4 +27,5 @@ export type { DeadLetterOptions, DeadLetterRecord, RecordOrigin, RetryTopic } fr
 export { runOptionTable, type BatchProcessing, type MessageProcessing, type RunOptions } from './run/run-options.js';
 export type { TopicPattern } from './subscription.js';
 export type { ClientOptions, CommittedOffset, OffsetResponse, OffsetToCommit, TopicPartition } from '@millrace/network-client';
+export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export { ErrorCode, KafkaError, NetworkError, type ClientEvent, type ClientEvents, type ClientLogger } from '@millrace/network-client';

@@ -3,6 +3,14 @@ import { partitionKey, type BrokerNode } from '@millrace/network-client';
 import type { AutoOffsetReset } from './consumer-options.js';
 import type { FetchedRecords } from './fetched-records.js';
 
+/** The records of a response stay in memory together, as long as one of them is needed. */
+export interface FetchedResponse {
+  bytes: number;
+}
+
+/** The number of leader epochs whose first offsets a partition remembers. */
+const MAX_EPOCH_STARTS = 16;
+
 export class PartitionState {
   readonly topic: string;
   readonly partition: number;
@@ -14,6 +22,13 @@ export class PartitionState {
   positionEpoch = -1;
   /** A leader of an earlier epoch may not have the records before a committed offset (KIP-320). -1 once the metadata name a later one. */
   minLeaderEpoch = -1;
+  /** The epoch of the last leader that is known to have the records before the position; -1 if there is none. */
+  validatedEpoch = -1;
+  isValidating = false;
+  /** Where this consumer met each of its recent leader epochs. */
+  epochStarts: { readonly epoch: number; readonly offset: number }[] = [];
+  /** The ID of the topic that the position belongs to; null before the first response. */
+  topicId: string | null = null;
   isPaused = false;
   /** Records of this partition are being processed by `run`: `poll` returns no others until that has ended. */
   isProcessing = false;
@@ -26,6 +41,11 @@ export class PartitionState {
   /** The replica that the leader named for this consumer's rack (KIP-392); null: fetch from the leader. */
   readReplica: { readonly nodeId: number; readonly untilMs: number } | null = null;
   fetched: FetchedRecords | null = null;
+  /** The response that `fetched` came in, and that of the last polled records. */
+  fetchedIn: FetchedResponse | null = null;
+  polledFrom: FetchedResponse | null = null;
+  /** When records came last. A response can be too small for all partitions, so those that have waited longest come first. */
+  fetchedAtMs = 0;
   highWatermark = -1;
   lastStableOffset = -1;
   logStartOffset = -1;
@@ -43,10 +63,20 @@ export class PartitionState {
   /** Moves the position and drops the records fetched for the old one. */
   seek(offset: number, leaderEpoch: number = -1): void {
     this.position = offset;
-    this.positionEpoch = leaderEpoch;
+    this.epochStarts = leaderEpoch < 0 ? [] : this.epochStarts.filter((start) => start.offset < offset);
+    this.enterEpoch(leaderEpoch, offset);
+    if (leaderEpoch < 0) this.topicId = null;
+    this.validatedEpoch = -1;
     this.minLeaderEpoch = -1;
     this.reset = null;
     this.fetched = null;
+  }
+
+  /** The records from this offset on have this leader epoch. */
+  enterEpoch(epoch: number, offset: number): void {
+    this.positionEpoch = epoch;
+    if (epoch < 0 || this.epochStarts.at(-1)?.epoch === epoch) return;
+    if (this.epochStarts.push({ epoch, offset }) > MAX_EPOCH_STARTS) this.epochStarts.shift();
   }
 
   /** Begins at an offset that the group committed, perhaps under a leader that the metadata do not name yet. */
@@ -57,9 +87,7 @@ export class PartitionState {
 
   /** Forgets the position: it is looked up again by `reset`. */
   resetTo(reset: AutoOffsetReset): void {
-    this.position = -1;
-    this.positionEpoch = -1;
+    this.seek(-1);
     this.reset = reset;
-    this.fetched = null;
   }
 }

@@ -3,7 +3,7 @@ import { isRegExp, valueText } from '@millrace/network-client';
 
 export interface TopicPattern {
   /**
-   * Must match the whole topic name. The consumer looks for the topics of a RegExp itself, and leaves out internal ones. A string has the
+   * Must match the whole topic name. The consumer looks for the topics of a RegExp itself, by default without internal ones. A string has the
    * syntax of RE2: the coordinator looks for the topics, which requires `groupProtocol: 'consumer'`.
    */
   readonly pattern: RegExp | string;
@@ -17,10 +17,14 @@ export type Subscription =
   | { readonly kind: 'partitions' };
 
 /** The topics whose whole name matches the pattern. */
-export function matchingTopics(pattern: RegExp, topics: Iterable<{ readonly name: string; readonly isInternal: boolean }>): string[] {
+export function matchingTopics(
+  pattern: RegExp,
+  topics: Iterable<{ readonly name: string; readonly isInternal: boolean }>,
+  excludesInternal: boolean = true,
+): string[] {
   const whole = new RegExp(`^(?:${pattern.source})$`, pattern.flags.replace(/[gy]/g, ''));
   return [...topics]
-    .filter((topic) => !topic.isInternal && whole.test(topic.name))
+    .filter((topic) => !(topic.isInternal && excludesInternal) && whole.test(topic.name))
     .map((topic) => topic.name)
     .toSorted();
 }

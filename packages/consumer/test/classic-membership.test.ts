@@ -195,7 +195,7 @@ test.each(['unsubscribe', 'close'] as const)(
       world.beforeJoinResponse = () => world.wait(20_000);
       world.isRebalancing = true;
       await world.wait(100);
-      for (let given = 0; given < 30;) given += (await consumer.poll({ maxRecords: 10 })).count;
+      for (let given = 0; given < 30;) given += [...(await consumer.poll({ maxRecords: 10 }))].length;
       const position = await consumer.position({ topic: 't', partition: 0 });
       expect(world.commits.at(-1)?.offset ?? 0).toBeLessThan(position);
       await consumer[how]();

@@ -202,7 +202,7 @@ test('consumedOffsets are the positions after the polled records, and rewind ret
   expect(() => automatic.consumedOffsets()).toThrow('set enableAutoCommit: false');
 });
 
-test('close inside a for await loop commits only the yielded records', async () => {
+test('close inside a for await loop commits only the records that the loop has finished', async () => {
   const world = new GroupWorld(7, 1);
   const consumer = world.consumer();
   consumer.subscribe('t');
@@ -213,7 +213,7 @@ test('close inside a for await loop commits only the yielded records', async () 
       break;
     }
   });
-  expect(world.commits.at(-1)?.offset).toBe(5);
+  expect(world.commits.at(-1)?.offset).toBe(4);
 });
 
 test('finds the positions of other partitions if one lookup fails', async () => {

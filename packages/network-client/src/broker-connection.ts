@@ -28,6 +28,8 @@ export interface ConnectionSettings {
   /** How to log in. Undefined or null: the broker must allow anonymous clients. */
   sasl?: SaslOptions | null;
   traffic?: Traffic;
+  /** Closes the connection after this long without a request. Undefined or -1: never. */
+  connectionsMaxIdleMs?: number;
 }
 
 export interface SendOptions {
@@ -56,7 +58,7 @@ interface Call {
   readonly version: number;
   readonly message: unknown;
   readonly startedMs: number;
-  readonly deadlineMs: number;
+  deadlineMs: number;
   readonly memory: SendOptions['memory'];
   correlationId: number;
   readonly resolve: (response: unknown) => void;
@@ -81,6 +83,13 @@ export class BrokerConnection {
   #timerDueMs = 0;
   #closed: Error | null = null;
   #isServed = false;
+  /** The broker reads nothing from this connection until then (KIP-219). */
+  #throttledUntilMs = 0;
+  /** Runs until then. */
+  #throttle: Timer | null = null;
+  #lastUsedMs: number;
+  #idleTimer: Timer | null = null;
+  #wasIdle = false;
   /** What waits for the end of a login; null if there is none. */
   #held: (() => void)[] | null = null;
   #renewal: { readonly dueMs: number; readonly start: () => void } | null = null;
@@ -97,6 +106,9 @@ export class BrokerConnection {
       (frame, borrowed) => this.#receive(frame, borrowed),
       (size) => this.#inFlight[0]?.memory?.(size) ?? new Uint8Array(size),
     );
+    this.#lastUsedMs = settings.platform.clock.monotonic();
+    const { connectionsMaxIdleMs: maxIdleMs = -1 } = settings;
+    if (maxIdleMs > 0) this.#idleTimer = settings.platform.timers.schedule(maxIdleMs, () => this.#closeIfIdle(), { keepAlive: false });
     socket.start({
       onBytes: (view) => this.#onBytes(view),
       nextMemory: () => this.#frames.unfilled,
@@ -112,6 +124,16 @@ export class BrokerConnection {
   /** Whether the broker has responded to more than ApiVersions, which needs no login. */
   get isServed(): boolean {
     return this.#isServed;
+  }
+
+  /** Whether the connection was closed because nobody used it. */
+  get wasIdle(): boolean {
+    return this.#wasIdle;
+  }
+
+  /** How long requests are still held back because of a quota; 0 if they are not. */
+  get throttledMs(): number {
+    return this.#throttle === null ? 0 : Math.max(1, this.#throttledUntilMs - this.#settings.platform.clock.monotonic());
   }
 
   /** Requests that were sent and have no response yet. */
@@ -159,7 +181,7 @@ export class BrokerConnection {
         version,
         message,
         startedMs,
-        deadlineMs: startedMs + (options.timeoutMs ?? this.#settings.requestTimeoutMs),
+        deadlineMs: startedMs + this.throttledMs + (options.timeoutMs ?? this.#settings.requestTimeoutMs),
         memory: options.memory,
         correlationId: -1,
         resolve: resolve as (response: unknown) => void,
@@ -186,6 +208,7 @@ export class BrokerConnection {
     const version = this.supported.pick(api as Api<unknown, unknown>, this.where, options.maxVersion);
     const frame = requestFrame(api.request, versioned(message, version), version, this.#nextCorrelationId(), this.#settings.clientId);
     const hasRoom = this.#socket.writeAll(frame);
+    this.#lastUsedMs = this.#settings.platform.clock.monotonic();
     this.#traffic?.sent(sizeOf(frame));
     return hasRoom ? Promise.resolve() : new Promise((resolve) => this.#onDrain.push(resolve));
   }
@@ -255,7 +278,7 @@ export class BrokerConnection {
 
   #mayWrite(): boolean {
     this.renewIfDue();
-    return this.#held === null && this.#inFlight.length < this.#settings.maxInFlightRequests;
+    return this.#held === null && this.#throttle === null && this.#inFlight.length < this.#settings.maxInFlightRequests;
   }
 
   #nextCorrelationId(): number {
@@ -326,10 +349,36 @@ export class BrokerConnection {
     }
     if (error !== null) return call.reject(error);
     const { throttleTimeMs = 0 } = response as { throttleTimeMs?: number };
-    this.#traffic?.responded(api.name, platform.clock.monotonic() - startedMs, throttleTimeMs);
+    this.#lastUsedMs = platform.clock.monotonic();
+    this.#traffic?.responded(api.name, this.#lastUsedMs - startedMs, throttleTimeMs);
+    if (throttleTimeMs > 0) this.#holdBack(this.#lastUsedMs, throttleTimeMs);
     if (throttleTimeMs > 0 && events?.isObserved('throttle') === true)
       events.emit('throttle', { broker: this.where, api: api.name, throttleTimeMs });
     call.resolve(response);
+  }
+
+  /** A request that is sent meanwhile would time out, be sent again, and be written twice. The wait does not count against any request. */
+  #holdBack(nowMs: number, throttleTimeMs: number): void {
+    const addedMs = nowMs + throttleTimeMs - Math.max(nowMs, this.#throttledUntilMs);
+    if (addedMs <= 0 || this.#closed !== null) return;
+    this.#throttledUntilMs = nowMs + throttleTimeMs;
+    for (const call of [...this.#inFlight, ...this.#waiting]) call.deadlineMs += addedMs;
+    const resume = (): void => {
+      this.#throttle = null;
+      this.#writeWaiting();
+    };
+    this.#throttle?.cancel();
+    this.#throttle = this.#settings.platform.timers.schedule(throttleTimeMs, resume, { keepAlive: false });
+  }
+
+  /** A load balancer forgets an idle connection without a word, and the next request would wait for its whole time-out. */
+  #closeIfIdle(): void {
+    const { connectionsMaxIdleMs: maxIdleMs = -1, platform } = this.#settings;
+    const isBusy = this.#inFlight.length + this.#waiting.length + this.#onDrain.length > 0 || this.#held !== null;
+    const leftMs = isBusy ? maxIdleMs : Math.max(this.#lastUsedMs, this.#throttledUntilMs) + maxIdleMs - platform.clock.monotonic();
+    this.#wasIdle = leftMs < 1;
+    if (this.#wasIdle) this.close(new NetworkError('ECONNRESET', `the connection was idle for ${maxIdleMs} ms (connectionsMaxIdleMs)`));
+    else this.#idleTimer = platform.timers.schedule(leftMs, () => this.#closeIfIdle(), { keepAlive: false });
   }
 
   /** Keeps one timer, due at the earliest deadline. A response does not move it: `#checkDeadlines` sets the next one. */
@@ -363,7 +412,7 @@ export class BrokerConnection {
     if (this.#closed !== null) return;
     this.#closed = error;
     this.#traffic?.closed();
-    this.#timer?.cancel();
+    for (const timer of [this.#timer, this.#throttle, this.#idleTimer]) timer?.cancel();
     for (const call of [...this.#inFlight.splice(0), ...this.#waiting.splice(0)]) this.#settle(call, 0, this.#failure(call, error));
     this.#drain();
     for (const run of this.#onClose.splice(0)) run(error);

@@ -32,6 +32,10 @@ export interface ClientOptions {
   requestTimeoutMs?: number;
   /** How long opening a connection may take. Default 10000. */
   connectTimeoutMs?: number;
+  /** `connectTimeoutMs` doubles after each attempt that timed out, up to this. Default: it stays the same. */
+  connectTimeoutMaxMs?: number;
+  /** Closes a connection after this long without a request. -1: never. Default 540000. */
+  connectionsMaxIdleMs?: number;
   /** Without any connection since the first attempt for this long, calls fail instead of trying again. Default 0: no limit. */
   bootstrapTimeoutMs?: number;
   /** The wait before a request is sent again; it doubles up to `retryBackoffMaxMs`. Default 100. */
@@ -72,6 +76,8 @@ export interface ClientSettings {
   sasl: SaslOptions | null;
   requestTimeoutMs: number;
   connectTimeoutMs: number;
+  connectTimeoutMaxMs?: number;
+  connectionsMaxIdleMs?: number;
   bootstrapTimeoutMs: number;
   retryBackoffMs: number;
   retryBackoffMaxMs: number;
@@ -120,6 +126,18 @@ export const clientOptionTable: OptionTable<ClientOptions> = {
     min: 1,
     kafka: 'socket.connection.setup.timeout.ms',
     about: 'How long opening a connection may take.',
+  },
+  connectTimeoutMaxMs: {
+    type: 'number',
+    min: 1,
+    kafka: 'socket.connection.setup.timeout.max.ms',
+    about: '`connectTimeoutMs` doubles after each attempt that timed out, up to this. Default: it stays the same.',
+  },
+  connectionsMaxIdleMs: {
+    type: 'number',
+    default: 540_000,
+    min: -1,
+    about: 'Closes a connection after this long without a request; -1 never. Set it below the idle limit of a load balancer.',
   },
   bootstrapTimeoutMs: {
     type: 'number',
@@ -182,14 +200,22 @@ export function clientSettings(options: ClientOptions & ControllerOptions, defau
   if (typeof clientId !== 'string') throw new TypeError(`clientId=${String(clientId)}: expected a string`);
   const number = (name: keyof ClientOptions): number => numberOption(clientOptionTable, options, name);
   const bootstrapTimeoutMs = number('bootstrapTimeoutMs');
+  // An address that never responds must not hold the client for longer than the whole bootstrap may take.
+  const inBootstrap = (timeoutMs: number): number => Math.min(timeoutMs, bootstrapTimeoutMs === 0 ? Infinity : bootstrapTimeoutMs);
+  const connectTimeoutMs = number('connectTimeoutMs');
+  if (options.connectionsMaxIdleMs === 0)
+    throw new RangeError('connectionsMaxIdleMs=0: expected at least 1, or -1 to keep idle connections');
   return {
     usesControllers: bootstrapControllers !== undefined,
     bootstrap: servers === undefined ? [GATEWAY_BOOTSTRAP] : parseBootstrapServers(servers),
     clientId,
     sasl: loginOf(options),
     requestTimeoutMs: number('requestTimeoutMs'),
-    // An address that never responds must not hold the client for longer than the whole bootstrap may take.
-    connectTimeoutMs: Math.min(number('connectTimeoutMs'), bootstrapTimeoutMs === 0 ? Infinity : bootstrapTimeoutMs),
+    connectTimeoutMs: inBootstrap(connectTimeoutMs),
+    ...(options.connectTimeoutMaxMs !== undefined && {
+      connectTimeoutMaxMs: inBootstrap(Math.max(connectTimeoutMs, number('connectTimeoutMaxMs'))),
+    }),
+    connectionsMaxIdleMs: number('connectionsMaxIdleMs'),
     bootstrapTimeoutMs,
     retryBackoffMs: number('retryBackoffMs'),
     retryBackoffMaxMs: number('retryBackoffMaxMs'),

@@ -198,7 +198,8 @@ export class ClusterMetadata {
     const known = [...this.#view.brokers.values()];
     const bootstrap = this.#settings.bootstrap.map((address, index) => ({ ...address, nodeId: -1 - index, rack: null }));
     const all = [...this.#fromRandom(known), ...this.#fromRandom(bootstrap)];
-    return all.toSorted((one, other) => this.#pool.failures(one) - this.#pool.failures(other));
+    const throttledMs = (node: BrokerNode): number => this.#pool.openedConnection(node)?.throttledMs ?? 0;
+    return all.toSorted((one, other) => this.#pool.failures(one) - this.#pool.failures(other) || throttledMs(one) - throttledMs(other));
   }
 
   #fromRandom(nodes: readonly BrokerNode[]): BrokerNode[] {

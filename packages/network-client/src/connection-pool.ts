@@ -54,6 +54,10 @@ export class ConnectionPool {
     this.#backoff = new Backoff(settings.platform.random, settings.reconnectBackoffMs, settings.reconnectBackoffMaxMs);
   }
 
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
   /** The open connection, or one being opened; waits out the backoff first. @throws NetworkError, KafkaError. */
   async connection(node: BrokerNode, channel: string = ''): Promise<BrokerConnection> {
     if (this.#closed) throw new NetworkError('ECONNABORTED', `connecting to ${addressText(node)}: this client is closed`);
@@ -119,9 +123,9 @@ export class ConnectionPool {
       if (isFirst) this.onReady?.(connection.supported);
       connection.onClose((error) => {
         entry.connection = null;
-        this.#delayNext(entry);
+        if (!connection.wasIdle) this.#delayNext(entry);
         this.#onDisconnected(connection.where, error);
-        this.#warnOfMissingLogin(entry, connection, error);
+        if (!connection.wasIdle) this.#warnOfMissingLogin(entry, connection, error);
       });
       return connection;
     } catch (error) {

@@ -1,3 +1,6 @@
 /** What only the packages of Millrace use. It can change with every release. */
 export { ownOptions } from './client-options.js';
 export { checkSharedOptions, optionNames } from './shared-options.js';
+export { checkHealth } from './health.js';
+export { abortable, checkSignal, onAbort, signalOf } from './signals.js';
+export { TimeSlice } from './time-slice.js';

@@ -29,22 +29,34 @@ export class NetworkClient {
   readonly events: EventEmitter;
   readonly traffic: Traffic;
   readonly #backoff: Backoff;
-  #closed = false;
+  readonly #signal: AbortSignal | undefined;
 
-  /** A client with events of its own passes an emitter that knows their names. */
-  constructor(settings: ClientSettings, maxInFlightRequests: number = 5, events?: EventEmitter) {
+  /** A client with events of its own passes an emitter that knows their names. `view` is for `withSignal`. */
+  constructor(
+    settings: ClientSettings,
+    maxInFlightRequests: number = 5,
+    events?: EventEmitter,
+    view?: { readonly of: NetworkClient; readonly signal: AbortSignal },
+  ) {
+    this.#signal = view?.signal;
     this.settings = settings;
     this.platform = settings.platform;
     this.events = events ?? new EventEmitter(settings.clientId, settings.platform.logger, clientEventNames);
-    this.traffic = new Traffic(settings.platform.clock);
-    this.pool = new ConnectionPool({ ...settings, maxInFlightRequests, events: this.events, trafficOf: () => this.traffic });
-    this.metadata = new ClusterMetadata(settings, this.pool);
-    this.coordinators = new Coordinators((api, message) => this.sendToAny(api, message));
+    this.traffic = view?.of.traffic ?? new Traffic(settings.platform.clock);
+    this.pool =
+      view?.of.pool ?? new ConnectionPool({ ...settings, maxInFlightRequests, events: this.events, trafficOf: () => this.traffic });
+    this.metadata = view?.of.metadata ?? new ClusterMetadata(settings, this.pool);
+    this.coordinators = view?.of.coordinators ?? new Coordinators((api, message) => this.sendToAny(api, message));
     this.#backoff = new Backoff(this.platform.random, settings.retryBackoffMs, settings.retryBackoffMaxMs);
   }
 
   get isClosed(): boolean {
-    return this.#closed;
+    return this.pool.isClosed;
+  }
+
+  /** This client for one call. It shares connections and metadata, and neither sends nor retries after the signal is aborted. */
+  withSignal(signal: AbortSignal | undefined): NetworkClient {
+    return signal === undefined ? this : new NetworkClient(this.settings, undefined, this.events, { of: this, signal });
   }
 
   /**
@@ -81,9 +93,10 @@ export class NetworkClient {
   ): Promise<Decoded<Response>> {
     try {
       const connection = await this.connection(node, options.channel);
+      this.#signal?.throwIfAborted();
       return await connection.send(api, message, options);
     } catch (error) {
-      if (error instanceof NetworkError && !this.#closed) this.metadata.refresh().catch(() => {}); // the next attempt reports it
+      if (error instanceof NetworkError && !this.isClosed) this.metadata.refresh().catch(() => {}); // the next attempt reports it
       throw error;
     }
   }
@@ -99,7 +112,7 @@ export class NetworkClient {
     // All brokers are fenced, for example while the controller restarts. A retry finds them again.
     if (brokers.length === 0) throw new NetworkError('EHOSTUNREACH', `${api.name}: the metadata lists no broker`);
     const active = this.settings.usesControllers ? view.brokers.get(view.controllerId) : undefined;
-    const connected = active ?? brokers.find((node) => this.pool.openedConnection(node, options.channel) !== null);
+    const connected = active ?? brokers.find((node) => this.pool.openedConnection(node, options.channel)?.throttledMs === 0);
     if (connected !== undefined) return this.send(connected, api, message, options);
     // Without a controller, brokers that died stay in the metadata.
     const failures = brokers.map((node) => this.pool.failures(node));
@@ -154,10 +167,12 @@ export class NetworkClient {
     let unknownSinceMs: number | null = null;
     for (let failures = 1; ; failures++) {
       try {
+        this.#signal?.throwIfAborted();
         return await attempt(deadlineMs - clock.monotonic());
       } catch (error) {
+        this.#signal?.throwIfAborted();
         const waitMs = this.#backoff.afterFailures(failures);
-        if (this.#closed || !isRetriableFailure(error)) throw error;
+        if (this.isClosed || !isRetriableFailure(error)) throw error;
         this.checkBootstrap();
         const nextMs = clock.monotonic() + waitMs;
         if (nextMs >= deadlineMs) throw timedOut(what, timeoutMs, error as Error);
@@ -170,8 +185,11 @@ export class NetworkClient {
   }
 
   close(): void {
-    this.#closed = true;
     this.pool.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 }
 

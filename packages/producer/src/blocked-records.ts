@@ -3,6 +3,7 @@
  * They wait in queues, so that records of a partition keep their order.
  */
 import { partitionKey, partitionText, type NetworkClient } from '@millrace/network-client';
+import { onAbort, TimeSlice } from '@millrace/network-client/internal';
 import { ErrorCode, errorMessage, isRetriable, KafkaError } from '@millrace/protocol';
 import type { ProducerMetrics } from './producer-metrics.js';
 import type { ProducerRecord } from './producer-record.js';
@@ -43,6 +44,8 @@ export interface RecordSink {
   isKnown(topic: string, partition: number | undefined): boolean;
   /** Null while memory is short. */
   append(record: ProducerRecord): PendingRecord | null;
+  /** `append` runs code of the application. */
+  readonly hasPartitioner: boolean;
   readonly metrics: Pick<ProducerMetrics, 'waitedForMemory' | 'waitedForMetadata'>;
 }
 
@@ -52,12 +55,14 @@ export class BlockedRecords {
   readonly #sink: RecordSink;
   /** One queue per topic, and one for each partition that a record names and the topic does not have yet. */
   readonly #queues = new Map<string, BlockedRecord[]>();
+  readonly #slice: TimeSlice;
   #roomWaiters: (() => void)[] = [];
 
   constructor(client: NetworkClient, maxBlockMs: number, sink: RecordSink) {
     this.#client = client;
     this.#maxBlockMs = maxBlockMs;
     this.#sink = sink;
+    this.#slice = new TimeSlice(client.platform);
   }
 
   /** Whether records wait that this one must not overtake. */
@@ -82,6 +87,7 @@ export class BlockedRecords {
     { topic, partition }: Pick<ProducerRecord, 'topic' | 'partition'>,
     record: ProducerRecord | Promise<ProducerRecord>,
     ready: Promise<void>,
+    signal?: AbortSignal,
   ): Promise<Appended> {
     if (record instanceof Promise) record.catch(() => {}); // `#append` awaits it later
     return new Promise<Appended>((resolve, reject) => {
@@ -90,7 +96,9 @@ export class BlockedRecords {
         onServed = run;
       });
       const deadlineMs = this.#client.platform.clock.monotonic() + this.#maxBlockMs;
-      this.#enqueue(topic, { topic, partition, record, deadlineMs, resolve, reject, served, onServed, dropped: null }, ready);
+      const blocked = { topic, partition, record, deadlineMs, resolve, reject, served, onServed, dropped: null };
+      if (signal !== undefined) void served.then(onAbort(signal, () => this.#drop(blocked, signal.reason as Error)));
+      this.#enqueue(topic, blocked, ready);
     });
   }
 
@@ -109,11 +117,13 @@ export class BlockedRecords {
 
   /** Fails every record that waits. */
   drop(failure: Error): void {
-    for (const blocked of [...this.#queues.values()].flat()) {
-      blocked.dropped ??= failure;
-      blocked.reject(failure);
-      blocked.onServed();
-    }
+    for (const blocked of [...this.#queues.values()].flat()) this.#drop(blocked, failure);
+  }
+
+  #drop(blocked: BlockedRecord, failure: Error): void {
+    blocked.dropped ??= failure ?? new Error('the record was aborted');
+    blocked.reject(failure);
+    blocked.onServed();
     this.onRoom();
   }
 
@@ -135,6 +145,7 @@ export class BlockedRecords {
       const { topic, partition } = blocked;
       try {
         await ready;
+        while (this.#sink.hasPartitioner && this.#slice.isOver) await this.#slice.next();
         if (blocked.dropped !== null) throw blocked.dropped;
         if (!this.#sink.isKnown(topic, undefined)) {
           failedWait = await this.#waitForMetadata(blocked, undefined, failedWait);

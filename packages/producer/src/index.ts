@@ -8,5 +8,6 @@ export type { ConsumerGroupMetadata } from './transaction-requests.js';
 export type { FailedRecords, OnError } from './unawaited-failures.js';
 export type { Partitioner } from './partitioner.js';
 export { ErrorCode, KafkaError, NetworkError } from '@millrace/network-client';
+export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export type { ClientEvent, ClientEvents, ClientLogger, ClientOptions, LogLevel, OffsetToCommit } from '@millrace/network-client';
 export { bytes, json, SerdeError, text, type Serde, type Serializer } from '@millrace/serialization';

@@ -22,18 +22,28 @@ export class StickyPartition {
     this.#switchBytes = Math.max(1, switchBytes);
   }
 
-  /** Returns the partition for a record. `available` lists the partitions that have a leader; if none has one, all are used. */
-  next(recordBytes: number, partitionCount: number, available: () => readonly number[]): number {
-    if (this.#partition < 0 || this.#partition >= partitionCount || this.#bytes >= this.#switchBytes) {
-      this.#switch(partitionCount, available());
-    }
+  mustSwitch(partitionCount: number): boolean {
+    return this.#partition < 0 || this.#partition >= partitionCount || this.#bytes >= this.#switchBytes;
+  }
+
+  /** `available` lists the partitions that have a leader; if none has one, all are used. `queues` has the batches that wait, by partition. */
+  switch(partitionCount: number, available: readonly number[], queues: readonly { readonly waiting: readonly unknown[] }[]): void {
+    this.#bytes = 0;
+    const others = available.length > 1 ? available.filter((partition) => partition !== this.#partition) : available;
+    const backlogs = others.map((partition) => queues[partition]?.waiting.length ?? 0);
+    this.#partition = others.length === 0 ? this.#random.below(partitionCount) : others[this.#pick(backlogs)]!;
+  }
+
+  /** Counts a record, and returns its partition. */
+  add(recordBytes: number): number {
     this.#bytes += recordBytes;
     return this.#partition;
   }
 
-  #switch(partitionCount: number, available: readonly number[]): void {
-    this.#bytes = 0;
-    const others = available.length > 1 ? available.filter((partition) => partition !== this.#partition) : available;
-    this.#partition = others.length === 0 ? this.#random.below(partitionCount) : others[this.#random.below(others.length)]!;
+  /** The longer a queue, the less likely its partition: a slow broker gets fewer records. */
+  #pick(backlogs: readonly number[]): number {
+    const ceiling = backlogs.reduce((most, backlog) => Math.max(most, backlog), 0) + 1;
+    let left = this.#random.below(backlogs.reduce((sum, backlog) => sum + ceiling - backlog, 0));
+    return backlogs.findIndex((backlog) => (left -= ceiling - backlog) < 0);
   }
 }

@@ -42,6 +42,8 @@ export class ProducerBatch {
   /** Why the last attempt failed. */
   lastFailure: Error | null = null;
   baseSequence = -1;
+  /** Its records have failed after `deliveryTimeoutMs`, while the response is still awaited. */
+  isExpired = false;
   /** Bytes of the largest record, before compression. */
   largestRecordBytes = 0;
   readonly #builder: RecordBatchBuilder;

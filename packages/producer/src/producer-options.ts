@@ -1,5 +1,13 @@
 /** The options of a producer. Names and defaults are Kafka's, in camelCase. */
-import { checkedNumber, clientOptionTable, numberOption, valueText, type ClientOptions, type OptionTable } from '@millrace/network-client';
+import {
+  booleanOption,
+  checkedNumber,
+  clientOptionTable,
+  numberOption,
+  valueText,
+  type ClientOptions,
+  type OptionTable,
+} from '@millrace/network-client';
 import { checkSharedOptions } from '@millrace/network-client/internal';
 import type { CodecName } from '@millrace/protocol';
 import type { Serde, Serializer } from '@millrace/serialization';
@@ -38,6 +46,10 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   metadataMaxIdleMs?: number;
   /** Chooses the partition of records that do not name one. Default: murmur2 of the key, as the Java client does; without a key, batches rotate. */
   partitioner?: Partitioner;
+  /** Spreads records with keys like those without. Default false. */
+  partitionerIgnoreKeys?: boolean;
+  /** Fewer records without a key go to partitions whose batches pile up. Default true. */
+  partitionerAdaptivePartitioningEnable?: boolean;
   /** Turns keys into bytes. Default: strings become UTF-8, bytes and null stay. */
   keySerializer?: Serializer<K> | Serde<K>;
   /** Turns values into bytes. Default: strings become UTF-8, bytes and null stay. */
@@ -117,6 +129,16 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     about:
       'Chooses the partition of records that do not name one. Default: by murmur2 of the key, as the Java client does; without a key, batches rotate.',
   },
+  partitionerIgnoreKeys: {
+    type: 'boolean',
+    default: false,
+    about: 'Spreads records with keys like those without. Not with `partitioner`.',
+  },
+  partitionerAdaptivePartitioningEnable: {
+    type: 'boolean',
+    default: true,
+    about: 'Fewer records without a key go to partitions whose batches pile up (KIP-794).',
+  },
   keySerializer: {
     type: 'Serializer<K>',
     kafka: 'key.serializer',
@@ -160,6 +182,8 @@ export interface ProducerSettings {
   bufferMemory: number;
   maxBlockMs: number;
   metadataMaxIdleMs: number;
+  ignoresKeys: boolean;
+  isAdaptive: boolean;
   requestTimeoutMs: number;
   /** Null without transactions. */
   transactionalId: string | null;
@@ -172,10 +196,13 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
   // The table does not depend on the types of keys and values.
   const options = given as ProducerOptions;
   const number = (name: keyof ProducerOptions): number => numberOption(producerOptionTable, options, name);
+  const boolean = (name: keyof ProducerOptions): boolean => booleanOption(producerOptionTable, options, name);
+  if (boolean('partitionerIgnoreKeys') && options.partitioner !== undefined)
+    throw new TypeError('partitionerIgnoreKeys: it has no effect together with partitioner');
   const acks = options.acks === undefined || options.acks === 'all' ? -1 : options.acks;
   if (acks !== -1 && acks !== 0 && acks !== 1) throw new RangeError(`acks=${String(acks)}: expected 'all', -1, 0 or 1`);
   // As in Kafka, other acks switch idempotence off unless it was asked for.
-  const isIdempotent = options.enableIdempotence ?? acks === -1;
+  const isIdempotent = (options.enableIdempotence ?? null) === null ? acks === -1 : boolean('enableIdempotence');
   if (isIdempotent && acks !== -1) throw new RangeError(`acks=${acks}: expected 'all', because enableIdempotence is true`);
   const { transactionalId = null } = options;
   if (transactionalId !== null) {
@@ -214,6 +241,8 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
     bufferMemory: number('bufferMemory'),
     maxBlockMs: number('maxBlockMs'),
     metadataMaxIdleMs: number('metadataMaxIdleMs'),
+    ignoresKeys: boolean('partitionerIgnoreKeys'),
+    isAdaptive: boolean('partitionerAdaptivePartitioningEnable'),
     transactionalId,
     transactionTimeoutMs: number('transactionTimeoutMs'),
   };

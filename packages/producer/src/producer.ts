@@ -9,8 +9,12 @@ import {
   type ClientEvent,
   type ClientEvents,
   type ClusterView,
+  type Health,
+  type HealthOptions,
+  type SignalOptions,
   type TracedRecord,
 } from '@millrace/network-client';
+import { abortable, checkHealth, checkSignal, onAbort, signalOf } from '@millrace/network-client/internal';
 import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ensureCodec, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol';
 import { BlockedRecords } from './blocked-records.js';
 import { OpenTransaction } from './open-transaction.js';
@@ -37,7 +41,7 @@ import { RecordSerializer } from './record-serializer.js';
 import { Sender } from './sender.js';
 import { coordinatorFailure } from './transaction-error.js';
 import { TransactionRequests } from './transaction-requests.js';
-import { Transaction } from './transaction.js';
+import { Transaction, withSignal } from './transaction.js';
 import { UnawaitedFailures } from './unawaited-failures.js';
 
 /** An upper limit for the bytes that a batch with one record takes besides the record's key and value. */
@@ -60,6 +64,10 @@ export class Producer<K = Data, V = Data> {
   /** The open transaction, or the one that ended this producer. */
   #transaction: OpenTransaction | null = null;
   #isBeginning = false;
+  /** What a call has left running after its signal: the next transaction waits for it. */
+  #leftOver: Promise<unknown> = Promise.resolve();
+  /** Aborted when `close` must stop waiting. */
+  readonly #hurry = new AbortController();
   #hasWarnedOfValue = false;
   #flushes = 0;
   #lastFlush: Promise<void> | null = null;
@@ -95,6 +103,7 @@ export class Producer<K = Data, V = Data> {
     });
     this.#blocked = new BlockedRecords(this.#client, maxBlockMs, {
       metrics: this.#metrics,
+      hasPartitioner: options.partitioner !== undefined,
       isKnown: (topic, partition) => (this.#topicQueues(topic)?.partitionCount ?? 0) > (partition ?? 0),
       append: (record) => this.#append(record),
     });
@@ -124,40 +133,45 @@ export class Producer<K = Data, V = Data> {
    * Records of a partition are written in the order of the calls. Awaiting each record is slow; instead keep the promises, or call `flush`
    * at the end. The failure of a record that nobody awaits goes to `onError`.
    *
+   * A signal ends the wait. A record that still waits for metadata or memory is then never sent; one that is in a batch may be written.
+   *
    * @throws (as a rejection) TypeError or RangeError for a wrong record, before anything is sent; KafkaError with the broker's reason, or
    * REQUEST_TIMED_OUT after `deliveryTimeoutMs`
    */
-  send(record: ProducerRecord<K, V>): Promise<RecordMetadata> {
-    return this.#transactions === null ? this.#send(record, null) : this.#refuse(record, this.#needsTransaction('send'), null);
+  send(record: ProducerRecord<K, V>, options?: SignalOptions): Promise<RecordMetadata> {
+    return this.#transactions === null ? this.#send(record, null, options) : this.#refuse(record, this.#needsTransaction('send'), null);
   }
 
   /**
    * Sends several records of one topic. Resolves with their metadata, in the same order, when all are acknowledged, and rejects with the
    * first failure. If an argument is wrong, none of the records is sent.
    */
-  sendBatch(topic: string, records: readonly TopicRecord<K, V>[]): Promise<RecordMetadata[]> {
+  sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]> {
     return this.#transactions === null
-      ? this.#sendBatch(topic, records, null)
+      ? this.#sendBatch(topic, records, null, options)
       : this.#refuseBatch(topic, this.#needsTransaction('sendBatch'), null);
   }
 
   /**
    * Runs `work` in a transaction, and commits when it returns. If it throws or the commit fails, the transaction is aborted and the error
-   * goes on to the caller. Requires the option `transactionalId`.
+   * goes on to the caller. Requires the option `transactionalId`. A signal aborts the transaction, unless its commit has begun.
    * @throws what `work` throws; TransactionError, after which this producer can only be closed if `isFatal` is true
    */
-  async transaction<Result>(work: (transaction: Transaction<K, V>) => Promise<Result> | Result): Promise<Result> {
+  async transaction<Result>(work: (transaction: Transaction<K, V>) => Promise<Result> | Result, options?: SignalOptions): Promise<Result> {
     if (typeof work !== 'function')
       throw new TypeError(
         `transaction: expected a function such as async (txn) => { await txn.send(record); }, but got ${valueText(work)}; beginTransaction returns a transaction`,
       );
-    const transaction = await this.beginTransaction();
+    const signal = signalOf('transaction', options);
+    const transaction = await this.beginTransaction({ signal });
     try {
-      const result = await work(transaction);
-      if (transaction.isOpen) await transaction.commit();
+      const result = await abortable(signal, Promise.resolve(work(transaction)));
+      if (transaction.isOpen) await transaction.commit({ signal });
       return result;
     } finally {
-      await transaction[Symbol.asyncDispose]();
+      this.#leftOver = transaction[Symbol.asyncDispose]();
+      // The outcome is decided: a signal must not turn a commit into a rejection.
+      await abortable(signal, this.#leftOver).catch(() => {});
     }
   }
 
@@ -166,18 +180,19 @@ export class Producer<K = Data, V = Data> {
    * The first one fences earlier producers with the same `transactionalId`.
    * @throws TransactionError if this producer can only be closed; KafkaError or NetworkError if the coordinator does not respond
    */
-  async beginTransaction(): Promise<Transaction<K, V>> {
+  async beginTransaction(options?: SignalOptions): Promise<Transaction<K, V>> {
+    const signal = signalOf('beginTransaction', options);
     const requests = this.#transactions;
     if (requests === null) throw new TypeError('beginTransaction: the option transactionalId is required');
     if (this.#isBeginning) throw new TypeError('beginTransaction: another call is beginning a transaction; await it first');
     this.#isBeginning = true;
     try {
-      // An earlier abort may have got no response.
-      if (this.#transaction?.isAborting === true) await this.#transaction.abort();
-      if (this.#transaction !== null) throw this.#transaction.obstacle;
-      if (this.#closing === null) await requests.prepare();
+      const prepared = this.#prepareTransaction(requests, this.#leftOver);
+      this.#leftOver = prepared.catch(() => {});
+      await abortable(signal, prepared);
       if (this.#closing !== null) throw new KafkaError(ErrorCode.INVALID_REQUEST, 'beginTransaction: the producer is closed');
     } catch (error) {
+      signal?.throwIfAborted();
       const failure = coordinatorFailure(error as Error, requests.settings.transactionalId);
       throw failure.isFatal ? failure : error;
     } finally {
@@ -201,8 +216,8 @@ export class Producer<K = Data, V = Data> {
     });
     this.#transaction = open;
     return new Transaction<K, V>(open, {
-      send: (record) => this.#send(record, open),
-      sendBatch: (topic, records) => this.#sendBatch(topic, records, open),
+      send: (record, given) => this.#send(record, open, given),
+      sendBatch: (topic, records, given) => this.#sendBatch(topic, records, open, given),
     });
   }
 
@@ -219,8 +234,9 @@ export class Producer<K = Data, V = Data> {
     return this.#client.events.on(name, listener);
   }
 
-  /** Sends waiting records without regard to `lingerMs`. Resolves when all records sent before it are written or have failed; it never rejects. */
-  flush(): Promise<void> {
+  /** Sends waiting records without regard to `lingerMs`. Resolves when all records sent before it are written or have failed; only a signal makes it reject. */
+  flush(options?: SignalOptions): Promise<void> {
+    if (options !== undefined) return withSignal('flush', options, () => this.flush());
     const flush = this.#metrics
       .flushing(() => this.#flush())
       .finally(() => {
@@ -231,18 +247,33 @@ export class Producer<K = Data, V = Data> {
   }
 
   /**
-   * Flushes, then closes the connections. Records without an outcome after `timeoutMs` fail. Default: they have until their
-   * `deliveryTimeoutMs`. An open transaction is aborted.
+   * Flushes, then closes the connections. Records without an outcome after `timeoutMs` or the signal fail. Default: they have until
+   * their `deliveryTimeoutMs`. An open transaction is aborted.
    */
-  close(options: { timeoutMs?: number } = {}): Promise<void> {
-    checkOptionNames<typeof options>('close', options, { timeoutMs: {} }, '{ timeoutMs: 5000 }');
+  close(options: { timeoutMs?: number; signal?: AbortSignal | undefined } = {}): Promise<void> {
+    checkOptionNames<typeof options>('close', options, { timeoutMs: {}, signal: {} }, '{ timeoutMs: 5000 }');
     if (options.timeoutMs !== undefined) checkedNumber('close: timeoutMs', options.timeoutMs, 0);
+    const signal = checkSignal('close', options.signal);
     this.#closing ??= this.#close(options.timeoutMs);
+    void this.#closing.finally(onAbort(signal, () => this.#hurry.abort()));
     return this.#closing;
+  }
+
+  /** Whether a broker responds, and no fatal error of a transaction has ended this producer. Resolves also if not. */
+  health(options: HealthOptions = {}): Promise<Health> {
+    return checkHealth(this.#client, options, () => (this.#transaction?.isFatal === true ? [this.#transaction.obstacle.message] : []));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  async #prepareTransaction(requests: TransactionRequests, leftOver: Promise<unknown>): Promise<void> {
+    await leftOver;
+    // An earlier abort may have got no response.
+    if (this.#transaction?.isAborting === true) await this.#transaction.abort();
+    if (this.#transaction !== null) throw this.#transaction.obstacle;
+    if (this.#closing === null) await requests.prepare();
   }
 
   async #flush(): Promise<void> {
@@ -261,20 +292,13 @@ export class Producer<K = Data, V = Data> {
   async #close(timeoutMs: number | undefined): Promise<void> {
     const { timers } = this.#client.platform;
     const flushed = this.#transaction === null ? this.flush() : this.#transaction.abandon();
-    if (timeoutMs === undefined) await flushed;
-    else {
-      await new Promise<void>((resolve) => {
-        const timer = timers.schedule(timeoutMs, resolve);
-        void flushed.finally(() => {
-          timer.cancel();
-          resolve();
-        });
-      });
-    }
+    const timer = timeoutMs === undefined ? null : timers.schedule(timeoutMs, () => this.#hurry.abort());
+    await abortable(this.#hurry.signal, flushed).catch(() => {}); // only the end of the wait rejects
+    timer?.cancel();
     const failure = new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'the producer was closed before the record was acknowledged');
     this.#blocked.drop(failure);
     this.#sender.stop(failure);
-    await this.#metrics.finish();
+    if (!this.#hurry.signal.aborted) await this.#metrics.finish();
     this.#client.close();
     this.#metrics.close();
   }
@@ -284,27 +308,37 @@ export class Producer<K = Data, V = Data> {
     return new TypeError(`${caller}: this producer has a transactionalId, so records need a transaction: ${example}`);
   }
 
-  #send(record: ProducerRecord<K, V>, transaction: OpenTransaction | null): Promise<RecordMetadata> {
+  #send(record: ProducerRecord<K, V>, transaction: OpenTransaction | null, options: SignalOptions | undefined): Promise<RecordMetadata> {
+    let signal: AbortSignal | undefined;
     try {
       ensureRecord(record);
+      signal = signalOf('send', options);
     } catch (error) {
       return this.#refuse(record, error, transaction);
     }
-    return this.#take(record, transaction);
+    const pending = this.#take(record, transaction, signal);
+    return signal === undefined ? pending : new PromiseOnDemand(() => abortable(signal, pending));
   }
 
-  #sendBatch(topic: string, records: readonly TopicRecord<K, V>[], transaction: OpenTransaction | null): Promise<RecordMetadata[]> {
+  #sendBatch(
+    topic: string,
+    records: readonly TopicRecord<K, V>[],
+    transaction: OpenTransaction | null,
+    options: SignalOptions | undefined,
+  ): Promise<RecordMetadata[]> {
+    let signal: AbortSignal | undefined;
     try {
       ensureBatch(topic, records);
+      signal = signalOf('sendBatch', options);
     } catch (error) {
       return this.#refuseBatch(topic, error, transaction);
     }
     const now = this.#client.platform.clock.now();
     const pending = records.map(({ partition, key, value, headers, timestamp = now }) =>
-      this.#take({ topic, partition, key, value, headers, timestamp }, transaction),
+      this.#take({ topic, partition, key, value, headers, timestamp }, transaction, signal),
     );
     // If nobody awaits the result, nobody awaits the records either, and each failure is reported.
-    return new PromiseOnDemand(() => PendingRecord.all(pending));
+    return new PromiseOnDemand(() => abortable(signal, PendingRecord.all(pending)));
   }
 
   #refuse(record: ProducerRecord<unknown, unknown>, error: unknown, transaction: OpenTransaction | null): Promise<RecordMetadata> {
@@ -330,13 +364,17 @@ export class Producer<K = Data, V = Data> {
   }
 
   /** Adds a record to its batch, or to those that must wait. */
-  #take(record: ProducerRecord<unknown, unknown>, transaction: OpenTransaction | null): Promise<RecordMetadata> {
-    if (record.value === undefined) return this.#take(this.#tombstone(record), transaction);
+  #take(
+    record: ProducerRecord<unknown, unknown>,
+    transaction: OpenTransaction | null,
+    signal: AbortSignal | undefined,
+  ): Promise<RecordMetadata> {
+    if (record.value === undefined) return this.#take(this.#tombstone(record), transaction, signal);
     const { settings } = this.#client;
     const traced = settings.instrumentation?.send(record as ProducerRecord & { value: Data }, settings) ?? null;
-    if (traced === null) return this.#takeTraced(record, transaction, null);
+    if (traced === null) return this.#takeTraced(record, transaction, null, signal);
     const headers = [...headerEntries((record.headers ?? []) as RecordHeaders), ...traced.headers];
-    return this.#takeTraced({ ...record, headers }, transaction, traced);
+    return this.#takeTraced({ ...record, headers }, transaction, traced, signal);
   }
 
   #tombstone({ topic, partition, key, headers, timestamp }: ProducerRecord<unknown, unknown>): ProducerRecord<unknown, unknown> {
@@ -352,6 +390,7 @@ export class Producer<K = Data, V = Data> {
     record: ProducerRecord<unknown, unknown>,
     transaction: OpenTransaction | null,
     traced: TracedRecord | null,
+    signal: AbortSignal | undefined,
   ): Promise<RecordMetadata> {
     const refusal =
       this.#closing === null ? (transaction?.refusal ?? null) : new KafkaError(ErrorCode.INVALID_REQUEST, 'send: the producer is closed');
@@ -368,7 +407,7 @@ export class Producer<K = Data, V = Data> {
           return pending;
         }
       }
-      const appended = this.#blocked.add(record, written, this.#codecReady);
+      const appended = this.#blocked.add(record, written, this.#codecReady, signal);
       if (traced !== null) {
         appended.then(
           ([pending]) => pending.observe((metadata, failure) => traced.end(metadata, failure)),
@@ -453,8 +492,10 @@ export class Producer<K = Data, V = Data> {
   #partitionOf(topic: TopicQueues, key: Uint8Array | null, value: Uint8Array | null, size: number): number {
     const count = topic.partitionCount;
     if (this.#partitioner !== undefined) return this.#partitioner(topic.name, key, value, count);
-    if (key !== null) return partitionForKey(key, count);
-    return topic.sticky.next(size, count, () => this.#partitionsWithLeader(topic.name));
+    if (key !== null && !this.#settings.ignoresKeys) return partitionForKey(key, count);
+    if (topic.sticky.mustSwitch(count))
+      topic.sticky.switch(count, this.#partitionsWithLeader(topic.name), this.#settings.isAdaptive ? topic.queues : []);
+    return topic.sticky.add(size);
   }
 
   #partitionsWithLeader(topic: string): number[] {

@@ -147,6 +147,7 @@ export class Sender {
     const byLeader = new Map<number, PartitionQueue[]>();
     for (const queue of this.#accumulator.active) {
       this.#expire(queue, nowMs);
+      this.#expireInFlight(queue, nowMs);
       if (queue.isIdle) this.#accumulator.active.delete(queue);
       else this.#addToLeader(queue, nowMs, byLeader);
     }
@@ -189,6 +190,8 @@ export class Sender {
     if (node === undefined) return;
     const connection = this.#client.pool.openedConnection(node, CHANNEL);
     if (connection === null) return void this.#connect(node, queues);
+    // Meanwhile the batches fill up, and can still expire or go to another leader.
+    if (connection.throttledMs > 0) return this.wakeIn(connection.throttledMs);
     while ((this.#requestsInFlight.get(nodeId) ?? 0) < this.#settings.maxInFlightRequests) {
       const batches = this.#takeBatches(queues, nowMs);
       if (batches.length === 0) return;
@@ -297,7 +300,8 @@ export class Sender {
     const outcome = batchOutcome(errorCode, this.#identity, queue.isFirst(batch), batch.recordCount);
     if (outcome === 'acknowledged')
       return this.#succeed(queue, batch, errorCode === ErrorCode.NONE ? response.baseOffset : -1, response.logAppendTimeMs);
-    if (outcome === 'split') return this.#split(queue, batch);
+    if (outcome === 'split')
+      return batch.isExpired ? this.#fail(queue, batch, this.#timeoutFailure(queue, null)) : this.#split(queue, batch);
     const failure = produceFailure(queue, errorCode, response.errorMessage);
     queue.seeksLeader = mayHaveMoved(errorCode);
     if (queue.seeksLeader) this.#refreshMetadata();
@@ -337,7 +341,7 @@ export class Sender {
     queue.notBeforeMs = 0;
     if (this.#listener.transaction()?.isAborting === true) batch.fail(abortedRecord());
     else batch.succeed(baseOffset, logAppendTimeMs);
-    this.#free(queue, batch, batch.attempts === 1 && this.#settings.acks !== 0);
+    this.#free(queue, batch, batch.attempts === 1 && !batch.isExpired && this.#settings.acks !== 0);
   }
 
   /** @param delayMs null waits longer after each failure */
@@ -361,10 +365,14 @@ export class Sender {
 
   #fail(queue: PartitionQueue, batch: ProducerBatch, failure: Error, records: ReadonlyMap<number, Error> | null = null): void {
     queue.abandon(batch);
+    if (!batch.isExpired) this.#report(queue, batch, failure, records);
+    this.#free(queue, batch, false);
+  }
+
+  #report(queue: PartitionQueue, batch: ProducerBatch, failure: Error, records: ReadonlyMap<number, Error> | null): void {
     this.#metrics.failed(queue.topic, batch.recordCount);
     batch.fail(failure, records);
     this.#listener.onBatchFailed(batch, failure);
-    this.#free(queue, batch, false);
   }
 
   #free(queue: PartitionQueue, batch: ProducerBatch, isBufferFree: boolean): void {
@@ -377,6 +385,17 @@ export class Sender {
     for (let head = queue.waiting[0]; head !== undefined && nowMs >= this.#deadlineMs(head); head = queue.waiting[0]) {
       queue.waiting.shift();
       this.#fail(queue, head, this.#timeoutFailure(queue, head.lastFailure));
+    }
+  }
+
+  /** The batch keeps its place and its sequence until the response. A transaction must await all responses before its end anyway. */
+  #expireInFlight(queue: PartitionQueue, nowMs: number): void {
+    if (this.#identity?.isTransactional === true) return;
+    for (const batch of queue.inFlight) {
+      if (batch.isExpired) continue;
+      if (nowMs < this.#deadlineMs(batch)) return this.wakeIn(this.#deadlineMs(batch) - nowMs);
+      batch.isExpired = true;
+      this.#report(queue, batch, this.#timeoutFailure(queue, batch.lastFailure ?? new Error('no response yet')), null);
     }
   }
 

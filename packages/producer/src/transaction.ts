@@ -1,5 +1,6 @@
 /** A transaction as the application sees it: records and consumer offsets that become visible together, or not at all. */
-import { checkedNumber, checkOffsets, partitionKey, valueText, type OffsetToCommit } from '@millrace/network-client';
+import { checkedNumber, checkOffsets, partitionKey, valueText, type OffsetToCommit, type SignalOptions } from '@millrace/network-client';
+import { abortable, signalOf } from '@millrace/network-client/internal';
 import type { OpenTransaction } from './open-transaction.js';
 import type { Data, ProducerRecord, RecordMetadata, TopicRecord } from './producer-record.js';
 import type { ConsumerGroupMetadata } from './transaction-requests.js';
@@ -13,8 +14,8 @@ export interface OffsetSource {
 
 /** How the transaction hands records to its producer. */
 export interface RecordPort<K, V> {
-  send(record: ProducerRecord<K, V>): Promise<RecordMetadata>;
-  sendBatch(topic: string, records: readonly TopicRecord<K, V>[]): Promise<RecordMetadata[]>;
+  send(record: ProducerRecord<K, V>, options?: SignalOptions): Promise<RecordMetadata>;
+  sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]>;
 }
 
 export class Transaction<K = Data, V = Data> {
@@ -36,13 +37,13 @@ export class Transaction<K = Data, V = Data> {
    * Sends a record, as `producer.send` does. Resolves when the record is written; consumers with `read_committed` see it after `commit`.
    * There is no need to await it: `commit` rejects if a record failed.
    */
-  send(record: ProducerRecord<K, V>): Promise<RecordMetadata> {
-    return this.#records.send(record);
+  send(record: ProducerRecord<K, V>, options?: SignalOptions): Promise<RecordMetadata> {
+    return this.#records.send(record, options);
   }
 
   /** Sends several records of one topic, as `producer.sendBatch` does. */
-  sendBatch(topic: string, records: readonly TopicRecord<K, V>[]): Promise<RecordMetadata[]> {
-    return this.#records.sendBatch(topic, records);
+  sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]> {
+    return this.#records.sendBatch(topic, records, options);
   }
 
   /**
@@ -50,21 +51,24 @@ export class Transaction<K = Data, V = Data> {
    * if only some of them are processed. For another client, pass its group with member ID and generation.
    * @throws TransactionError, such as ILLEGAL_GENERATION after the consumer has lost its partitions
    */
-  sendOffsets(consumer: OffsetSource | ConsumerGroupMetadata, offsets?: readonly OffsetToCommit[]): Promise<void> {
-    const sent = this.#sendOffsets(consumer, offsets);
+  sendOffsets(consumer: OffsetSource | ConsumerGroupMetadata, offsets?: readonly OffsetToCommit[], options?: SignalOptions): Promise<void> {
+    const sent = withSignal('sendOffsets', options, () => this.#sendOffsets(consumer, offsets));
     // Offsets that are missing must prevent the commit, also if nobody awaits them.
     sent.catch((error: Error) => this.#open.fail(error));
     return sent;
   }
 
-  /** Makes all records and offsets visible. @throws TransactionError: abort the transaction, unless the error is fatal */
-  commit(): Promise<void> {
-    return this.#open.commit();
+  /**
+   * Makes all records and offsets visible. A signal ends only the wait: call `commit` again for the outcome.
+   * @throws TransactionError: abort the transaction, unless the error is fatal
+   */
+  commit(options?: SignalOptions): Promise<void> {
+    return withSignal('commit', options, () => this.#open.commit());
   }
 
   /** Discards all records and offsets. Records without an outcome reject. @throws TransactionError */
-  abort(): Promise<void> {
-    return this.#open.abort();
+  abort(options?: SignalOptions): Promise<void> {
+    return withSignal('abort', options, () => this.#open.abort());
   }
 
   /** Aborts the transaction if it is neither committed nor aborted. */
@@ -95,4 +99,9 @@ export class Transaction<K = Data, V = Data> {
     }
     if (offsets.length > 0) await this.#open.sendOffsets({ groupId, ...member }, offsets as readonly OffsetToCommit[]);
   }
+}
+
+/** Starts `work` unless the signal is aborted, and waits for it until then. */
+export async function withSignal<T>(caller: string, options: SignalOptions | undefined, work: () => Promise<T>): Promise<T> {
+  return abortable(signalOf(caller, options), work());
 }

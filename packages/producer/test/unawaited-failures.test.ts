@@ -30,7 +30,7 @@ test('calls onError with the records that nobody awaits, wherever they failed', 
     void producer.send({ topic: 't', key: 'k', value: 'refused', headers: { h: 'x' }, timestamp: 5 });
     void producer.send({ topic: 'nope', value: 'no such topic' });
     await producer.flush();
-    void producer.send({ topic: 't' } as { topic: string; value: string });
+    void producer.send({ topic: 't', value: undefined as never });
     void producer.sendBatch('t', [{ value: 'batch 1' }, { value: 'batch 2' }]);
     await producer.close();
     void producer.send({ topic: 't', value: 'late' });

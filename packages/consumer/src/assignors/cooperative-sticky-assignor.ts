@@ -7,6 +7,11 @@ import type { Assignor, GroupMember } from './assignor.js';
 import { stickyShares } from './sticky-shares.js';
 
 function assign(members: readonly GroupMember[], partitionCounts: ReadonlyMap<string, number>): Map<string, TopicPartition[]> {
+  return withoutMoves(members, stickyShares(members, partitionCounts));
+}
+
+/** Leaves out the partitions that another member still owns. Both would read them. */
+export function withoutMoves(members: readonly GroupMember[], shares: Map<string, TopicPartition[]>): Map<string, TopicPartition[]> {
   const owners = new Map<string, GroupMember>();
   for (const member of members) {
     for (const { topic, partition } of member.ownedPartitions) {
@@ -14,7 +19,6 @@ function assign(members: readonly GroupMember[], partitionCounts: ReadonlyMap<st
       if (member.generation >= (owners.get(key)?.generation ?? -Infinity)) owners.set(key, member);
     }
   }
-  const shares = stickyShares(members, partitionCounts);
   for (const [memberId, partitions] of shares) {
     shares.set(
       memberId,

@@ -14,6 +14,7 @@ import {
 } from '@millrace/network-client';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
+import { withoutMoves } from '../assignors/cooperative-sticky-assignor.js';
 import type { ChangeSignal } from '../change-signal.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import { AssignedPartitions } from './assigned-partitions.js';
@@ -143,7 +144,7 @@ export class ClassicMembership implements GroupMembership {
     this.#isReleasing = true;
     try {
       await this.#owner.beforeRevoke(states);
-      await this.#partitions.revoke(states);
+      await (this.#member.takeLost() ? this.#partitions.lose() : this.#partitions.revoke(states));
     } finally {
       this.#isReleasing = false;
     }
@@ -221,7 +222,8 @@ export class ClassicMembership implements GroupMembership {
     this.#assignedCounts = counts;
     // KIP-814: a static leader that returns keeps the assignment as it is, but still watches the topics.
     if (joined.skipAssignment) return [];
-    const assignment = assignor.assign(members, counts);
+    const wanted = assignor.assign(members, counts);
+    const assignment = this.#isCooperative ? withoutMoves(members, new Map(wanted)) : wanted;
     const data = assignor.assignmentData?.(members, assignment, counts);
     return [...assignment].map(([memberId, partitions]) => ({
       memberId,

@@ -87,8 +87,10 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
     return this.generation > generation;
   }
 
-  release(): Promise<void> {
-    return this.revoke(this.partitions.states());
+  async release(): Promise<void> {
+    const states = this.partitions.states();
+    await this.owner.beforeRevoke(states);
+    await (this.member.takeLost() ? this.partitions.lose() : this.partitions.revoke(states));
   }
 
   leave(): Promise<void> {

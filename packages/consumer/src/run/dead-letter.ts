@@ -1,6 +1,7 @@
 /** Records that could not be processed, as they are written to a retry topic or a dead-letter topic. */
 import type { RecordHeader } from '@millrace/protocol';
 import type { ConsumerRecord } from '../consumer-record.js';
+import { textOf, type Letter } from '../send-what-fits.js';
 
 /** A record for `producer.send`: key, value and headers of the original, followed by headers that say what happened. */
 export interface DeadLetterRecord {
@@ -43,42 +44,39 @@ export interface RecordHistory {
 }
 
 /** The names follow those of Kafka Connect (`__connect.errors.topic`) and Kafka Streams. */
-const PREFIX = '__consumer.errors.';
-/** An error can quote the whole record. If the dead letter were too large for the producer, the record would end every run. */
-const MAX_TEXT_LENGTH = 4096;
-const encoder = new TextEncoder();
+export const HEADER_PREFIX = '__consumer.errors.';
 const decoder = new TextDecoder();
 
 /** The history of a record in a retry topic. A record that another program wrote there, without the headers, is its own origin. */
 export function historyOf(record: ConsumerRecord): RecordHistory {
   const { headers } = record;
-  const text = (name: string): string => decoder.decode(headers.findLast(({ key }) => key === PREFIX + name)?.value ?? undefined);
+  const text = (name: string): string => decoder.decode(headers.findLast(({ key }) => key === HEADER_PREFIX + name)?.value ?? undefined);
   const number = (name: string): number => (/^-?\d{1,15}$/.test(text(name)) ? Number(text(name)) : Number.NaN);
   const origin = { topic: text('topic'), partition: number('partition'), offset: number('offset'), timestamp: number('timestamp') };
   const attempts = number('attempts');
-  const own = headers.filter(({ key }) => !key.startsWith(PREFIX));
+  const own = headers.filter(({ key }) => !key.startsWith(HEADER_PREFIX));
   const isComplete = origin.topic !== '' && !Number.isNaN(origin.partition + origin.offset + origin.timestamp + attempts);
   return isComplete ? { origin, attempts, headers: own } : { origin: record, attempts: 0, headers: own };
 }
 
-/** The original headers, followed by those that say what happened. */
-export function failureHeaders({ origin, attempts, headers }: RecordHistory, groupId: string | null, error: unknown): RecordHeader[] {
-  const context = {
-    topic: origin.topic,
-    partition: String(origin.partition),
-    offset: String(origin.offset),
-    timestamp: String(origin.timestamp),
-    attempts: String(attempts),
-    ...(groupId === null ? {} : { group: groupId }),
-    exception: error instanceof Error ? error.name : typeof error,
-    message: error instanceof Error ? error.message : String(error),
-    ...(error instanceof Error && error.stack !== undefined ? { stacktrace: error.stack } : {}),
+/** The texts of the headers that say what happened. */
+export function failureContext(
+  { origin, attempts }: RecordHistory,
+  groupId: string | null,
+  error: unknown,
+): Pick<Letter, 'origin' | 'reason'> {
+  const { topic, partition, offset, timestamp } = origin;
+  return {
+    origin: { topic, partition, offset, timestamp, attempts },
+    reason: {
+      ...(groupId === null ? {} : { group: groupId }),
+      exception: error instanceof Error ? error.name : typeof error,
+      message: errorText(error),
+      ...(error instanceof Error && error.stack !== undefined ? { stacktrace: error.stack } : {}),
+    },
   };
-  return [...headers, ...Object.entries(context).map(([name, text]) => ({ key: PREFIX + name, value: encoder.encode(shortened(text)) }))];
 }
 
-/** Leaves out the middle, because a stack has its frames after the message. Applications can put any value into the fields of an error. */
-function shortened(value: unknown): string {
-  const text = String(value);
-  return text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH / 2)}…${text.slice(1 - MAX_TEXT_LENGTH / 2)}` : text;
+export function errorText(error: unknown): string {
+  return textOf(error instanceof Error ? error.message : error);
 }

@@ -6,10 +6,12 @@
  * A record of a retry topic waits in its batch until it is due. It is unprocessed meanwhile, so no commit goes beyond it.
  */
 import { Backoff, type Instrumentation } from '@millrace/network-client';
+import type { TimeSlice } from '@millrace/network-client/internal';
 import type { LogFields, Platform, Timer } from '@millrace/platform';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
-import { failureHeaders, historyOf } from './dead-letter.js';
+import { sendWhatFits } from '../send-what-fits.js';
+import { errorText, failureContext, historyOf, HEADER_PREFIX, type DeadLetterRecord } from './dead-letter.js';
 import type { Processing, RunSettings } from './run-options.js';
 
 /** The records of one partition that are being processed or wait for it. */
@@ -36,6 +38,7 @@ interface Batch {
 
 export interface RunnerOwner {
   readonly platform: Platform;
+  readonly slice: TimeSlice;
   readonly groupId: string | null;
   readonly clientId: string;
   readonly instrumentation: Instrumentation | null;
@@ -61,6 +64,22 @@ export class RecordRunner {
 
   get hasFailed(): boolean {
     return this.#failure !== null;
+  }
+
+  get hasCapacity(): boolean {
+    return this.#running < this.#settings.partitionsConcurrentlyProcessed;
+  }
+
+  /** Frees the memory of records that wait in retry topics. They are fetched again when they are due. */
+  dropDelayed(): void {
+    const { clock, timers } = this.#owner.platform;
+    for (const batch of [...this.#batches.values()]) {
+      if (batch.delay === null) continue;
+      const leftMs = this.#dueInMs(batch);
+      batch.state.notBeforeMs = clock.monotonic() + leftMs;
+      timers.schedule(leftMs, () => this.#owner.onProgress(), { keepAlive: false });
+      this.#end(batch);
+    }
   }
 
   /** @throws the error that processing failed with after its last retry */
@@ -123,7 +142,7 @@ export class RecordRunner {
     try {
       while (batch.next < batch.records.length && !batch.isStopping && !batch.state.isPaused) {
         if (batch.stage >= 0 && this.#delayUnlessDue(batch)) return;
-        await this.#processNext(batch);
+        await (this.#owner.slice.isOver ? this.#owner.slice.next() : this.#processNext(batch));
       }
     } catch (error) {
       // The first failure ends the run; the others are in the log.
@@ -134,8 +153,8 @@ export class RecordRunner {
 
   /** Returns true if the batch has to wait. The records of a retry topic have one delay, so those after the next are not due either. */
   #delayUnlessDue(batch: Batch): boolean {
-    const { clock, timers } = this.#owner.platform;
-    const leftMs = batch.records[batch.next]!.timestamp + this.#settings.retryTopics[batch.stage]!.delayMs - clock.now();
+    const { timers } = this.#owner.platform;
+    const leftMs = this.#dueInMs(batch);
     if (leftMs <= 0) return false;
     batch.isStarted = false;
     this.#running--;
@@ -145,6 +164,10 @@ export class RecordRunner {
     });
     this.#startWaiting();
     return true;
+  }
+
+  #dueInMs({ records, next, stage }: Batch): number {
+    return records[next]!.timestamp + this.#settings.retryTopics[stage]!.delayMs - this.#owner.platform.clock.now();
   }
 
   /** Processes the next record, or all with `eachBatch`. Repeats a failed call. @throws the error of the last call */
@@ -160,7 +183,7 @@ export class RecordRunner {
         // With resolveOffset the call got further than before: its failure is the first one of another record.
         failures = batch.records[batch.next] === record ? failures + 1 : 1;
         const { topic, partition, offset } = batch.records[batch.next] ?? record;
-        const fields = { topic, partition, offset, failures, error: error instanceof Error ? error.message : String(error) };
+        const fields = { topic, partition, offset, failures, error: errorText(error) };
         if (failures > this.#settings.retries || isFinal(error)) {
           return this.#giveUp(batch, record, error, fields);
         }
@@ -214,15 +237,22 @@ export class RecordRunner {
       throw error;
     }
     const retry = isFinal(error) ? undefined : retryTopics[batch.stage + 1];
-    const { topic } = retry ?? deadLetter;
-    if (retry !== undefined) logger.warn('processing a record failed, writing it to a retry topic', { ...fields, retryTopic: topic });
-    else logger.error('a record could not be processed, writing it to the dead-letter topic', { ...fields, deadLetterTopic: topic });
     const history = batch.stage < 0 ? { origin: record, attempts: 0, headers: record.headers } : historyOf(record);
-    const headers = failureHeaders({ ...history, attempts: history.attempts + fields.failures }, this.#owner.groupId, error);
-    // The delay and the retention of a retry topic count from now. A record without a timestamp has -1, which a producer refuses.
-    const timestamp = retry === undefined ? Math.max(0, history.origin.timestamp) : clock.now();
-    const letter = { topic, key: record.key, value: record.value, headers, timestamp };
-    await (typeof deadLetter.producer === 'function' ? deadLetter.producer(letter) : deadLetter.producer.send(letter));
+    const context = failureContext({ ...history, attempts: history.attempts + fields.failures }, this.#owner.groupId, error);
+    const letter = { key: record.key, value: record.value, headers: history.headers, prefix: HEADER_PREFIX, ...context };
+    const sendTo = (topic: string) => (parts: Omit<DeadLetterRecord, 'topic' | 'timestamp'>) => {
+      // The delay of a retry and the retention count from now. With the time of its original, an old record would be deleted at once.
+      const copy = { topic, ...parts, timestamp: clock.now() };
+      return typeof deadLetter.producer === 'function' ? deadLetter.producer(copy) : deadLetter.producer.send(copy);
+    };
+    if (retry !== undefined) logger.warn('processing a record failed, writing it to a retry topic', { ...fields, retryTopic: retry.topic });
+    // A retry needs the whole record.
+    if (retry === undefined || (await sendWhatFits(letter, sendTo(retry.topic), true)) === null) {
+      const where = { ...fields, deadLetterTopic: deadLetter.topic };
+      logger.error('a record could not be processed, writing it to the dead-letter topic', where);
+      const omitted = await sendWhatFits(letter, sendTo(deadLetter.topic));
+      if (omitted !== '') logger.error('a dead letter was too large, and is written in part', { ...where, omitted });
+    }
     batch.next++;
   }
 

@@ -8,6 +8,7 @@ import {
   valueText,
   type OptionTable,
 } from '@millrace/network-client';
+import { checkSignal } from '@millrace/network-client/internal';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { ensureTopic } from '../subscription.js';
 import type { DeadLetterOptions, RecordOrigin, RetryTopic } from './dead-letter.js';
@@ -54,6 +55,8 @@ export interface RunOptions {
   /** Needs `deadLetter`, whose producer writes to these topics too. See docs/guides/retries.md. */
   retryTopics?: readonly RetryTopic[];
   deadLetter?: DeadLetterOptions;
+  /** Ends the run as `stop` does. */
+  signal?: AbortSignal | undefined;
 }
 
 export const runOptionTable: OptionTable<RunOptions> = {
@@ -93,6 +96,7 @@ export const runOptionTable: OptionTable<RunOptions> = {
     type: '{ topic, producer }',
     about: 'Where a record goes after its last retry. Without it, `run` rejects with the error, and the record is not committed.',
   },
+  signal: { type: 'AbortSignal', about: 'Ends the run as `stop` does.' },
 };
 
 const kafkajsOptions = {
@@ -113,6 +117,7 @@ export interface RunSettings {
   stopTimeoutMs: number;
   retryTopics: readonly RetryTopic[];
   deadLetter: DeadLetterOptions | undefined;
+  signal: AbortSignal | undefined;
 }
 
 /** @throws TypeError or RangeError naming the option */
@@ -146,6 +151,7 @@ export function runSettings(options: RunOptions): RunSettings {
     stopTimeoutMs: number('stopTimeoutMs'),
     retryTopics,
     deadLetter,
+    signal: checkSignal('run', options.signal),
   };
 }
 

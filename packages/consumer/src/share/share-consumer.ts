@@ -12,8 +12,12 @@ import {
   type Api,
   type ClientEvent,
   type ClientEvents,
+  type Health,
+  type HealthOptions,
+  type SignalOptions,
   type TopicPartition,
 } from '@millrace/network-client';
+import { abortable, checkHealth, checkSignal, onAbort, signalOf, TimeSlice } from '@millrace/network-client/internal';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import {
   shareGroupHeartbeatRequest,
@@ -21,10 +25,10 @@ import {
   type ShareGroupHeartbeatRequest,
   type ShareGroupHeartbeatResponse,
 } from '@millrace/protocol/messages/share-group-heartbeat';
-import { closeTimeoutMs, pollSettings, type CloseOptions, type PollOptions } from '../call-options.js';
+import { closeTimeoutMs, pollSettings, waitForFarewell, type CloseOptions, type PollOptions } from '../call-options.js';
 import { ChangeSignal } from '../change-signal.js';
 import { PollMetrics, ShareMetrics } from '../consumer-metrics.js';
-import { ConsumerRecords, type ConsumerRecord } from '../consumer-record.js';
+import { ConsumerRecords, type ConsumerRecord, type PollProgress } from '../consumer-record.js';
 import { HeartbeatMember, type PartitionAssignment, type TopicIdPartitions } from '../group/heartbeat-member.js';
 import { TopicNames } from '../group/topic-names.js';
 import { ensureTopics } from '../subscription.js';
@@ -62,6 +66,11 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   #followed: readonly TopicIdPartitions[] | null = null;
   /** The records of the last poll, in case that their locks are renewed. */
   #polled: readonly ConsumerRecord[] = [];
+  /** How many of them the application has finished. */
+  #progress: PollProgress = { finished: 0 };
+  readonly #slice: TimeSlice;
+  /** Aborted when `close` must stop waiting. */
+  readonly #hurry = new AbortController();
   #isPolling = false;
   #isWoken = false;
   #runner: ShareRunner | null = null;
@@ -91,6 +100,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#client.metadata.allowAutoTopicCreation = allowAutoCreateTopics;
     this.#client.metadata.isUnused = (topic) => !this.#topics.includes(topic) && !this.assignment().some((each) => each.topic === topic);
     this.#changed = new ChangeSignal(this.#client.platform.timers);
+    this.#slice = new TimeSlice(this.#client.platform);
     this.#refresher = new TopicRefresher(this.#client, this.#changed, () => this.#topics);
     this.#names = new TopicNames(this.#client, this.#changed);
     this.#member = new HeartbeatMember<PartitionAssignment>(this.#client, {
@@ -132,14 +142,16 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     return [...this.#fetcher.assigned];
   }
 
-  /** Acknowledges the polled records as `poll` would, gives back the others, and leaves the group. */
-  async unsubscribe(): Promise<void> {
+  /** Acknowledges the processed records, gives back the others, and leaves the group. */
+  async unsubscribe(options?: SignalOptions): Promise<void> {
+    const signal = signalOf('unsubscribe', options);
     this.#topics = [];
+    this.#releaseUnfinished();
     this.#endPolled();
     this.#fetcher.releaseUnread();
     this.#fetcher.assigned = [];
     this.#followed = null;
-    await Promise.all([this.#fetcher.send(), this.#member.leave()]);
+    await abortable(signal, Promise.all([this.#fetcher.send(), this.#member.leave()]));
   }
 
   /**
@@ -149,16 +161,14 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
    */
   async poll(options: PollOptions = {}): Promise<ConsumerRecords> {
     this.#ensureReady('poll');
-    const { timeoutMs, maxRecords } = pollSettings(options, this.#settings.maxPollRecords);
+    const { timeoutMs, maxRecords, signal } = pollSettings(options, this.#settings.maxPollRecords);
     this.#endPolled();
     return this.#exclusively(async () => {
-      const renewed = await this.#takeRenewed();
-      const collect = (): ConsumerRecord[] | undefined => {
-        const records = this.#fetcher.collect(maxRecords);
-        return records.length > 0 ? records : undefined;
-      };
-      this.#polled = renewed.length > 0 ? renewed : ((await this.#next(timeoutMs, collect)) ?? []);
-      return new ConsumerRecords(this.#polled);
+      const renewed = await this.#takeRenewed(signal);
+      const collect = (): ConsumerRecord[] => this.#fetcher.collect(maxRecords);
+      if (renewed.length > 0) this.#handOut(renewed);
+      const records = renewed.length > 0 ? renewed : await this.#next(timeoutMs, signal, collect);
+      return new ConsumerRecords(records, this.#progress);
     });
   }
 
@@ -180,10 +190,9 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** Sends the acknowledgements now. Without explicit ones, accepts all polled records. Returns the outcome by partition. */
-  commit(): Promise<AcknowledgementResult[]> {
+  commit(options?: SignalOptions): Promise<AcknowledgementResult[]> {
     this.#ensureOpen('commit');
-    if (!this.#settings.isExplicit) this.#fetcher.acceptAll();
-    return this.#fetcher.send();
+    return this.#commit(options);
   }
 
   /** How long the broker locks a record for this consumer. Null before the first records. */
@@ -192,22 +201,26 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /**
-   * Yields records until the consumer is closed. A record is accepted when the loop asks for the next one or ends, unless the acknowledgement
-   * mode is explicit.
+   * Yields records until the consumer is closed. A record is accepted when the loop asks for the next one, unless the acknowledgement mode is
+   * explicit. After `break` or an error, `close` releases the last record; `commit`, `poll` and another loop accept it.
    */
-  async *[Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void> {
+  [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void> {
+    return this.records();
+  }
+
+  /** The records for `for await`, as the consumer itself yields them. The loop throws when the signal is aborted. */
+  async *records(options?: SignalOptions): AsyncGenerator<ConsumerRecord, void, void> {
+    const signal = signalOf('records', options);
     while (this.#closing === null) {
       this.#ensureReady('for await');
       this.#endPolled();
-      const record = await this.#exclusively(() => this.#next(LONGEST_SLEEP_MS, () => this.#fetcher.next()));
+      const [record] = await this.#exclusively(() => this.#next(LONGEST_SLEEP_MS, signal, () => this.#fetcher.collect(1)));
       if (record === undefined) continue;
-      this.#polled = [record];
-      try {
-        yield record;
-      } finally {
-        if (!this.#settings.isExplicit) this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'accept');
-        this.#sendSometimes();
-      }
+      yield record;
+      if (!this.#settings.isExplicit && this.#closing === null)
+        this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'accept');
+      this.#progress.finished = 1;
+      this.#sendSometimes();
     }
     await this.#closing;
   }
@@ -219,6 +232,8 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   async run(options: ShareRunOptions): Promise<void> {
     this.#ensureReady('run');
     this.#endPolled();
+    const signal = checkSignal('run', options?.signal);
+    signal?.throwIfAborted();
     const runner = new ShareRunner(
       options,
       this.#client.platform,
@@ -227,8 +242,10 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     );
     this.#runner = runner;
     this.#isStopping = false;
+    const forgetSignal = onAbort(signal, () => void this.stop());
     const running = this.#run(runner).finally(() => {
       this.#runner = null;
+      forgetSignal();
     });
     this.#running = running.catch(() => {}); // the caller of run gets the error
     try {
@@ -239,11 +256,12 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** Ends `run`: resolves when the records in progress are processed, or released after `stopTimeoutMs`. Do not await it in `eachMessage`. */
-  async stop(): Promise<void> {
+  async stop(options?: SignalOptions): Promise<void> {
+    const signal = signalOf('stop', options);
     if (this.#runner === null) return;
     this.#isStopping = true;
     this.wakeup();
-    await this.#running;
+    await abortable(signal, this.#running);
   }
 
   /** Ends the poll under way, or the next one, at once. */
@@ -255,16 +273,48 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   /** Sends the acknowledgements, gives back all other records, leaves the group and disconnects. */
   close(options: CloseOptions = {}): Promise<void> {
     this.#closing ??= this.#close(closeTimeoutMs(options));
+    void this.#closing.finally(onAbort(checkSignal('close', options?.signal), () => this.#hurry.abort()));
     return this.#closing;
+  }
+
+  /** Whether a broker responds, and a consumer with a subscription is a member of its group. Resolves also if not. */
+  health(options: HealthOptions = {}): Promise<Health> {
+    return checkHealth(this.#client, options, () =>
+      this.#topics.length > 0 && this.#member.epoch < 0 ? [`the consumer is not a member of group '${this.#settings.groupId}'`] : [],
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
 
+  async #commit(options: SignalOptions | undefined): Promise<AcknowledgementResult[]> {
+    const signal = signalOf('commit', options);
+    // `run` acknowledges each record when its call has ended.
+    if (!this.#settings.isExplicit && this.#runner === null) this.#fetcher.acceptAll();
+    this.#progress = { finished: Infinity };
+    return abortable(signal, this.#fetcher.send());
+  }
+
+  #handOut(records: readonly ConsumerRecord[]): void {
+    this.#polled = records;
+    this.#progress = { finished: 0 };
+  }
+
+  /** A loop that ended early may have failed, so its record and those after it go back to the group. */
+  #releaseUnfinished(): void {
+    if (this.#settings.isExplicit) return;
+    for (const { topic, partition, offset } of this.#polled.slice(this.#progress.finished))
+      this.#fetcher.acknowledge(topic, partition, offset, 'release');
+    this.#polled = [];
+  }
+
   /** Before the next records: those of the last poll must be acknowledged. */
   #endPolled(): void {
-    if (!this.#settings.isExplicit) return this.#fetcher.acceptAll();
+    if (!this.#settings.isExplicit) {
+      this.#polled = [];
+      return this.#fetcher.acceptAll();
+    }
     const { unacknowledged } = this.#fetcher;
     if (unacknowledged > 0)
       throw new TypeError(`${unacknowledged} records of the last poll are not acknowledged; call acknowledge for each of them first`);
@@ -283,23 +333,26 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     }
   }
 
-  /** Fetches until `take` returns something. Returns undefined after `timeoutMs` or `wakeup`. */
-  async #next<T>(timeoutMs: number, take: () => T | undefined): Promise<T | undefined> {
+  /** Fetches until `take` returns records. Returns none after `timeoutMs` or `wakeup`. */
+  async #next(timeoutMs: number, signal: AbortSignal | undefined, take: () => ConsumerRecord[]): Promise<ConsumerRecord[]> {
     const { clock } = this.#client.platform;
     const deadlineMs = clock.monotonic() + timeoutMs;
+    if (this.#slice.isOver) await this.#slice.next();
     for (;;) {
+      if (this.#closing !== null) return [];
+      signal?.throwIfAborted();
       this.#step();
-      if (this.#closing !== null) return undefined;
       const taken = take();
-      if (taken !== undefined) {
+      if (taken.length > 0) {
+        this.#handOut(taken);
         // Otherwise the acknowledgements go along with the next fetch.
         this.#sendSometimes();
         return taken;
       }
       this.#fetcher.fetch();
       const leftMs = deadlineMs - clock.monotonic();
-      if (leftMs <= 0 || this.#isWoken) return undefined;
-      await this.#changed.wait(Math.min(leftMs, LONGEST_SLEEP_MS));
+      if (leftMs <= 0 || this.#isWoken) return [];
+      await this.#changed.wait(Math.min(leftMs, LONGEST_SLEEP_MS), signal);
     }
   }
 
@@ -319,10 +372,10 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** The records of the last poll that were renewed. They come before others, because their locks run again. */
-  async #takeRenewed(): Promise<ConsumerRecord[]> {
+  async #takeRenewed(signal: AbortSignal | undefined): Promise<ConsumerRecord[]> {
     if (!this.#hasRenewals) return [];
+    await abortable(signal, this.#fetcher.send());
     this.#hasRenewals = false;
-    await this.#fetcher.send();
     return this.#fetcher.takeRenewed(this.#polled);
   }
 
@@ -334,7 +387,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   async #run(runner: ShareRunner): Promise<void> {
-    const next = (): ConsumerRecord | undefined => (runner.isFull ? undefined : this.#fetcher.next());
+    const next = (): ConsumerRecord | undefined => (runner.isFull || this.#slice.isOver ? undefined : this.#fetcher.next());
     try {
       while (!this.#isStopping && this.#closing === null) {
         this.#step();
@@ -342,7 +395,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
         if (runner.isFull) this.#sendSometimes();
         else this.#fetcher.fetch();
         this.#renewSometimes();
-        await this.#changed.wait(Math.min(LONGEST_SLEEP_MS, this.#renewalIntervalMs));
+        await (this.#slice.isOver ? this.#slice.next() : this.#changed.wait(Math.min(LONGEST_SLEEP_MS, this.#renewalIntervalMs)));
       }
     } finally {
       await runner.stop();
@@ -382,15 +435,9 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   async #close(timeoutMs: number): Promise<void> {
     this.#changed.raise();
-    await new Promise<void>((resolve) => {
-      const timer = this.#client.platform.timers.schedule(timeoutMs, resolve);
-      void this.#farewell().finally(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    await waitForFarewell(this.#client.platform.timers, this.#farewell(), timeoutMs, this.#hurry.signal);
     this.#member.stop();
-    await this.#metrics.finish();
+    if (!this.#hurry.signal.aborted) await this.#metrics.finish();
     this.#client.close();
     this.#metrics.close();
     this.#changed.raise();
@@ -398,6 +445,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   async #farewell(): Promise<void> {
     await this.#running;
+    this.#releaseUnfinished();
     if (!this.#settings.isExplicit) this.#fetcher.acceptAll();
     await Promise.all([this.#fetcher.close(), this.#member.leave()]);
   }

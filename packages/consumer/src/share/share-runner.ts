@@ -2,6 +2,7 @@
 import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import type { ConsumerRecord } from '../consumer-record.js';
+import { errorText } from '../run/dead-letter.js';
 import type { AcknowledgeType } from './acquired-records.js';
 
 export interface ShareProcessing {
@@ -17,6 +18,8 @@ export interface ShareRunOptions {
   recordsConcurrentlyProcessed?: number;
   /** Default 15000. */
   stopTimeoutMs?: number;
+  /** Ends the run as `stop` does. */
+  signal?: AbortSignal | undefined;
 }
 
 export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
@@ -31,6 +34,7 @@ export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
     default: 15_000,
     about: 'How long a stop waits for calls in progress. After that their `signal` is aborted and their records are released.',
   },
+  signal: { type: 'AbortSignal', about: 'Ends the run as `stop` does.' },
 };
 
 export class ShareRunner {
@@ -95,7 +99,7 @@ export class ShareRunner {
     } catch (error) {
       const isFinal = typeof error === 'object' && error !== null && 'retriable' in error && error.retriable === false;
       const { topic, partition, offset, deliveryCount } = record;
-      const fields = { topic, partition, offset, deliveryCount, error: error instanceof Error ? error.message : String(error) };
+      const fields = { topic, partition, offset, deliveryCount, error: errorText(error) };
       this.#platform.logger.warn(
         isFinal ? 'a record could not be processed, rejecting it' : 'processing a record failed, releasing it',
         fields,

@@ -12,6 +12,8 @@ import { loadSendfile } from './sendfile.js';
 
 /** Copying this much takes less time than passing several buffers through the stream. */
 const MAX_JOINED_BYTES = 2048;
+/** The system would probe after two hours. Load balancers and NAT gateways forget a connection after about four idle minutes. */
+const KEEP_ALIVE_MS = 60_000;
 
 /** A socket and how its bytes arrive: `onread` calls `deliver`, or the socket emits 'data'. */
 export interface Wire {
@@ -54,7 +56,7 @@ export class NodeConnection implements Connection {
     if (wire.peerCertificate !== undefined) this.peerCertificate = wire.peerCertificate;
     this.#descriptor = wire.reusesBuffer ? ((socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1) : -1;
     socket.setNoDelay(true);
-    socket.setKeepAlive(true);
+    socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.on('error', (error) => {
       this.#error = networkFailure(error);
     });

@@ -1,0 +1,3 @@
+/** Consumers and producers as streams of Node.js. */
+export * from '@millrace/consumer/node-streams';
+export * from '@millrace/producer/node-streams';

@@ -1,0 +1,186 @@
+/**
+ * Records that have moved the positions and are not known to be processed. Commits must not go beyond them.
+ *
+ * | way of reading | a record is processed when                                           |
+ * | -------------- | -------------------------------------------------------------------- |
+ * | `for await`    | the loop asks for the next one                                       |
+ * | `poll`         | a loop over the records asks for the next one, or the next poll begins |
+ * | a Node stream  | the end of the pipeline says so                                      |
+ *
+ * JavaScript ends an iterator in the same way after `break` and after an error, so the record at which a loop ended is in doubt. Automatic
+ * commits leave it out, until the application commits or reads on.
+ */
+import { partitionKey } from '@millrace/network-client';
+import type { ConsumerRecord, PolledRecords, PollProgress } from './consumer-record.js';
+import type { PartitionState } from './partition-state.js';
+
+/** Where a record is in its partition. */
+export interface Place {
+  readonly offset: number;
+  readonly leaderEpoch: number;
+}
+
+/** More records than the buffers of a usual pipeline hold. */
+const READ_AHEAD_RECORDS = 1_024;
+
+export class HandedOut {
+  /** The record that the body of a `for await` loop has, or had when the loop ended. */
+  current: ConsumerRecord | null = null;
+  isInLoopBody = false;
+  isStreaming = false;
+  readonly #assigned: ReadonlyMap<string, PartitionState>;
+  /** Polled for a loop or a stream and not handed out yet, in reverse order. */
+  #ahead: ConsumerRecord[] = [];
+  /** The partitions of those records. One that is assigned again has another object. */
+  #aheadStates: PartitionState[] = [];
+  #polled: { readonly records: PolledRecords; readonly progress: PollProgress } | null = null;
+  /** Partitions that were moved by a seek since that poll. */
+  readonly #moved = new Set<PartitionState>();
+  /** The first record of each partition that is on its way through a pipeline, and the offset of the last. */
+  readonly #streamed = new Map<PartitionState, { first: Place; last: number }>();
+  /** The first places of the recent polls of a loop, in two windows of at least `READ_AHEAD_RECORDS`. */
+  #older = new Map<PartitionState, Place>();
+  #newer = new Map<PartitionState, Place>();
+  #newerRecords = 0;
+
+  constructor(assigned: ReadonlyMap<string, PartitionState>) {
+    this.#assigned = assigned;
+  }
+
+  get hasAhead(): boolean {
+    return this.#ahead.length > 0;
+  }
+
+  /** Takes the records that `poll` returns. */
+  polled(records: PolledRecords): PollProgress {
+    this.#polled = { records, progress: { finished: 0 } };
+    return this.#polled.progress;
+  }
+
+  /** Takes records that a loop or a stream will get one by one. */
+  load(records: PolledRecords): void {
+    if (this.#newerRecords >= READ_AHEAD_RECORDS) [this.#older, this.#newer, this.#newerRecords] = [this.#newer, new Map(), 0];
+    this.#newerRecords += records.length;
+    const list = [...records];
+    this.#aheadStates = [];
+    let state: PartitionState | undefined;
+    for (const record of list) {
+      if (state !== undefined && isOf(state, record)) continue;
+      state = this.#stateOf(record)!;
+      this.#aheadStates.push(state);
+      if (!this.#newer.has(state)) this.#newer.set(state, placeOf(record));
+    }
+    this.#ahead = list.reverse();
+  }
+
+  next(): ConsumerRecord | undefined {
+    return this.#ahead.pop();
+  }
+
+  /** The record has entered a pipeline. */
+  streamed(record: ConsumerRecord): void {
+    const state = this.#stateOf(record)!;
+    const known = this.#streamed.get(state);
+    // After a truncation of the log the offsets begin again further back.
+    if (known === undefined || record.offset < known.first.offset)
+      this.#streamed.set(state, { first: placeOf(record), last: record.offset });
+    else known.last = record.offset;
+  }
+
+  /** The record has left its pipeline, and so have those before it in its partition. */
+  processed(record: ConsumerRecord): void {
+    const state = this.#stateOf(record);
+    const known = state === undefined ? undefined : this.#streamed.get(state);
+    const { offset, leaderEpoch } = record;
+    if (known === undefined || offset < known.first.offset || offset > known.last || leaderEpoch < known.first.leaderEpoch) return;
+    if (offset === known.last) this.#streamed.delete(state!);
+    else known.first = { offset: offset + 1, leaderEpoch };
+  }
+
+  /**
+   * The application reads on, and so declares the records in doubt as finished. What an ended stream has left unprocessed is read again.
+   * @returns the record at which a loop ended early, if any
+   */
+  readOn(): ConsumerRecord | undefined {
+    const isEarly = this.#polled !== null && this.#polled.progress.finished > 0;
+    const doubt = this.isInLoopBody ? undefined : (this.current ?? (isEarly ? this.#unfinishedPolled()[0] : undefined));
+    this.accept();
+    if (!this.isStreaming && this.#streamed.size > 0) {
+      for (const [state, { first }] of this.#streamed) moveBack(state, first);
+      this.#streamed.clear();
+    }
+    return doubt;
+  }
+
+  /** The application has committed the records in doubt. */
+  accept(): void {
+    this.current = this.#polled = null;
+    if (this.#moved.size > 0) this.#moved.clear();
+  }
+
+  /** The first place of each partition that must not be committed. */
+  unprocessed(): Map<PartitionState, Place> {
+    const places = new Map<PartitionState, Place>();
+    for (const record of [...this.#ahead, ...this.#unfinishedPolled().reverse(), ...(this.current === null ? [] : [this.current])]) {
+      const state = this.#stateOf(record);
+      if (state !== undefined) places.set(state, record);
+    }
+    for (const [state, { first }] of this.#streamed) places.set(state, first);
+    return places;
+  }
+
+  /** The application has chosen another position. */
+  forget(state: PartitionState): void {
+    this.#ahead = this.#ahead.filter((record) => !isOf(state, record));
+    if (this.current !== null && isOf(state, this.current)) this.current = null;
+    if (this.#polled !== null) this.#moved.add(state);
+    for (const places of [this.#streamed, this.#older, this.#newer]) places.delete(state);
+  }
+
+  /** Call after partitions may have gone: their records belong to another consumer. */
+  dropUnassigned(): void {
+    const isGone = (state: PartitionState): boolean => this.#assigned.get(state.key) !== state;
+    for (const state of [...this.#aheadStates, ...this.#streamed.keys()].filter(isGone)) this.forget(state);
+  }
+
+  /** Moves the position of one partition, or of all, back to the first record that was not handed out. */
+  putBackAhead(only?: PartitionState): void {
+    if (this.#ahead.length === 0) return;
+    this.dropUnassigned();
+    for (const record of this.#ahead) if (only === undefined || isOf(only, record)) moveBack(this.#stateOf(record)!, record);
+    this.#ahead = only === undefined ? [] : this.#ahead.filter((record) => !isOf(only, record));
+  }
+
+  beginLoop(): void {
+    [this.#older, this.#newer, this.#newerRecords] = [new Map(), new Map(), 0];
+  }
+
+  /** A reader that buffers has failed, such as `Readable.from`. Nobody knows at which of the recent records. */
+  takeBackRecent(): void {
+    this.putBackAhead();
+    for (const [state, place] of [...this.#newer, ...this.#older]) moveBack(state, place);
+    this.current = null;
+  }
+
+  #unfinishedPolled(): ConsumerRecord[] {
+    if (this.#polled === null || this.#polled.progress.finished >= this.#polled.records.length) return [];
+    return [...this.#polled.records].slice(this.#polled.progress.finished).filter((record) => !this.#moved.has(this.#stateOf(record)!));
+  }
+
+  #stateOf({ topic, partition }: ConsumerRecord): PartitionState | undefined {
+    return this.#assigned.get(partitionKey(topic, partition));
+  }
+}
+
+function isOf(state: PartitionState, record: ConsumerRecord): boolean {
+  return record.partition === state.partition && record.topic === state.topic;
+}
+
+/** A record would keep its whole response in memory. */
+function placeOf({ offset, leaderEpoch }: Place): Place {
+  return { offset, leaderEpoch };
+}
+
+function moveBack(state: PartitionState, { offset, leaderEpoch }: Place): void {
+  if (state.position > offset) state.seek(offset, leaderEpoch);
+}

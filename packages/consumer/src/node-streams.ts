@@ -1,0 +1,148 @@
+/** A consumer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
+import { Readable, type Writable } from 'node:stream';
+import { checkOptionNames, valueText } from '@millrace/network-client';
+import { checkSignal } from '@millrace/network-client/internal';
+import type { ConsumerRecord } from './consumer-record.js';
+import type { Consumer } from './consumer.js';
+import { feeds, type RecordFeed } from './record-feed.js';
+
+export interface ConsumerStreamOptions {
+  /** Only `processed` marks records, also if a writable follows directly. For one that reports success before it has stored a record. */
+  readonly explicit?: boolean;
+  /** Destroys the stream with an AbortError. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A pipeline that has marked nothing for this long probably never will. */
+const UNMARKED_WARNING_MS = 30_000;
+
+/**
+ * The records of a consumer that has a subscription or partitions. Only processed records are committed: those that a writable directly
+ * behind this stream has written, and those passed to `processed`. The stream does not close the consumer.
+ */
+export function consumerStream(consumer: Consumer, options: ConsumerStreamOptions = {}): ConsumerStream {
+  return new ConsumerStream(consumer, options);
+}
+
+export class ConsumerStream extends Readable {
+  readonly #feed: RecordFeed;
+  readonly #isExplicit: boolean;
+  #isWanted = false;
+  #isStopping = false;
+  #pumping: Promise<void> | null = null;
+  /** When to warn that no record was marked; null before the first record. */
+  #warningMs: number | null = null;
+  #sink: { readonly destination: Writable; detach(): void } | null = null;
+
+  /** Call `consumerStream` instead. */
+  constructor(consumer: Consumer, options: ConsumerStreamOptions) {
+    const feed = feeds.get(consumer);
+    if (feed === undefined) throw new TypeError(`consumerStream: expected a Consumer, but got ${valueText(consumer)}`);
+    checkOptionNames<ConsumerStreamOptions>('consumerStream', options, { explicit: {}, signal: {} }, '{ signal }');
+    const { explicit = false } = options;
+    if (typeof explicit !== 'boolean') throw new TypeError(`consumerStream: explicit=${valueText(explicit)}: expected true or false`);
+    const signal = checkSignal('consumerStream', options.signal);
+    signal?.throwIfAborted();
+    feed.begin('consumerStream');
+    // The consumer has the buffer. Node.js would pass on all records of another one without a turn of the event loop.
+    super({ objectMode: true, highWaterMark: 1, signal });
+    this.#feed = feed;
+    this.#isExplicit = explicit;
+    feed.handed.isStreaming = true;
+  }
+
+  /** Lets the consumer commit this record and those before it in its partition. Call it in the last stage of a pipeline only. */
+  processed(record: ConsumerRecord): void {
+    if (typeof (record as Partial<ConsumerRecord> | null)?.offset !== 'number')
+      throw new TypeError(`processed: expected a record of this stream, but got ${valueText(record)}`);
+    this.#warningMs = Infinity;
+    this.#feed.handed.processed(record);
+  }
+
+  /** Ends the stream in order: the pipeline finishes the records that it has. Close the consumer afterwards, which commits them. */
+  stop(): void {
+    this.#isStopping = true;
+    this._read();
+    this.#feed.wake();
+  }
+
+  /** The callbacks of a writable tell which records are processed. Those of a transform only tell that the records have moved on. */
+  override pipe<T extends NodeJS.WritableStream>(destination: T, options?: { end?: boolean | undefined }): T {
+    if (this.#sink !== null)
+      throw new TypeError('pipe: commits can follow only one writable; pass explicit: true to consumerStream, and call processed');
+    if (this.#isExplicit || 'read' in destination) return super.pipe(destination, options);
+    this.#writeTo(destination as unknown as Writable, options?.end !== false);
+    return destination;
+  }
+
+  override unpipe(destination?: NodeJS.WritableStream): this {
+    if (destination === undefined || destination === this.#sink?.destination) this.#sink?.detach();
+    return super.unpipe(destination);
+  }
+
+  override _read(): void {
+    this.#isWanted = true;
+    if (this.#pumping !== null) return this.#feed.wake();
+    this.#pumping = this.#pump();
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    if (this.#pumping === null) this.#feed.handed.isStreaming = false;
+    else this.#feed.wake();
+    // After 'close' the consumer can be read in another way.
+    void Promise.resolve(this.#pumping).then(() => done(error));
+  }
+
+  #writeTo(destination: Writable, ends: boolean): void {
+    const write = (record: ConsumerRecord): void => {
+      const hasRoom = destination.write(record, (error) => {
+        if (error === undefined || error === null) this.processed(record);
+      });
+      if (!hasRoom) this.pause();
+    };
+    const resume = (): void => void this.resume();
+    const end = (): void => void (ends && destination.end());
+    const detach = (): void => {
+      this.#sink = null;
+      this.pause().off('data', write).off('end', end);
+      destination.off('drain', resume).off('close', detach).emit('unpipe', this);
+    };
+    this.#sink = { destination, detach };
+    destination.on('drain', resume).on('close', detach).emit('pipe', this);
+    this.on('data', write).on('end', end).resume();
+  }
+
+  /** Goes on while the pipeline is full, so that the consumer stays in its group and commits. */
+  async #pump(): Promise<void> {
+    const feed = this.#feed;
+    try {
+      // `_read` must have stored this promise before a record leads to the next call.
+      await Promise.resolve();
+      while (!this.destroyed && !this.#isStopping && feed.closing() === null) {
+        const record = this.#isWanted ? feed.take() : undefined;
+        if (record === undefined) {
+          await feed.advance(this.#isWanted);
+          this.#warnOfUnmarked();
+          continue;
+        }
+        feed.handed.streamed(record);
+        this.#warningMs ??= feed.platform.clock.monotonic() + UNMARKED_WARNING_MS;
+        this.#isWanted = false;
+        if (this.push(record)) this.#isWanted = true;
+      }
+      if (!this.destroyed) this.push(null);
+    } catch (error) {
+      this.destroy(error as Error);
+    } finally {
+      feed.handed.putBackAhead();
+      feed.handed.isStreaming = false;
+    }
+  }
+
+  #warnOfUnmarked(): void {
+    const { clock, logger } = this.#feed.platform;
+    if (clock.monotonic() < (this.#warningMs ?? Infinity)) return;
+    this.#warningMs = Infinity;
+    logger.warn('no record of a stream is marked as processed, so none is committed. Call stream.processed(record) in the last stage');
+  }
+}

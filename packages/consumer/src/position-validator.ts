@@ -1,0 +1,135 @@
+/**
+ * Finds out whether a new leader has the records before a position (KIP-320). After an unclean election it may have others at the same
+ * offsets, and a consumer that went on would skip them.
+ */
+import { api, byTopic, partitionKey, partitionText, ZERO_TOPIC_ID, type Api, type NetworkClient } from '@millrace/network-client';
+import { ErrorCode } from '@millrace/protocol';
+import {
+  offsetForLeaderEpochRequest,
+  offsetForLeaderEpochResponse,
+  type OffsetForLeaderEpochRequest,
+  type OffsetForLeaderEpochResponse,
+} from '@millrace/protocol/messages/offset-for-leader-epoch';
+import type { AutoOffsetReset } from './consumer-options.js';
+import type { PartitionState } from './partition-state.js';
+
+export const offsetForLeaderEpoch: Api<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> = api(
+  offsetForLeaderEpochRequest,
+  offsetForLeaderEpochResponse,
+  { keepsBytes: false },
+);
+
+/** Earlier versions are only for brokers. */
+const FIRST_VERSION_FOR_CLIENTS = 3;
+
+export interface ValidatorOwner {
+  resetOf(state: PartitionState): AutoOffsetReset;
+  /** `poll` throws, until the application seeks. */
+  fail(state: PartitionState, detail: string): void;
+  onPartitionError(state: PartitionState, errorCode: number): void;
+  onRequestFailure(error: Error, states: PartitionState[]): void;
+  onChange(): void;
+}
+
+interface Question {
+  readonly state: PartitionState;
+  readonly topic: string;
+  readonly partition: number;
+  readonly position: number;
+  readonly leaderEpoch: number;
+  readonly currentLeaderEpoch: number;
+}
+
+export class PositionValidator {
+  readonly #client: NetworkClient;
+  readonly #owner: ValidatorOwner;
+
+  constructor(client: NetworkClient, owner: ValidatorOwner) {
+    this.#client = client;
+    this.#owner = owner;
+  }
+
+  /** Whether the partition may be fetched. Each fetch names the epoch that this looks at, so a later leader refuses it. */
+  isValid(state: PartitionState): boolean {
+    const topic = this.#client.metadata.view.topics.get(state.topic);
+    const current = topic?.partitions[state.partition]?.leaderEpoch ?? -1;
+    if (isOtherTopic(state, topic?.topicId)) return false;
+    return state.positionEpoch < 0 || current < 0 || current === state.positionEpoch || current === state.validatedEpoch;
+  }
+
+  validate(states: readonly PartitionState[]): void {
+    const { view } = this.#client.metadata;
+    const byLeader = new Map<number, Question[]>();
+    for (const state of states) {
+      if (isOtherTopic(state, view.topics.get(state.topic)?.topicId)) {
+        this.#moveOn(state, `the topic was deleted and created again after offset ${state.position}`, () => state.resetTo('earliest'));
+        continue;
+      }
+      const { topic, partition, position, positionEpoch: leaderEpoch } = state;
+      const { leaderId, leaderEpoch: currentLeaderEpoch } = view.partition(topic, partition)!;
+      if (!byLeader.has(leaderId)) byLeader.set(leaderId, []);
+      byLeader.get(leaderId)!.push({ state, topic, partition, position, leaderEpoch, currentLeaderEpoch });
+    }
+    for (const [leaderId, questions] of byLeader) void this.#ask(leaderId, questions);
+  }
+
+  async #ask(leaderId: number, questions: readonly Question[]): Promise<void> {
+    for (const { state } of questions) state.isValidating = true;
+    try {
+      const connection = await this.#client.connection(leaderId);
+      if ((connection.supported.range(offsetForLeaderEpoch.key)?.max ?? -1) < FIRST_VERSION_FOR_CLIENTS) {
+        for (const { state, currentLeaderEpoch } of questions) state.validatedEpoch = currentLeaderEpoch;
+        return;
+      }
+      const topics = [...byTopic(questions)].map(([topic, partitions]) => ({ topic, partitions }));
+      const response = await connection.send(offsetForLeaderEpoch, { replicaId: -1, topics });
+      const ends = new Map(
+        response.topics.flatMap(({ topic, partitions }) => partitions.map((end) => [partitionKey(topic, end.partition), end])),
+      );
+      for (const { state, position, leaderEpoch, currentLeaderEpoch } of questions) {
+        // After a seek the response is about another position.
+        if (state.position !== position || state.positionEpoch !== leaderEpoch) continue;
+        const end = ends.get(state.key);
+        if (end?.errorCode === ErrorCode.NONE) this.#compare(state, end, currentLeaderEpoch);
+        else this.#owner.onPartitionError(state, end?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+      }
+    } catch (error) {
+      this.#owner.onRequestFailure(
+        error as Error,
+        questions.map(({ state }) => state),
+      );
+    } finally {
+      for (const { state } of questions) state.isValidating = false;
+      this.#owner.onChange();
+    }
+  }
+
+  /** `end` has the latest epoch of the leader's log that is not later than that of the position. */
+  #compare(state: PartitionState, end: { readonly leaderEpoch: number; readonly endOffset: number }, currentLeaderEpoch: number): void {
+    if (end.leaderEpoch < 0 || end.endOffset < 0) {
+      const problem = `the leader does not know epoch ${state.positionEpoch} of offset ${state.position}`;
+      return this.#moveOn(state, problem, (reset) => state.resetTo(reset));
+    }
+    // The leader lacks all records of later epochs, also if its own epoch goes on beyond them.
+    const firstLost = state.epochStarts.find(({ epoch }) => epoch > end.leaderEpoch)?.offset ?? Infinity;
+    const offset = Math.min(end.endOffset, firstLost);
+    if (offset >= state.position) state.validatedEpoch = currentLeaderEpoch;
+    else
+      this.#moveOn(state, `the log was truncated to offset ${offset}, before the position ${state.position}`, () =>
+        state.seek(offset, end.leaderEpoch),
+      );
+  }
+
+  #moveOn(state: PartitionState, problem: string, move: (reset: AutoOffsetReset) => void): void {
+    const reset = this.#owner.resetOf(state);
+    if (reset === 'none') return this.#owner.fail(state, `${problem}, and autoOffsetReset is 'none'`);
+    move(reset);
+    this.#client.platform.logger.warn(`${partitionText(state)}: ${problem}`, { continuesAt: state.reset ?? state.position });
+    // The poll that called `validate` does not wait yet.
+    this.#client.platform.timers.soon(() => this.#owner.onChange());
+  }
+}
+
+function isOtherTopic({ topicId: known }: PartitionState, topicId: string = ZERO_TOPIC_ID): boolean {
+  return known !== null && known !== topicId && known !== ZERO_TOPIC_ID && topicId !== ZERO_TOPIC_ID;
+}

@@ -1,0 +1,76 @@
+/** The records of a consumer one by one, for `for await` and for Node streams. */
+import type { Platform } from '@millrace/platform';
+import type { ConsumerRecord } from './consumer-record.js';
+import type { HandedOut } from './handed-out.js';
+
+export interface RecordFeed {
+  readonly handed: HandedOut;
+  readonly platform: Platform;
+  /** Call before the first record. @throws TypeError if the consumer is closed, or is read in another way */
+  begin(caller: string): void;
+  /** The end of `close`; null while the consumer is open. */
+  closing(): Promise<void> | null;
+  /** The next record. Undefined if `advance` must be awaited first. */
+  take(): ConsumerRecord | undefined;
+  /** Lets the event loop turn, takes part in the group, and waits a while for records, or for `wake` if none are wanted. */
+  advance(wantsRecords: boolean, signal?: AbortSignal): Promise<void>;
+  /** Ends the wait in `advance`. */
+  wake(): void;
+}
+
+/** The feeds of all consumers. They are no members, because they are not for applications. */
+export const feeds: WeakMap<object, RecordFeed> = new WeakMap();
+
+/** The iterator of `for await`. */
+export function recordLoop(feed: RecordFeed, signal: AbortSignal | undefined): AsyncGenerator<ConsumerRecord, void, void> {
+  const state = { isOver: false, isActive: false };
+  const loop = generate(feed, state, signal);
+  const { return: finish, throw: fail } = loop;
+  const end = (): void => {
+    state.isOver = true;
+    if (state.isActive) feed.wake();
+  };
+  // A generator handles these calls only after a `next` that waits for records. By then `close` would have committed.
+  loop.return = (value) => {
+    end();
+    return finish.call(loop, value);
+  };
+  loop.throw = (error) => {
+    if (state.isActive) feed.handed.takeBackRecent();
+    end();
+    return fail.call(loop, error);
+  };
+  return loop;
+}
+
+async function* generate(
+  feed: RecordFeed,
+  state: { readonly isOver: boolean; isActive: boolean },
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ConsumerRecord, void, void> {
+  const { handed } = feed;
+  if (feed.closing() === null) feed.begin('for await');
+  state.isActive = true;
+  try {
+    while (feed.closing() === null && !state.isOver) {
+      signal?.throwIfAborted();
+      const record = feed.take();
+      if (record === undefined) {
+        await feed.advance(true, signal);
+        continue;
+      }
+      handed.current = record;
+      handed.isInLoopBody = true;
+      yield record;
+      handed.current = null;
+      handed.isInLoopBody = false;
+    }
+  } finally {
+    state.isActive = handed.isInLoopBody = false;
+    handed.putBackAhead();
+    // `close` waits for the end of the body.
+    if (feed.closing() !== null) feed.wake();
+  }
+  // Programs exit after the loop: the offsets must be committed by then.
+  await feed.closing();
+}

@@ -1,0 +1,64 @@
+/** A producer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
+import { Writable } from 'node:stream';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/network-client';
+import { checkSignal } from '@millrace/network-client/internal';
+import type { ProducerRecord, RecordMetadata } from './producer-record.js';
+
+export interface ProducerStreamOptions<Chunk> {
+  /** The topic of chunks that name none: strings, bytes, `{ key, value }`, and the records of a consumer. */
+  readonly topic?: string;
+  /** Called in the order of the chunks, when a chunk and all before it are acknowledged. */
+  readonly onWritten?: (chunk: Chunk, metadata: RecordMetadata) => void;
+  /** The number of chunks that may wait for the broker. Default 1000. */
+  readonly highWaterMark?: number;
+  /** Destroys the stream with an AbortError. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A producer or a transaction. */
+export interface RecordSender {
+  send(record: never): Promise<RecordMetadata>;
+}
+
+/**
+ * Sends each chunk as a record. A write succeeds when the broker has acknowledged it, so `pipeline` resolves after all records are
+ * written, and rejects with the first failure. The stream does not close the producer.
+ */
+export function producerStream<Chunk = unknown>(producer: RecordSender, options: ProducerStreamOptions<Chunk> = {}): Writable {
+  if (typeof (producer as Partial<RecordSender> | null)?.send !== 'function')
+    throw new TypeError(`producerStream: expected a Producer or a transaction, but got ${valueText(producer)}`);
+  const names = { topic: {}, onWritten: {}, highWaterMark: {}, signal: {} };
+  checkOptionNames<ProducerStreamOptions<Chunk>>('producerStream', options, names, "{ topic: 'orders' }");
+  const { topic, onWritten = () => {} } = options;
+  if (typeof onWritten !== 'function')
+    throw new TypeError(`producerStream: onWritten: expected a function, but got ${valueText(onWritten)}`);
+  const send = async (chunks: readonly Chunk[]): Promise<void> => {
+    const records = chunks.map((chunk) => recordOf(chunk, topic));
+    const outcomes = await Promise.allSettled(records.map((record) => producer.send(record as never)));
+    for (const [index, outcome] of outcomes.entries()) {
+      if (outcome.status === 'rejected') throw outcome.reason;
+      onWritten(chunks[index]!, outcome.value);
+    }
+  };
+  return new Writable({
+    objectMode: true,
+    highWaterMark: checkedNumber('producerStream: highWaterMark', options.highWaterMark ?? 1_000, 1),
+    signal: checkSignal('producerStream', options.signal),
+    writev: (chunks, done) => void send(chunks.map(({ chunk }) => chunk as Chunk)).then(() => done(), done),
+  });
+}
+
+/** @throws TypeError */
+function recordOf(chunk: unknown, topic: string | undefined): ProducerRecord<unknown, unknown> {
+  const given = (typeof chunk !== 'object' || ArrayBuffer.isView(chunk) ? { value: chunk } : chunk) as Partial<
+    ProducerRecord<unknown, unknown>
+  >;
+  // `send` would write any other object as a tombstone.
+  if (!('value' in given)) throw new TypeError(`producerStream: expected a string, bytes or { key, value }, but got ${valueText(chunk)}`);
+  const { partition, key, value, headers, timestamp } = given;
+  // The topic, partition and time of a record that was read belong to its original.
+  const isRead = 'leaderEpoch' in given;
+  const target = isRead ? topic : (given.topic ?? topic);
+  if (target === undefined) throw new TypeError('producerStream: a chunk names no topic to write to; pass the option topic');
+  return isRead ? { topic: target, key, value, headers } : { topic: target, partition, key, value, headers, timestamp };
+}
