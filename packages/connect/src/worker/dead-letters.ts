@@ -1,6 +1,8 @@
 /** The topic for records that a sink has to skip, with the reason in their headers. */
 import { Admin, adminOptionTable, type AdminOptions } from '@millrace/admin';
 import type { ConsumerRecord } from '@millrace/consumer';
+import { sendWhatFits, type Letter } from '@millrace/consumer/internal';
+import type { Logger } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { Producer, producerOptionTable, type ProducerOptions } from '@millrace/producer';
 import type { sinkOptions } from '../options/connector-options.js';
@@ -16,6 +18,7 @@ export class DeadLetters {
   readonly #topic: string;
   readonly #hasContext: boolean;
   readonly #id: TaskId;
+  readonly #logger: Logger;
   readonly #ready: Promise<void>;
 
   /** Null if the connector names no topic. */
@@ -28,23 +31,21 @@ export class DeadLetters {
     this.#topic = options['errors.deadletterqueue.topic.name'].trim();
     this.#hasContext = options['errors.deadletterqueue.context.headers.enable'];
     this.#id = id;
+    this.#logger = services.platform.logger;
     this.#ready = this.#create(options['errors.deadletterqueue.topic.replication.factor'], config, services);
     this.#ready.catch(() => {}); // `write` reports it
   }
 
   async write(record: ConsumerRecord, error: Error, progress: Progress): Promise<void> {
     await this.#ready;
-    const { key, value, timestamp, headers } = record;
-    await this.#producer.send({
-      topic: this.#topic,
-      key,
-      value,
-      headers: [
-        ...headers.map((header) => [header.key, header.value] as const),
-        ...(this.#hasContext ? this.#context(record, error, progress) : []),
-      ],
-      ...(timestamp >= 0 && { timestamp }),
-    });
+    const { topic, partition, offset, key, value, headers } = record;
+    const context = this.#hasContext ? this.#context(record, error, progress) : { origin: {}, reason: {} };
+    // It gets the present time: with that of an old original, retention would delete it at once.
+    const omitted = await sendWhatFits({ key, value, headers, prefix: HEADER_PREFIX, ...context }, (parts) =>
+      this.#producer.send({ topic: this.#topic, ...parts }),
+    );
+    if (omitted !== '')
+      this.#logger.error('a dead letter was too large, and is written in part', { ...this.#id, topic, partition, offset, omitted });
   }
 
   flush(): Promise<void> {
@@ -55,19 +56,23 @@ export class DeadLetters {
     return this.#producer.close();
   }
 
-  #context({ topic, partition, offset }: ConsumerRecord, error: Error, { stage, className }: Progress): [string, string][] {
-    return Object.entries({
-      topic,
-      partition,
-      offset,
-      'connector.name': this.#id.connector,
-      'task.id': this.#id.task,
-      stage,
-      'class.name': className,
-      'exception.class.name': error.name,
-      'exception.message': error.message,
-      'exception.stacktrace': error.stack ?? '',
-    }).map(([name, value]) => [HEADER_PREFIX + name, String(value)]);
+  #context(
+    { topic, partition, offset, timestamp }: ConsumerRecord,
+    error: Error,
+    { stage, className }: Progress,
+  ): Pick<Letter, 'origin' | 'reason'> {
+    return {
+      origin: { topic, partition, offset, timestamp },
+      reason: {
+        'connector.name': this.#id.connector,
+        'task.id': this.#id.task,
+        stage,
+        'class.name': className,
+        'exception.class.name': error.name,
+        'exception.message': error.message,
+        'exception.stacktrace': error.stack ?? '',
+      },
+    };
   }
 
   async #create(replicationFactor: number, config: Config, services: TaskServices): Promise<void> {

@@ -2,6 +2,7 @@
 import { wholeJavaPattern } from '@millrace/config/internal';
 import { Consumer, consumerOptionTable, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
 import { partitionKey, type OffsetToCommit, type TopicPartition } from '@millrace/network-client';
+import { TimeSlice } from '@millrace/network-client/internal';
 import type { SinkConnector, SinkRecord, SinkTask as OpenedSink } from '../connector.js';
 import { isRetriable } from '../errors.js';
 import { sinkOptions } from '../options/connector-options.js';
@@ -27,6 +28,7 @@ export class SinkTask implements Task {
   readonly #errors: RecordErrors<ConsumerRecord>;
   readonly #deadLetters: DeadLetters | null;
   readonly #consumer: Consumer;
+  readonly #slice: TimeSlice;
   readonly #stopping = new AbortController();
   readonly #topics = new Set<string>();
   /** The offsets after all records that were read, by partition. They are taken once the sink has the waiting records. */
@@ -49,6 +51,7 @@ export class SinkTask implements Task {
     this.#config = config;
     this.#id = id;
     this.#services = services;
+    this.#slice = new TimeSlice(platform);
     this.#options = readOptions(sinkOptions, config);
     this.#conversion = new Conversion(plugins, config, services.config, services.metrics.beans);
     this.#deadLetters = DeadLetters.open(this.#options, config, id, services);
@@ -130,6 +133,7 @@ export class SinkTask implements Task {
     else if (this.#consumer.paused().length > 0) this.#consumer.resume(this.#consumer.paused());
     const records = await this.#consumer.poll({ timeoutMs: this.#waiting.length > 0 ? REDELIVERY_MS : LONGEST_POLL_MS });
     for (const record of records) {
+      if (this.#slice.isOver) await this.#slice.next();
       const converted = await this.#convert(record);
       if (converted !== null) this.#waiting.push(converted);
       const { topic, partition, offset } = record;

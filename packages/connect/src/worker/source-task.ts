@@ -2,6 +2,7 @@
  * Runs a task of a source: its records go through transformations and converters to Kafka, and their offsets to the offset store. With
  * exactly-once support, records and offsets are written together in transactions.
  */
+import { TimeSlice } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
 import { Producer, producerOptionTable, type ProducerOptions, type ProducerRecord } from '@millrace/producer';
 import type { SourceConnector, SourcePosition, SourceRecord } from '../connector.js';
@@ -39,6 +40,7 @@ export class SourceTask implements Task {
   readonly #offsets: ConnectorOffsets;
   readonly #transactions: SourceTransactions | null;
   readonly #submitted = new SubmittedOffsets();
+  readonly #slice: TimeSlice;
   readonly #stopping = new AbortController();
   readonly #flow = new Gate();
   #flushTimer: Timer | null = null;
@@ -66,6 +68,7 @@ export class SourceTask implements Task {
     this.#config = config;
     this.#id = id;
     this.#services = services;
+    this.#slice = new TimeSlice(platform);
     this.#conversion = new Conversion(plugins, config, services.config, services.metrics.beans);
     this.#errors = new RecordErrors<SourceRecord>({
       settings: errorSettings(options),
@@ -136,6 +139,8 @@ export class SourceTask implements Task {
       // Only now, because the source may ask for its offsets at once.
       batches = this.#read();
       while (!this.#stopping.signal.aborted) {
+        // A source without I/O, or one whose records are all dropped, never has to wait for anything.
+        if (this.#slice.isOver) await this.#slice.next();
         await this.#flow.isOpen;
         const startMs = platform.clock.monotonic();
         const batch = await this.#nextBatch(batches);
@@ -197,6 +202,7 @@ export class SourceTask implements Task {
   async #sendTogether(batch: readonly SourceRecord[], transactions: SourceTransactions): Promise<void> {
     const converted: Converted[] = [];
     for (const record of batch) {
+      if (this.#slice.isOver) await this.#slice.next();
       const outcome = this.#encode(record);
       const one = outcome instanceof Promise ? await outcome : outcome;
       if (one !== null && !this.#topics.isKnown(one.topic)) await this.#topics.ensure(one.topic);
@@ -246,6 +252,7 @@ export class SourceTask implements Task {
 
   async #sendAll(batch: readonly SourceRecord[]): Promise<void> {
     for (const record of batch) {
+      if (this.#slice.isOver) await this.#slice.next();
       const waiting = this.#send(record);
       if (waiting !== undefined) await waiting;
     }
