@@ -10,7 +10,9 @@ COPY --from=build /opt/millrace /opt/millrace
 COPY container/server.properties /etc/millrace/server.properties
 COPY container/run.sh /opt/millrace/run.sh
 ENV PATH=/opt/millrace/node_modules/.bin:$PATH
-RUN mkdir -p /var/lib/millrace && chown node:node /var/lib/millrace
+# A new volume takes the owner of its directory. The other ones are where compose files mount volumes for other images.
+RUN mkdir -p /var/lib/millrace /var/lib/kafka/data /bitnami/kafka/data /tmp/kafka-logs /tmp/kraft-combined-logs \
+  && chown -R node:node /var/lib/millrace /var/lib/kafka /bitnami /tmp/kafka-logs /tmp/kraft-combined-logs
 USER node
 VOLUME /var/lib/millrace
 EXPOSE 9092

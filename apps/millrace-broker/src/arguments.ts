@@ -6,6 +6,8 @@ export interface BrokerArguments {
   overrides: string[];
   /** Whether to format new directories. */
   formatIfNew: boolean;
+  /** The file of the container image. */
+  imageFile?: string;
 }
 
 export type ParsedArguments =
@@ -13,6 +15,8 @@ export type ParsedArguments =
   | { kind: 'help' }
   | { kind: 'version' }
   | { kind: 'wrong'; message: string };
+
+const IMAGE_FLAG = '--image-defaults=';
 
 export function parseArguments(args: readonly string[]): ParsedArguments {
   const parsed: BrokerArguments = { file: null, overrides: [], formatIfNew: false };
@@ -26,6 +30,7 @@ export function parseArguments(args: readonly string[]): ParsedArguments {
       parsed.overrides.push(override.text);
       at += override.extra;
     } else if (argument === '--format-if-new') parsed.formatIfNew = true;
+    else if (argument.startsWith(IMAGE_FLAG)) parsed.imageFile = argument.slice(IMAGE_FLAG.length);
     else if (argument.startsWith('-'))
       return { kind: 'wrong', message: `Unknown option ${argument}. Set settings with --override key=value.` };
     else if (parsed.file === null) parsed.file = argument;
@@ -43,7 +48,8 @@ export const usage: string = [
   'Usage: millrace-broker [server.properties] [--override key=value …]',
   '',
   '  --override key=value   override a setting of the file; may be given several times',
-  '  --format-if-new        format new directories, for the cluster in CLUSTER_ID or for a new one',
+  '  --format-if-new        format new directories, for the cluster in CLUSTER_ID',
+  '  --image-defaults=file  run as in a container: the file has the data directory, and the settings of a single node',
   '  --version              print the version',
   '  --help                 print this help',
   '',

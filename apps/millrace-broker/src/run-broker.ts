@@ -1,8 +1,11 @@
 /** Runs a node. The exit code is 0 after a clean shutdown, and 1 if the node could not start or failed. */
-import { format, logOptions, StartCancelledError, startNode, unformattedDirectories, type StartNodeOptions } from '@millrace/broker';
-import { loadBrokerConfig, problemText, type BrokerConfig } from '@millrace/config';
-import { nodeFiles, nodePlatform, type Platform } from '@millrace/platform';
+import { logOptions, StartCancelledError, startNode, type StartNodeOptions } from '@millrace/broker';
+import { problemText, type BrokerConfig } from '@millrace/config';
+import { nodePlatform, type Platform } from '@millrace/platform';
 import { parseArguments, usage, type BrokerArguments } from './arguments.js';
+import { formatNew } from './format-new.js';
+import { loadSettings } from './load-settings.js';
+import { thisMachine } from './machine.js';
 
 /** What the node needs of its process. */
 export interface BrokerProcess {
@@ -33,21 +36,15 @@ export async function runBroker(args: readonly string[], process: BrokerProcess)
   }
 }
 
-async function serve({ file, overrides, formatIfNew }: BrokerArguments, process: BrokerProcess): Promise<number> {
-  if (file === null && !Object.keys(process.environment).some((name) => name.startsWith('KAFKA_')) && overrides.length === 0) {
+async function serve(args: BrokerArguments, process: BrokerProcess): Promise<number> {
+  const { file, overrides, formatIfNew, imageFile } = args;
+  const hasVariables = Object.keys(process.environment).some((name) => name.startsWith('KAFKA_'));
+  if (file === null && imageFile === undefined && !hasVariables && overrides.length === 0) {
     process.err('Missing properties file. Run `millrace-broker --help` for its usage.');
     return 1;
   }
-  const { environment } = process;
-  const readText = (path: string): string => new TextDecoder().decode(nodeFiles().readAll(path));
-  const text = file === null ? '' : readText(file);
-  const { config, warnings, errors } = loadBrokerConfig({
-    text,
-    file: file ?? 'properties',
-    environment,
-    overrides,
-    providers: { readText, environment },
-  });
+  const machine = thisMachine(process.environment);
+  const { config, warnings, errors } = await loadSettings(args, machine);
   if (errors.length > 0) {
     for (const problem of errors) process.err(problemText(problem));
     return 1;
@@ -55,8 +52,11 @@ async function serve({ file, overrides, formatIfNew }: BrokerArguments, process:
   const platform = nodePlatform({ log: logOptions(config) });
   for (const warning of warnings) platform.logger.warn(warning);
   const metrics = await serveMetrics(platform, process.environment);
+  const stopping = new AbortController();
+  void process.stopRequested.then(() => stopping.abort());
   try {
-    return await runNode(platform, config, { formatIfNew, servesMetrics: metrics !== null }, process);
+    if (formatIfNew) await formatNew(platform, config, machine, stopping.signal);
+    return await runNode(platform, config, { servesMetrics: metrics !== null, signal: stopping.signal }, process);
   } finally {
     await metrics?.close();
   }
@@ -72,16 +72,12 @@ async function serveMetrics(platform: Platform, environment: BrokerProcess['envi
 async function runNode(
   platform: Platform,
   config: BrokerConfig,
-  { formatIfNew, servesMetrics }: { readonly formatIfNew: boolean; readonly servesMetrics: boolean },
+  options: Pick<StartNodeOptions, 'servesMetrics' | 'signal'>,
   process: BrokerProcess,
 ): Promise<number> {
-  if (formatIfNew) formatNew(platform, config, process.environment['CLUSTER_ID']);
-  const stopping = new AbortController();
-  void process.stopRequested.then(() => stopping.abort());
   const node = await startNode(platform, config, {
     preloadHandlers: 'soon',
-    servesMetrics,
-    signal: stopping.signal,
+    ...options,
     ...(await recordValidation(platform, config)),
   });
   platform.logger.info('started', { nodeId: node.nodeId, clusterId: node.clusterId });
@@ -93,15 +89,6 @@ async function runNode(
   }
   await node.stop();
   return 0;
-}
-
-/** Formats new directories, as containers need it. */
-function formatNew(platform: Platform, config: BrokerConfig, clusterId: string | undefined): void {
-  if (unformattedDirectories(platform, config).length === 0) return;
-  format(platform, config, {
-    clusterId: clusterId ?? platform.random.uuid(),
-    initialVoters: config.voters.length > 0 ? 'none' : 'standalone',
-  });
 }
 
 /** Validates records if `confluent.schema.registry.url` is set. @throws TypeError for an invalid URL */

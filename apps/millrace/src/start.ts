@@ -7,6 +7,7 @@ import { Command, Option } from 'commander';
 import { DEFAULT_BOOTSTRAP_SERVERS } from './cluster.js';
 import { keyValues, parseFlags, repeated, toolCommand, wholeNumber } from './command.js';
 import { LOCAL_NODE, NODE_SERVES, type ToolIo } from './io.js';
+import { overridesOfEnvironment } from './start-variables.js';
 import { type Tool, ToolError } from './tool.js';
 import { startConsoleOf, streamsOption } from './web-console.js';
 
@@ -32,6 +33,7 @@ const levels: readonly LogLevel[] = ['debug', 'info', 'warn', 'error', 'silent']
 export const startTool: Tool = {
   async run(args, io) {
     const flags = parseFlags<StartFlags>(startCommand(io), args);
+    flags.override = [...(await overridesOfEnvironment(io)), ...(flags.override ?? [])];
     if (flags.nodes !== undefined) return runCluster({ ...flags, nodes: flags.nodes }, io);
     const externalRegistry = keyValues(flags.override)['confluent.schema.registry.url'];
     const validation = flags.schemaRegistry || externalRegistry !== undefined ? new LateValidation() : undefined;

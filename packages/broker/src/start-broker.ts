@@ -170,7 +170,12 @@ export function embeddedDefaults({
 export function formatIfNew(platform: Platform, config: BrokerConfig): void {
   const fresh = unformattedDirectories(platform, config);
   if (fresh.length === 0) return;
-  const voters = config.voters.length > 0 ? 'none' : 'standalone';
+  const voters = config.voters.length > 0 || !config.isController ? 'none' : 'standalone';
+  if (voters === 'standalone' && fresh.includes(config.metadataLogDir) && config.bootstrapServers.length > 1)
+    throw new StartError(
+      `controller.quorum.bootstrap.servers names several controllers, but formatting ${config.metadataLogDir} would make this node a cluster ` +
+        "of its own. Set controller.quorum.voters, or format the directory with 'millrace storage format'.",
+    );
   format(platform, config, { clusterId: platform.random.uuid(), initialVoters: voters });
 }
 

@@ -10,6 +10,8 @@ export interface ProviderSources {
   /** Returns the content of a file, or throws. */
   readonly readText: (path: string) => string;
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Providers of other classes. Returns undefined for a class that it does not know. */
+  readonly providerOf?: (className: string) => ((path: string, key: string) => string | undefined) | undefined;
 }
 
 /** Returns the text with values instead of variables. @throws Error if a file cannot be read */
@@ -42,7 +44,8 @@ export function hasVariable(text: string): boolean {
   return text.search(variables) >= 0;
 }
 
-function providerOf(name: string, settings: Properties, { readText, environment }: ProviderSources): Provider {
+function providerOf(name: string, settings: Properties, sources: ProviderSources): Provider {
+  const { readText, environment } = sources;
   const setting = (key: string): string | undefined => settings[`config.providers.${name}.${key}`];
   const className = setting('class')?.trim();
   const read = (path: string): string => {
@@ -53,6 +56,8 @@ function providerOf(name: string, settings: Properties, { readText, environment 
       throw new Error(`config provider ${name}: cannot read ${path}: ${(error as Error).message}`, { cause: error });
     }
   };
+  const other = sources.providerOf?.(className ?? '');
+  if (other !== undefined) return other;
   switch (className) {
     case `${CLASSES}FileConfigProvider`:
       return (path, key) => ownValue(propertiesRecord(read(path)), key);

@@ -20,7 +20,7 @@ KAFKA_NUM_PARTITIONS=3 millrace-broker server.properties       # a file, and one
 
 A broker reads the same \`.properties\` file as Apache Kafka 4.4. Environment variables override the file, and \`--override key=value\` overrides
 both. Variables are named as in Apache's container image: \`KAFKA_NUM_PARTITIONS\` means \`num.partitions\`, two underscores mean an underscore,
-and three a hyphen.
+and three a hyphen. \`millrace start\` takes no variables for its listeners, directories, quorum and security, and says so.
 
 A bad value stops the start with an error that names its place: \`server.properties:12: num.partitions=none: expected a whole number ≥ 1\`.
 

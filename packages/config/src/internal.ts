@@ -3,3 +3,6 @@ export { type PatternGroups, type TranslatedPattern, translateJavaPattern, whole
 export { type Groups, JavaReplacement } from './patterns/java-replacement.js';
 export { PatternCache } from './patterns/pattern-cache.js';
 export { MAX_PATTERN_LENGTH, MAX_PATTERN_WORK, patternSize, patternSizeProblem } from './patterns/pattern-size.js';
+export { isOfBitnami } from './environment.js';
+export { parseInitialVoters, type InitialVoter } from './initial-voters.js';
+export { jaasText, parseJaasFile } from './jaas.js';

@@ -31,6 +31,30 @@ export function parseJaasConfig(text: string): JaasConfig {
   return entry;
 }
 
+/** Parses a JAAS file: sections such as `KafkaServer { … };`, each with login modules. @throws JaasError */
+export function parseJaasFile(text: string): Map<string, JaasConfig[]> {
+  const tokens = new Tokenizer(text);
+  const sections = new Map<string, JaasConfig[]>();
+  for (let name = tokens.next(); name !== null; name = tokens.next()) {
+    if (name.symbol === ';') continue;
+    if (name.word === null || tokens.next()?.symbol !== '{') throw new JaasError("expected a section such as 'KafkaServer { … };'");
+    if (sections.has(name.word)) throw new JaasError(`the section ${name.word} is given twice`);
+    const entries: JaasConfig[] = [];
+    for (let token = tokens.next(); token?.symbol !== '}'; token = tokens.next()) {
+      if (token === null) throw new JaasError(`the section ${name.word} does not end with '};'`);
+      entries.push(parseEntry(token, tokens));
+    }
+    sections.set(name.word, entries);
+  }
+  return sections;
+}
+
+/** The value of `sasl.jaas.config` that `parseJaasConfig` reads as this. */
+export function jaasText({ loginModule, options }: JaasConfig): string {
+  const quoted = (text: string): string => `"${text.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`;
+  return `${[loginModule, 'required', ...Array.from(options, ([key, value]) => `${quoted(key)}=${quoted(value)}`)].join(' ')};`;
+}
+
 function parseEntry({ word: loginModule }: Token, tokens: Tokenizer): JaasConfig {
   const flag = tokens.next();
   if (flag === null) throw new JaasError('Login module control flag not specified in JAAS config');

@@ -26,6 +26,8 @@ export interface BrokerConfigSources {
   overrides?: readonly string[];
   /** For `config.providers`. Without them, no variable is replaced. */
   providers?: ProviderSources;
+  /** Adds settings that follow from the given ones, such as passwords from files. What it throws stops the start. */
+  complete?: (given: Map<string, Given>) => void;
 }
 
 export interface LoadedBrokerConfig {
@@ -40,6 +42,7 @@ export function loadBrokerConfig(sources: BrokerConfigSources): LoadedBrokerConf
   const errors: ConfigProblem[] = [];
   const given = gather(sources, errors);
   errors.push(...replaceVariables(given, sources.providers));
+  if (errors.length === 0) sources.complete?.(given);
   const withDefaults = new Map([...applicableDefaults(given, sources.defaults ?? {}), ...given]);
   const { config, problems, unknown } = brokerConfig({ dynamicBroker: new Map(), dynamicDefault: new Map(), static: withDefaults });
   errors.push(...problems);
@@ -52,7 +55,8 @@ export function loadBrokerConfig(sources: BrokerConfigSources): LoadedBrokerConf
       given,
       unknown.filter((name) => !isOfTieredStorage(name, config)),
     ),
-    errors,
+    // A listener for clients and nodes is checked in both uses.
+    errors: [...new Map(errors.map((problem) => [`${problem.name} ${problem.reason.split('. Expected')[0]}`, problem])).values()],
   };
 }
 

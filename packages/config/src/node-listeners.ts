@@ -33,6 +33,8 @@ export function listenersOf(settings: Settings, isController: boolean, collect: 
   const isAdvertised = settings.listOrNull('advertised.listeners') !== null;
   const advertised = isAdvertised ? parse('advertised.listeners', false) : listeners;
   const controllerListeners = isController ? listeners.filter(isOfController) : [];
+  // As in Kafka, a controller may listen on 0.0.0.0 without advertising an address.
+  const reachable = (bound: Endpoint): Endpoint => (bound.host === '0.0.0.0' ? { ...bound, host: ownVoterHost(settings) } : bound);
   return {
     listenerProtocols,
     listeners,
@@ -41,7 +43,7 @@ export function listenersOf(settings: Settings, isController: boolean, collect: 
     controllerListenerNames,
     advertisedListeners: advertised.filter((endpoint) => !isOfController(endpoint)),
     advertisedControllerListeners: controllerListeners.map(
-      (bound) => advertised.find((endpoint) => endpoint.listenerName === bound.listenerName) ?? bound,
+      (bound) => (isAdvertised ? advertised : []).find(({ listenerName }) => listenerName === bound.listenerName) ?? reachable(bound),
     ),
     interBrokerListenerName: (
       settings.stringOrNull('inter.broker.listener.name') ??
@@ -49,6 +51,12 @@ export function listenersOf(settings: Settings, isController: boolean, collect: 
       'PLAINTEXT'
     ).toUpperCase(),
   };
+}
+
+/** Empty without static voters. */
+function ownVoterHost(settings: Settings): string {
+  const own = settings.list('controller.quorum.voters').find((voter) => voter.startsWith(`${settings.intOrNull('node.id')}@`));
+  return /@\[?([^\]]*)\]?:\d+$/.exec(own ?? '')?.[1] ?? '';
 }
 
 /** The listeners that this node binds or connects to, and that use TLS. */

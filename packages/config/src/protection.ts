@@ -33,7 +33,9 @@ function protectiveSettings(config: BrokerConfig): ConfigProblem[] {
     problems.push({
       name,
       value: isSecretSetting(name) ? '[hidden]' : text,
-      reason: 'this protection is not supported yet. Remove the setting to run without it',
+      reason: brokerTable.has(withoutListenerPrefix(name))
+        ? 'this protection is not supported yet. Remove the setting to run without it'
+        : 'Apache Kafka has no such setting, and the protection that it names is not supported yet. Correct its name, or remove it',
       allowed: null,
       origin,
     });

@@ -180,7 +180,7 @@ function missing(mechanism: SaslMechanismName, plainOptions: string = 'username=
     OAUTHBEARER: 'oauthbearer.OAuthBearerLoginModule required',
     scram: 'scram.ScramLoginModule required username="…" password="…"',
   }[mechanism === 'PLAIN' || mechanism === 'OAUTHBEARER' ? mechanism : 'scram'];
-  return `missing. Expected for example 'org.apache.kafka.common.security.${example};'. The file of java.security.auth.login.config is not read`;
+  return `missing. Expected for example 'org.apache.kafka.common.security.${example};'. millrace-broker also reads it from the JAAS file that KAFKA_OPTS names`;
 }
 
 function loginOf({ options }: JaasConfig, mechanism: SaslMechanismName, text: SettingText): SaslLogin {

@@ -1,5 +1,6 @@
 /** Checks the flags of `kafka-storage format`: cluster ID, features, initial voters. */
 import type { BrokerConfig } from '@millrace/config';
+import { type InitialVoter, parseInitialVoters } from '@millrace/config/internal';
 import {
   ELIGIBLE_LEADER_REPLICAS_FEATURE,
   KRAFT_VERSION_FEATURE,
@@ -25,27 +26,11 @@ export interface FormatFlags {
   addScram?: string[];
 }
 
-export interface InitialVoter {
-  id: number;
-  directoryId: string;
-  host: string;
-  port: number;
-}
-
 export type InitialVoters = 'standalone' | 'none' | InitialVoter[];
 
 /** Kafka's tool accepts any text, not only UUIDs. */
 export function checkClusterId(text: string): string {
   if (!/^\S+$/.test(text)) throw new ToolError(`--cluster-id '${text}': expected text without spaces`);
-  return text;
-}
-
-/** A UUID is written as 22 characters of URL-safe base64. */
-function checkUuid(text: string, what: string): string {
-  if (!/^[A-Za-z0-9_-]{22}$/.test(text))
-    throw new ToolError(
-      `${what} ${text} does not appear to be a valid UUID: it must be 22 characters of base64, as \`kafka-storage random-uuid\` prints`,
-    );
   return text;
 }
 
@@ -129,17 +114,9 @@ export function checkKraftVersion(features: ReadonlyMap<string, number>, flags: 
 
 /** Parses `id@host:port:directory`, separated by commas. This node may be missing: it can join the quorum later. */
 export function parseVoters(text: string): InitialVoter[] {
-  const voters = text.split(',').map((entry) => {
-    const match = /^(\d{1,10})@(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5}):(.+)$/.exec(entry.trim());
-    if (match === null || Number(match[4]) > 65535)
-      throw new ToolError(`--initial-controllers: ${entry} is not of the form id@host:port:directory`);
-    return {
-      id: Number(match[1]),
-      host: match[2] ?? match[3] ?? '',
-      port: Number(match[4]),
-      directoryId: checkUuid(match[5] ?? '', `--initial-controllers: directory ID`),
-    };
-  });
-  if (new Set(voters.map((voter) => voter.id)).size < voters.length) throw new ToolError('--initial-controllers: a node ID is given twice');
-  return voters;
+  try {
+    return parseInitialVoters(text, '--initial-controllers');
+  } catch (error) {
+    throw new ToolError((error as Error).message);
+  }
 }

@@ -50,6 +50,7 @@ export function format(platform: Platform, config: BrokerConfig, options: Format
   const paths = unformattedDirectories(platform, config);
   const existing = formattedClusterId(platform, config);
   const clusterId = existing ?? options.clusterId;
+  if (paths.length > 0 && clusterId.trim() === '') throw new StartError('Cannot format with an empty cluster ID');
   for (const path of paths) {
     const directoryId = (path === config.metadataLogDir ? voterDirectoryId(config, options) : undefined) ?? random.uuid();
     try {

@@ -136,6 +136,9 @@ export function isListenerLimit(name: string): boolean {
   return name.startsWith('listener.name.') && connectionLimits.includes(withoutListenerPrefix(name));
 }
 
+/** No broker has these settings, but many compose files do. They are no misspelt protection, so a warning is enough. */
+const strays: ReadonlySet<string> = new Set(['sasl.mechanism', 'sasl.mechanisms', 'sasl.oauthbearer.expected.scope']);
+
 /** Works for unknown settings too, because unknown protection must also stop the start. */
 export function brokerSettingEffect(name: string): Effect {
   const base = withoutListenerPrefix(name);
@@ -145,6 +148,7 @@ export function brokerSettingEffect(name: string): Effect {
   const found = reasonsByEffect.find(([, reasons]) => Object.hasOwn(reasons, base));
   if (found !== undefined) return found[0];
   if (brokerTable.has(name)) return 'yes';
+  if (strays.has(base)) return 'ignored';
   return /^(ssl|sasl|authorizer)\./.test(base) ? 'protects' : 'ignored';
 }
 

@@ -1,0 +1,2 @@
+/** For the other packages of Millrace only. It can change in any release. */
+export { scramCredentialRecord } from './node/scram-credential-record.js';
