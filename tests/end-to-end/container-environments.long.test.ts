@@ -109,8 +109,11 @@ const secrets = {
 };
 const plain = { KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN', KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL: 'PLAIN' };
 const jaasFile = { ...plain, KAFKA_OPTS: '-Djava.security.auth.login.config=$HOME/jaas.conf' };
-const trusting = { ssl: { ca: pem('ca.pem') } };
-const known = { ssl: { ca: pem('ca.pem'), key: pem('server.key'), cert: pem('server.crt') } };
+const trusting: Client = { securityProtocol: 'SSL', ssl: { truststoreCertificates: pem('ca.pem') } };
+const known: Client = {
+  securityProtocol: 'SSL',
+  ssl: { truststoreCertificates: pem('ca.pem'), keystoreLocation: join(stores, 'server.pem') },
+};
 const alice = (mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' = 'PLAIN') => ({
   sasl: { mechanism, username: 'alice', password: 'secret' },
 });
@@ -156,7 +159,11 @@ test.each<[string, Environment, Client?]>([
     },
   ],
   ["Confluent's, with a JAAS file", { ...listening('SASL_PLAINTEXT', 'SASL_PLAINTEXT'), ...jaasFile }, alice()],
-  ["Confluent's, with TLS and a JAAS file", { ...listening('SASL_SSL', 'SASL_SSL'), ...secrets, ...jaasFile }, { ...trusting, ...alice() }],
+  [
+    "Confluent's, with TLS and a JAAS file",
+    { ...listening('SASL_SSL', 'SASL_SSL'), ...secrets, ...jaasFile },
+    { ...trusting, ...alice(), securityProtocol: 'SASL_SSL' },
+  ],
   [
     "Confluent's, with logins as settings",
     {
@@ -212,7 +219,8 @@ const dynamic = { KAFKA_CONTROLLER_QUORUM_VOTERS: '', KAFKA_CONTROLLER_QUORUM_BO
 
 async function brokersOf(kafka: Kafka) {
   const admin = kafka.admin();
-  const { clusterId, brokers } = await admin.describeCluster().finally(() => admin.close());
+  const { clusterId, brokers } = await admin.describeCluster();
+  await admin.close();
   return [clusterId, brokers.length];
 }
 

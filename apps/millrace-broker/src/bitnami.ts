@@ -20,7 +20,7 @@ export function addBitnamiSettings(given: GivenSettings, machine: Machine): void
   const command = Object.keys(machine.environment).find((name) => /^(?:KAFKA_\w+|BROKER_ID)_COMMAND$/.test(name));
   if (command !== undefined) throw new Error(`${command}: commands in variables are not run. Set the value itself, as KAFKA_CFG_…`);
   for (const [name, text] of Object.entries(defaults)) supply(given, name, text, null);
-  if (!given.has('controller.quorum.voters')) supply(given, 'controller.quorum.bootstrap.servers', 'localhost:9093', null);
+  if (!given.get('controller.quorum.voters')?.text) supply(given, 'controller.quorum.bootstrap.servers', 'localhost:9093', null);
   const config = configSoFar(given);
   if (tlsListeners(config).length > 0) addStores(given, config, machine);
   if (saslListeners(config).length > 0) addLogins(given, config, machine);
