@@ -6,7 +6,6 @@ import {
   DataError,
   JsonData,
   jsonText,
-  parseJson,
   schemaOf,
   type ConverterPlugin,
   type Data,
@@ -14,6 +13,7 @@ import {
   type Schema,
   type SchemaType,
 } from '@millrace/connect';
+import { parseJsonKeepingDigits } from '@millrace/text';
 import { jsonSerializer, type RegisteredSchema } from '@millrace/serde';
 import { PREFIX_LENGTH, registryConverter } from './registry-converter.js';
 
@@ -60,7 +60,7 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverter({
         // Like Confluent's, the converter does not check its own values. Decimals in base64 would not fit their schema.
         const serializer = jsonSerializer({
           ...serializerOptions,
-          schema: JSON.stringify(jsonSchemaOf(schema, data, isOpen)),
+          schema: jsonText(jsonSchemaOf(schema, data, isOpen)),
           validate: false,
         });
         return (topic, value) => {
@@ -73,7 +73,10 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverter({
       readerOf(registered) {
         if (hasReadRules(registered)) throw new DataError('Schemas with rules are not supported by the converter');
         const schema = new Reader(JSON.parse(registered.schema), data, isLenient).root();
-        return (_topic, bytes) => ({ schema, value: data.fromJson(schema, parseJson(utf8.decode(bytes.subarray(PREFIX_LENGTH)))) });
+        return (_topic, bytes) => ({
+          schema,
+          value: data.fromJson(schema, parseJsonKeepingDigits(utf8.decode(bytes.subarray(PREFIX_LENGTH)))),
+        });
       },
     };
   },

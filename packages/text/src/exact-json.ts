@@ -47,6 +47,8 @@ const strings = /"[^"\\]*(?:\\[^][^"\\]*)*"/;
 const stringsAndColons = new RegExp(`${strings.source}([ \\t\\r\\n]*:)?`, 'g');
 const tokens = new RegExp(`${strings.source}|\\{\\s*\\}|\\[\\s*\\]|[{}[\\],:]|\\s+`, 'g');
 const keyOfDigits = /"(?:\d|\\u003\d)+"\s*:/;
+/** A double keeps every decimal of 15 digits with an exponent of two. */
+const mayBeInexact = /\d(?:[\d.]{15}|[eE][+-]?\d{3})/;
 /** Deeper levels are not indented further, so that formatting cannot multiply the size of a text without limit. */
 const MAX_INDENTED_DEPTH = 40;
 
@@ -76,6 +78,12 @@ export function formatJson(text: string, indent = 2): string {
 /** Like `JSON.parse`, but an integer beyond ±2^53 is a bigint. @throws SyntaxError */
 export function parseJson(text: string): unknown {
   return /\d{16}/.test(text) ? withDepthError(() => parseWith(text, plainNumber)) : JSON.parse(text);
+}
+
+/** Like `parseJson`, but a number with a fraction or an exponent that a double would change is a `JsonNumber`. @throws SyntaxError */
+export function parseJsonKeepingDigits(text: string): unknown {
+  if (!mayBeInexact.test(text)) return JSON.parse(text);
+  return withDepthError(() => parseWith(text, (one) => (isInteger(one) || isSafeNumber(one) ? plainNumber(one) : jsonNumber(one))));
 }
 
 /** `parseJson` for the text of a file. @throws TextFileError with the line */

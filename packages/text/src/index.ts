@@ -1,2 +1,13 @@
 export { decodeText, TextFileError, type TextKind } from './decode-text.js';
-export { formatJson, JsonNumber, jsonText, parseJson, parseJsonFile, plainJson, readJson, writeJson, type Json } from './exact-json.js';
+export {
+  formatJson,
+  JsonNumber,
+  jsonText,
+  parseJson,
+  parseJsonFile,
+  parseJsonKeepingDigits,
+  plainJson,
+  readJson,
+  writeJson,
+  type Json,
+} from './exact-json.js';

@@ -1,6 +1,6 @@
 /** JSON, by default with the schema of each value beside it: `{"schema": …, "payload": …}`. */
 import { DataError } from '../errors.js';
-import { jsonText, parseJson } from '@millrace/text';
+import { jsonText, parseJson, parseJsonKeepingDigits, writeJson } from '@millrace/text';
 import { isJsonObject, JsonData } from '../data/json-data.js';
 import { schemaOf, type Data, type Schema, type SchemaAndValue, type SchemaType } from '../data/schema.js';
 import { readOptions, type OptionsOf, type OptionTable } from '../options/option.js';
@@ -80,6 +80,7 @@ class JsonConverter implements Converter {
   readonly #hasSchemas: boolean;
   readonly #content: Schema | null;
   readonly #data: JsonData;
+  readonly #write: (json: unknown) => string;
   readonly #cacheSize: number;
   readonly #toJson = new Map<Schema, JsonSchema>();
   readonly #schemaTexts = new Map<Schema, string>();
@@ -90,18 +91,22 @@ class JsonConverter implements Converter {
 
   constructor(given: OptionsOf<typeof options>) {
     this.#hasSchemas = given['schemas.enable'];
+    const isNumeric = given['decimal.format'].toUpperCase() === 'NUMERIC';
+    // `jsonText` is faster only as long as the engine can write the whole value.
+    this.#write = isNumeric ? writeJson : jsonText;
     this.#data = new JsonData({
-      isNumeric: given['decimal.format'].toUpperCase() === 'NUMERIC',
+      isNumeric,
+      keepsZeros: true,
       usesDefaults: given['replace.null.with.default'],
     });
     this.#cacheSize = given['schemas.cache.size'];
     const content = given['schema.content'];
-    this.#content = content === null || content === '' ? null : this.#schemaFrom(parseJson(content) as JsonSchema);
+    this.#content = content === null || content === '' ? null : this.#schemaFrom(parseJsonKeepingDigits(content) as JsonSchema);
   }
 
   toBytes(schema: Schema | null, value: Data): Uint8Array | null {
     if (schema === null && value === null) return null;
-    const payload = jsonText(this.#data.toJson(schema, value));
+    const payload = this.#write(this.#data.toJson(schema, value));
     if (!this.#hasSchemas || this.#content !== null) return Buffer.from(payload);
     const text = schema === null ? 'null' : cached(this.#schemaTexts, schema, this.#cacheSize, () => jsonText(this.#schemaJson(schema)));
     return Buffer.from(`${SCHEMA_START}${text}${PAYLOAD_START}${payload}}`);
@@ -113,9 +118,9 @@ class JsonConverter implements Converter {
     const text = parsed(() => utf8.decode(bytes));
     const known = this.#knownSchema(text);
     if (known !== null) return known;
-    const json = parsed(() => parseJson(text));
+    const json = parsed(() => (this.#hasSchemas ? parseJsonKeepingDigits(text) : parseJson(text)));
     if (this.#hasSchemas && this.#content !== null) return { schema: this.#content, value: this.#data.fromJson(this.#content, json) };
-    if (!this.#hasSchemas) return { schema: null, value: this.#data.fromJson(null, json) };
+    if (!this.#hasSchemas) return { schema: null, value: json as Data };
     if (!isEnvelope(json))
       throw new DataError(
         'JsonConverter with schemas.enable requires "schema" and "payload" fields and may not contain additional fields. If you are trying to deserialize plain JSON data, set schemas.enable=false in your converter configuration.',
@@ -131,7 +136,7 @@ class JsonConverter implements Converter {
     if (found === undefined) return null;
     let payload: unknown;
     try {
-      payload = parseJson(text.slice(found.start.length, -1));
+      payload = parseJsonKeepingDigits(text.slice(found.start.length, -1));
     } catch {
       // The envelope has other members, or the text is not JSON: the whole text is parsed.
       return null;

@@ -1,4 +1,5 @@
 /** Values as JSON, in the form that their schema determines. */
+import { JsonNumber } from '@millrace/text';
 import { DataError } from '../errors.js';
 import { decimalOfNumber, isDecimal, logicalOf, numberOfDecimal, primitiveOf, typeName } from './logical.js';
 import { dataObject, isDataObject, memberOf, type Data, type DataObject, type Schema, type SchemaType } from './schema.js';
@@ -13,14 +14,22 @@ export interface JsonDataOptions {
    * are not strings are `{ key, value }` instead of `[key, value]`.
    */
   readonly unionName?: string;
+  /** Whether `12.50` keeps its last zero and `-0.0` its sign. Then only `jsonText` can write the result, as for long decimals. */
+  readonly keepsZeros?: boolean;
 }
+
+/** JSON has no such numbers, so Kafka writes them as text. */
+const notFinite: ReadonlySet<unknown> = new Set(['NaN', 'Infinity', '-Infinity']);
+const negativeZero = new JsonNumber('-0.0');
 
 export class JsonData {
   readonly #isNumeric: boolean;
   readonly #usesDefaults: boolean;
   readonly #unionName: string | undefined;
+  readonly #keepsZeros: boolean;
 
-  constructor({ isNumeric, usesDefaults, unionName }: JsonDataOptions) {
+  constructor({ isNumeric, usesDefaults, unionName, keepsZeros = false }: JsonDataOptions) {
+    this.#keepsZeros = keepsZeros;
     this.#isNumeric = isNumeric;
     this.#usesDefaults = usesDefaults;
     this.#unionName = unionName;
@@ -28,13 +37,13 @@ export class JsonData {
 
   /** @throws DataError */
   toJson(schema: Schema | null, value: Data): unknown {
-    if (schema === null) return plainJson(value);
+    if (schema === null) return plainJson(value, this.#keepsZeros);
     if (value === null) {
       if (schema.defaultValue !== null && this.#usesDefaults) return this.toJson(schema, schema.defaultValue);
       if (schema.isOptional) return null;
       throw new DataError('Conversion error: null value for field that is required and has no default value');
     }
-    if (isDecimal(schema) && this.#isNumeric) return numberOfDecimal(value);
+    if (isDecimal(schema) && this.#isNumeric) return numberOfDecimal(value, this.#keepsZeros);
     const primitive = primitiveOf(schema, value);
     return this.#physicalJson(schema, primitive === null ? value : primitive.value);
   }
@@ -45,7 +54,9 @@ export class JsonData {
       case 'bytes':
         return Buffer.from(value as Uint8Array).toString('base64');
       case 'float32':
-        return shortestFloat(Number(value));
+        return floatJson(shortestFloat(Number(value)), this.#keepsZeros);
+      case 'float64':
+        return typeof value === 'number' ? floatJson(value, this.#keepsZeros) : value;
       case 'array':
         return (value as readonly Data[]).map((element) => this.toJson(schema.valueSchema, element));
       case 'map': {
@@ -75,7 +86,7 @@ export class JsonData {
 
   /** @throws DataError */
   fromJson(schema: Schema | null, json: unknown): Data {
-    if (schema === null) return (json ?? null) as Data;
+    if (schema === null) return (withDoubles(json) ?? null) as Data;
     if (json === null || json === undefined) {
       if (schema.defaultValue !== null && this.#usesDefaults) return schema.defaultValue;
       if (schema.isOptional) return null;
@@ -107,13 +118,16 @@ export class JsonData {
           ]),
         );
       default:
+        if (schema.type.startsWith('float') && (json instanceof JsonNumber || notFinite.has(json))) return Number(String(json));
         if (!isOfType(schema.type, json as Data)) throw new DataError(`Invalid type for ${schema.type.toUpperCase()}: ${jsonType(json)}`);
         return json as Data;
     }
   }
 
   #union(schema: Schema, json: unknown): Data {
-    const chosen = schema.fields.find((field) => fits(field.schema, json));
+    const chosen =
+      schema.fields.find((field) => fits(field.schema, json)) ??
+      schema.fields.find((field) => notFinite.has(json) && field.schema.type.startsWith('float'));
     if (chosen === undefined) throw new DataError(`No alternative of the schema fits the value, which is ${jsonType(json)}`);
     return dataObject(schema.fields.map((field) => [field.name, field === chosen ? this.fromJson(field.schema, json) : null]));
   }
@@ -139,27 +153,53 @@ export class JsonData {
 
 /** The shortest number that becomes the same 32-bit float: 0.1, and not 0.10000000149011612. */
 function shortestFloat(value: number): number {
-  for (let digits = 1; digits < 9; digits++) {
+  for (let digits = 1; digits < 9 && value !== 0; digits++) {
     const short = Number(value.toPrecision(digits));
     if (Math.fround(short) === Math.fround(value)) return short;
   }
   return value;
 }
 
+function floatJson(value: number, keepsZeros: boolean): unknown {
+  if (!Number.isFinite(value)) return String(value);
+  return keepsZeros && Object.is(value, -0) ? negativeZero : value;
+}
+
 /** A value without a schema. @throws DataError for a Date, because only the schema says what it stands for */
-function plainJson(value: Data): unknown {
+function plainJson(value: Data, keepsZeros: boolean): unknown {
+  if (typeof value === 'number') return floatJson(value, keepsZeros);
+  if (typeof value !== 'object' || value === null) return value;
   if (value instanceof Date) throw new DataError('A Date without a schema does not have a corresponding schema type.');
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
-  if (Array.isArray(value)) return (value as readonly Data[]).map(plainJson);
-  if (value instanceof Map) return Array.from(value as ReadonlyMap<Data, Data>, ([key, member]) => [plainJson(key), plainJson(member)]);
-  return isDataObject(value) ? Object.fromEntries(Object.entries(value).map(([key, member]) => [key, plainJson(member)])) : value;
+  const inner = (member: Data): unknown => plainJson(member, keepsZeros);
+  if (Array.isArray(value)) return (value as readonly Data[]).map(inner);
+  if (value instanceof Map) return Array.from(value as ReadonlyMap<Data, Data>, ([key, member]) => [inner(key), inner(member)]);
+  return isDataObject(value) ? Object.fromEntries(Object.entries(value).map(([key, member]) => [key, inner(member)])) : value;
+}
+
+/** Without a schema, Connect has no decimals: a fraction is a FLOAT64, as in Kafka. Only what contains a `JsonNumber` is copied. */
+function withDoubles(json: unknown): unknown {
+  if (json instanceof JsonNumber) return Number(json.text);
+  if (!hasJsonNumber(json)) return json;
+  if (Array.isArray(json)) return json.map(withDoubles);
+  return Object.fromEntries(Object.entries(json as object).map(([key, member]) => [key, withDoubles(member)]));
+}
+
+function hasJsonNumber(json: unknown): boolean {
+  return typeof json === 'object' && json !== null && (json instanceof JsonNumber || Object.values(json).some(hasJsonNumber));
 }
 
 /** Whether JSON may be a value of this type. */
 function fits(schema: Schema, json: unknown): boolean {
   switch (schema.type) {
     case 'bytes':
-      return typeof json === 'string' || (isDecimal(schema) && typeof json === 'number');
+      return (
+        typeof json === 'string' ||
+        (isDecimal(schema) && (typeof json === 'number' || typeof json === 'bigint' || json instanceof JsonNumber))
+      );
+    case 'float32':
+    case 'float64':
+      return json instanceof JsonNumber || isOfType(schema.type, json as Data);
     case 'map':
       return isJsonObject(json) || Array.isArray(json);
     case 'struct':
@@ -194,10 +234,11 @@ function isOfType(type: SchemaType, value: Data): boolean {
 }
 
 export function isJsonObject(json: unknown): json is Record<string, unknown> {
-  return typeof json === 'object' && json !== null && !Array.isArray(json);
+  return typeof json === 'object' && json !== null && !Array.isArray(json) && !(json instanceof JsonNumber);
 }
 
 function jsonType(json: unknown): string {
   if (json === null) return 'NULL';
+  if (json instanceof JsonNumber) return 'NUMBER';
   return Array.isArray(json) ? 'ARRAY' : (typeof json).toUpperCase();
 }

@@ -1,10 +1,13 @@
 /** Connect's logical types, and the primitive values that stand for them in JSON. */
+import { JsonNumber } from '@millrace/text';
 import { DataError } from '../errors.js';
 import { logicalNames, type Data, type Schema } from './schema.js';
 
 const MS_OF_A_DAY = 86_400_000;
 /** Every decimal of this length survives a 64-bit float. */
 const EXACT_DIGITS = 15;
+/** Without it, a few bytes such as `1e999999999` would become a gigabyte of zeros. */
+const MAX_EXPONENT = 1_000;
 
 /** Converts the value of a logical type to its primitive value. Null if the schema has no logical type. */
 export function primitiveOf(schema: Schema, value: Data): { readonly value: Data } | null {
@@ -40,29 +43,29 @@ export function isDecimal(schema: Schema | null): boolean {
   return schema?.name === logicalNames.decimal;
 }
 
-/** @throws DataError if a number cannot hold the decimal exactly */
-export function numberOfDecimal(value: Data): number | bigint {
-  const text = typeof value === 'string' ? value : '';
-  if (/^[+-]?\d+$/.test(text)) return BigInt(text.replace('+', ''));
-  const number = Number(text);
-  if (text.replace(/\D/g, '').replace(/^0+/, '').length > EXACT_DIGITS)
-    throw new DataError(`The decimal ${text} has more digits than a number in JSON can hold; use decimal.format=BASE64`);
-  return number;
+/** A `JsonNumber` if a double could change a digit, or with `keepsScale` a trailing zero. @throws DataError */
+export function numberOfDecimal(value: Data, keepsScale: boolean): number | bigint | JsonNumber {
+  const [, sign = '', whole, fraction = ''] = (typeof value === 'string' && /^([+-]?)(\d+)(?:\.(\d*))?$/.exec(value)) || [];
+  if (whole === undefined) throw new DataError(`Invalid type for Decimal, expected text such as '12.50' but was ${typeName(value)}`);
+  if (fraction === '') return BigInt(sign === '-' ? `-${whole}` : whole);
+  const number = new JsonNumber(`${sign === '-' ? sign : ''}${BigInt(whole)}.${fraction}`);
+  return keepsScale || (whole + fraction).replace(/^0+/, '').length > EXACT_DIGITS || !number.fitsDouble ? number : Number(number.text);
 }
 
 /** Gives a number from JSON the scale of its schema, which trailing zeros may lack. */
 export function decimalOfNumber(schema: Schema, json: unknown): string {
-  if (typeof json !== 'number' && typeof json !== 'bigint')
+  if (typeof json !== 'number' && typeof json !== 'bigint' && !(json instanceof JsonNumber))
     throw new DataError(`Invalid type for Decimal, underlying representation should be numeric or bytes but was ${typeof json}`);
-  const [whole = '', fraction = ''] = (typeof json === 'bigint' ? String(json) : plainNumber(json)).split('.');
-  const digits = fraction.padEnd(scaleOf(schema), '0');
-  return digits === '' ? whole : `${whole}.${digits}`;
-}
-
-/** Without an exponent. */
-function plainNumber(value: number): string {
-  const text = String(value);
-  return text.includes('e') ? value.toFixed(20).replace(/\.?0+$/, '') : text;
+  const [, sign = '', whole, fraction = '', exponent = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(json.toString()) ?? [];
+  if (whole === undefined || Math.abs(Number(exponent)) > MAX_EXPONENT)
+    throw new DataError(`The number ${json.toString().slice(0, 40)} is outside the range of a Decimal`);
+  const point = whole.length + Number(exponent);
+  const digits = '0'.repeat(Math.max(0, 1 - point)) + (whole + fraction).padEnd(point, '0');
+  const start = Math.max(1, point);
+  let end = digits.length;
+  while (end > start && digits[end - 1] === '0') end--;
+  const decimals = digits.slice(start, end).padEnd(scaleOf(schema), '0');
+  return `${sign}${BigInt(digits.slice(0, start))}${decimals === '' ? '' : `.${decimals}`}`;
 }
 
 export function shortName(schema: Schema): string {
