@@ -1,7 +1,5 @@
 /** `millrace-connect`: connect-distributed.sh, connect-standalone.sh and connect-mirror-maker.sh in one. The first file says which. */
-import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { propertiesRecord } from '@millrace/config';
 import { startWorker } from '@millrace/connect';
 import { datagenSource } from '@millrace/connect-datagen';
 import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsearch';
@@ -13,6 +11,7 @@ import { redisSink, redisStreamSource } from '@millrace/connect-redis';
 import { s3Sink } from '@millrace/connect-s3';
 import { avroConverter, jsonSchemaConverter, protobufConverter } from '@millrace/connect-schema-registry';
 import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+import { readConnector, readProperties } from './read-files.js';
 import { serveWorkerMetrics } from './serve-metrics.js';
 
 const usage = [
@@ -41,9 +40,9 @@ async function run([file, ...more]: readonly string[]): Promise<number> {
     return file === '--help' || file === '-h' ? 0 : 1;
   }
   try {
-    const text = readFileSync(file, 'utf8');
-    await serveWorkerMetrics(propertiesRecord(text));
-    const starting = 'clusters' in propertiesRecord(text) ? mirror(text, more) : connect(text, file, more);
+    const { text, properties } = readProperties(file);
+    await serveWorkerMetrics(properties);
+    const starting = 'clusters' in properties ? mirror(text, more) : connect(text, file, more);
     // A start waits a minute for a cluster that is away. One that is about to succeed may finish, so that it stops cleanly.
     const abandoned = stopRequested.then(() => setTimeout(MAX_START_AFTER_STOP_MS, null, { ref: false }));
     const running = await Promise.race([starting, abandoned]);
@@ -95,12 +94,4 @@ async function mirror(text: string, [flag, ...targets]: readonly string[]): Prom
   const running = await startMirrorMaker({ text, environment: process.env, ...(flag !== undefined && { targets }) });
   console.log('MirrorMaker is running');
   return running;
-}
-
-/** A properties file, or JSON: the settings themselves, or the body of a POST to the REST API. */
-function readConnector(file: string): Record<string, string> {
-  const text = readFileSync(file, 'utf8');
-  if (!file.endsWith('.json')) return propertiesRecord(text);
-  const json = JSON.parse(text) as Record<string, string> | { readonly name: string; readonly config: Record<string, string> };
-  return typeof json['config'] === 'object' ? { ...json.config, name: json.name } : (json as Record<string, string>);
 }

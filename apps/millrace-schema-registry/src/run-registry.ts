@@ -1,6 +1,7 @@
 /** Runs a registry from its arguments. The exit code is 0 after a normal stop and 1 if the registry could not start. */
 import { nodeFiles } from '@millrace/platform';
 import { startRegistry } from '@millrace/schema-registry';
+import { decodeText } from '@millrace/text/decode-text';
 import { parseArguments, usage, type RegistryArguments } from './arguments.js';
 
 /** The parts of the process that the registry uses. */
@@ -34,7 +35,7 @@ async function serve({ file, overrides }: RegistryArguments, process: RegistryPr
     process.err('millrace-schema-registry needs a properties file or settings; see millrace-schema-registry --help');
     return 1;
   }
-  const text = file === null ? '' : new TextDecoder().decode(nodeFiles().readAll(file));
+  const text = file === null ? '' : decodeText(nodeFiles().readAll(file), file, 'properties');
   const stopping = new AbortController();
   void process.stopRequested.then(() => stopping.abort());
   try {

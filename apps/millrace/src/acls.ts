@@ -1,4 +1,5 @@
 /** `kafka-acls`: adds, removes and lists ACLs. */
+import { jsonText, parseJsonFile } from '@millrace/text';
 import type { Acl, AclFilter } from '@millrace/admin';
 import { isHostRange } from '@millrace/metadata/authorizer';
 import { CLUSTER_RESOURCE } from '@millrace/protocol';
@@ -257,12 +258,7 @@ function wantedAcls(options: AclsOptions): Wanted[] {
 
 /** Checks all ACLs before the first is added. Denials come first, so that an interruption never allows more than the file does. */
 function aclsOfFile(path: string, io: ToolIo): Wanted[] {
-  let acls: unknown;
-  try {
-    acls = JSON.parse(io.readText(path));
-  } catch (error) {
-    throw new ToolError(`Cannot read ${path}: ${(error as Error).message}`);
-  }
+  const acls = parseJsonFile(io.readText(path), path);
   if (!Array.isArray(acls)) throw new ToolError(`${path}: expected a list of ACLs, as --list --json prints it`);
   const members: Readonly<Record<keyof Acl, readonly string[] | null>> = {
     resourceType: Object.keys(operations),
@@ -275,11 +271,15 @@ function aclsOfFile(path: string, io: ToolIo): Wanted[] {
   };
   for (const [index, acl] of (acls as (Record<string, unknown> | null)[]).entries()) {
     const refuse = (name: string, expected: string): never => {
-      throw new ToolError(`${path}: $[${index}].${name}=${JSON.stringify(acl?.[name])}: expected ${expected}`);
+      throw new ToolError(`${path}: $[${index}].${name}=${jsonText(acl?.[name])}: expected ${expected}`);
     };
     for (const [name, values] of Object.entries(members)) {
       const value = acl?.[name];
-      if (typeof value !== 'string' || values?.includes(value) === false) refuse(name, values?.join(', ') ?? 'a string');
+      // Kafka spells them `TRANSACTIONAL_ID`, and in its flags `DescribeConfigs`.
+      const plain = (text: string): string => text.toLowerCase().replaceAll(/[-_]/g, '');
+      const found = typeof value !== 'string' ? undefined : values === null ? value : values.find((one) => plain(one) === plain(value));
+      if (found === undefined) refuse(name, values?.join(', ') ?? 'a string');
+      acl![name] = found;
     }
     const { resourceType, resourceName, principal, host } = acls[index] as Acl;
     if (resourceName === '') refuse('resourceName', 'a name');

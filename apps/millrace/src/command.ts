@@ -179,9 +179,19 @@ export function keyValues(pairs: readonly string[] | undefined): Record<string, 
   return record;
 }
 
+/** The settings of a properties file as they are written. */
+export function readProperties(io: ToolIo, path: string): Record<string, string> {
+  const text = io.readText(path, 'properties');
+  try {
+    return propertiesRecord(text);
+  } catch (error) {
+    throw new ToolError(`${path}, ${(error as Error).message}`);
+  }
+}
+
 /** The settings of a properties file, with the values of its `config.providers`; none without a path. */
 export function propertiesFile(io: ToolIo, path: string | undefined): Record<string, string> {
-  const properties = path === undefined ? {} : propertiesRecord(io.readText(path));
+  const properties = path === undefined ? {} : readProperties(io, path);
   try {
     const replace = configProviders(properties, io, 'throw');
     return Object.fromEntries(Object.entries(properties).map(([name, text]) => [name, replace(text)]));

@@ -1,7 +1,9 @@
 /** Implements `AdminPort` with the admin client, configured by Kafka's properties. */
 import { Admin, type ItemResult, type OffsetSpec } from '@millrace/admin';
 import { adminTable } from '@millrace/config';
+import { partitionKey } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type {
   AdminPort,
   ClusterCalls,
@@ -185,24 +187,37 @@ const offsetSpecs: Readonly<Record<Exclude<OffsetTime, number>, OffsetSpec>> = {
   'earliest-pending-upload': 'earliestPendingUpload',
 };
 
-/** Looks up all partitions at once. If that fails, looks up each alone, to find out which partition failed. */
+/** A partition without a leader gets its error at once. The client would wait for a leader until its time is up. */
 async function listOffsets(admin: Admin, partitions: readonly TopicPartition[], time: OffsetTime): Promise<OffsetResponse[]> {
   const at = typeof time === 'number' ? { timestamp: time } : offsetSpecs[time];
-  const lookUp = async (some: readonly TopicPartition[]): Promise<OffsetResponse[]> =>
-    (await admin.listOffsets(some.map(({ topic, partition }) => ({ topic, partition, at })))).map(({ topic, partition, offset }) => ({
-      topic,
-      partition,
-      offset,
-      error: null,
-    }));
-  try {
-    return await lookUp(partitions);
-  } catch (failure) {
-    if (partitions.length === 1)
-      return partitions.map(({ topic, partition }) => ({ topic, partition, offset: -1, error: failure as Error }));
-    const each = await Promise.all(partitions.map((partition) => listOffsets(admin, [partition], time)));
-    return each.flat();
-  }
+  const found = new Map<string, Pick<OffsetResponse, 'offset' | 'error'>>();
+  const keyOf = ({ topic, partition }: TopicPartition): string => partitionKey(topic, partition);
+  const lookUp = async (some: readonly TopicPartition[]): Promise<void> => {
+    if (some.length === 0) return;
+    for (const one of await admin.listOffsets(some.map(({ topic, partition }) => ({ topic, partition, at }))))
+      found.set(keyOf(one), { offset: one.offset, error: null });
+  };
+  const withLeaders = async (): Promise<TopicPartition[]> => {
+    for (const one of await leaderless(admin, partitions))
+      found.set(keyOf(one), { offset: -1, error: new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, 'the partition has no leader') });
+    return partitions.filter((one) => !found.has(keyOf(one)));
+  };
+  const fail = (one: TopicPartition, error: Error): void => void found.set(keyOf(one), { offset: -1, error });
+  const led = await withLeaders();
+  // If the lookup of all fails, each is looked up alone, to find out which partition failed.
+  await lookUp(led).catch(async (failure: Error) => {
+    if (led.length === 1) fail(led[0]!, failure);
+    else await Promise.all((await withLeaders()).map((one) => lookUp([one]).catch((error: Error) => fail(one, error))));
+  });
+  return partitions.map(({ topic, partition }) => ({ topic, partition, ...found.get(partitionKey(topic, partition))! }));
+}
+
+async function leaderless(admin: Admin, partitions: readonly TopicPartition[]): Promise<TopicPartition[]> {
+  if (partitions.length === 0) return [];
+  const topics = await admin.describeTopics([...new Set(partitions.map(({ topic }) => topic))]);
+  return topics.flatMap(({ topic, partitions: all }) =>
+    all.flatMap(({ partition, leader }) => (leader === null ? [{ topic, partition }] : [])),
+  );
 }
 
 /** The protocol has `classic`, Kafka's tools print `Classic`. */

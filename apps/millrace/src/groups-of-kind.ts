@@ -2,6 +2,7 @@
 import type { AdminPort } from './admin-port.js';
 import type { ToolIo } from './io.js';
 import { cell, columnWidth, printHeading, printJson } from './output.js';
+import { printable } from './printable.js';
 import { oneLine } from './run-tool.js';
 import { ToolError } from './tool.js';
 
@@ -22,7 +23,7 @@ export async function listGroupsOfKind(
   const wanted = state === undefined || state === true ? null : state.split(',').map((name) => stateNamed(name, state, states));
   const groups = await admin.listGroups({ types: [type], ...(wanted !== null && { states: wanted }) });
   if (json) printJson(io, groups);
-  else if (state === undefined) for (const { groupId } of groups) io.out(groupId);
+  else if (state === undefined) for (const { groupId } of groups) io.out(printable(groupId));
   else {
     const width = columnWidth(
       groups.map(({ groupId }) => groupId),

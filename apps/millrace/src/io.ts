@@ -1,4 +1,5 @@
 /** What a tool sees of the terminal and of files. Tests replace it. */
+import type { TextKind } from '@millrace/text/decode-text';
 
 export interface ToolIo {
   /** The command as the user typed it, such as `millrace topics` or `kafka-topics.sh`. */
@@ -26,10 +27,13 @@ export interface ToolIo {
   closeInput(): void;
   /** Whether a person types the input. */
   readonly isTerminal: boolean;
+  /** Whether standard output goes to a file, so that it shows a person nothing. */
+  readonly isOutputFile?: boolean;
+  readonly isOutputTerminal?: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
   nowMs(): number;
-  /** Reads a text file. Throws if that fails. */
-  readText(path: string): string;
+  /** Reads a text file, whatever its encoding is. Throws if that fails. */
+  readText(path: string, kind?: TextKind): string;
   /** Creates or replaces a text file. Throws if that fails. */
   writeText(path: string, text: string): void;
   /** Creates or replaces a text file that only this user can read, and its directory. Throws if that fails. */

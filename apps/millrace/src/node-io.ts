@@ -1,7 +1,8 @@
 /** The terminal of this process. */
-import { writeFileSync } from 'node:fs';
+import { fstatSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { nodeClock, nodeFiles } from '@millrace/platform';
+import { decodeText } from '@millrace/text/decode-text';
 import { LOCAL_NODE, type ToolIo } from './io.js';
 
 /** npm repeats a signal that the terminal has sent already. So a second signal counts only after this time. */
@@ -22,9 +23,11 @@ export function nodeIo(): ToolIo {
     input: process.stdin,
     closeInput: () => void process.stdin.destroy(),
     isTerminal: process.stdin.isTTY === true,
+    isOutputFile: fstatSync(1).isFile(),
+    isOutputTerminal: process.stdout.isTTY === true,
     environment: process.env,
     nowMs: () => clock.now(),
-    readText: (path) => new TextDecoder().decode(files.readAll(path)),
+    readText: (path, kind) => decodeText(files.readAll(path), path, kind),
     writeText: (path, text) => files.replace(path, new TextEncoder().encode(text)),
     writeSecret: (path, text) => {
       files.makeDirectory(dirname(path));

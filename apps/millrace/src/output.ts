@@ -1,14 +1,15 @@
 /** Columns as in Kafka's tools, JSON, and colours for terminals. */
 import type { ToolIo } from './io.js';
+import { printable } from './printable.js';
 
 /** A text for one column, at least `width` wide. */
 export function cell(value: string | number | null, width: number): string {
-  return (value === null ? '-' : String(value)).padEnd(width);
+  return (value === null ? '-' : printable(String(value))).padEnd(width);
 }
 
 /** The width of a column: that of its widest value, but at least `minimum`. */
 export function columnWidth(values: readonly (string | number | null)[], minimum: number): number {
-  return values.reduce<number>((widest, value) => Math.max(widest, value === null ? 1 : String(value).length), minimum);
+  return values.reduce<number>((widest, value) => Math.max(widest, value === null ? 1 : printable(String(value)).length), minimum);
 }
 
 /** Prints a table as Kafka's newer tools do: each cell is as wide as its column, and a tab follows it. */

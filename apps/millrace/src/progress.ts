@@ -16,3 +16,16 @@ export function progressPace(io: Pick<ToolIo, 'nowMs'>, intervalMs: number = PRO
 export function shareText(done: number, total: number, unit: string): string {
   return `${done} of ${total} ${unit} (${total === 0 ? 100 : Math.floor((100 * done) / total)} %)`;
 }
+
+/** A tool without an end prints less often, because its lines go to a log for weeks. */
+export const FLOW_INTERVAL_MS = 5_000;
+
+/** Returns a function that counts records. While they flow, it prints their number every few seconds. */
+export function recordCounter(io: ToolIo, verb: string): (more: number) => void {
+  const isDue = progressPace(io, FLOW_INTERVAL_MS);
+  let count = 0;
+  return (more) => {
+    count += more;
+    if (more > 0 && isDue()) io.progress(`${verb} ${count} records so far.`);
+  };
+}

@@ -3,6 +3,8 @@ import type { Tool } from './tool.js';
 
 export interface ToolEntry {
   summary: string;
+  /** Its lines contain keys and values, which must stay as they are. */
+  printsRecords?: true;
   load(): Promise<Tool>;
 }
 
@@ -114,6 +116,7 @@ export const tools: Readonly<Record<string, ToolEntry>> = {
   },
   'dump-log': {
     summary: 'print and check segments, indexes and snapshots',
+    printsRecords: true,
     load: async () => (await import('./dump-log/dump-log.js')).dumpLogTool,
   },
   'producer-perf-test': {

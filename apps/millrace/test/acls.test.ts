@@ -48,10 +48,17 @@ describe('kafka-acls', () => {
     ]);
   });
 
+  test("reads Kafka's spellings from a file", async () => {
+    const spelled = { resourceType: 'TOPIC', patternType: 'LITERAL', operation: 'DESCRIBE_CONFIGS', permission: 'Deny' };
+    expect((await acls('--add --file a', { file: JSON.stringify([{ ...acl, ...spelled }]) })).changes).toEqual([
+      ['createAcls', 'topic t User:alice * describe-configs deny'],
+    ]);
+  });
+
   test.each([
-    ['--add --file a', 'Current ACLs', 'Cannot read a'],
+    ['--add --file a', 'Current ACLs', 'a, line 1: not valid JSON'],
     ['--add --file a', '{}', 'expected a list of ACLs'],
-    ['--add --file a', JSON.stringify([acl, { ...acl, permission: 'Deny' }]), '$[1].permission="Deny": expected allow, deny'],
+    ['--add --file a', JSON.stringify([acl, { ...acl, permission: 'Forbid' }]), '$[1].permission="Forbid": expected allow, deny'],
     ['--add --file a', JSON.stringify([acl, { ...acl, principal: 'bob' }]), '$[1].principal="bob": expected principalType:principalName'],
     ['--add --file a', JSON.stringify([acl, { ...acl, resourceName: '' }]), '$[1].resourceName="": expected a name'],
     ['--add --file a', JSON.stringify([acl, { ...acl, resourceType: 'cluster' }]), '$[1].resourceName="t": expected kafka-cluster'],

@@ -46,11 +46,14 @@ test('copies the matching topics, and goes on where it stopped', async () => {
     producer.send({ topic, key: 'k', value, timestamp: 1_700_000_000_000, headers: { trace: '7' } });
   await Promise.all([send('user-events', 'a'), send('user-events', 'b'), send('other', 'x')]);
 
-  const first = terminal();
+  const reports: string[] = [];
+  const first = { ...terminal(), progress: (line: string) => void reports.push(line) };
   const running = mirrorMakerTool.run([...files, '--whitelist', 'user-events|user-profiles'], first);
   expect(await read('user-events', 2)).toEqual(['k a 1700000000000 trace=7', 'k b 1700000000000 trace=7']);
   first.interrupt();
   expect(await running).toBe(0);
+  expect(reports).toEqual(expect.arrayContaining(['Copying 1 more partition.', 'Copied a total of 2 records.']));
+  expect(first.printed()).toBe('');
 
   await Promise.all([send('user-events', 'c'), send('user-profiles', 'd')]);
   const second = terminal();

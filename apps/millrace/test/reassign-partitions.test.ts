@@ -199,7 +199,7 @@ describe('kafka-reassign-partitions', () => {
     ['--execute --list', 'Command must include exactly one action'],
     ['--list --throttle 5', "Option --throttle can't be used with option --list"],
     ['--execute --reassignment-json-file bad.json', 'bad.json: version is 2: expected 1'],
-    ['--execute --reassignment-json-file text.json', 'text.json is not valid JSON'],
+    ['--execute --reassignment-json-file text.json', 'text.json, line 1: not valid JSON'],
     ['--execute --reassignment-json-file topics.json', 'topics.json: partitions is missing: expected a list'],
     ['--execute --reassignment-json-file twice.json', 'twice.json: replicas of t-0 is [1,1]: a broker is there twice'],
     ['--execute --reassignment-json-file unknown.json', 'Unknown broker id 9. The live brokers are 1,2,3.'],

@@ -23,11 +23,21 @@ describe('millrace', () => {
 
   test.each([
     [['toString'], 'There is no tool toString. `millrace --help` lists the tools.'],
+    [['topic'], 'There is no tool topic. Did you mean topics? `millrace --help` lists the tools.'],
+    [['help', 'tpoics'], 'There is no tool tpoics. Did you mean topics? `millrace --help` lists the tools.'],
+    [['consume'], expect.stringContaining('Did you mean console-consumer or')],
+    [['kafka-server-start.sh'], expect.stringContaining('Did you mean the program millrace-broker?')],
     [['storage', 'bogus'], 'millrace storage: expected info, format, version-mapping, feature-dependencies or random-uuid, got bogus'],
   ])('prints one line for %j and returns 1', async (args, message) => {
     const io = fakeIo();
     expect(await runTool(args, io)).toBe(1);
     expect(io.complaints).toEqual([message]);
+  });
+
+  test('prints the help of a tool for `help <tool>`', async () => {
+    const io = fakeIo();
+    expect(await runTool(['help', 'topics'], io)).toBe(0);
+    expect(io.printed()).toMatch(/^Usage: millrace topics /);
   });
 
   test('needs a valid file in KAFKA_OPTS, as with the Java agent', async () => {

@@ -10,6 +10,7 @@ import {
   type SourceRecord,
 } from '@millrace/connect';
 import type { Files } from '@millrace/platform';
+import { decodeText } from '@millrace/text/decode-text';
 import { generatorOf, type AvroJson, type Generator } from './generator.js';
 import { quickstarts } from './quickstarts.js';
 
@@ -97,7 +98,7 @@ function generatorFrom(given: SchemaOptions, files: Files): { readonly generator
   const setting = text === '' ? `schema.filename=${file}` : 'schema.string';
   let json: AvroJson;
   try {
-    json = JSON.parse(text === '' ? new TextDecoder().decode(files.readAll(file)) : text) as AvroJson;
+    json = JSON.parse(text === '' ? decodeText(files.readAll(file), file) : text) as AvroJson;
   } catch (error) {
     throw new ConfigError(`${setting}: ${(error as Error).message}`, { cause: error });
   }

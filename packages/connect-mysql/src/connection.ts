@@ -13,6 +13,7 @@ import {
   type Row,
   type Server,
 } from '@millrace/connect-sql';
+import { decodeText } from '@millrace/text/decode-text';
 import type { Connection as Client, FieldPacket, SslOptions } from 'mysql2';
 import { columnOf } from './columns.js';
 
@@ -98,7 +99,7 @@ function tlsOf({ sslMode, sslRootCert }: Server): SslOptions {
   return {
     rejectUnauthorized: sslMode !== 'require',
     verifyIdentity: sslMode === 'verify-full',
-    ...(sslRootCert !== null && { ca: readFileSync(sslRootCert, 'utf8') }),
+    ...(sslRootCert !== null && { ca: decodeText(readFileSync(sslRootCert), sslRootCert, 'properties') }),
   };
 }
 

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { OptionsOf } from '@millrace/connect';
 import { isNetworkError } from '@millrace/connect-sql';
+import { decodeText } from '@millrace/text/decode-text';
 import type { Client, ClientConfig } from 'pg';
 
 export const connectionOptions = {
@@ -58,7 +59,7 @@ function tlsOf(options: ConnectionOptions): ClientConfig['ssl'] {
   if (mode === 'require') return { rejectUnauthorized: false };
   const path = options['database.sslrootcert'];
   return {
-    ...(path !== null && { ca: readFileSync(path, 'utf8') }),
+    ...(path !== null && { ca: decodeText(readFileSync(path), path, 'properties') }),
     ...(mode === 'verify-ca' && { checkServerIdentity: () => undefined }),
   };
 }

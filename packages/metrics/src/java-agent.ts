@@ -3,6 +3,7 @@
  * `KAFKA_OPTS="-javaagent:/path/to/jmx_exporter.jar=8080:/path/to/config.yaml"`. The jar is not read.
  */
 import type { Platform } from '@millrace/platform';
+import { decodeText } from '@millrace/text/decode-text';
 import { ExporterConfigError, readExporterConfig } from './jmx-exporter/exporter-config.js';
 import { JmxExporter } from './jmx-exporter/jmx-exporter.js';
 import { defaultRules } from './default-rules.js';
@@ -106,7 +107,7 @@ class ConfigFile implements ScrapeStatus {
 
   #read(): JmxExporter {
     try {
-      return new JmxExporter(readExporterConfig(new TextDecoder().decode(this.#platform.files.readAll(this.#path))));
+      return new JmxExporter(readExporterConfig(decodeText(this.#platform.files.readAll(this.#path), this.#path, 'properties')));
     } catch (error) {
       const text = (error as Error).message;
       throw new MetricsStartError(error instanceof ExporterConfigError ? `${this.#path}: ${text}` : `KAFKA_OPTS: ${text}`, {

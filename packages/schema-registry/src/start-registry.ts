@@ -8,6 +8,7 @@ import { sslOptionsOf, type ClientOptions, type SecurityProtocol } from '@millra
 import { checkOptionNames, type OptionNames } from '@millrace/network-client/options';
 import { nodePlatform, type LogLevel, type Platform } from '@millrace/platform';
 import { compatibilityLevel } from '@millrace/schema';
+import { decodeText } from '@millrace/text/decode-text';
 import type { FastifyInstance } from 'fastify';
 import { Authenticator } from './auth/authenticator.js';
 import { parseGrant } from './auth/permissions.js';
@@ -189,7 +190,7 @@ async function prepare(settings: Settings, nowMs: number): Promise<Prepared> {
 
 function usersOf(file: string): Users {
   try {
-    return Users.parse(readFileSync(file, 'utf8'));
+    return Users.parse(decodeText(readFileSync(file), file, 'properties'));
   } catch (error) {
     throw new TypeError(`millrace.authentication.users.file: ${file}: ${(error as Error).message}`, { cause: error });
   }

@@ -1,5 +1,5 @@
 /** The changes of `--add-config`, `--add-config-file` and `--delete-config`. */
-import { propertiesRecord } from '@millrace/config/properties';
+import { readProperties } from '../command.js';
 import type { ConfigChange } from '../admin-port.js';
 import type { ToolIo } from '../io.js';
 import { ToolError } from '../tool.js';
@@ -11,8 +11,7 @@ export interface ChangeFlags {
 }
 
 export function changesOf(flags: ChangeFlags, io: ToolIo): ConfigChange[] {
-  const added =
-    flags.addConfigFile === undefined ? parseAddConfig(flags.addConfig ?? '') : propertiesRecord(io.readText(flags.addConfigFile));
+  const added = flags.addConfigFile === undefined ? parseAddConfig(flags.addConfig ?? '') : readProperties(io, flags.addConfigFile);
   const deleted = (flags.deleteConfig ?? '')
     .split(',')
     .map((name) => name.trim())

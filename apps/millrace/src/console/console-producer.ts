@@ -1,6 +1,7 @@
 /** `kafka-console-producer`: sends each line of standard input as a record. */
 import { CONNECT_LIMIT_MS } from '../cluster.js';
 import type { ToolIo } from '../io.js';
+import { recordCounter } from '../progress.js';
 import { oneLine } from '../run-tool.js';
 import { ToolError, type Tool } from '../tool.js';
 import { consoleProducerOptions, producerCommand, type ConsoleProducerOptions } from './console-producer-options.js';
@@ -63,6 +64,8 @@ export async function produceLines(
   let number = 0;
   let wrongLine: unknown = null;
   const prompt = (): void => void (io.isTerminal && io.write('>'));
+  const count = recordCounter(io, 'Sent');
+  const acknowledged = (): void => void (io.isTerminal || count(1));
   let isStopped = false;
   let wake = (): void => {};
   const release = io.onInterrupt(() => {
@@ -96,7 +99,7 @@ export async function produceLines(
       return null;
     });
     if (record === null) break;
-    const sent = producer.send(options.topic, record).catch((error: unknown) => {
+    const sent = producer.send(options.topic, record).then(acknowledged, (error: unknown) => {
       failures++;
       io.err(`Error when sending message to topic ${options.topic}: ${oneLine(error)}`);
     });

@@ -1,5 +1,6 @@
 /** Prints records as they arrive, for both console consumers. */
 import type { ToolIo } from '../io.js';
+import { recordCounter } from '../progress.js';
 import type { MessageFormatter } from './message-formatter.js';
 import type { ConsumedRecord } from './ports.js';
 
@@ -38,12 +39,15 @@ export async function printRecords(options: PrintOptions, source: RecordSource, 
   const releases = [io.onInterrupt(stop), io.onOutputClosed(stop)];
   try {
     await source.begin();
+    const count = recordCounter(io, 'Processed');
     let lastRecordMs = io.nowMs();
     while (!state.isStopped && state.processed < options.maxMessages) {
       const records = await source.poll(Math.min(POLL_MS, options.timeoutMs));
       if (records.length > 0) lastRecordMs = io.nowMs();
       else if (io.nowMs() - lastRecordMs >= options.timeoutMs) break;
       const printed = await printAll(records, options, source, state, io);
+      // Otherwise the records themselves show the progress.
+      if (io.isOutputFile === true) count(printed);
       source.onRest?.(records.slice(printed));
     }
     return 0;

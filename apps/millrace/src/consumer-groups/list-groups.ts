@@ -2,6 +2,7 @@
 import type { AdminPort, GroupListing } from '../admin-port.js';
 import type { ToolIo } from '../io.js';
 import { cell, columnWidth, printHeading, printJson } from '../output.js';
+import { printable } from '../printable.js';
 import { ToolError } from '../tool.js';
 import type { GroupsOptions } from './groups-options.js';
 
@@ -17,7 +18,7 @@ export async function listGroups(options: GroupsOptions, admin: AdminPort, io: T
     return 0;
   }
   if (options.state === undefined && options.type === undefined) {
-    for (const group of groups) io.out(group.groupId);
+    for (const group of groups) io.out(printable(group.groupId));
     return 0;
   }
   const width =

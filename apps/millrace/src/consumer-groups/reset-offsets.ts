@@ -2,9 +2,10 @@
 import type { AdminPort, TopicPartition } from '../admin-port.js';
 import type { ToolIo } from '../io.js';
 import { cell, columnWidth, printHeading, printJson } from '../output.js';
+import { printable } from '../printable.js';
 import type { GroupsOptions } from './groups-options.js';
 import { newOffsets, type NewOffset } from './new-offsets.js';
-import { parseResetPlan, resetPlanLine } from './reset-plan.js';
+import { readResetPlan, resetPlanLine } from './reset-plan.js';
 import { partitionsOfTopics, requirePartitions } from './topic-scope.js';
 
 export async function resetOffsets(groupIds: readonly string[], options: GroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
@@ -25,7 +26,7 @@ export async function resetInactiveGroups(
   io: ToolIo,
 ): Promise<string[]> {
   const groupIds = groups.map(({ groupId }) => groupId);
-  const plan = options.fromFile === undefined ? null : parseResetPlan(options.fromFile, io.readText(options.fromFile), groupIds);
+  const plan = options.fromFile === undefined ? null : readResetPlan(options.fromFile, io, groupIds);
   const results = new Map<string, NewOffset[]>();
   for (const group of groups) {
     if (group.state !== 'Empty' && group.state !== 'Dead') {
@@ -53,13 +54,19 @@ export async function resetInactiveGroups(
       [...results].map(([groupId, offsets]) => ({ groupId, offsets })),
     );
   else if (options.export)
-    io.out(
-      [...results]
-        .flatMap(([groupId, offsets]) => offsets.map((offset) => resetPlanLine(options.group?.length === 1 ? null : groupId, offset)))
-        .join('\n'),
+    printExport(
+      [...results].flatMap(([groupId, offsets]) =>
+        offsets.map((offset) => resetPlanLine(options.group?.length === 1 ? null : groupId, offset)),
+      ),
+      io,
     );
   else printOffsets(results, io);
   return [...results.keys()];
+}
+
+/** A file needs the exact names of the groups, with their control characters. A terminal must not get those. */
+function printExport(lines: readonly string[], io: ToolIo): void {
+  io.write(`${lines.map((line) => (io.isOutputTerminal === true ? printable(line) : line)).join('\n')}\n`);
 }
 
 async function partitionsToReset(groupId: string, options: GroupsOptions, admin: AdminPort): Promise<TopicPartition[]> {

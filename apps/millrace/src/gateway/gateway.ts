@@ -37,7 +37,7 @@ export const gatewayTool: Tool = {
         `--host ${host}: everybody who reaches this address could use the cluster without a login. Use a SASL listener and --command-config, or add --allow-anonymous.`,
       );
     const interrupted = new Promise<void>((resolve) => void io.onInterrupt(resolve));
-    const certificate = tlsCertificate === undefined ? null : io.readText(tlsCertificate);
+    const certificate = tlsCertificate === undefined ? null : io.readText(tlsCertificate, 'properties');
     const warn = (line: string): void => io.err(line);
     const gateway = await startGateway({ client, origins, host, port, certificate, maxConnections, maxConnectionsPerIp, warn }).catch(
       (error: unknown) => {

@@ -7,6 +7,7 @@ import { clientSettings } from '../client-settings.js';
 import { consumerOptions } from '../console/connect-consumer.js';
 import { producerOptions } from '../console/connect-producer.js';
 import type { ToolIo } from '../io.js';
+import { FLOW_INTERVAL_MS } from '../progress.js';
 import { oneLine } from '../run-tool.js';
 import type { MirrorOptions } from './mirror-maker.js';
 
@@ -16,7 +17,12 @@ const MAX_POLLS_IN_FLIGHT = 20;
 export async function mirror(options: MirrorOptions, io: ToolIo): Promise<number> {
   const platform = nodePlatform({ log: { level: 'warn', write: (text) => io.err(text.trimEnd()) } });
   const producer = new Producer({ ...producerOptions(clientSettings(producerTable, options.producer)), platform });
-  const streams = Array.from({ length: options.streams }, () => new Stream(options, producer, platform, io));
+  const copied = { records: 0 };
+  const streams = Array.from({ length: options.streams }, () => new Stream(options, producer, platform, io, copied));
+  const stopReporting = reportCopied(copied, platform, io);
+  io.progress(
+    `Copying topics from ${options.consumer['bootstrap.servers']} to ${options.producer['bootstrap.servers']}. Stop with Ctrl-C.`,
+  );
   const stopAll = (): void => streams.forEach((stream) => stream.stop());
   const removeHandler = io.onInterrupt(stopAll);
   try {
@@ -25,8 +31,22 @@ export async function mirror(options: MirrorOptions, io: ToolIo): Promise<number
     return 0;
   } finally {
     removeHandler();
+    stopReporting();
     await producer.close();
+    io.progress(`Copied a total of ${copied.records} records.`);
   }
+}
+
+/** Prints the number whenever it has changed. A timer does it, so that the last records before a pause are reported too. */
+function reportCopied(copied: { readonly records: number }, { timers }: Platform, io: ToolIo): () => void {
+  let reported = 0;
+  const report = (): void => {
+    if (copied.records > reported) io.progress(`Copied ${copied.records} records so far.`);
+    reported = copied.records;
+    timer = timers.schedule(FLOW_INTERVAL_MS, report);
+  };
+  let timer = timers.schedule(FLOW_INTERVAL_MS, report);
+  return () => timer.cancel();
 }
 
 /** One consumer of the group, and the records that it has given to the producer. */
@@ -36,12 +56,15 @@ class Stream {
   readonly #platform: Platform;
   readonly #io: ToolIo;
   readonly #consumer: Consumer;
+  /** Shared by all streams. */
+  readonly #copied: { records: number };
   /** One promise for the records of each poll, oldest first. They never reject. */
   readonly #inFlight: Promise<void>[] = [];
   #failure: Error | null = null;
   #isStopped = false;
 
-  constructor(options: MirrorOptions, producer: Producer, platform: Platform, io: ToolIo) {
+  constructor(options: MirrorOptions, producer: Producer, platform: Platform, io: ToolIo, copied: { records: number }) {
+    this.#copied = copied;
     this.#options = options;
     this.#producer = producer;
     this.#platform = platform;
@@ -49,7 +72,7 @@ class Stream {
     this.#consumer = new Consumer({
       ...consumerOptions(clientSettings(consumerTable, options.consumer)),
       platform,
-      rebalanceListener: { onRevoked: () => this.#commit(), onLost: () => {} },
+      rebalanceListener: { onAssigned: (added) => this.#reportAssigned(added.length), onRevoked: () => this.#commit(), onLost: () => {} },
     });
   }
 
@@ -78,13 +101,20 @@ class Stream {
     if (this.#failure !== null) throw this.#failure;
   }
 
+  #reportAssigned(added: number): void {
+    if (added > 0) this.#io.progress(`Copying ${added} more partition${added === 1 ? '' : 's'}.`);
+  }
+
   async #send(records: readonly ConsumerRecord[]): Promise<void> {
     await Promise.all(
       records.map(({ topic, key, value, headers, timestamp }) =>
-        this.#producer.send({ topic, key, value, headers, ...(timestamp >= 0 && { timestamp }) }).catch((error: Error) => {
-          if (this.#options.abortsOnFailure) this.#failure ??= error;
-          else this.#io.err(`A record of ${topic} could not be written and is left out: ${oneLine(error)}`);
-        }),
+        this.#producer.send({ topic, key, value, headers, ...(timestamp >= 0 && { timestamp }) }).then(
+          () => void this.#copied.records++,
+          (error: Error) => {
+            if (this.#options.abortsOnFailure) this.#failure ??= error;
+            else this.#io.err(`A record of ${topic} could not be written and is left out: ${oneLine(error)}`);
+          },
+        ),
       ),
     );
   }

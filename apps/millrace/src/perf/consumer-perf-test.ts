@@ -1,5 +1,6 @@
 /** `kafka-consumer-perf-test`. The columns that begin with `fetch` leave out the time of rebalances. */
 import type { ToolIo } from '../io.js';
+import { progressPace, shareText } from '../progress.js';
 import { ToolError } from '../tool.js';
 import { metricLines, MIB, withLoad, type Properties } from './load.js';
 import type { ConsumerPerfFlags } from './perf-tools.js';
@@ -36,11 +37,13 @@ export function consumerPerfTest(flags: ConsumerPerfFlags & { numRecords: number
     );
     if (!flags.hideHeader) load.io.out(`${showDetailedStats ? 'time, threadId' : 'start.time, end.time'}, ${COLUMNS}`);
     consumer.subscribe(topics);
+    const isDue = progressPace(io);
     while (now.records < numRecords && now.timeMs - receivedMs <= timeout && !load.signal.aborted) {
       const records = await consumer.poll({ timeoutMs: POLL_TIMEOUT_MS });
       for (const { key, value } of records) now.bytes += (key?.length ?? 0) + (value?.length ?? 0);
       now.records += records.count;
       now.timeMs = clock.now();
+      if (!showDetailedStats && isDue()) io.progress(`Read ${shareText(Math.min(now.records, numRecords), numRecords, 'records')}`);
       if (records.isEmpty) continue;
       receivedMs = now.timeMs;
       if (!showDetailedStats || now.timeMs - reported.timeMs < flags.reportingInterval) continue;

@@ -90,7 +90,9 @@ function payloads(flags: ProducerPerfFlags, random: Random, io: ToolIo): (index:
   }
   if (payloadFile === undefined) return (index) => Buffer.from(String(index));
   io.out(`Reading payloads from: ${resolve(payloadFile)}`);
-  const texts = io.readText(payloadFile).split(delimiterOf(payloadDelimiter));
+  const texts = io
+    .readText(payloadFile, payloadDelimiter.includes('\r') || payloadDelimiter.includes('\\r') ? 'verbatim' : 'text')
+    .split(delimiterOf(payloadDelimiter));
   if (texts.at(-1) === '') texts.pop();
   if (texts.length === 0) throw new ToolError(`--payload-file ${payloadFile} is empty.`);
   io.out(`Number of records read: ${texts.length}`);

@@ -30,5 +30,5 @@ export async function cancelReassignments(
   );
   if (moving.length === 0) io.out('None of the specified partition moves are active.');
   else await moveDirectories(moving, options.deadlineMs, admin, io, world);
-  if (!options.preserveThrottles) await clearThrottles(targets, admin, (line) => io.out(line));
+  if (!options.preserveThrottles) await clearThrottles(targets, admin, io, (line) => io.out(line));
 }

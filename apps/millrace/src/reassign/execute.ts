@@ -2,6 +2,7 @@
 import type { ReplicaMove } from '@millrace/admin';
 import type { AdminPort, PartitionResult } from '../admin-port.js';
 import type { ToolIo } from '../io.js';
+import { progressPace } from '../progress.js';
 import { oneLine } from '../run-tool.js';
 import { ToolError } from '../tool.js';
 import { byTopicAndPartition } from '../topic-filter.js';
@@ -95,6 +96,7 @@ export async function moveDirectories(
   world: ReassignWorld,
 ): Promise<void> {
   let waiting = moves;
+  const isDue = progressPace(io);
   while (waiting.length > 0) {
     const results = await admin.alterReplicaLogDirs(waiting);
     for (const { topic, partition, nodeId, path, error } of results) {
@@ -111,6 +113,7 @@ export async function moveDirectories(
         `Timed out before log directory move${waiting.length === 1 ? '' : 's'} could be started for: ${names}. Run the command again with --additional when the replicas are on their brokers.`,
       );
     }
+    if (isDue()) io.progress(`Waiting for ${waiting.length} of ${moves.length} replicas to arrive on their brokers.`);
     await world.pause(RETRY_MS);
   }
 }

@@ -1,21 +1,15 @@
 /** Reads the JSON files that Kafka's tools take. Errors name the file and the wrong member. */
+import { jsonText, parseJsonFile } from '@millrace/text';
 import type { TopicPartition } from '../admin-port.js';
-import { oneLine } from '../run-tool.js';
 import { ToolError } from '../tool.js';
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
 /** A file with the only version that there is, 1. */
 export function parseJson(file: string, text: string): JsonObject {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    throw new ToolError(`${file} is not valid JSON: ${oneLine(error)}`);
-  }
-  const object = objectOf(file, 'the document', value);
+  const object = objectOf(file, 'the document', parseJsonFile(text, file));
   if (object['version'] !== undefined && object['version'] !== 1)
-    throw new ToolError(`${file}: version is ${JSON.stringify(object['version'])}: expected 1`);
+    throw new ToolError(`${file}: version is ${jsonText(object['version'])}: expected 1`);
   return object;
 }
 
@@ -37,7 +31,7 @@ export function isId(value: unknown): value is number {
 }
 
 export function shown(value: unknown): string {
-  return value === undefined ? 'missing' : JSON.stringify(value);
+  return value === undefined ? 'missing' : jsonText(value);
 }
 
 function objectOf(file: string, what: string, value: unknown): JsonObject {

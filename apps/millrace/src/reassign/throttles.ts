@@ -59,17 +59,23 @@ export async function throttleReplication(
     brokers,
     [LEADER_RATE, FOLLOWER_RATE].map((name) => ({ name, value })),
     admin,
+    io,
   );
   io.out(`The inter-broker throttle limit was set to ${bytesPerSecond} B/s`);
 }
 
 export async function throttleLogDirs(bytesPerSecond: number, brokers: Iterable<number>, admin: AdminPort, io: ToolIo): Promise<void> {
-  await alterBrokers(brokers, [{ name: LOG_DIR_RATE, value: String(bytesPerSecond) }], admin);
+  await alterBrokers(brokers, [{ name: LOG_DIR_RATE, value: String(bytesPerSecond) }], admin, io);
   io.out(`The replica-alter-dir throttle limit was set to ${bytesPerSecond} B/s`);
 }
 
 /** Removes the throttles of all brokers, because nothing records which of them took part. */
-export async function clearThrottles(targets: readonly Assignment[], admin: AdminPort, print: (line: string) => void): Promise<void> {
+export async function clearThrottles(
+  targets: readonly Assignment[],
+  admin: AdminPort,
+  io: ToolIo,
+  print: (line: string) => void,
+): Promise<void> {
   const { nodes } = await admin.describeCluster();
   const brokers = [...new Set([...nodes.map(({ id }) => id), ...targets.flatMap(({ replicas }) => replicas)])].toSorted((a, b) => a - b);
   print(`Clearing broker-level throttles on broker${brokers.length === 1 ? '' : 's'} ${brokers.join(',')}`);
@@ -77,6 +83,7 @@ export async function clearThrottles(targets: readonly Assignment[], admin: Admi
     brokers,
     [LEADER_RATE, FOLLOWER_RATE, LOG_DIR_RATE].map((name) => ({ name, value: null })),
     admin,
+    io,
   );
   const existing = new Set((await admin.listTopics()).map(({ name }) => name));
   const topics = [...new Set(targets.map(({ topic }) => topic))].filter((topic) => existing.has(topic));
@@ -89,6 +96,11 @@ export async function clearThrottles(targets: readonly Assignment[], admin: Admi
     );
 }
 
-async function alterBrokers(brokers: Iterable<number>, changes: readonly ConfigChange[], admin: AdminPort): Promise<void> {
-  for (const id of brokers) await admin.alterConfigs({ type: 'broker', name: String(id) }, changes);
+/** Only a broker itself accepts a change of its settings. One that is down moves no records, so it must not stop the others. */
+async function alterBrokers(brokers: Iterable<number>, changes: readonly ConfigChange[], admin: AdminPort, io: ToolIo): Promise<void> {
+  const live = new Set((await admin.describeCluster()).nodes.map(({ id }) => id));
+  for (const id of brokers) {
+    if (live.has(id)) await admin.alterConfigs({ type: 'broker', name: String(id) }, changes);
+    else io.err(`Broker ${id} is not running, so its throttle stays as it is. If it comes back, run the command again.`);
+  }
 }

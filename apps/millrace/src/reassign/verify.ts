@@ -45,7 +45,8 @@ export async function verifyReassignments(
     io.out(directories.map(directoryText).join('\n'));
   }
   // Other reassignments may need the throttles, so they stay until all are complete.
-  if (isDone && !options.preserveThrottles) await clearThrottles(targets, admin, (line) => (options.json ? io.err(line) : io.out(line)));
+  if (isDone && !options.preserveThrottles)
+    await clearThrottles(targets, admin, io, (line) => (options.json ? io.err(line) : io.out(line)));
 }
 
 /** The log directories of the replicas that should be in a certain one. */

@@ -1,5 +1,6 @@
 /** `millrace schema export` and `import`: every version of every subject as one JSON object per line. */
 import type { SchemaRegistryClient, SubjectVersion } from '@millrace/serde/registry';
+import { progressPace, shareText } from '../progress.js';
 import { oneLine } from '../run-tool.js';
 import { ToolError } from '../tool.js';
 import { argument, writeOut, type SchemaCall } from './schema-call.js';
@@ -8,7 +9,10 @@ import { argument, writeOut, type SchemaCall } from './schema-call.js';
 export async function exportSchemas(call: SchemaCall): Promise<number> {
   const { client, flags, io } = call;
   const versions: SubjectVersion[] = [];
-  for (const subject of await client.subjects(flags.prefix === undefined ? {} : { prefix: flags.prefix })) {
+  const subjects = await client.subjects(flags.prefix === undefined ? {} : { prefix: flags.prefix });
+  const isDue = progressPace(io);
+  for (const [index, subject] of subjects.entries()) {
+    if (isDue()) io.progress(`Exporting ${subject}: ${shareText(index, subjects.length, 'subjects')}`);
     for (const version of await client.versions(subject)) versions.push(await client.version(subject, version));
   }
   const lines = referencedFirst(versions).map(({ subject, version, id, schemaType, schema, references, metadata, ruleSet }) =>
@@ -63,7 +67,11 @@ export async function importSchemas(call: SchemaCall): Promise<number> {
       modes.set(subject, await modeOf(client, subject));
       await client.updateMode('IMPORT', subject);
     }
-    for (const { subject, ...schema } of schemas) await importOne(client, subject, schema);
+    const isDue = progressPace(io);
+    for (const [index, { subject, ...schema }] of schemas.entries()) {
+      if (isDue()) io.progress(`Importing ${subject}: ${shareText(index, schemas.length, 'schemas')}`);
+      await importOne(client, subject, schema);
+    }
   } finally {
     for (const [subject, mode] of modes) await client.updateMode(mode, subject);
   }

@@ -1,7 +1,7 @@
 /** `kafka-share-groups --reset-offsets`. */
 import type { AdminPort, TopicPartition } from '../admin-port.js';
 import { newOffsets } from '../consumer-groups/new-offsets.js';
-import { parseResetPlan } from '../consumer-groups/reset-plan.js';
+import { readResetPlan } from '../consumer-groups/reset-plan.js';
 import { printOffsets } from '../consumer-groups/reset-offsets.js';
 import { partitionsOfTopics, requirePartitions } from '../consumer-groups/topic-scope.js';
 import type { ToolIo } from '../io.js';
@@ -9,8 +9,7 @@ import { ToolError } from '../tool.js';
 import type { ShareGroupsOptions } from './share-groups-options.js';
 
 export async function resetShareOffsets(groupId: string, options: ShareGroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
-  const plan =
-    options.fromFile === undefined ? null : (parseResetPlan(options.fromFile, io.readText(options.fromFile), [groupId]).get(groupId) ?? []);
+  const plan = options.fromFile === undefined ? null : (readResetPlan(options.fromFile, io, [groupId]).get(groupId) ?? []);
   const [group] = await admin.describeShareGroups([groupId]);
   // A group that does not exist begins with these offsets.
   if (group?.error === null && group.state !== 'Empty') throw new ToolError(`Share group '${groupId}' is not empty.`);

@@ -52,7 +52,7 @@ function metaText({ clusterId, directoryId, nodeId, version }: MetaProperties): 
 
 /** The settings of a node's properties file. @throws ToolError for a bad value */
 export function nodeConfig(file: string, io: ToolIo): BrokerConfig {
-  const { config, errors } = loadBrokerConfig({ text: io.readText(file), file, providers: io });
+  const { config, errors } = loadBrokerConfig({ text: io.readText(file, 'properties'), file, providers: io });
   const [first] = errors;
   if (first !== undefined) throw new ToolError(problemText(first) + (errors.length === 1 ? '' : ` (and ${errors.length - 1} more)`));
   return config;

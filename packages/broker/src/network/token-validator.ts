@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { SignedTokenRules, TokenRules, UnsecuredTokenRules } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import { type AcceptedToken, TokenRefused } from '@millrace/protocol/sasl';
+import { decodeText } from '@millrace/text/decode-text';
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTPayload, jwtVerify, type JWTVerifyGetKey, UnsecuredJWT } from 'jose';
 
 /** Rejects with TokenRefused. */
@@ -103,7 +104,7 @@ class FileKeys implements IssuerKeys {
   }
 
   #read(): JWTVerifyGetKey {
-    const text = new TextDecoder().decode(this.#platform.files.readAll(this.#path));
+    const text = decodeText(this.#platform.files.readAll(this.#path), this.#path);
     if (this.#keys === null || text !== this.#text) {
       this.#keys = createLocalJWKSet(JSON.parse(text) as JSONWebKeySet);
       this.#text = text;

@@ -1,6 +1,7 @@
 /** Replaces variables such as `${file:/etc/secrets.properties:password}` in settings, so that secrets are not in the log of configs. */
 import { configProviders, type ReplaceVariables } from '@millrace/config/config-providers';
 import type { Files } from '@millrace/platform';
+import { decodeText, type TextKind } from '@millrace/text/decode-text';
 import { ConfigError } from '../errors.js';
 import type { Config } from './option.js';
 import { passwordsOf, textWithout } from './secrets.js';
@@ -10,7 +11,7 @@ export class ConfigProviders {
 
   /** @throws ConfigError for a provider that does not exist */
   constructor(worker: Config, files: Files, environment: Readonly<Record<string, string | undefined>>) {
-    const readText = (path: string): string => new TextDecoder().decode(files.readAll(path));
+    const readText = (path: string, kind?: TextKind): string => decodeText(files.readAll(path), path, kind);
     this.#replace = withConfigError(() => configProviders(worker, { readText, environment }, 'keep'));
   }
 

@@ -2,6 +2,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import { readFileSync } from 'node:fs';
+import { decodeText } from '@millrace/text/decode-text';
 import { URL_PROPERTY } from '../core/exporter.js';
 import { contextOf, contextPrefix, DEFAULT_CONTEXT, normalizedSubject } from '../core/qualified-subject.js';
 import { invalidExporterConfig } from '../core/registry-error.js';
@@ -194,7 +195,7 @@ function trusted(config: Readonly<Record<string, string>>): https.AgentOptions {
   if (file === undefined) return {};
   let text: string;
   try {
-    text = readFileSync(file, 'latin1');
+    text = decodeText(readFileSync(file), file, 'properties');
   } catch (error) {
     throw invalidExporterConfig(`${TRUST_STORE}: ${(error as Error).message}`);
   }

@@ -12,6 +12,7 @@ import {
   type SettingValues,
 } from '@millrace/config';
 import { nodeFiles, type Files } from '@millrace/platform';
+import { decodeText, type TextKind } from '@millrace/text/decode-text';
 
 export interface SettingsSources {
   /** The text of a properties file. */
@@ -49,7 +50,7 @@ const olderNames: Readonly<Record<string, string>> = {
 export function loadSettings(sources: SettingsSources, files: Files = nodeFiles()): LoadedSettings {
   const errors: ConfigProblem[] = [];
   const given = gather(sources, errors);
-  const readText = (path: string): string => new TextDecoder().decode(files.readAll(path));
+  const readText = (path: string, kind?: TextKind): string => decodeText(files.readAll(path), path, kind);
   errors.push(...replaceVariables(given, { readText, environment: sources.environment ?? process.env }));
   for (const name of given.keys()) if (/^config\.providers($|\.)/.test(name)) given.delete(name);
   const topicConfigs: Record<string, string> = {};
