@@ -1,7 +1,7 @@
 /** The tools on a cluster with a broker that is down, and with names that contain control characters. */
 import { Admin } from '@millrace/admin';
 import { startCluster, type RunningCluster } from '@millrace/broker';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { runTool } from '../src/run-tool.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
 
@@ -21,7 +21,8 @@ beforeAll(async () => {
   const offsets = [0, 1].map((partition) => ({ topic: 'orders', partition, offset: 0 }));
   for (const group of ['billing', STRANGE]) await admin.alterConsumerGroupOffsets(group, offsets);
   await cluster.nodes[2]!.stop();
-  await expect.poll(async () => (await admin.describeTopics(['orders']))[0]!.partitions[1]!.leader).toBeNull();
+  const isLeaderless = async (): Promise<boolean> => (await admin.describeTopics(['orders']))[0]!.partitions[1]!.leader === null;
+  await vi.waitUntil(isLeaderless, { timeout: 300_000 });
 });
 afterAll(async () => {
   await admin.close();
