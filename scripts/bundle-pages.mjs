@@ -16,6 +16,7 @@ export async function bundlePages(outdir) {
     bundle: true,
     minify: true,
     format: 'esm',
+    conditions: ['@millrace/source'],
     target: 'es2022',
     jsx: 'automatic',
     define: { 'process.env.NODE_ENV': '"production"' },

@@ -36,7 +36,9 @@ const external = [
 ];
 
 export async function bundle(app, outdir = `${app}/dist`) {
-  await bundleProgram({ [basename(app)]: `${app}/src/main.ts` }, outdir);
+  // The console runs searches in processes of their own, and looks for their script beside the chunks.
+  const search = basename(app) === 'millrace' && { 'chunks/filter-process': `${app}/../console/src/search/filter-process.ts` };
+  await bundleProgram({ [basename(app)]: `${app}/src/main.ts`, ...search }, outdir);
   if (basename(app) === 'millrace-broker') await bundleScript(`${app}/src/run-broker.ts`, `${outdir}/chunks/run-broker.cjs`);
 }
 

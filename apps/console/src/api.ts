@@ -324,16 +324,39 @@ export interface ResetPreview {
 
 /** A key, a value or the value of a header. */
 export interface Content {
-  readonly format: 'null' | 'text' | 'json' | 'avro' | 'protobuf' | 'binary';
+  readonly format: 'null' | 'text' | 'json' | 'avro' | 'protobuf' | 'binary' | 'int32' | 'int64' | 'double' | 'uuid' | 'window' | 'msgpack';
   readonly bytes: number;
   /** Text, JSON text, or hexadecimal digits. */
   readonly text: string;
   /** The text is only the beginning. */
   readonly isCut: boolean;
   readonly schemaId: number | string | null;
-  /** Why the schema could not be used. */
+  /** Why the schema or the chosen decoder could not be used. */
   readonly problem: string | null;
+  /** The bytes are this text in UTF-8. */
+  readonly isVerbatim: boolean;
+  /** The role of the user may not see all of it. `bytes` is the size of the text then. */
+  readonly isMasked: boolean;
 }
+
+/** How a key or a value is read: the parameters `keyAs` and `valueAs`. `auto` finds schemas, JSON, text and binary data. */
+export const decoders = [
+  'auto',
+  'text',
+  'json',
+  'int32',
+  'int64',
+  'double',
+  'uuid',
+  'time-window',
+  'session-window',
+  'hex',
+  'msgpack',
+] as const;
+export type Decoder = (typeof decoders)[number];
+
+/** Records that do not fit an expression: they lack one of its fields, or have it with another type. `first` explains one of them. */
+export type Misfits = Readonly<Record<'missing' | 'mistyped', { count: number; first: string | null }>>;
 
 export interface RecordRow {
   readonly partition: number;
@@ -347,23 +370,64 @@ export interface RecordRow {
 /** The events of `GET /api/topics/:topic/records`. */
 export interface RecordEvents {
   readonly records: readonly RecordRow[];
-  readonly progress: { readonly scanned: number; readonly matched: number; readonly skipped: number };
+  readonly progress: { readonly scanned: number; readonly matched: number; readonly skipped: number; readonly misfits?: Misfits };
   /** No more records follow. */
   readonly end: { readonly isAtLimit: boolean };
   readonly failure: ApiError;
 }
 
-export interface NewRecord {
-  readonly key: string | null;
-  readonly value: string | null;
-  readonly partition?: number;
-  readonly headers?: readonly (readonly [string, string])[];
+/** How a text becomes bytes. `escaped` is text with `\n`, `\r`, `\\` and the other escapes of JSON. `schema` is JSON for a schema. */
+export type Encoding = 'text' | 'escaped' | 'hex' | 'int32' | 'int64' | 'double' | 'uuid' | 'msgpack' | 'schema';
+
+export interface TypedPart {
+  readonly encoding: Encoding;
+  readonly text: string;
+  /** An ID or a GUID. Default: the latest version of the subject `<topic>-key` or `<topic>-value`. */
+  readonly schemaId?: number | string;
+  /** The type of a Protobuf message. Default: the first of its file. */
+  readonly messageName?: string;
 }
+
+export type NewPart = string | null | { readonly base64: string } | TypedPart;
+
+export interface NewRecord {
+  readonly key?: NewPart;
+  readonly value: NewPart;
+  readonly partition?: number;
+  readonly headers?: readonly (readonly [string, NewPart])[];
+}
+
+/** A part of a stored record: its bytes, and a text from which the same value is written again. */
+export interface DraftPart extends TypedPart {
+  readonly base64: string;
+}
+
+export interface Draft {
+  readonly key: DraftPart | null;
+  readonly value: DraftPart | null;
+  readonly headers: readonly (readonly [string, DraftPart | null])[];
+}
+
+export interface TopicSchema {
+  readonly subject: string;
+  readonly version: number;
+  readonly schemaType: string;
+  /** For Protobuf, one for each message. */
+  readonly samples: readonly TypedPart[];
+}
+
+export type TopicSchemas = Readonly<Record<'key' | 'value', TopicSchema | null>>;
 
 export interface SubjectDetails {
   readonly subject: string;
   readonly compatibility: string;
-  readonly versions: readonly { readonly version: number; readonly id: number; readonly schemaType: string; readonly schema: string }[];
+  readonly versions: readonly {
+    readonly version: number;
+    readonly id: number;
+    readonly schemaType: string;
+    readonly schema: string;
+    readonly references: readonly object[];
+  }[];
 }
 
 export interface Compatibility {

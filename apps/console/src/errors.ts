@@ -1,9 +1,10 @@
 /** Every failure becomes an `ApiError` that a page can show as it is. */
 import { KafkaError, NetworkError } from '@millrace/client';
 import { RegistryError } from '@millrace/serde/registry';
+import { TextFileError } from '@millrace/text';
 import type { FastifyInstance } from 'fastify';
 import type { ApiError } from './api.js';
-import { FilterError } from './record-filter.js';
+import { FilterError } from './search/filter-messages.js';
 
 export class ConsoleError extends Error {
   readonly status: number;
@@ -58,7 +59,8 @@ export function apiError(error: unknown, bootstrapServers: string): ApiError & {
     return error.isNotFound ? { status: 404, code: 'SUBJECT_NOT_FOUND', message } : { status: 502, code: 'REGISTRY', message };
   }
   // Wrong arguments: our clients and Fastify check them.
-  if (error instanceof TypeError || error instanceof RangeError) return { status: 400, code: 'WRONG_REQUEST', message };
+  if (error instanceof TypeError || error instanceof TextFileError || error instanceof RangeError)
+    return { status: 400, code: 'WRONG_REQUEST', message };
   const status = typeof error === 'object' && error !== null && 'statusCode' in error ? Number(error.statusCode) : 500;
   return { status, code: status < 500 ? 'WRONG_REQUEST' : 'FAILED', message };
 }

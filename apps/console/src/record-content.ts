@@ -1,27 +1,35 @@
-/** Turns the bytes of keys, values and headers into text that people can read. */
-import { toJson, type Message, type Registry } from '@bufbuild/protobuf';
+/** Turns the bytes of keys, values and headers into text that people can read. That text is for display, and is never written back. */
 import type { ConsumerRecord } from '@millrace/client';
 import type { Clock } from '@millrace/platform';
-import { parseSchema, registryOf, type SchemaType } from '@millrace/schema';
-import {
-  avroDeserializer,
-  jsonDeserializer,
-  protobufDeserializer,
-  type Deserializer,
-  type Part,
-  type SchemaRegistryClient,
-} from '@millrace/serde';
-import { fetchReferences } from '@millrace/serde/registry';
-import type { Content, RecordRow } from './api.js';
+import type { Part, SchemaRegistryClient } from '@millrace/serde';
+import { schemaIdOf } from '@millrace/serde/internal';
+import { JsonNumber, readJson } from '@millrace/text';
+import type { Content, Decoder, RecordRow } from './api.js';
+import { type FieldPath, isMaskedHeader, MASK, maskedTree, type TopicMasks } from './masks.js';
+import { recordWithoutSecrets } from './secrets.js';
+import { asBuffer, codecs } from './values/encodings.js';
+import { readMessagePack } from './values/message-pack.js';
+import { type SchemaRead, schemaReader } from './values/schema-trees.js';
+import { membersOf, shownText, textOf, typedValue, utf8Of } from './values/trees.js';
 
 export type ShownRecord = Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers'>;
 
-type HeaderList = ConsumerRecord['headers'];
+/** How one user looks at one topic. */
+export interface View {
+  readonly key: Decoder;
+  readonly value: Decoder;
+  readonly hidesSecrets: boolean;
+  readonly masks: TopicMasks | null;
+}
 
 /** Content whose text is complete, except for binary data. */
-export type Decoded = Omit<Content, 'isCut'>;
+export interface Decoded extends Omit<Content, 'isCut'> {
+  /** The value with the types that its text does not show; see values/trees.ts. */
+  readonly tree?: unknown;
+}
 
 export interface DecodedRecord {
+  /** It has the bytes of masked parts too, which must not leave the console. */
   readonly record: ShownRecord;
   readonly key: Decoded;
   readonly value: Decoded;
@@ -30,139 +38,173 @@ export interface DecodedRecord {
 
 /** Of binary data only this much becomes text. */
 const MAX_BINARY_BYTES = 64 * 1024;
+/** A larger value is masked as a whole, because looking for its fields would delay other requests. */
+const MAX_MASKED_BYTES = 1024 * 1024;
 
 /** A failed lookup is kept for this long. Otherwise each record would wait for a registry that is down. */
 const RETRY_AFTER_MS = 10_000;
 /** Any binary value that begins with a zero seems to have a schema ID, so there can be as many IDs as records. */
-const MAX_DECODERS = 1_000;
+const MAX_READERS = 1_000;
 
-type Decode = (topic: string, bytes: Uint8Array, headers: HeaderList) => Promise<Decoded>;
-
-const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-const nothing: Decoded = { format: 'null', bytes: 0, text: '', schemaId: null, problem: null };
+const plain = { schemaId: null, problem: null, isMasked: false, isVerbatim: false } as const;
+const nothing: Decoded = { ...plain, format: 'null', bytes: 0, text: '' };
+const masked: Decoded = { ...plain, format: 'text', bytes: Buffer.byteLength(MASK), text: MASK, isMasked: true };
 
 export class RecordDecoder {
   readonly #registry: SchemaRegistryClient | null;
   readonly #clock: Clock;
-  readonly #decoders = new Map<string, { readonly decode: Promise<Decode>; untilMs: number }>();
+  readonly #readers = new Map<string, { readonly read: Promise<SchemaRead>; untilMs: number }>();
 
   constructor(registry: SchemaRegistryClient | null, clock: Clock) {
     this.#registry = registry;
     this.#clock = clock;
   }
 
-  async decode(record: ShownRecord): Promise<DecodedRecord> {
-    const { topic, key, value, headers } = record;
+  async decode(stored: ShownRecord, view: View): Promise<DecodedRecord> {
+    const record = view.hidesSecrets ? recordWithoutSecrets(stored) : stored;
+    const value = await this.#masked('value', record, view);
+    const hidden = view.masks?.headers ?? [];
     return {
       record,
-      key: await this.#part('key', topic, key, headers),
-      value: await this.#part('value', topic, value, headers),
-      headers: headers.map((header) => [header.key, plainContent(header.value)] as const),
+      key: await this.#masked('key', record, view),
+      value: record === stored ? value : { ...plainContent(record.value), isMasked: true },
+      headers: record.headers.map(({ key, value: bytes }) => [key, isMaskedHeader(key, hidden) ? masked : plainContent(bytes)] as const),
     };
   }
 
-  async #part(part: Part, topic: string, bytes: Uint8Array | null, headers: HeaderList): Promise<Decoded> {
+  /** The schema with which the part was written, if the console has a registry. */
+  schemaIdOf(part: Part, bytes: Uint8Array, headers: ShownRecord['headers']): number | string | null {
+    const id = this.#registry === null ? null : schemaIdOf(bytes, headers, part);
+    // IDs begin at 1. Numbers of eight bytes, such as the counts of Kafka Streams, mostly begin with five zeros.
+    return typeof id === 'number' && id <= 0 ? null : id;
+  }
+
+  async #masked(part: Part, record: ShownRecord, { masks, [part]: decoder }: View): Promise<Decoded> {
+    const [bytes, paths] = [record[part], masks?.[part] ?? []];
     if (bytes === null) return nothing;
-    const schemaId = this.#registry === null ? null : schemaIdOf(part, bytes, headers);
+    if (paths.length === 0) return this.#chosen(part, record, bytes, decoder);
+    // Any other decoder would show bytes of masked fields, for example as the time of a window.
+    const hasFields =
+      decoder === 'auto' || (['json', 'msgpack'].includes(decoder) && this.schemaIdOf(part, bytes, record.headers) === null);
+    return hasFields && bytes.length <= MAX_MASKED_BYTES ? maskedContent(await this.#chosen(part, record, bytes, decoder), paths) : masked;
+  }
+
+  async #chosen(part: Part, record: ShownRecord, bytes: Uint8Array, decoder: Decoder): Promise<Decoded> {
+    if (decoder === 'auto') return this.#automatic(part, record, bytes);
+    try {
+      if (decoder !== 'time-window' && decoder !== 'session-window') return chosenContent(asBuffer(bytes), decoder);
+      const { inner, times } = windowOf(asBuffer(bytes), decoder);
+      return treeContent('window', bytes, { key: treeOf(await this.#automatic(part, record, inner)), ...times });
+    } catch (error) {
+      return { ...plainContent(bytes), problem: (error as Error).message };
+    }
+  }
+
+  async #automatic(part: Part, { topic, headers }: ShownRecord, bytes: Uint8Array): Promise<Decoded> {
+    const schemaId = this.schemaIdOf(part, bytes, headers);
     if (this.#registry === null || schemaId === null) return plainContent(bytes);
     try {
-      const decode = await this.#decoder(this.#registry, part, schemaId);
-      return await decode(topic, bytes, headers);
+      const content = await (await this.#reader(this.#registry, part, schemaId))(topic, bytes, headers);
+      if (content.format === 'json') return { ...plain, ...content, bytes: bytes.length, schemaId };
+      return { ...treeContent(content.format, bytes, content.tree), schemaId };
     } catch (error) {
       return { ...plainContent(bytes), schemaId, problem: (error as Error).message };
     }
   }
 
-  #decoder(registry: SchemaRegistryClient, part: Part, schemaId: number | string): Promise<Decode> {
+  #reader(registry: SchemaRegistryClient, part: Part, schemaId: number | string): Promise<SchemaRead> {
     const key = `${part} ${schemaId}`;
-    const known = this.#decoders.get(key);
-    if (known !== undefined && this.#clock.monotonic() < known.untilMs) return known.decode;
-    if (this.#decoders.size >= MAX_DECODERS) this.#decoders.clear();
-    const decoder = { decode: schemaDecoder(registry, part, schemaId), untilMs: Infinity };
-    this.#decoders.set(key, decoder);
-    decoder.decode.catch(() => {
-      decoder.untilMs = this.#clock.monotonic() + RETRY_AFTER_MS;
+    const known = this.#readers.get(key);
+    if (known !== undefined && this.#clock.monotonic() < known.untilMs) return known.read;
+    if (this.#readers.size >= MAX_READERS) this.#readers.clear();
+    const reader = { read: schemaReader(registry, part, schemaId), untilMs: Infinity };
+    this.#readers.set(key, reader);
+    reader.read.catch(() => {
+      reader.untilMs = this.#clock.monotonic() + RETRY_AFTER_MS;
     });
-    return decoder.decode;
+    return reader.read;
   }
 }
 
-/** The ID in front of the bytes, or the GUID in a header. */
-function schemaIdOf(part: Part, bytes: Uint8Array, headers: HeaderList): number | string | null {
-  const guid = headers.findLast(({ key }) => key === `__${part}_schema_id`)?.value;
-  if (guid?.[0] === 1 && guid.length >= 17) {
-    const hex = Buffer.from(guid.subarray(1, 17)).toString('hex');
-    return hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
-  }
-  const id = bytes[0] === 0 && bytes.length >= 5 ? new DataView(bytes.buffer, bytes.byteOffset).getInt32(1) : 0;
-  // IDs begin at 1. Numbers of eight bytes, such as the counts of Kafka Streams, mostly begin with five zeros.
-  return id > 0 ? id : null;
-}
-
-async function schemaDecoder(registry: SchemaRegistryClient, part: Part, schemaId: number | string): Promise<Decode> {
-  const schema = typeof schemaId === 'number' ? await registry.schemaById(schemaId) : await registry.schemaByGuid(schemaId);
-  const deserializer: Deserializer<unknown> = {
-    AVRO: () => avroDeserializer<unknown>({ registry, part, long: 'auto' }),
-    JSON: () => jsonDeserializer<unknown>({ registry, part, validate: false }),
-    PROTOBUF: () => protobufDeserializer<object>({ registry, part }),
-  }[schema.schemaType]();
-  let types: Registry | null = null;
-  if (schema.schemaType === 'PROTOBUF') {
-    const parsed = parseSchema('PROTOBUF', { ...schema, resolve: await fetchReferences(registry, schema) });
-    if (parsed.schemaType === 'PROTOBUF') types = registryOf(parsed);
-  }
-  const formats: Readonly<Record<SchemaType, Decoded['format']>> = { AVRO: 'avro', JSON: 'json', PROTOBUF: 'protobuf' };
-  return async (topic, bytes, headers) => {
-    const value = await deserializer.deserialize(topic, bytes, headers);
-    const text = types === null ? jsonText(value) : protobufText(value as Message, types);
-    return { format: formats[schema.schemaType], bytes: bytes.length, text, schemaId, problem: null };
-  };
-}
-
-function protobufText(message: Message, registry: Registry): string {
-  return JSON.stringify(toJson(registry.getMessage(message.$typeName)!, message, { registry, alwaysEmitImplicit: true }));
-}
-
-/** JSON for people: bytes as text, long numbers with all their digits. */
-function jsonText(value: unknown): string {
-  return (
-    JSON.stringify(value, (_, member: unknown) => {
-      if (typeof member === 'bigint') return String(member);
-      if (member instanceof Map) return Object.fromEntries(member);
-      // A Buffer becomes an object with its type and a list of numbers before it gets here.
-      if (typeof member === 'object' && member !== null && 'type' in member && member.type === 'Buffer' && 'data' in member)
-        return bytesText(Uint8Array.from(member.data as number[]));
-      return member instanceof Uint8Array ? bytesText(member) : member;
-    }) ?? 'null'
-  );
-}
-
-function bytesText(bytes: Uint8Array): string {
-  return textOf(bytes) ?? `0x${Buffer.from(bytes).toString('hex')}`;
-}
-
-export function plainContent(bytes: Uint8Array | null): Decoded {
+function plainContent(bytes: Uint8Array | null): Decoded {
   if (bytes === null) return nothing;
   const text = textOf(bytes);
-  const shared = { bytes: bytes.length, schemaId: null, problem: null };
-  if (text === null) return { ...shared, format: 'binary', text: Buffer.from(bytes.subarray(0, MAX_BINARY_BYTES)).toString('hex') };
-  return { ...shared, format: /^\s*(\{[^]*\}|\[[^]*\])\s*$/.test(text) ? 'json' : 'text', text };
+  if (text === null) return chosenContent(asBuffer(bytes), 'hex');
+  const ends = `${text.trimStart().at(0)}${text.trimEnd().at(-1)}`;
+  return { ...plain, bytes: bytes.length, format: ends === '{}' || ends === '[]' ? 'json' : 'text', text, isVerbatim: true };
 }
 
-/** Null for bytes that are not UTF-8, or that have control characters other than white space. */
-function textOf(bytes: Uint8Array): string | null {
-  let text: string;
-  try {
-    text = utf8.decode(bytes);
-  } catch {
-    return null;
+/** @throws an error that says why the decoder does not fit */
+function chosenContent(bytes: Buffer, decoder: Exclude<Decoder, 'auto' | 'time-window' | 'session-window'>): Decoded {
+  const shared = { ...plain, bytes: bytes.length };
+  switch (decoder) {
+    case 'hex':
+      return { ...shared, format: 'binary', text: bytes.toString('hex', 0, MAX_BINARY_BYTES) };
+    case 'text':
+      return { ...shared, format: 'text', text: bytes.toString(), isVerbatim: utf8Of(bytes) !== null };
+    case 'json': {
+      const text = codecs.text.read(bytes);
+      // Only the syntax is checked here.
+      JSON.parse(text);
+      return { ...shared, format: 'json', text, isVerbatim: true };
+    }
+    case 'msgpack':
+      return treeContent('msgpack', bytes, readMessagePack(bytes));
+    case 'uuid':
+      // Kafka's UUIDSerializer writes the text.
+      return bytes.length === 36 ? plainContent(bytes) : { ...shared, format: 'uuid', text: codecs.uuid.read(bytes) };
+    default: {
+      const text = codecs[decoder].read(bytes);
+      return { ...shared, format: decoder, text, tree: decoder === 'double' ? Number(text) : new JsonNumber(text) };
+    }
   }
-  // eslint-disable-next-line no-control-regex
-  return /[\0-\x08\x0e-\x1a\x1c-\x1f]/.test(text) ? null : text;
+}
+
+function treeContent(format: Decoded['format'], bytes: Uint8Array, tree: unknown): Decoded {
+  return { ...plain, format, bytes: bytes.length, text: shownText(tree), tree };
+}
+
+function treeOf({ format, text, tree }: Decoded): unknown {
+  if (tree !== undefined) return tree;
+  try {
+    return format === 'json' ? readJson(text) : format === 'binary' ? `0x${text}` : text;
+  } catch {
+    return text;
+  }
+}
+
+/** Kafka Streams appends the start of a time window to the key, and the end and then the start of a session. */
+function windowOf(bytes: Buffer, kind: 'time-window' | 'session-window'): { inner: Buffer; times: Record<string, Date> } {
+  const size = kind === 'time-window' ? 8 : 16;
+  const timeAt = (fromEnd: number): Date => {
+    const time = new Date(bytes.length < size ? NaN : Number(bytes.readBigInt64BE(bytes.length - fromEnd)));
+    if (Number.isNaN(time.getTime())) throw new RangeError(`expected ${size} bytes at the end with the time of a window`);
+    return time;
+  };
+  return { inner: bytes.subarray(0, -size), times: { start: timeAt(8), ...(size === 16 && { end: timeAt(16) }) } };
+}
+
+/** Also the size and the problem could tell something about a masked field. */
+function maskedContent(content: Decoded, paths: readonly FieldPath[]): Decoded {
+  const whole = treeOf(content);
+  if (content.problem !== null || (!Array.isArray(whole) && membersOf(whole) === null)) return masked;
+  try {
+    const tree = maskedTree(whole, paths);
+    if (tree === MASK) return masked;
+    const text = shownText(tree);
+    return { ...masked, format: content.format, schemaId: content.schemaId, bytes: Buffer.byteLength(text), text, tree };
+  } catch {
+    // The value is nested too deeply.
+    return masked;
+  }
+}
+
+export function typedContent({ tree }: Decoded): unknown {
+  return tree === undefined ? undefined : typedValue(tree);
 }
 
 export function recordRow({ record, key, value, headers }: DecodedRecord, maxChars: number): RecordRow {
-  const cut = (decoded: Decoded): Content => {
+  const cut = ({ tree: _tree, ...decoded }: Decoded): Content => {
     const isShort = decoded.text.length <= maxChars;
     const isWhole = decoded.format !== 'binary' || decoded.text.length === 2 * decoded.bytes;
     return { ...decoded, text: isShort ? decoded.text : decoded.text.slice(0, maxChars), isCut: !isShort || !isWhole };
@@ -175,13 +217,4 @@ export function recordRow({ record, key, value, headers }: DecodedRecord, maxCha
     value: cut(value),
     headers: headers.map(([name, content]) => [name, cut(content)] as const),
   };
-}
-
-/** A line of JSON with the whole record. Key, value and the values of headers are each a text, null, or `{ base64 }`. */
-export function exportedLine({ record, key, value, headers }: DecodedRecord): string {
-  const whole = ({ format, text }: Decoded, bytes: Uint8Array | null): string | { base64: string } | null =>
-    bytes === null ? null : format === 'binary' ? { base64: Buffer.from(bytes).toString('base64') } : text;
-  const { partition, offset, timestamp } = record;
-  const named = headers.map(([name, content], index) => [name, whole(content, record.headers[index]!.value)]);
-  return `${JSON.stringify({ partition, offset, timestamp, key: whole(key, record.key), value: whole(value, record.value), headers: named })}\n`;
 }

@@ -1,9 +1,10 @@
 /** Reads records of a topic for a page: the newest ones first, or onwards from a place, and then new ones as they come. */
 import { Consumer, type Admin, type ClientOptions, type ConsumerRecord, type TopicDescription } from '@millrace/client';
 import { ConsoleError } from './errors.js';
-import type { DecodedRecord, RecordDecoder } from './record-content.js';
-import type { RecordFilter } from './record-filter.js';
-import { recordWithoutSecrets } from './secrets.js';
+import type { DecodedRecord, View } from './record-content.js';
+import type { RecordSearch } from './search/record-search.js';
+import type { Services } from './start-console.js';
+import { turns } from './turns.js';
 
 export interface RecordQuery {
   readonly topic: string;
@@ -16,8 +17,8 @@ export interface RecordQuery {
   readonly limit: number;
   /** Continues with new records. */
   readonly isLive: boolean;
-  readonly filter: RecordFilter | null;
-  readonly hidesSecrets: boolean;
+  readonly filter: RecordSearch | null;
+  readonly view: View;
 }
 
 export interface RecordBatch {
@@ -35,19 +36,17 @@ interface Range {
   end: number;
 }
 
-/** Decoding that many records takes milliseconds. Then other requests get their turn. */
 const RECORDS_PER_STEP = 100;
 /** With a filter, the search goes back in steps of this size. */
 const SEARCH_STEP = 5_000;
 const MAX_BEHIND = 2_000;
 
 export async function* readRecords(
-  admin: Admin,
-  client: ClientOptions,
-  decoder: RecordDecoder,
+  services: Services,
   query: RecordQuery,
   signal: AbortSignal,
 ): AsyncGenerator<RecordBatch, { isAtLimit: boolean }, void> {
+  const { admin, client } = services;
   const ranges = await allRecords(admin, query);
   const consumer = new Consumer({
     ...client,
@@ -66,7 +65,7 @@ export async function* readRecords(
       for await (const records of readRanges(consumer, step, signal)) {
         // The consumer would wait forever for the rest of a topic that was deleted.
         if (records.length === 0) await describeTopic(admin, query.topic);
-        const rows = await matchingRows(decoder, records, query);
+        const rows = await matchingRows(services, records, query, signal);
         // Going back, a step is read as a whole: its last records are the newest.
         const wanted = query.from === 'newest' ? rows : rows.slice(0, query.limit - matched);
         matched += wanted.length;
@@ -81,7 +80,7 @@ export async function* readRecords(
     for (const range of ranges) consumer.seek(range, range.end);
     while (!signal.aborted) {
       const records = (await consumer.poll({ timeoutMs: 1_000 })).records;
-      const rows = await matchingRows(decoder, records, query);
+      const rows = await matchingRows(services, records, query, signal);
       let skipped = 0;
       for (const range of query.filter === null ? ranges : []) {
         const behind = consumer.lag(range) ?? 0;
@@ -188,14 +187,16 @@ async function* readRanges(consumer: Consumer, ranges: readonly Range[], signal:
 }
 
 async function matchingRows(
-  decoder: RecordDecoder,
+  { decoder, clock }: Services,
   records: readonly ConsumerRecord[],
-  { filter, hidesSecrets }: RecordQuery,
+  { filter, view }: RecordQuery,
+  signal: AbortSignal,
 ): Promise<DecodedRecord[]> {
   const rows: DecodedRecord[] = [];
+  const takeTurn = turns(clock);
   for (const record of records) {
-    const decoded = await decoder.decode(hidesSecrets ? recordWithoutSecrets(record) : record);
-    if (filter === null || filter(decoded)) rows.push(decoded);
+    await takeTurn();
+    rows.push(await decoder.decode(record, view));
   }
-  return rows;
+  return filter === null ? rows : filter.matching(rows, signal);
 }

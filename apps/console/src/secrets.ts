@@ -2,7 +2,6 @@
  * What a viewer must not see: the secrets of Connect and of the schema registry. Their topics can have any name, and mirrors and restored
  * backups have copies of them, so records are recognized by their keys.
  */
-import type { ConsumerRecord } from '@millrace/client';
 import type { ShownRecord } from './record-content.js';
 
 const HIDDEN = '••••••';
@@ -31,6 +30,7 @@ const secretRecords: readonly { readonly key: RegExp; readonly value: RegExp }[]
 /** Topics of Confluent's products. All their records are secret. */
 const secretTopics = /(?:_dek_registry_keys|_schema_encoders|_exporter_configs|_confluent-secrets|_confluent-command)$/;
 
+const utf8 = new TextDecoder();
 const replacement = new TextEncoder().encode(`${HIDDEN} This value can contain secrets. It needs the role editor.`);
 
 /** The value of a setting of a connector. */
@@ -61,14 +61,14 @@ function textWithoutSecrets(text: string): string {
 }
 
 /** Call it before a filter sees the record. Otherwise searches reveal a secret letter by letter. */
-export function recordWithoutSecrets(record: ConsumerRecord): ShownRecord {
+export function recordWithoutSecrets(record: ShownRecord): ShownRecord {
   if (record.value === null || !hasSecrets(record)) return record;
   const { topic, partition, offset, timestamp, key, headers } = record;
   return { topic, partition, offset, timestamp, key, headers, value: replacement };
 }
 
-function hasSecrets(record: ConsumerRecord): boolean {
+function hasSecrets(record: ShownRecord): boolean {
   if (secretTopics.test(record.topic)) return true;
-  const keyText = record.keyText ?? '';
-  return secretRecords.some(({ key, value }) => key.test(keyText) && value.test(record.valueText ?? ''));
+  const keyText = utf8.decode(record.key ?? undefined);
+  return secretRecords.some(({ key, value }) => key.test(keyText) && value.test(utf8.decode(record.value ?? undefined)));
 }

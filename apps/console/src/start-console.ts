@@ -12,11 +12,13 @@ import { addErrors } from './errors.js';
 import { GroupWatch } from './group-watch.js';
 import { addGuard } from './guard.js';
 import { Logins } from './login.js';
+import { Masks } from './masks.js';
 import { MetricsWatch } from './metrics-watch.js';
 import { openIdSettings } from './open-id-settings.js';
 import { OpenIdProvider } from './open-id.js';
 import { addPages } from './pages.js';
 import { RecordDecoder } from './record-content.js';
+import { RecordWriter } from './record-writer.js';
 import { RetentionWatch } from './retention-watch.js';
 import { addAccessRoutes } from './routes/access-routes.js';
 import { addClusterRoutes } from './routes/cluster-routes.js';
@@ -24,12 +26,14 @@ import { addConfigRoutes } from './routes/config-routes.js';
 import { addConnectorRoutes } from './routes/connector-routes.js';
 import { addGroupRoutes } from './routes/group-routes.js';
 import { addLoginRoutes } from './routes/login-routes.js';
+import { addProduceRoutes } from './routes/produce-routes.js';
 import { addRecordRoutes } from './routes/record-routes.js';
 import { addReplicaRoutes } from './routes/replica-routes.js';
 import { addSchemaRoutes } from './routes/schema-routes.js';
 import { addStreamsRoutes } from './routes/streams-routes.js';
 import { addTopicRoutes } from './routes/topic-routes.js';
 import { addTransactionRoutes } from './routes/transaction-routes.js';
+import { FilterPool } from './search/filter-pool.js';
 import { isThisMachine, serviceUrl } from './service-address.js';
 import { StreamsWatch } from './streams-watch.js';
 
@@ -56,6 +60,8 @@ export interface ConsoleOptions {
   users?: string | undefined;
   /** The text of a properties file with the settings for a login by OpenID Connect; see README.md. Default: no such login. */
   openId?: string | undefined;
+  /** The text of a JSON file that says which fields of records are hidden from which roles; see README.md. Default: none. */
+  masks?: string | undefined;
   /** For HTTPS: a private key and the chain of its certificate, as PEM text. */
   certificate?: string | undefined;
   /** Names under which browsers may reach the console, besides localhost and IP addresses. */
@@ -86,6 +92,9 @@ export interface Services {
   readonly registry: SchemaRegistryClient | null;
   readonly connect: ConnectWorker | null;
   readonly decoder: RecordDecoder;
+  readonly writer: RecordWriter;
+  readonly filters: FilterPool;
+  readonly masks: Masks;
 }
 
 /** A value may be larger than its record was: `max.message.bytes` is 1 MiB, and JSON escapes need room. */
@@ -100,6 +109,11 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   if (users === undefined && provider === null && !isThisMachine(host))
     throw new TypeError(`host=${host}: everybody who reaches this address could use the console, so it needs users who log in`);
   for (const url of schemaRegistryUrl?.split(',') ?? []) serviceUrl('the schema registry', url.trim());
+  const masks = new Masks(options.masks ?? '[]');
+  if (users === undefined && provider === null && !isReadOnly && masks.hasRuleWithout('admin'))
+    throw new TypeError(
+      'the masks would have no effect, because everybody is an admin without a login. Add a login, or make the console read-only',
+    );
   const clock = nodeClock();
   const logins = new Logins({
     users: users === undefined ? null : Users.parse(users),
@@ -133,6 +147,9 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     registry,
     connect: connectUrl === undefined ? null : new ConnectWorker(connectUrl),
     decoder: new RecordDecoder(registry, clock),
+    writer: new RecordWriter(registry, clock),
+    filters: new FilterPool(clock),
+    masks,
   };
   const server: FastifyInstance = fastify({
     // Fastify has other types for HTTPS, although its methods are the same.
@@ -159,6 +176,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   addClusterRoutes(server, services);
   addTopicRoutes(server, services);
   addRecordRoutes(server, services);
+  addProduceRoutes(server, services);
   addGroupRoutes(server, services);
   addSchemaRoutes(server, services);
   addConfigRoutes(server, services);
@@ -170,6 +188,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   addPages(server);
   const close = async (): Promise<void> => {
     await server.close();
+    services.filters.close();
     await Promise.all([admin.close(), changes.close(), producer.close({ timeoutMs: 1_000 })]);
   };
   let url: string;

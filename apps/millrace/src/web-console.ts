@@ -16,6 +16,7 @@ interface ConsoleFlags {
   streams?: string[];
   users?: string;
   openid?: string;
+  masks?: string;
   hashPassword?: true;
   tlsCertificate?: string;
   host: string;
@@ -56,8 +57,9 @@ export const webConsoleTool: Tool = {
         metricsUrls: metrics,
         streamsUrls: flags.streams,
         users: users === undefined ? undefined : io.readText(users, 'properties'),
-        openId: flags.openid === undefined ? undefined : io.readText(flags.openid),
+        openId: flags.openid === undefined ? undefined : io.readText(flags.openid, 'properties'),
         certificate: tlsCertificate === undefined ? undefined : io.readText(tlsCertificate, 'properties'),
+        masks: flags.masks === undefined ? undefined : io.readText(flags.masks),
         host,
         port,
         allowedHosts: allowedHost,
@@ -91,6 +93,7 @@ function consoleCommand(io: ToolIo): Command {
     .addOption(repeated('--allowed-host <name>', 'a name under which browsers reach the console; may be given several times'))
     .option('--users <file>', 'who may log in: a line `name: password, role` for each user, with the role viewer, editor or admin')
     .option('--openid <file>', 'log in by OpenID Connect: a properties file with issuer, client.id, client.secret and who has each role')
+    .option('--masks <file>', 'hide fields of records: JSON such as [{"topics":["orders"],"fields":["value.email"],"roles":["viewer"]}]')
     .option('--hash-password', 'read a password from standard input, print it as the users file should have it, and end')
     .option('--tls-certificate <file>', 'serve HTTPS, with the private key and the certificate chain in this PEM file')
     .option('--read-only', 'refuse all changes');

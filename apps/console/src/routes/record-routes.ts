@@ -1,22 +1,24 @@
-/** Records: a stream for the list, one record as a whole, and writing. */
+/** Records: a stream for the list, a file with all that match, and one record as a whole. */
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import type { FastifyInstance } from 'fastify';
-import type { NewRecord, RecordEvents, RecordRow } from '../api.js';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { type Decoder, decoders, type RecordEvents, type RecordRow } from '../api.js';
 import { apiError, ConsoleError } from '../errors.js';
-import type { ConsoleUser } from '../login.js';
-import { exportedLine, recordRow, type ShownRecord } from '../record-content.js';
-import { recordFilter } from '../record-filter.js';
+import { type DecodedRecord, recordRow, type ShownRecord, type View } from '../record-content.js';
+import { exportedLine } from '../record-lines.js';
 import { describeTopic, readRecord, readRecords, type RecordQuery } from '../record-reader.js';
+import { FilterError } from '../search/filter-messages.js';
+import { RecordSearch } from '../search/record-search.js';
 import { recordWithoutSecrets } from '../secrets.js';
 import type { Services } from '../start-console.js';
 
-interface OfTopic {
+export interface OfTopic {
   Params: { topic: string };
+  Querystring: Record<string, string | undefined>;
 }
 
-interface OfRecord {
+export interface OfRecord extends OfTopic {
   Params: { topic: string; partition: string; offset: string };
 }
 
@@ -27,10 +29,10 @@ const MAX_SHOWN_CHARS = 512 * 1024;
 const MAX_ROWS = 5_000;
 
 export function addRecordRoutes(server: FastifyInstance, services: Services): void {
-  const { admin, client, producer, decoder, cluster, bootstrapServers } = services;
+  const { admin, decoder, bootstrapServers } = services;
 
   /** Server-sent events; see `RecordEvents`. */
-  server.get<OfTopic & { Querystring: Record<string, string | undefined> }>('/api/topics/:topic/records', async (request, reply) => {
+  server.get<OfTopic>('/api/topics/:topic/records', async (request, reply) => {
     reply.hijack();
     const output = reply.raw;
     const closed = new AbortController();
@@ -44,7 +46,8 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
     const total = { scanned: 0, matched: 0, skipped: 0 };
     // An EventSource does not see the body of an error response, so failures are events too.
     try {
-      const reading = readRecords(admin, client, decoder, queryOf(request.params.topic, request.query, request.user), closed.signal);
+      const query = await queryOf(services, request);
+      const reading = readRecords(services, query, closed.signal);
       for (;;) {
         const step = await reading.next();
         if (step.done === true) {
@@ -60,7 +63,7 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
             'records',
             rows.map((row) => recordRow(row, PREVIEW_CHARS)),
           );
-        await send('progress', total);
+        await send('progress', { ...total, ...(query.filter !== null && { misfits: query.filter.misfits }) });
         // Decoding takes time: other requests get their turn.
         await setImmediate();
       }
@@ -72,9 +75,9 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
   });
 
   /** All records that match, as a file with a line of JSON for each. It is read as fast as the client takes it. */
-  server.get<OfTopic & { Querystring: Record<string, string | undefined> }>('/api/topics/:topic/export', async (request, reply) => {
+  server.get<OfTopic>('/api/topics/:topic/export', async (request, reply) => {
     const { topic } = request.params;
-    const wanted = queryOf(topic, request.query, request.user);
+    const wanted = await queryOf(services, request);
     const query: RecordQuery = { ...wanted, from: wanted.from === 'newest' ? 'oldest' : wanted.from, limit: Infinity, isLive: false };
     const { partitions } = await describeTopic(admin, topic);
     const offline = partitions.find(({ leader, partition }) => leader === null && partition === (query.partition ?? partition));
@@ -83,85 +86,90 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
     const closed = new AbortController();
     reply.raw.on('close', () => closed.abort());
     async function* lines(): AsyncGenerator<string> {
-      for await (const { rows } of readRecords(admin, client, decoder, query, closed.signal)) {
-        if (rows.length > 0) yield rows.map(exportedLine).join('');
+      for await (const { rows } of readRecords(services, query, closed.signal)) {
+        if (rows.length > 0) yield rows.map((row) => exportedLine(row, query.view)).join('');
         await setImmediate();
       }
     }
-    return reply
-      .header('content-disposition', `attachment; filename="${topic}.jsonl"`)
-      .type('application/jsonl')
-      .send(Readable.from(lines(), { objectMode: false }));
+    const rest = lines();
+    const first = await rest.next();
+    const { count = 0, first: example } = query.filter?.misfits.mistyped ?? {};
+    // An empty file would look as if the expression had been answered.
+    if (first.done === true && count > 0)
+      throw new FilterError(`No record matches, and the expression does not fit ${count} of them: ${example}`);
+    async function* all(): AsyncGenerator<string> {
+      if (first.done !== true) yield first.value;
+      yield* rest;
+    }
+    // Also a file that is never read must close its consumer.
+    const file = Readable.from(all(), { objectMode: false }).on('close', () => void rest.return(undefined).catch(() => {}));
+    return reply.header('content-disposition', `attachment; filename="${topic}.jsonl"`).type('application/jsonl').send(file);
   });
 
-  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset', async ({ params, user }): Promise<RecordRow> => {
-    return recordRow(await decoder.decode(await existing(params, user)), MAX_SHOWN_CHARS);
+  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset', async (request): Promise<RecordRow> => {
+    return recordRow(await decoder.decode(await existingRecord(services, request.params), viewOf(services, request)), MAX_SHOWN_CHARS);
   });
 
   /** The bytes of the value as a file. */
-  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset/value', async ({ params, user }, reply) => {
-    const { value } = await existing(params, user);
+  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset/value', async (request, reply) => {
+    const { params } = request;
+    const { hidesSecrets, masks } = viewOf(services, request);
+    if ((masks?.value.length ?? 0) > 0) throw maskedError();
+    const record = await existingRecord(services, params);
+    const { value } = hidesSecrets ? recordWithoutSecrets(record) : record;
     const name = `${params.topic}-${params.partition}-${params.offset}.bin`;
     return reply
       .header('content-disposition', `attachment; filename="${name.replaceAll(/[^\w.-]/g, '_')}"`)
       .type('application/octet-stream')
       .send(Buffer.from(value ?? new Uint8Array()));
   });
+}
 
-  server.post<OfTopic & { Body: NewRecord }>('/api/topics/:topic/records', async ({ params, body }) => {
-    const { key, value, partition, headers = [] } = body;
-    const written = await producer.send({
-      topic: await existingTopic(params.topic),
-      key,
-      value,
-      headers,
-      ...(partition !== undefined && { partition }),
-    });
-    cluster.refresh();
-    return { partition: written.partition, offset: written.offset };
+/** The record as it is stored. Only `RecordDecoder` makes it fit for a user. */
+export async function existingRecord({ admin, client }: Services, { topic, partition, offset }: OfRecord['Params']): Promise<ShownRecord> {
+  const record = await readRecord(admin, client, {
+    topic,
+    partition: wholeNumber('partition', partition) ?? 0,
+    offset: wholeNumber('offset', offset) ?? 0,
   });
+  if (record !== null) return record;
+  throw new ConsoleError(404, 'NO_RECORD', `There is no record at offset ${offset} of ${topic}-${partition}. It may have been deleted.`);
+}
 
-  /** Writes a record again, byte for byte, to the same topic or to another. */
-  server.post<OfRecord & { Body: { topic: string } }>(
-    '/api/topics/:topic/records/:partition/:offset/copies',
-    async ({ params, body, user }) => {
-      const { key, value, headers } = await existing(params, user);
-      const written = await producer.send({ topic: await existingTopic(body.topic), key, value, headers });
-      cluster.refresh();
-      return { partition: written.partition, offset: written.offset };
-    },
-  );
+/** @throws ConsoleError if the user may not see all of it */
+export function wholeRecord(decoded: DecodedRecord): DecodedRecord {
+  if (decoded.key.isMasked || decoded.value.isMasked || decoded.headers.some(([, { isMasked }]) => isMasked)) throw maskedError();
+  return decoded;
+}
 
-  async function existing({ topic, partition, offset }: OfRecord['Params'], { role }: ConsoleUser): Promise<ShownRecord> {
-    const record = await readRecord(admin, client, {
-      topic,
-      partition: wholeNumber('partition', partition) ?? 0,
-      offset: wholeNumber('offset', offset) ?? 0,
-    });
-    if (record !== null) return role === 'viewer' ? recordWithoutSecrets(record) : record;
-    throw new ConsoleError(404, 'NO_RECORD', `There is no record at offset ${offset} of ${topic}-${partition}. It may have been deleted.`);
-  }
+function maskedError(): ConsoleError {
+  return new ConsoleError(403, 'MASKED', 'Your role may not see all of this record, so it cannot be downloaded, copied or edited.');
+}
 
-  /** A client that asks for a missing topic would wait for it, or create it. */
-  async function existingTopic(topic: string): Promise<string> {
-    await describeTopic(admin, topic);
-    return topic;
-  }
+export function viewOf({ masks }: Services, { params, query, user: { role } }: FastifyRequest<OfTopic>): View {
+  const decoderOf = (name: string): Decoder => {
+    const decoder = decoders.find((known) => known === (query[name] ?? 'auto'));
+    if (decoder === undefined)
+      throw new ConsoleError(400, 'WRONG_REQUEST', `${name}=${query[name]}: expected one of ${decoders.join(', ')}`);
+    return decoder;
+  };
+  return { key: decoderOf('keyAs'), value: decoderOf('valueAs'), hidesSecrets: role === 'viewer', masks: masks.of(params.topic, role) };
 }
 
 /** @throws ConsoleError or FilterError that names what is wrong */
-function queryOf(topic: string, query: Readonly<Record<string, string | undefined>>, { role }: ConsoleUser): RecordQuery {
+async function queryOf(services: Services, request: FastifyRequest<OfTopic>): Promise<RecordQuery> {
+  const { params, query } = request;
   const from = (['newest', 'oldest', 'offset', 'time'] as const).find((name) => name === (query['from'] ?? 'newest'));
   if (from === undefined) throw new ConsoleError(400, 'WRONG_REQUEST', `from=${query['from']}: expected newest, oldest, offset or time`);
   return {
-    topic,
+    topic: params.topic,
     partition: wholeNumber('partition', query['partition']),
     from,
     at: wholeNumber('at', query['at']),
     limit: Math.min(MAX_ROWS, wholeNumber('limit', query['limit']) ?? 200),
     isLive: query['live'] === 'true',
-    filter: recordFilter(query),
-    hidesSecrets: role === 'viewer',
+    view: viewOf(services, request),
+    filter: await RecordSearch.start(services.filters, query),
   };
 }
 

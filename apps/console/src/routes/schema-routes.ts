@@ -21,7 +21,7 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
     return {
       subject,
       compatibility: config.compatibilityLevel ?? config.compatibility ?? 'BACKWARD',
-      versions: schemas.map(({ version, id, schemaType, schema }) => ({ version, id, schemaType, schema })),
+      versions: schemas.map(({ version, id, schemaType, schema, references = [] }) => ({ version, id, schemaType, schema, references })),
     };
   });
 

@@ -1,11 +1,13 @@
+import { formatJson, type Json, JsonNumber, readJson } from '@millrace/text';
 import { useQuery } from '@tanstack/react-query';
-import { useEffect, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import type { Content, RecordRow, TopicDetails } from '../../api.js';
-import { call, path, useChange, useSettings, type RequestError } from '../api-client.js';
+import { call, path, useChange, usePaused, useSettings, type RequestError } from '../api-client.js';
+import type { Decoders } from '../decoders.js';
 import { bytes, count, time } from '../format.js';
-import { CloseButton, Dialog, Field, FormEnd, typed } from '../parts.js';
+import { CloseButton, Dialog, Field, FormEnd } from '../parts.js';
 import { useToast } from '../toasts.js';
-import { ProduceDialog } from './produce.js';
+import { ProduceDialog, useTopicSchemas } from './produce.js';
 
 const MAX_HEX_BYTES = 16 * 1024;
 /** A list shows its first members, and then more on request. */
@@ -15,20 +17,22 @@ export function RecordPanel({
   topic,
   partition,
   offset,
+  decoders,
   preview,
   onClose,
 }: {
   topic: TopicDetails;
   partition: number;
   offset: number;
+  decoders: Decoders;
   preview: RecordRow | undefined;
   onClose: () => void;
 }) {
   const address = `/api${path('topics', topic.name, 'records', partition, offset)}`;
   // Records do not change.
   const { data: record = preview, error } = useQuery<RecordRow, RequestError>({
-    queryKey: [address, topic.topicId],
-    queryFn: () => call<RecordRow>('GET', address),
+    queryKey: [address, topic.topicId, decoders],
+    queryFn: () => call<RecordRow>('GET', `${address}?${new URLSearchParams(decoders)}`),
     refetchInterval: false,
     staleTime: Infinity,
   });
@@ -41,9 +45,8 @@ export function RecordPanel({
     addEventListener('keydown', onKey);
     return () => removeEventListener('keydown', onKey);
   }, [dialog, onClose]);
-  const isText =
-    record !== undefined &&
-    [record.key, record.value].every(({ format, isCut }) => (format === 'null' || format === 'text' || format === 'json') && !isCut);
+  const isMasked =
+    record !== undefined && [record.key, record.value, ...record.headers.map(([, content]) => content)].some((part) => part.isMasked);
   return (
     <aside className="panel record" aria-label="Record">
       <header>
@@ -60,24 +63,21 @@ export function RecordPanel({
       {record !== undefined && (
         <>
           <p className="muted">
-            {time(record.timestamp)}, {bytes(record.value.bytes)}
+            {time(record.timestamp)}
+            {!record.value.isMasked && `, ${bytes(record.value.bytes)}`}
           </p>
           <div className="actions">
-            <a className="button" href={`${address}/value`} download>
-              Download value
-            </a>
-            {!isReadOnly && (
+            {!record.value.isMasked && (
+              <a className="button" href={`${address}/value`} download>
+                Download value
+              </a>
+            )}
+            {!isReadOnly && !isMasked && (
               <>
                 <button type="button" className="button" onClick={() => setDialog('copy')}>
                   Send again
                 </button>
-                <button
-                  type="button"
-                  className="button"
-                  disabled={!isText}
-                  title={isText ? undefined : 'Only text can be edited'}
-                  onClick={() => setDialog('edit')}
-                >
+                <button type="button" className="button" onClick={() => setDialog('edit')}>
                   Edit and send
                 </button>
               </>
@@ -95,7 +95,15 @@ export function RecordPanel({
                     <dt className="muted" style={{ display: 'inline' }}>
                       {name}:{' '}
                     </dt>
-                    <dd style={{ display: 'inline' }}>{content.format === 'binary' ? `0x${content.text}` : content.text}</dd>
+                    <dd style={{ display: 'inline' }}>
+                      {content.format === 'binary' ? (
+                        `0x${content.text}`
+                      ) : content.format === 'null' ? (
+                        <span className="muted">null</span>
+                      ) : (
+                        content.text
+                      )}
+                    </dd>
                   </div>
                 ))}
               </dl>
@@ -103,25 +111,21 @@ export function RecordPanel({
           )}
           <ContentSection title="Value" content={record.value} valueAddress={`${address}/value`} />
           {dialog === 'edit' && (
-            <ProduceDialog
-              topic={topic.name}
-              partitions={topic.partitions}
-              initial={{
-                key: record.key.format === 'null' ? null : record.key.text,
-                value: record.value.format === 'null' ? null : pretty(record.value),
-                headers: record.headers.map(([name, { text }]) => [name, text] as const),
-              }}
-              onClose={() => setDialog(null)}
-            />
+            <ProduceDialog topic={topic.name} partitions={topic.partitions} record={address} onClose={() => setDialog(null)} />
           )}
-          {dialog === 'copy' && <CopyDialog address={address} topic={topic.name} onClose={() => setDialog(null)} />}
+          {dialog === 'copy' && <CopyDialog address={address} record={record} topic={topic.name} onClose={() => setDialog(null)} />}
         </>
       )}
     </aside>
   );
 }
 
-function CopyDialog({ address, topic, onClose }: { address: string; topic: string; onClose: () => void }) {
+function CopyDialog({ address, record, topic, onClose }: { address: string; record: RecordRow; topic: string; onClose: () => void }) {
+  const [target, setTarget] = useState(topic);
+  const { data: schemas } = useTopicSchemas(usePaused(target));
+  const missed = (['key', 'value'] as const).flatMap((part) =>
+    record[part].format !== 'null' && record[part].schemaId === null ? (schemas?.[part]?.subject ?? []) : [],
+  );
   const copy = useChange(
     (to: string) => call<{ partition: number; offset: number }>('POST', `${address}/copies`, { topic: to }),
     (to, written) => `Written to ${to}, partition ${written.partition}, offset ${written.offset}.`,
@@ -131,12 +135,17 @@ function CopyDialog({ address, topic, onClose }: { address: string; topic: strin
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          copy.start(typed(new FormData(event.currentTarget), 'topic'), onClose);
+          copy.start(target, onClose);
         }}
       >
         <Field label="To the topic" hint="Key, value and headers stay as they are, byte for byte.">
-          <input name="topic" defaultValue={topic} required autoComplete="off" />
+          <input value={target} onChange={(event) => setTarget(event.target.value)} required autoComplete="off" />
         </Field>
+        {missed.length > 0 && (
+          <p className="notice" role="alert">
+            This record is not written with the schema of {missed.join(' and ')}. Consumers that expect the schema will fail at it.
+          </p>
+        )}
         <FormEnd action="Send" change={copy} onClose={onClose} />
       </form>
     </Dialog>
@@ -147,7 +156,7 @@ type View = 'tree' | 'text' | 'hex';
 
 function ContentSection({ title, content, valueAddress }: { title: string; content: Content; valueAddress?: string }) {
   const toast = useToast();
-  const parsed = parse(content);
+  const parsed = useMemo(() => parse(content), [content]);
   const [chosen, setView] = useState<View | null>(null);
   if (content.format === 'null') {
     return (
@@ -162,16 +171,18 @@ function ContentSection({ title, content, valueAddress }: { title: string; conte
   const views: View[] = [
     ...(parsed === undefined ? [] : (['tree'] as const)),
     ...(content.format === 'binary' ? [] : (['text'] as const)),
-    'hex',
+    // The bytes of a decoded key are not here. The decoder `hex` shows them.
+    ...(!content.isMasked && (content.isVerbatim || content.format === 'binary' || valueAddress !== undefined) ? (['hex'] as const) : []),
   ];
-  const view = chosen ?? views[0]!;
-  const text = view === 'hex' && content.format === 'binary' ? content.text : pretty(content);
+  const view = views.find((one) => one === chosen) ?? views[0]!;
+  const text = parsed === undefined ? content.text : formatJson(content.text);
   return (
     <section>
       <header>
         <h3>
           {title} {content.format !== 'text' && <span className="badge">{content.format}</span>}{' '}
-          {content.schemaId !== null && <span className="badge">schema {content.schemaId}</span>}
+          {content.schemaId !== null && <span className="badge">schema {content.schemaId}</span>}{' '}
+          {content.isMasked && <span className="badge warning">masked for your role</span>}
         </h3>
         <div className="actions">
           {views.length > 1 &&
@@ -195,10 +206,14 @@ function ContentSection({ title, content, valueAddress }: { title: string; conte
           </button>
         </div>
       </header>
-      {content.problem !== null && <p className="notice">Shown without its schema: {content.problem}</p>}
+      {content.problem !== null && (
+        <p className="notice">
+          {content.schemaId === null ? 'The chosen decoder does not fit' : 'Shown without its schema'}: {content.problem}
+        </p>
+      )}
       {view === 'tree' ? (
         <div className="content tree">
-          <Tree value={parsed} depth={0} />
+          <Tree value={parsed!} depth={0} />
         </div>
       ) : view === 'hex' ? (
         <Hex content={content} {...(valueAddress !== undefined && { valueAddress })} />
@@ -212,33 +227,22 @@ function ContentSection({ title, content, valueAddress }: { title: string; conte
   );
 }
 
-/** Browsers pass the text of each number, so that a long ID is shown as it was written and not rounded. */
-function keepDigits(_key: string, value: unknown, { source = '' }: { source?: string } = {}): unknown {
-  return /^-?\d{16,100}$/.test(source) ? BigInt(source) : value;
-}
-
-function parse({ format, text, isCut }: Content): unknown {
+function parse({ format, text, isCut }: Content): Json | undefined {
   if (isCut || format === 'text' || format === 'binary' || format === 'null') return undefined;
   try {
-    const value = JSON.parse(text, keepDigits) as unknown;
-    return typeof value === 'object' && value !== null ? value : undefined;
+    const value = readJson(text);
+    return value instanceof Map || Array.isArray(value) ? value : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** JSON with line breaks. Other text stays as it is, and so do numbers that JavaScript would round. */
-function pretty(content: Content): string {
-  const value = parse(content);
-  return value === undefined || /\d{16}/.test(content.text) ? content.text : JSON.stringify(value, null, 2);
-}
-
-function Tree({ value, name, depth }: { value: unknown; name?: string; depth: number }) {
+function Tree({ value, name, depth }: { value: Json; name?: string; depth: number }) {
   const [shown, setShown] = useState(MEMBERS_PER_STEP);
   const [isOpen, setOpen] = useState(depth < 2);
   const label = name === undefined ? null : <span className="name">{name}: </span>;
-  if (typeof value !== 'object' || value === null) {
-    const kind = typeof value === 'string' ? 'string' : typeof value === 'number' || typeof value === 'bigint' ? 'number' : 'literal';
+  if (!(value instanceof Map) && !Array.isArray(value)) {
+    const kind = typeof value === 'string' ? 'string' : value instanceof JsonNumber ? 'number' : 'literal';
     return (
       <div>
         {label}
@@ -246,7 +250,7 @@ function Tree({ value, name, depth }: { value: unknown; name?: string; depth: nu
       </div>
     );
   }
-  const members = Object.entries(value);
+  const members = value instanceof Map ? [...value] : Object.entries(value);
   const size = Array.isArray(value) ? `[${members.length}]` : `{${members.length}}`;
   const content = (
     <>
@@ -274,7 +278,7 @@ function Tree({ value, name, depth }: { value: unknown; name?: string; depth: nu
 
 /** Offsets, hexadecimal digits and text, as `hexdump -C` prints them. */
 function Hex({ content, valueAddress }: { content: Content; valueAddress?: string }) {
-  const isDecoded = content.schemaId !== null && content.format !== 'binary' && valueAddress !== undefined;
+  const isDecoded = !content.isVerbatim && content.format !== 'binary' && valueAddress !== undefined;
   // The text of a decoded value is not what was written.
   const { data } = useQuery({
     queryKey: ['bytes', valueAddress],

@@ -1,8 +1,9 @@
 import { useState } from 'react';
-import type { Content, RecordRow, TopicDetails } from '../../api.js';
+import type { Content, RecordEvents, RecordRow, TopicDetails } from '../../api.js';
 import { useAddressState } from '../address.js';
 import { path } from '../api-client.js';
 import { DataTable, type Column } from '../data-table.js';
+import { DecoderChoice, useDecoders } from '../decoders.js';
 import { bytes, count, localTime, plural, time } from '../format.js';
 import { useRecordStream } from '../record-stream.js';
 import { RecordPanel } from './record.js';
@@ -38,13 +39,39 @@ type FilterKind = keyof typeof filters;
 function Preview({ content }: { content: Content }) {
   if (content.format === 'null') return <span className="muted">null</span>;
   if (content.bytes === 0) return <span className="muted">empty</span>;
-  if (content.format === 'binary')
-    return (
-      <>
-        <span className="badge">{bytes(content.bytes)} binary</span> <span className="mono muted">{content.text.slice(0, 80)}</span>
-      </>
-    );
-  return <span className="mono">{content.text.slice(0, 400)}</span>;
+  const isBinary = content.format === 'binary';
+  return (
+    <>
+      {content.problem !== null && (
+        <>
+          <span className="badge warning" title={content.problem}>
+            not decoded
+          </span>{' '}
+        </>
+      )}
+      {isBinary && content.problem === null && (
+        <>
+          <span className="badge">{bytes(content.bytes)} binary</span>{' '}
+        </>
+      )}
+      <span className={isBinary ? 'mono muted' : 'mono'}>{isBinary ? `0x${content.text.slice(0, 80)}` : content.text.slice(0, 400)}</span>
+    </>
+  );
+}
+
+/** Records without a field are usual, so they count only if nothing matches: then the name may be wrong. */
+function MisfitNotice({ progress: { misfits, scanned, matched } }: { progress: RecordEvents['progress'] }) {
+  if (misfits === undefined) return null;
+  const { missing, mistyped } = misfits;
+  if (mistyped.count === 0 && (missing.count === 0 || matched > 0)) return null;
+  const total = plural(scanned, 'record');
+  return (
+    <p className="notice" role="alert">
+      {mistyped.count > 0
+        ? `The expression does not fit ${count(mistyped.count)} of ${total}: ${mistyped.first}. double(), string() and timestamp() convert a value.`
+        : `${count(missing.count)} of ${total} lack a field of the expression: ${missing.first}.`}
+    </p>
+  );
 }
 
 /** The records of a topic. Everything that was chosen is in the address, so that a link shows the same search. */
@@ -55,11 +82,13 @@ export function Records({ topic }: { topic: TopicDetails }) {
   const [chosenKind, setChosenKind] = useState<FilterKind>(kind);
   const filter = address[kind] ?? '';
   const [draft, setDraft] = useState(filter);
+  const [decoders, chooseDecoder] = useDecoders(topic.name);
   const isLive = live === 'true' && from === 'newest';
   const needsPlace = (from === 'offset' || from === 'time') && at === '';
   const query = new URLSearchParams({
     from: needsPlace ? 'newest' : from,
     limit,
+    ...decoders,
     ...(at !== '' && { at }),
     ...(partition !== '' && { partition }),
     ...(isLive && { live: 'true' }),
@@ -120,6 +149,9 @@ export function Records({ topic }: { topic: TopicDetails }) {
             </option>
           ))}
         </select>
+        <DecoderChoice part="Key" decoder={decoders.keyAs} onChange={(decoder) => chooseDecoder('keyAs', decoder)} />
+        <DecoderChoice part="Value" decoder={decoders.valueAs} onChange={(decoder) => chooseDecoder('valueAs', decoder)} />
+        <div className="break" />
         <div className="joined">
           <select
             aria-label="What to search"
@@ -181,6 +213,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
           </span>
         </p>
       )}
+      <MisfitNotice progress={stream.progress} />
       <div className={record === '' ? 'records' : 'records open'}>
         <div>
           <DataTable
@@ -222,6 +255,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
             topic={topic}
             partition={openPartition}
             offset={openOffset}
+            decoders={decoders}
             preview={open}
             onClose={() => setAddress({ record: null })}
           />

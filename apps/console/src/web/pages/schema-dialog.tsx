@@ -21,7 +21,8 @@ export function SchemaDialog({ latest, onClose }: { latest?: SubjectDetails; onC
   const [schemaType, setSchemaType] = useState<SchemaType>((last?.schemaType as SchemaType | undefined) ?? 'AVRO');
   const [schema, setSchema] = useState(last === undefined ? examples.AVRO : prettySchema(last.schema));
   const checked = usePaused(useDeferredValue(schema));
-  const body = { schema: checked, schemaType };
+  const references = last?.references ?? [];
+  const body = { schema: checked, schemaType, references };
   const check = useQuery<Compatibility, RequestError>({
     queryKey: ['compatibility', subject, body],
     queryFn: () => call<Compatibility>('POST', `/api${path('subjects', subject, 'compatibility')}`, body),
@@ -30,7 +31,7 @@ export function SchemaDialog({ latest, onClose }: { latest?: SubjectDetails; onC
     staleTime: Infinity,
   });
   const register = useChange(
-    () => call<{ id: number }>('POST', `/api${path('subjects', subject, 'versions')}`, { schema, schemaType }),
+    () => call<{ id: number }>('POST', `/api${path('subjects', subject, 'versions')}`, { schema, schemaType, references }),
     (_, { id }) => `${subject} has the schema with ID ${id}.`,
   );
   return (

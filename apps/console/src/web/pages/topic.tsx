@@ -9,7 +9,8 @@ import { bytes, count, plural, rate, shortCount } from '../format.js';
 import { Confirm, Dialog, Field, Figures, FormEnd, Loaded, Page, Panel, SameInShell, Tabs } from '../parts.js';
 import { ConfigTable } from './configs.js';
 import { groupColumns } from './groups.js';
-import { ProduceDialog } from './produce.js';
+import { ImportDialog } from './import-dialog.js';
+import { ProduceDialog, useTopicSchemas } from './produce.js';
 import { Records } from './records.js';
 import { ElectionDialog, MoveDialog, Moves, withOtherLeader } from './replicas.js';
 import { TopicHealth } from './topics.js';
@@ -19,12 +20,18 @@ const tabs = ['messages', 'partitions', 'settings', 'groups'] as const;
 export function TopicPage({ name, tab }: { name: string; tab: string }) {
   const query = useApi<TopicDetails>(`/api${path('topics', name)}`);
   const { isReadOnly } = useSettings();
-  const [dialog, setDialog] = useState<'produce' | 'delete' | null>(null);
+  const [dialog, setDialog] = useState<'produce' | 'import' | 'delete' | null>(null);
   const [, navigate] = useLocation();
   const remove = useChange(
     () => call('DELETE', `/api${path('topics', name)}`),
     () => `Topic ${name} is deleted.`,
   );
+  const schemas = useTopicSchemas(name, 'page').data;
+  const subjects = (['key', 'value'] as const).flatMap((part) => {
+    const schema = schemas?.[part] ?? null;
+    const link = schema !== null && <Link href={path('schemas', schema.subject)}>version {schema.version}</Link>;
+    return link === false ? [] : [[`Schema of ${part}s`, link] as const];
+  });
   const isThere = query.data !== undefined && query.error?.code !== 'UNKNOWN_TOPIC_OR_PARTITION';
   return (
     <Page
@@ -37,6 +44,9 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
           <>
             <button type="button" className="button danger" onClick={() => setDialog('delete')}>
               Delete
+            </button>
+            <button type="button" className="button" onClick={() => setDialog('import')}>
+              Import
             </button>
             <button type="button" className="button primary" onClick={() => setDialog('produce')}>
               Produce
@@ -56,6 +66,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
                 ['Partitions', count(topic.partitions)],
                 ['Replicas', count(topic.replicationFactor)],
                 ['Clean-up', topic.configs.find((config) => config.name === 'cleanup.policy')?.value ?? '–'],
+                ...subjects,
               ]}
             />
             <Tabs
@@ -87,6 +98,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
         )}
       </Loaded>
       {dialog === 'produce' && <ProduceDialog topic={name} partitions={query.data?.partitions ?? 1} onClose={() => setDialog(null)} />}
+      {dialog === 'import' && <ImportDialog topic={name} onClose={() => setDialog(null)} />}
       {dialog === 'delete' && (
         <Confirm
           title={`Delete topic ${name}?`}

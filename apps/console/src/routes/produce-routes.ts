@@ -1,0 +1,125 @@
+/** Writing records: typed ones, copies, and those of an exported file. */
+import type { FastifyInstance } from 'fastify';
+import { decodeText } from '@millrace/text';
+import type { Draft, NewRecord, TopicSchemas } from '../api.js';
+import { ConsoleError } from '../errors.js';
+import { importedRecord, type ImportedRecord } from '../record-lines.js';
+import { describeTopic } from '../record-reader.js';
+import type { Services } from '../start-console.js';
+import { turns } from '../turns.js';
+import { existingRecord, type OfRecord, type OfTopic, viewOf, wholeRecord } from './record-routes.js';
+
+/** A larger record would make the dialog slow. */
+const MAX_DRAFT_BYTES = 2 * 1024 * 1024;
+/** An import waits for this many records before it sends more, so that it ends soon after a failure. */
+const RECORDS_PER_STEP = 500;
+
+export function addProduceRoutes(server: FastifyInstance, services: Services): void {
+  const { admin, producer, decoder, writer, cluster, clock } = services;
+
+  server.get<OfTopic>('/api/topics/:topic/schemas', ({ params }) => schemasOf(params.topic));
+
+  server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset/draft', async (request): Promise<Draft> => {
+    const view = viewOf(services, request);
+    const decoded = wholeRecord(await decoder.decode(await existingRecord(services, request.params), view));
+    if (
+      [decoded.key, decoded.value, ...decoded.headers.map(([, content]) => content)].reduce((sum, { bytes }) => sum + bytes, 0) >
+      MAX_DRAFT_BYTES
+    )
+      throw new ConsoleError(413, 'TOO_LARGE', `A record of more than ${MAX_DRAFT_BYTES / 2 ** 20} MiB cannot be edited here.`);
+    return writer.draftOf(decoded, view);
+  });
+
+  server.post<OfTopic & { Body: NewRecord }>('/api/topics/:topic/records', async ({ params: { topic }, body }) => {
+    const { partition } = body;
+    return send(topic, { ...(await writer.bytesOf(topic, body)), ...(partition !== undefined && { partition }) });
+  });
+
+  /** Writes a record again, byte for byte, to the same topic or to another. */
+  server.post<OfRecord & { Body: { topic: string } }>('/api/topics/:topic/records/:partition/:offset/copies', async (request) => {
+    const stored = await existingRecord(services, request.params);
+    // In another topic, the copy would have no masks.
+    const { key, value, headers } = wholeRecord(await decoder.decode(stored, viewOf(services, request))).record;
+    return send(request.body.topic, { key, value, headers });
+  });
+
+  server.addContentTypeParser('application/jsonl', { parseAs: 'buffer' }, (_, body, done) => done(null, body));
+
+  /** Nothing is written unless all lines are right. */
+  server.post<OfTopic>('/api/topics/:topic/import', async ({ params: { topic }, query, body }) => {
+    if (!(body instanceof Uint8Array))
+      throw new ConsoleError(415, 'WRONG_REQUEST', 'expected a file with the content type application/jsonl');
+    const records = await importedRecords(topic, decodeText(body, 'the file', 'text'), query);
+    let written = 0;
+    try {
+      for (let at = 0; at < records.length; at += RECORDS_PER_STEP) {
+        const results = await Promise.allSettled(
+          records.slice(at, at + RECORDS_PER_STEP).map(async (record) => producer.send({ topic, ...record })),
+        );
+        written += results.filter(({ status }) => status === 'fulfilled').length;
+        const failed = results.findIndex(({ status }) => status === 'rejected');
+        if (failed < 0) continue;
+        const reason = ((results[failed] as PromiseRejectedResult).reason as Error).message;
+        throw new ConsoleError(
+          400,
+          'IMPORT_STOPPED',
+          `The import stopped at record ${at + failed + 1}, with ${written} of ${records.length} written: ${reason}`,
+        );
+      }
+    } finally {
+      cluster.refresh();
+    }
+    return { records: written };
+  });
+
+  async function importedRecords(topic: string, text: string, query: OfTopic['Querystring']): Promise<ImportedRecord[]> {
+    const [keepsPartitions, keepsTimes, allowsPlain] = [
+      flag(query, 'partitions', true),
+      flag(query, 'timestamps', true),
+      flag(query, 'plain', false),
+    ];
+    const { partitions } = await describeTopic(admin, topic);
+    const schemas = allowsPlain ? null : await schemasOf(topic);
+    const records: ImportedRecord[] = [];
+    const takeTurn = turns(clock);
+    for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
+      if (line.trim() === '') continue;
+      await takeTurn();
+      try {
+        const { partition, timestamp, ...record } = await importedRecord(line, topic, decoder);
+        if (keepsPartitions && (partition ?? 0) >= partitions.length)
+          throw new RangeError(`${topic} has no partition ${partition}. Add partitions, or do not keep them`);
+        for (const part of ['key', 'value'] as const)
+          if (schemas?.[part] && record[part] !== null && decoder.schemaIdOf(part, record[part], record.headers) === null)
+            throw new RangeError(`the ${part} has no schema, but consumers of ${topic} expect that of ${schemas[part].subject}`);
+        records.push({
+          ...record,
+          ...(keepsPartitions && partition !== undefined && { partition }),
+          ...(keepsTimes && timestamp !== undefined && { timestamp }),
+        });
+      } catch (error) {
+        throw new ConsoleError(400, 'WRONG_RECORD', `Nothing was written. Line ${index + 1}: ${(error as Error).message}`);
+      }
+    }
+    return records;
+  }
+
+  async function schemasOf(topic: string): Promise<TopicSchemas> {
+    const [key, value] = await Promise.all([writer.schemaOf(topic, 'key'), writer.schemaOf(topic, 'value')]);
+    return { key, value };
+  }
+
+  async function send(topic: string, record: ImportedRecord): Promise<{ partition: number; offset: number }> {
+    // A client that asks for a missing topic would wait for it, or create it.
+    await describeTopic(admin, topic);
+    const { partition, offset } = await producer.send({ topic, ...record });
+    cluster.refresh();
+    return { partition, offset };
+  }
+}
+
+function flag(query: OfTopic['Querystring'], name: string, fallback: boolean): boolean {
+  const text = query[name] ?? String(fallback);
+  if (text !== 'true' && text !== 'false') throw new ConsoleError(400, 'WRONG_REQUEST', `${name}=${text}: expected true or false`);
+  return text === 'true';
+}

@@ -1,0 +1,43 @@
+/** Writes the records of an exported file to a topic. */
+import { call, path, useChange } from '../api-client.js';
+import { plural } from '../format.js';
+import { Dialog, Field, FormEnd } from '../parts.js';
+import { useTopicSchemas } from './produce.js';
+
+export function ImportDialog({ topic, onClose }: { topic: string; onClose: () => void }) {
+  const { data: schemas, error } = useTopicSchemas(topic);
+  const send = useChange(
+    (form: FormData) => {
+      const query = new URLSearchParams(['partitions', 'timestamps', 'plain'].map((name) => [name, String(form.has(name))]));
+      const file = new Blob([form.get('file')!], { type: 'application/jsonl' });
+      return call<{ records: number }>('POST', `/api${path('topics', topic, 'import')}?${query}`, file);
+    },
+    (_, { records }) => `Imported ${plural(records, 'record')}.`,
+  );
+  return (
+    <Dialog title={`Import into ${topic}`} onClose={onClose}>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          send.start(new FormData(event.currentTarget), onClose);
+        }}
+      >
+        <Field label="File" hint="As Export writes it, up to 32 MiB. Keys, values and headers get the bytes that they had.">
+          <input name="file" type="file" required />
+        </Field>
+        <label>
+          <input name="partitions" type="checkbox" defaultChecked /> Keep the partitions
+        </label>
+        <label>
+          <input name="timestamps" type="checkbox" /> Keep the timestamps. Records that are older than the retention are deleted soon.
+        </label>
+        {(error !== null || (schemas?.key ?? schemas?.value ?? null) !== null) && (
+          <label>
+            <input name="plain" type="checkbox" /> Also write records without the schema of this topic. Consumers may fail at them.
+          </label>
+        )}
+        <FormEnd action="Import" change={send} onClose={onClose} />
+      </form>
+    </Dialog>
+  );
+}
