@@ -11,17 +11,24 @@ export interface ScrapeStatus {
   readonly failedReloads: number;
 }
 
+/** The first problem of the last scrape, which the next one does not log again. */
+const reported = new WeakMap<JmxExporter, string | undefined>();
+
 export async function metricsText(exporter: JmxExporter, platform: Platform, status?: ScrapeStatus): Promise<string> {
   const startMs = platform.clock.monotonic();
-  const families = await platform.timers.runStepped(exporter.export(registryBeans(platform.metrics)));
+  const problems: string[] = [];
+  const note = (problem: string): void => void problems.push(problem);
+  const families = await platform.timers.runStepped(exporter.export(registryBeans(platform.metrics, note), note));
+  if (problems.length > 0 && reported.get(exporter) !== problems[0])
+    platform.logger.warn('samples are left out of the metrics', { count: problems.length, first: problems[0] });
+  reported.set(exporter, problems[0]);
   const seconds = (platform.clock.monotonic() - startMs) / 1000;
   if (status !== undefined) {
     families.push(
       family('jmx_config_reload_failure', 'counter', 'Changes of the configuration file that could not be read', status.failedReloads),
       family('jmx_config_reload_success', 'counter', 'Changes of the configuration file that were read', status.reloads),
       family('jmx_scrape_duration_seconds', 'gauge', 'Time that it took to collect these metrics', seconds),
-      // A scrape that fails has an error as its response.
-      family('jmx_scrape_error', 'gauge', '1 if these metrics are incomplete', 0),
+      family('jmx_scrape_error', 'gauge', '1 if these metrics are incomplete', Number(problems.length > 0)),
     );
   }
   return `${families.map(familyText).join('')}${await nodeMetrics().metrics()}`;

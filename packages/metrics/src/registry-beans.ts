@@ -3,9 +3,10 @@ import type { Metrics } from '@millrace/platform';
 import { javaDouble } from './java-double.js';
 import type { MBean, MBeanAttribute } from './mbean.js';
 
-export function registryBeans(metrics: Metrics): MBean[] {
+export function registryBeans(metrics: Metrics, onProblem: (problem: string) => void = () => {}): MBean[] {
   const beans: (MBean & { readonly attributes: MBeanAttribute[] })[] = [];
-  for (const { name, attribute, value } of metrics.snapshot()) {
+  const samples = metrics.snapshot((name, error) => onProblem(`${name}: ${error instanceof Error ? error.stack : String(error)}`));
+  for (const { name, attribute, value } of samples) {
     let bean = beans.at(-1);
     if (bean?.name !== name) beans.push((bean = { name, attributes: [] }));
     // Counts and most gauges are integers in Java, and everything else is a double.

@@ -46,6 +46,23 @@ test('finds the exporter among the options of Java', () => {
   );
 });
 
+test('leaves out a sample that Prometheus would refuse or that cannot be read, and serves the others', async () => {
+  const rules = `rules:
+- { pattern: 'a<type=(\\w+), (\\w+)=(\\w+), (\\w+)=(\\w+)><>n', name: a_total, type: COUNTER, labels: { type: $1, $2: $3, $4: $5 } }
+lowercaseOutputLabelNames: true
+`;
+  const platform = platformWith({ '/c.yaml': rules });
+  platform.metrics.attributes('a:type=good,x=1,y=1', { n: () => 1 });
+  platform.metrics.attributes('a:type=negative,x=1,y=1', { n: () => -1 });
+  platform.metrics.attributes('a:type=twice,x=1,X=1', { n: () => 1 });
+  platform.metrics.attributes('a:type=broken,x=1,y=1', { n: () => JSON.parse('{') });
+  const lines = (await scrape(await start(platform, '127.0.0.1:0:/c.yaml'))).split('\n');
+  expect(lines.filter((line) => /^(a_|jmx_scrape_error)/.test(line))).toEqual([
+    'a_total{type="good",x="1",y="1"} 1.0',
+    'jmx_scrape_error 1.0',
+  ]);
+});
+
 test('serves the metrics of the process by the rules of the file, and reads the file again when it has changed', async () => {
   const platform = platformWith({ '/c.yaml': CONFIG });
   platform.metrics.meter('kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec').mark(1_000);

@@ -21,6 +21,10 @@ const LENGTH_DELIMITED = 2;
 const FIXED32 = 5;
 const temporality = { delta: 1, total: 2 } as const;
 const NANOSECONDS_PER_MS = 1_000_000n;
+/** A field can take two bytes. A push of 1 MiB from a real client needs a third of this. */
+const MAX_FIELDS_READ = 1_000_000;
+/** For the message that is being decoded. */
+let fieldsLeft = 0;
 const utf8 = new TextDecoder();
 const encoder = new TextEncoder();
 
@@ -45,19 +49,21 @@ export function encodeMetrics(points: readonly MetricPoint[], startedMs: number,
 /** @throws ProtocolError for damaged bytes. Histograms and the like are left out */
 export function decodeMetrics(bytes: Uint8Array): MetricPoint[] {
   const points: MetricPoint[] = [];
+  fieldsLeft = MAX_FIELDS_READ;
   for (const resource of fields(bytes, 1))
     for (const scope of fields(resource, 2)) for (const metric of fields(scope, 2)) readMetric(metric, points);
   return points;
 }
 
 function readMetric(metric: Uint8Array, into: MetricPoint[]): void {
-  const [name] = fields(metric, 1);
-  if (name === undefined) return;
-  for (const gauge of fields(metric, 5)) for (const point of fields(gauge, 1)) into.push(readPoint(utf8.decode(name), point, 'gauge'));
+  const [nameBytes] = fields(metric, 1);
+  if (nameBytes === undefined) return;
+  const name = utf8.decode(nameBytes);
+  for (const gauge of fields(metric, 5)) for (const point of fields(gauge, 1)) into.push(readPoint(name, point, 'gauge'));
   for (const sum of fields(metric, 7)) {
     let kind: 'total' | 'delta' = 'total';
     for (const { field, value } of parse(sum)) if (field === 2 && value === BigInt(temporality.delta)) kind = 'delta';
-    for (const point of fields(sum, 1)) into.push(readPoint(utf8.decode(name), point, kind));
+    for (const point of fields(sum, 1)) into.push(readPoint(name, point, kind));
   }
 }
 
@@ -71,8 +77,9 @@ function readPoint(name: string, bytes: Uint8Array, kind: MetricPoint['kind']): 
       const [key] = fields(part.value, 1);
       const [any] = fields(part.value, 2);
       if (key === undefined || any === undefined) continue;
+      const label = utf8.decode(key);
       for (const { field, value: of } of parse(any))
-        if (field <= 3) attributes[utf8.decode(key)] = of instanceof Uint8Array ? utf8.decode(of) : String(of);
+        if (field <= 3) attributes[label] = of instanceof Uint8Array ? utf8.decode(of) : String(of);
     }
   }
   return { name, attributes, value, kind };
@@ -86,11 +93,12 @@ interface Field {
 
 /** The messages or texts in a field. */
 function fields(bytes: Uint8Array, wanted: number): Uint8Array[] {
-  return Array.from(parse(bytes)).flatMap(({ field, value }) => (field === wanted && value instanceof Uint8Array ? [value] : []));
+  const found: Uint8Array[] = [];
+  for (const { field, value } of parse(bytes)) if (field === wanted && value instanceof Uint8Array) found.push(value);
+  return found;
 }
 
 function* parse(bytes: Uint8Array): Generator<Field, void, void> {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let at = 0;
   const readVarint = (): bigint => {
     let result = 0n;
@@ -108,6 +116,7 @@ function* parse(bytes: Uint8Array): Generator<Field, void, void> {
     return at - length;
   };
   while (at < bytes.length) {
+    if (--fieldsLeft < 0) throw new ProtocolError('malformed', `the metrics have more than ${MAX_FIELDS_READ} fields`);
     const tag = Number(readVarint());
     const field = Math.floor(tag / 8);
     switch (tag % 8) {
@@ -115,7 +124,7 @@ function* parse(bytes: Uint8Array): Generator<Field, void, void> {
         yield { field, value: readVarint() };
         break;
       case FIXED64:
-        yield { field, value: view.getBigUint64(take(8), true) };
+        yield { field, value: new DataView(bytes.buffer, bytes.byteOffset + take(8), 8).getBigUint64(0, true) };
         break;
       case LENGTH_DELIMITED: {
         const length = Number(readVarint());

@@ -184,10 +184,17 @@ export function metricsRegistry(clock: Clock): Metrics {
     get size() {
       return instruments.size;
     },
-    snapshot: () => {
+    snapshot: (onError) => {
       const samples: MetricSample[] = [];
       const names = [...instruments.keys()].toSorted();
-      for (const name of names) instruments.get(name)!.sample(name, samples);
+      for (const name of names) {
+        try {
+          instruments.get(name)!.sample(name, samples);
+        } catch (error) {
+          if (onError === undefined) throw error;
+          onError(name, error);
+        }
+      }
       return samples;
     },
   };

@@ -20,8 +20,8 @@ export interface Metrics {
   remove(name: string): void;
   /** The number of MBeans. */
   readonly size: number;
-  /** Every attribute of every metric, sorted by name. */
-  snapshot(): MetricSample[];
+  /** Every attribute of every metric, sorted by name. With `onError`, a metric that throws when it is read is left out. */
+  snapshot(onError?: (name: string, error: unknown) => void): MetricSample[];
 }
 
 export interface Counter {

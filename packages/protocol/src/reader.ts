@@ -32,18 +32,30 @@ export class Reader {
   offset: number;
   readonly limit: number;
   #unknownTags = 0;
-  #elementsLeft: number;
+  #elementCount = 0;
+  #longestText = 0;
+  readonly #maxElements: number;
 
   /** Reads `buffer` from `offset` to `limit`. `maxElements` limits the elements of all arrays together, because each becomes an object. */
   constructor(buffer: Uint8Array, offset = 0, limit: number = buffer.length, maxElements: number = Infinity) {
     this.buffer = buffer;
     this.offset = offset;
     this.limit = limit;
-    this.#elementsLeft = maxElements;
+    this.#maxElements = maxElements;
   }
 
   get remaining(): number {
     return this.limit - this.offset;
+  }
+
+  /** The elements of all arrays so far. */
+  get elements(): number {
+    return this.#elementCount;
+  }
+
+  /** The bytes of the longest string so far. Strings of up to 32 bytes do not count. */
+  get longestText(): number {
+    return this.#longestText;
   }
 
   readBoolean(): boolean {
@@ -236,16 +248,17 @@ export class Reader {
   #text(length: number): string {
     const start = this.#take(length);
     const end = start + length;
-    if (length > SHORT_STRING) return utf8.decode(this.buffer.subarray(start, end));
-    return shortText(this.buffer, start, end);
+    if (length <= SHORT_STRING) return shortText(this.buffer, start, end);
+    this.#longestText = Math.max(this.#longestText, length);
+    return utf8.decode(this.buffer.subarray(start, end));
   }
 
   #elements(length: number, elementSize: number): number {
     if (length * elementSize > this.limit - this.offset) {
       throw new ProtocolError('malformed', `${length} elements cannot fit into the ${this.remaining} remaining bytes`, this.offset);
     }
-    this.#elementsLeft -= length;
-    if (this.#elementsLeft < 0) throw new ProtocolError('malformed', 'too many array elements in one message', this.offset);
+    this.#elementCount += length;
+    if (this.#elementCount > this.#maxElements) throw new ProtocolError('malformed', 'too many array elements in one message', this.offset);
     return length;
   }
 

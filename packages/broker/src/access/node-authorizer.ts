@@ -31,6 +31,9 @@ const operations: Readonly<Record<number, readonly number[]>> = {
   [AclResourceType.CLUSTER]: [5, 7, 8, 9, 10, 11, 12],
 };
 const OPERATIONS_NOT_REQUESTED = -2147483648;
+/** One request can name 250,000 resources. */
+const MAX_LOGGED_DENIALS = 1000;
+const MAX_LOGGED_NAME_LENGTH = 500;
 const auditLog = { logger: AUTHORIZER_LOGGER };
 const once = (): number => 1;
 
@@ -38,6 +41,7 @@ const once = (): number => 1;
 export class Access {
   readonly #authorizer: NodeAuthorizer | null;
   readonly #client: AccessClient;
+  #denials = 0;
 
   constructor(authorizer: NodeAuthorizer | null, client: AccessClient) {
     this.#authorizer = authorizer;
@@ -61,7 +65,10 @@ export class Access {
     references: () => number = once,
   ): boolean {
     if (this.#authorizer === null) return true;
-    return this.#authorizer.allows(this.#client, operation, resourceType, resourceName, logsDenial ? references : null);
+    const logs = logsDenial && this.#denials < MAX_LOGGED_DENIALS;
+    const isAllowed = this.#authorizer.allows(this.#client, operation, resourceType, resourceName, logs ? references : null);
+    if (!isAllowed && logsDenial && this.#denials++ === MAX_LOGGED_DENIALS) this.#authorizer.logOmission(this.#client);
+    return isAllowed;
   }
 
   allowsOnCluster(operation: number, logsDenial: boolean = true): boolean {
@@ -129,6 +136,11 @@ export class NodeAuthorizer {
     return decision.isAllowed;
   }
 
+  logOmission({ user, host, api }: AccessClient): void {
+    const request = `this ${api} request of User:${user} from host ${hostAddress(host)}`;
+    this.#logger.info(`${MAX_LOGGED_DENIALS} denials of ${request} are logged, and further ones are not`, auditLog);
+  }
+
   allowsOnAny(client: AccessClient, operation: number, resourceType: number): boolean {
     return this.#acls.authorizeByResourceType(this.#aclClient(client), operation, resourceType);
   }
@@ -185,9 +197,10 @@ function auditMessage(
     .split('_')
     .map((word) => word.charAt(0) + word.slice(1).toLowerCase())
     .join('');
+  const shownName = resourceName.length > MAX_LOGGED_NAME_LENGTH ? `${resourceName.slice(0, MAX_LOGGED_NAME_LENGTH)}…` : resourceName;
   return (
     `Principal = User:${client.user} is Denied operation = ${aclName(AclOperation, operation)} from host = ${hostAddress(client.host)} ` +
-    `on resource = ${type}:LITERAL:${resourceName} for request = ${client.api} with resourceRefCount = ${references} based on rule ${entry === null ? rule : `${rule}(acl=${aclText(entry)})`}`
+    `on resource = ${type}:LITERAL:${shownName} for request = ${client.api} with resourceRefCount = ${references} based on rule ${entry === null ? rule : `${rule}(acl=${aclText(entry)})`}`
   );
 }
 

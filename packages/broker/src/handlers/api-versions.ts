@@ -14,6 +14,8 @@ import { type ListenerKind, servedApis } from './table.js';
 const PRODUCE = 0;
 /** Clients use these APIs only if they are announced. */
 const telemetryKeys: ReadonlySet<number> = new Set([71, 72]);
+/** The name and the version become labels of a metric. */
+const MAX_SOFTWARE_LENGTH = 256;
 const clientSoftware = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
 export const apiVersions: AnyHandler = handler({
@@ -60,5 +62,5 @@ function check(node: BrokerServices, request: Decoded<ApiVersionsRequest>, conte
 }
 
 function isName(text: string): boolean {
-  return clientSoftware.test(text);
+  return text.length <= MAX_SOFTWARE_LENGTH && clientSoftware.test(text);
 }

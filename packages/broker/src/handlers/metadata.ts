@@ -96,9 +96,9 @@ function byIdTooEarly(request: Decoded<MetadataRequest>): MetadataResponse {
   };
 }
 
-// A topic that is requested twice is returned once.
+// A topic that is requested twice is returned once. The name does not count beside an ID.
 function distinct<T extends { name: string | null; topicId: string }>(topics: readonly T[]): T[] {
-  return [...new Map(topics.map((topic) => [`${topic.topicId}/${topic.name ?? ''}`, topic])).values()];
+  return [...new Map(topics.map((topic) => [topic.topicId === ZERO_UUID ? `/${topic.name ?? ''}` : topic.topicId, topic])).values()];
 }
 
 function describe(node: BrokerServices, topic: TopicImage): MetadataResponseMetadataResponseTopic {

@@ -12,6 +12,7 @@ import type { BrokerServices } from '../node/broker-services.js';
 import { type FetchedPartition, ShareFetch } from '../share-groups/share-fetch.js';
 import {
   addPartitions,
+  newPartitions,
   FINAL_EPOCH,
   INITIAL_EPOCH,
   removePartitions,
@@ -78,6 +79,7 @@ function openSession(node: BrokerServices, request: Decoded<ShareFetchRequest>, 
   if (shareSessionEpoch !== INITIAL_EPOCH) {
     const session = shareGroups.sessions.continue(groupId, memberId, shareSessionEpoch);
     if (typeof session === 'number' || shareSessionEpoch === FINAL_EPOCH) return session;
+    if (!shareGroups.sessions.hasRoomFor(newPartitions(session, partitions))) return ErrorCode.SHARE_SESSION_LIMIT_REACHED;
     addPartitions(session, partitions);
     for (const { topicId, partitions: forgotten } of request.forgottenTopicsData)
       removePartitions(

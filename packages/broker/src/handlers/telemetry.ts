@@ -13,13 +13,16 @@ import {
   type PushTelemetryResponse,
 } from '@millrace/protocol/messages/push-telemetry';
 import type { BrokerServices } from '../node/broker-services.js';
+import type { ClientTelemetry } from '../telemetry/client-telemetry.js';
 import type { ClientProperties } from '../telemetry/subscriptions.js';
 import { type AnyHandler, CloseConnection, handler, type RequestContext } from './handler.js';
 
 /** The codecs by their number, the best one first. */
 const acceptedCompression = [4, 3, 1, 2];
-/** The close listener that forgets the client. */
-const TELEMETRY = 'telemetry';
+/** The close listener that forgets a client has this name, followed by its instance ID. */
+const TELEMETRY = 'telemetry ';
+/** A client has one instance ID. Without a limit, one connection could push out all other clients. */
+const MAX_INSTANCES_OF_CONNECTION = 8;
 
 export const getTelemetrySubscriptions: AnyHandler = handler({
   request: getTelemetrySubscriptionsRequest,
@@ -33,7 +36,7 @@ export const getTelemetrySubscriptions: AnyHandler = handler({
     const telemetry = receiver(node);
     const clientInstanceId = request.clientInstanceId === ZERO_UUID ? node.platform.random.uuid() : request.clientInstanceId;
     const subscription = telemetry.subscribe(propertiesOf(clientInstanceId, context));
-    context.connection.closeListeners.set(TELEMETRY, () => telemetry.forget(clientInstanceId));
+    forgetOnClose(telemetry, clientInstanceId, context);
     const isRefused = typeof subscription === 'number';
     return {
       throttleTimeMs: 0,
@@ -55,13 +58,24 @@ export const pushTelemetry: AnyHandler = handler({
   next: 'after-response',
   handle(node: BrokerServices, request: Decoded<PushTelemetryRequest>, context: RequestContext): PushTelemetryResponse {
     const { clientInstanceId } = request;
-    const errorCode =
-      clientInstanceId === ZERO_UUID
-        ? ErrorCode.INVALID_REQUEST
-        : receiver(node).push(propertiesOf(clientInstanceId, context), { ...request, metrics: request.metrics ?? new Uint8Array(0) });
+    if (clientInstanceId === ZERO_UUID) return { throttleTimeMs: 0, errorCode: ErrorCode.INVALID_REQUEST };
+    const telemetry = receiver(node);
+    forgetOnClose(telemetry, clientInstanceId, context);
+    const push = { ...request, metrics: request.metrics ?? new Uint8Array(0) };
+    const errorCode = telemetry.push(propertiesOf(clientInstanceId, context), push);
+    // The first request of an API waits for its handler, and the connection may have ended meanwhile.
+    if (context.connection.isClosed) telemetry.forget(clientInstanceId);
     return { throttleTimeMs: 0, errorCode };
   },
 });
+
+function forgetOnClose(telemetry: ClientTelemetry, clientInstanceId: string, { connection: { closeListeners } }: RequestContext): void {
+  closeListeners.set(TELEMETRY + clientInstanceId, () => telemetry.forget(clientInstanceId));
+  const names = [...closeListeners.keys()].filter((name) => name.startsWith(TELEMETRY));
+  if (names.length <= MAX_INSTANCES_OF_CONNECTION) return;
+  closeListeners.get(names[0]!)!();
+  closeListeners.delete(names[0]!);
+}
 
 function receiver({ telemetry }: BrokerServices) {
   if (telemetry === null) throw new CloseConnection('client telemetry needs metrics.port or a metrics agent');

@@ -4,6 +4,8 @@
  */
 import type { ConnectionTraffic } from '@millrace/network-client';
 import type { Clock, Connection, ConnectionHandler, Logger, Timer, Timers } from '@millrace/platform';
+import { ProtocolError } from '@millrace/protocol';
+import { CloseConnection } from '../handlers/handler.js';
 import type { ObservedConnection } from '../metrics/network-metrics.js';
 import { FrameAssembler } from './frame-assembler.js';
 import type { FrameMemory, FramePool } from './frame-pool.js';
@@ -76,6 +78,8 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
   user: string;
   /** Whether the client has logged in with a delegation token, and so may not create further ones. */
   isTokenLogin = false;
+  /** Until its login, nothing may be kept about a client outside its connection. */
+  awaitsLogin = false;
   /** Name and version of the client software, from its ApiVersions request (KIP-511). */
   software: { readonly name: string; readonly version: string } = unknownSoftware;
   /** How long the request that runs now has waited for earlier ones. */
@@ -185,16 +189,33 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     this.#unreadBytes = 0;
     this.#options.traffic.closed();
     this.#options.onClosed(this);
-    this.whenClosed?.();
-    for (const closed of this.closeListeners.values()) closed();
+    for (const closed of [this.whenClosed, ...this.closeListeners.values()]) {
+      try {
+        closed?.();
+      } catch (failure) {
+        this.#onFailure(failure);
+      }
+    }
+  }
+
+  /** Bad input needs only its reason. Anything else is a bug, which is logged with its stack and costs no more than this connection. */
+  #onFailure(error: unknown): void {
+    if (!(error instanceof CloseConnection || error instanceof ProtocolError))
+      this.#logger.error(`the connection of ${this.#remote()} failed`, { error: error instanceof Error ? error.stack : String(error) });
+    this.close(error instanceof Error ? error.message : String(error));
   }
 
   /** Notes what the client says about itself. */
   identify(name: string, version: string): void {
     if (this.#closed || (name === this.software.name && version === this.software.version)) return;
     this.software = { name, version };
+    if (!this.awaitsLogin) this.#countSoftware();
+  }
+
+  #countSoftware(): void {
+    if (this.#closed || this.software === unknownSoftware) return;
     this.closeListeners.get(SOFTWARE)?.();
-    this.closeListeners.set(SOFTWARE, this.#options.countSoftware(name, version));
+    this.closeListeners.set(SOFTWARE, this.#options.countSoftware(this.software.name, this.software.version));
   }
 
   /** Closes the connection and logs the reason. */
@@ -207,6 +228,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
 
   /** Until the login, frames do not count for queued.max.request.bytes. Otherwise anybody could use it up and stop all clients. */
   awaitLogin(): void {
+    this.awaitsLogin = true;
     this.#requestMemory = new RequestMemory(0);
   }
 
@@ -216,6 +238,8 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     this.isTokenLogin = isTokenLogin;
     this.#requestMemory = this.#options.memory;
     this.#assembler.maxSize = maxRequestBytes;
+    this.awaitsLogin = false;
+    this.#countSoftware();
   }
 
   /** Starts no further request before the effect of the current one, whose response may come later. */
@@ -334,7 +358,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     try {
       return this.#runner.run(this, frame, respond, memory);
     } catch (error) {
-      this.close(error instanceof Error ? error.message : String(error));
+      this.#onFailure(error);
       respond(null);
       return 'at-once';
     }
@@ -353,7 +377,11 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
 
   readonly #flush = (): void => {
     this.#flushScheduled = false;
-    this.#writer.flush();
+    try {
+      this.#writer.flush();
+    } catch (error) {
+      this.#onFailure(error);
+    }
   };
 
   #onResponsesSent(): void {

@@ -9,6 +9,7 @@ import type { RequestTimes } from '../metrics/request-metrics.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import type { ClientConnection, RequestRunner, Respond } from './client-connection.js';
 import type { FrameMemory } from './frame-pool.js';
+import { dropRepeats, refusalOf, requestProblem } from './request-limits.js';
 import type { Piece } from './response-writer.js';
 
 const PRODUCE = 0;
@@ -108,13 +109,36 @@ export class Router implements RequestRunner {
   }
 
   #handle(handler: AnyHandler, reader: Reader, exchange: Exchange): 'at-once' | 'after-response' {
-    const node = this.#node;
-    const { access, apiKey, apiVersion, times } = exchange;
+    const { apiKey, apiVersion, clientId } = exchange;
     // Ignore bytes after the message, as Kafka does.
     const request = handler.request.decode(reader, apiVersion) as never;
+    try {
+      const problem = requestProblem(apiKey, clientId, request, reader);
+      if (problem !== null) return this.#refuse(handler, exchange, problem);
+      dropRepeats(apiKey, request);
+      return this.#execute(handler, request, exchange);
+    } catch (error) {
+      this.#onFailure(handler, exchange, error);
+      return 'after-response';
+    }
+  }
+
+  #refuse(handler: AnyHandler, exchange: Exchange, problem: string): 'after-response' {
+    const { connection, apiVersion, clientHost } = exchange;
+    const response = refusalOf(handler.response, apiVersion, problem);
+    if (response === null) throw new CloseConnection(`${handler.request.name}: ${problem}`);
+    this.#logger.warn(`refused a ${handler.request.name} of ${clientHost}: ${problem}`, { listener: connection.listenerName });
+    exchange.times.handled();
+    this.#finish(handler, exchange, null, response);
+    return 'after-response';
+  }
+
+  #execute(handler: AnyHandler, request: never, exchange: Exchange): 'at-once' | 'after-response' {
+    const node = this.#node;
+    const { access, apiKey, apiVersion, times, connection } = exchange;
     const isOfBroker = handler.isOfBroker?.(request) === true;
     if (apiKey === FETCH && this.#kind === 'broker') node.requestMetrics.fetch(times, apiVersion, exchange.requestBytes, isOfBroker);
-    const hasQuotas = this.#kind === 'broker' && node.image.clientQuotas.size > 0 && !isOfBroker;
+    const hasQuotas = this.#kind === 'broker' && node.image.clientQuotas.size > 0 && !isOfBroker && !connection.awaitsLogin;
     const begunMs = hasQuotas ? node.platform.clock.monotonic() : 0;
     const response = access.isUnlimited ? handler.handle(node, request, exchange) : this.#handleAllowed(handler, request, exchange);
     times.handled();
@@ -125,7 +149,7 @@ export class Router implements RequestRunner {
           try {
             this.#finish(handler, exchange, busyMs, ready);
           } catch (error) {
-            this.#close(exchange.connection, exchange.respond, error);
+            this.#onFailure(handler, exchange, error);
           }
         },
         (error: unknown) => this.#onFailure(handler, exchange, error),

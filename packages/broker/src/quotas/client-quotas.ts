@@ -3,9 +3,9 @@
  * ID. A client above its limit gets its response at once, with a throttle time, and the broker does not read its connection for that time.
  */
 import type { ClientQuotasImage, MetadataImage } from '@millrace/metadata';
-import { mbeanValue } from '@millrace/network-client';
 import { quotaKey } from '@millrace/metadata';
 import { type Clock, Measurement, type Metrics, type Platform } from '@millrace/platform';
+import { clientLabel, MAX_LABEL_LENGTH, shortened } from '../metrics/client-label.js';
 import { type QuotaWindows, RateSamples } from './rate-samples.js';
 
 export type ClientQuotaName = 'producer_byte_rate' | 'consumer_byte_rate' | 'request_percentage' | 'controller_mutation_rate';
@@ -26,9 +26,10 @@ interface Share {
   readonly throttledMs: Measurement;
   /** The name of its metrics; null for the connections of an address. */
   readonly bean: string | null;
+  isForgotten: boolean;
 }
 
-/** Clients choose their IDs, so there can be any number. The oldest are forgotten. */
+/** Clients choose their IDs, so there can be any number. The oldest are forgotten. Long names are shortened, so this also limits the bytes. */
 const MAX_SHARES = 10_000;
 const SECOND_MS = 1000;
 /** Responses have the time to wait as an int32. */
@@ -156,9 +157,10 @@ export class ClientQuotas {
   /** Null if no quota applies. */
   #share(name: ClientQuotaName, client: QuotaClient): Share | null {
     if (!this.has(name)) return null;
+    if (client.user.length > MAX_LABEL_LENGTH || client.clientId.length > MAX_LABEL_LENGTH) return this.#findShare(name, client);
     const key = `${name}\n${client.user}\n${client.clientId}`;
     let share = this.#found.get(key);
-    if (share === undefined) {
+    if (share === undefined || share?.isForgotten === true) {
       share = this.#findShare(name, client);
       remember(this.#found, key, share);
     }
@@ -168,7 +170,8 @@ export class ClientQuotas {
   #findShare(name: ClientQuotaName, client: QuotaClient): Share | null {
     const found = this.#limitOf(name, client);
     if (found === null) return null;
-    return this.#shareOf(JSON.stringify([name, found.user, found.clientId]), found.limit, beanOf(name, found));
+    const key = JSON.stringify([name, found.user && shortened(found.user), found.clientId && shortened(found.clientId)]);
+    return this.#shareOf(key, found.limit, beanOf(name, found));
   }
 
   #shareOf(key: string, limit: number, bean: string | null = null): Share {
@@ -176,8 +179,9 @@ export class ClientQuotas {
     if (share === undefined) {
       const samples = new RateSamples(this.#windows);
       const throttledMs = new Measurement(this.#clock);
-      share = { limit, samples, tokens: Infinity, filledMs: this.#clock.monotonic(), throttledMs, bean };
+      share = { limit, samples, tokens: Infinity, filledMs: this.#clock.monotonic(), throttledMs, bean, isForgotten: false };
       const forgotten = remember(this.#shares, key, share);
+      if (forgotten !== undefined) forgotten.isForgotten = true;
       if (forgotten?.bean != null) this.#metrics.remove(forgotten.bean);
       if (bean !== null) {
         const rate = (): number => {
@@ -238,7 +242,7 @@ const beans = {
 
 function beanOf(name: ClientQuotaName, { user, clientId }: { user: string | null; clientId: string | null }): string | null {
   if (name === 'controller_mutation_rate') return null;
-  return `${beans[name]}${user === null ? '' : `,user=${mbeanValue(user)}`}${clientId === null ? '' : `,client-id=${mbeanValue(clientId)}`}`;
+  return `${beans[name]}${user === null ? '' : `,user=${clientLabel(user)}`}${clientId === null ? '' : `,client-id=${clientLabel(clientId)}`}`;
 }
 
 /** The quota for the topics and partitions that one request creates or deletes. */

@@ -11,6 +11,9 @@ import { QuietPartitions } from './quiet-partitions.js';
 export const MIN_EVICTION_MS = 120_000;
 /** Quiet partitions are read this often too: not every change is reported, and a follower must show that it still fetches them. */
 const READ_ALL_MS = 100;
+/** For all sessions together, because a client can add any names to its session. Without a session, fetches still work. */
+const MAX_BYTES = 128 * 1024 * 1024;
+const BYTES_PER_PARTITION = 400;
 const FINAL_EPOCH = -1;
 const INITIAL_EPOCH = 0;
 const MAX_EPOCH = 2_147_483_647;
@@ -39,6 +42,8 @@ export interface FetchSession {
   readonly partitions: Map<string, FetchPartition>;
   readonly quiet: QuietPartitions;
   lastPlace: number;
+  /** About how much memory the partitions take. */
+  bytes: number;
   /** When a request last read all partitions. */
   readAllMs: number;
   readonly createdMs: number;
@@ -68,6 +73,7 @@ export class FetchSessionCache {
   readonly #slots: number;
   readonly #random: Random;
   readonly #sessions = new Map<number, FetchSession>();
+  #bytes = 0;
 
   /** @param slots max.incremental.fetch.session.cache.slots */
   constructor(slots: number, random: Random) {
@@ -96,7 +102,14 @@ export class FetchSessionCache {
     if (session === undefined) return { kind: 'error', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
     if (session.usesTopicIds !== request.usesTopicIds) return { kind: 'error', errorCode: ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR };
     if (session.epoch !== request.sessionEpoch) return { kind: 'error', errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH };
+    const before = session.bytes;
     update(session, request);
+    this.#bytes += session.bytes - before;
+    if (this.#bytes > MAX_BYTES) {
+      this.#remove(session.id);
+      this.onEvicted?.();
+      return { kind: 'error', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
+    }
     session.epoch = session.epoch === MAX_EPOCH ? 1 : session.epoch + 1;
     session.quiet.dismiss();
     session.lastUsedMs = now;
@@ -111,11 +124,14 @@ export class FetchSessionCache {
 
   #remove(id: number): void {
     this.#sessions.get(id)?.quiet.close();
+    this.#bytes -= this.#sessions.get(id)?.bytes ?? 0;
     this.#sessions.delete(id);
   }
 
   #create(request: FetchMetadata, now: number): FetchSession | null {
-    if (!this.#makeRoom(request.partitions.length, now)) return null;
+    const bytes = request.partitions.reduce((sum, partition) => sum + bytesOf(partition), 0);
+    if (!this.#freeBytes(bytes, now) || !this.#makeRoom(request.partitions.length, now)) return null;
+    this.#bytes += bytes;
     let id = 0;
     while (id === 0 || this.#sessions.has(id)) id = 1 + this.#random.below(MAX_EPOCH - 1);
     const partitions = new Map(request.partitions.map((partition) => [keyOf(partition), partition]));
@@ -126,6 +142,7 @@ export class FetchSessionCache {
       partitions,
       quiet: new QuietPartitions(partitions.values()),
       lastPlace: 0,
+      bytes,
       readAllMs: now,
       createdMs: now,
       lastUsedMs: now,
@@ -133,6 +150,16 @@ export class FetchSessionCache {
     for (const partition of partitions.values()) moveToEnd(session, partition);
     this.#sessions.set(id, session);
     return session;
+  }
+
+  #freeBytes(bytes: number, now: number): boolean {
+    while (this.#bytes + bytes > MAX_BYTES) {
+      const unused = this.#longestUnused(now);
+      if (unused === null) return false;
+      this.#remove(unused.id);
+      this.onEvicted?.();
+    }
+    return true;
   }
 
   /** Makes room for a session with `size` partitions. */
@@ -183,6 +210,7 @@ function update(session: FetchSession, request: FetchMetadata): void {
     session.quiet.wake(known ?? requested);
     if (known === undefined) {
       session.partitions.set(key, requested);
+      session.bytes += bytesOf(requested);
       moveToEnd(session, requested);
     } else {
       known.fetchOffset = requested.fetchOffset;
@@ -194,9 +222,16 @@ function update(session: FetchSession, request: FetchMetadata): void {
   }
   for (const key of request.forgotten.map(keyOf)) {
     const known = session.partitions.get(key);
-    if (known !== undefined) session.quiet.forget(known);
+    if (known === undefined) continue;
+    session.quiet.forget(known);
+    session.bytes -= bytesOf(known);
     session.partitions.delete(key);
   }
+}
+
+/** The name of the topic is also in the key. */
+function bytesOf({ topic }: FetchPartition): number {
+  return BYTES_PER_PARTITION + 2 * topic.length;
 }
 
 function keyOf(partition: { topic: string; topicId: string; partition: number }): string {

@@ -7,6 +7,8 @@ import { ErrorCode } from '@millrace/protocol';
 export const INITIAL_EPOCH = 0;
 export const FINAL_EPOCH = -1;
 const MAX_EPOCH = 2_147_483_647;
+/** For all sessions together, because a client can add any topic IDs to its session. Each takes about 200 bytes. */
+const MAX_PARTITIONS = 500_000;
 
 export interface SessionPartition {
   readonly topicId: string;
@@ -46,6 +48,10 @@ export class ShareSessions {
     return count;
   }
 
+  hasRoomFor(partitions: number): boolean {
+    return partitions === 0 || this.partitionCount + partitions <= MAX_PARTITIONS;
+  }
+
   find(groupId: string, memberId: string): ShareSession | null {
     return this.#sessions.get(keyOf(groupId, memberId)) ?? null;
   }
@@ -58,7 +64,7 @@ export class ShareSessions {
   begin(groupId: string, memberId: string, partitions: TopicPartitionIds): ShareSession | null {
     const key = keyOf(groupId, memberId);
     this.#sessions.delete(key);
-    if (this.#sessions.size >= this.#limit) return null;
+    if (this.#sessions.size >= this.#limit || !this.hasRoomFor(partitions.length)) return null;
     const session: ShareSession = { groupId, memberId, epoch: 1, partitions: new Map() };
     addPartitions(session, partitions);
     this.#sessions.set(key, session);
@@ -80,6 +86,11 @@ export class ShareSessions {
     const key = keyOf(session.groupId, session.memberId);
     return this.#sessions.get(key) === session && this.#sessions.delete(key);
   }
+}
+
+/** How many of these the session lacks. */
+export function newPartitions(session: ShareSession, partitions: TopicPartitionIds): number {
+  return partitions.filter(({ topicId, partition }) => !session.partitions.has(`${topicId}:${partition}`)).length;
 }
 
 export function addPartitions(session: ShareSession, partitions: TopicPartitionIds): void {

@@ -2,9 +2,10 @@
  * Receives the metrics that clients push (KIP-714), and serves them with those of the node: under the names that they have in the client, so
  * that dashboards need not know where they come from.
  */
-import { decodeMetrics, type MetricPoint, mbeanValue } from '@millrace/network-client';
+import { decodeMetrics, type MetricPoint } from '@millrace/network-client';
 import { countOf, Measurement, type MetricSample, type Platform } from '@millrace/platform';
 import { codecById, ErrorCode, ProtocolError } from '@millrace/protocol';
+import { clientLabel } from '../metrics/client-label.js';
 import { type ClientProperties, type ClientSubscription, subscriptionOf, type SubscriptionSource } from './subscriptions.js';
 
 /** Clients choose their instance IDs, so there can be any number. The oldest are forgotten. */
@@ -12,6 +13,14 @@ const MOST_CLIENTS = 10_000;
 /** Limit on the numbers of one client, and on those of all. Further ones are left out. */
 const MOST_SERIES_OF_CLIENT = 2_000;
 const MOST_SERIES = 100_000;
+/** Limits on the characters in the names of these numbers. Reading them takes most of the time of a scrape. */
+const MOST_CHARACTERS_OF_SERIES = 1024;
+const MOST_CHARACTERS_OF_CLIENT = 512 * 1024;
+const MOST_CHARACTERS = 16 * 1024 * 1024;
+const MOST_POINTS = 20_000;
+const MOST_ATTRIBUTES = 16;
+/** The names of the node's own metrics begin with these. */
+const domainsOfNode = /^(?:server|controller|network|log|cluster|coordinator|utils|security)(?:[-_]|$)/i;
 /** Decompressed metrics may have this many times telemetry.max.bytes. */
 const MOST_EXPANSION = 10;
 const NAME_PREFIX = 'org.apache.kafka.';
@@ -30,7 +39,6 @@ const types = [
 ];
 
 interface Client {
-  readonly properties: ClientProperties;
   subscription: ClientSubscription;
   image: SubscriptionSource;
   lastGetMs: number;
@@ -39,6 +47,7 @@ interface Client {
   mayGet: boolean;
   hasEnded: boolean;
   readonly series: Map<string, MetricSample>;
+  characters: number;
 }
 
 export interface Push {
@@ -55,6 +64,7 @@ export class ClientTelemetry {
   readonly #clients = new Map<string, Client>();
   readonly #unknownSubscriptions: Measurement;
   #seriesCount = 0;
+  #characters = 0;
 
   /** @param maxBytes telemetry.max.bytes */
   constructor(platform: Platform, image: () => SubscriptionSource, maxBytes: number) {
@@ -101,7 +111,7 @@ export class ClientTelemetry {
       return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
     }
     try {
-      this.#keep(client, decodeMetrics(codecById(compressionType).decompress(metrics, this.maxBytes * MOST_EXPANSION)));
+      this.#keep(client, properties, decodeMetrics(codecById(compressionType).decompress(metrics, this.maxBytes * MOST_EXPANSION)));
       return ErrorCode.NONE;
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -112,6 +122,7 @@ export class ClientTelemetry {
   /** The client has disconnected. */
   forget(clientInstanceId: string): void {
     this.#seriesCount -= this.#clients.get(clientInstanceId)?.series.size ?? 0;
+    this.#characters -= this.#clients.get(clientInstanceId)?.characters ?? 0;
     this.#clients.delete(clientInstanceId);
   }
 
@@ -122,7 +133,7 @@ export class ClientTelemetry {
     if (client === undefined) {
       const subscription = subscriptionOf(image, properties);
       const times = { lastGetMs: -Infinity, lastPushMs: -Infinity, mayGet: true, hasEnded: false };
-      client = { properties, subscription, image, ...times, series: new Map() };
+      client = { subscription, image, ...times, series: new Map(), characters: 0 };
       this.#clients.set(id, client);
       const [oldest] = this.#clients.keys();
       if (this.#clients.size > MOST_CLIENTS && oldest !== undefined) this.forget(oldest);
@@ -135,14 +146,22 @@ export class ClientTelemetry {
     return client;
   }
 
-  #keep(client: Client, points: readonly MetricPoint[]): void {
-    for (const point of points) {
-      const { name, attribute } = namesOf(point, client.properties);
+  #keep(client: Client, properties: ClientProperties, points: readonly MetricPoint[]): void {
+    const identity = `,client-id=${clientLabel(properties.client_id)},client-instance-id=${properties.client_instance_id}`;
+    const { metrics } = client.subscription;
+    for (const point of points.slice(0, MOST_POINTS)) {
+      const names = metrics.some((prefix) => prefix === '*' || point.name.startsWith(prefix)) ? namesOf(point, identity) : null;
+      if (names === null) continue;
+      const { name, attribute } = names;
       const key = `${name} ${attribute}`;
+      if (key.length > MOST_CHARACTERS_OF_SERIES) continue;
       const before = client.series.get(key);
       if (before === undefined) {
         if (client.series.size >= MOST_SERIES_OF_CLIENT || this.#seriesCount >= MOST_SERIES) continue;
+        if (client.characters + key.length > MOST_CHARACTERS_OF_CLIENT || this.#characters + key.length > MOST_CHARACTERS) continue;
         this.#seriesCount++;
+        client.characters += key.length;
+        this.#characters += key.length;
       }
       const total = point.kind === 'delta' ? ((before?.value as number | undefined) ?? 0) : 0;
       client.series.set(key, { name, attribute, value: total + point.value });
@@ -155,12 +174,25 @@ export class ClientTelemetry {
   }
 }
 
-/** `org.apache.kafka.producer.topic.record.send.total` is `record-send-total` of `kafka.producer:type=producer-topic-metrics`. */
-function namesOf({ name, attributes }: MetricPoint, client: ClientProperties): { name: string; attribute: string } {
+/**
+ * `org.apache.kafka.producer.topic.record.send.total` is `record-send-total` of `kafka.producer:type=producer-topic-metrics`. Returns null for
+ * a point that is too large, or that would look like a metric of the node.
+ */
+function namesOf({ name, attributes }: MetricPoint, identity: string): { name: string; attribute: string } | null {
+  const given = Object.entries(attributes);
+  if (name.length > MOST_CHARACTERS_OF_SERIES || given.length > MOST_ATTRIBUTES) return null;
   const words = (name.startsWith(NAME_PREFIX) ? name.slice(NAME_PREFIX.length) : name).replaceAll(/[^\w]+/g, '-');
+  if (!/^[a-z]/i.test(words) || domainsOfNode.test(words)) return null;
   const type = types.find((one) => words.startsWith(`${one}-`)) ?? words.split('-')[0]!;
   const domain = type.startsWith('admin-client') ? 'admin.client' : type.split('-')[0]!;
-  const tags = { 'client-id': client.client_id, 'client-instance-id': client.client_instance_id, ...attributes };
-  const text = Object.entries(tags).map(([key, value]) => `,${key.replaceAll(/[^\w-]/g, '').replaceAll('_', '-')}=${mbeanValue(value)}`);
-  return { name: `kafka.${domain}:type=${type}-metrics${text.join('')}`, attribute: words.slice(type.length + 1) };
+  // The rules may change the case of labels, and no label may occur twice.
+  const taken = new Set(['type', 'client-id', 'client-instance-id']);
+  let tags = identity;
+  for (const [key, value] of given) {
+    const tag = key.replaceAll(/[^\w-]/g, '').replaceAll(/[_-]+/g, '-');
+    if (!/^[a-z]/i.test(tag) || taken.has(tag.toLowerCase())) continue;
+    taken.add(tag.toLowerCase());
+    tags += `,${tag}=${clientLabel(value)}`;
+  }
+  return { name: `kafka.${domain}:type=${type}-metrics${tags}`, attribute: words.slice(type.length + 1) };
 }

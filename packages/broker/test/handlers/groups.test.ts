@@ -391,19 +391,12 @@ describe.each<[string, (story: Story) => Promise<void>]>([
 });
 
 describe('names that are too long for a record', () => {
-  test('are refused, and the node survives when the member is removed later', () =>
+  test('are refused', () =>
     withBroker({}, async (story) => {
       await coordinator(story);
       // Strings in flexible requests can be longer than in records.
-      const protocolType = 'x'.repeat(40_000);
-      let joined = await story.request(joinGroup, join('', { protocolType }));
-      if (joined.errorCode === ErrorCode.MEMBER_ID_REQUIRED)
-        joined = await story.request(joinGroup, join(joined.memberId, { protocolType }));
-      expect(joined.errorCode).toBe(0);
-      await story.wait(60_000);
-      expect(await story.request(joinGroup, join('', { groupId: 'y'.repeat(40_000) }))).toMatchObject({
-        errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
-      });
+      for (const names of [{ protocolType: 'x'.repeat(40_000) }, { groupId: 'y'.repeat(40_000) }])
+        expect(await story.request(joinGroup, join('', names))).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
       expect(await story.request(joinGroup, join('', { groupId: 'another' }))).toMatchObject({ errorCode: ErrorCode.MEMBER_ID_REQUIRED });
     }));
 });

@@ -102,3 +102,48 @@ test('refuses what Kafka refuses', () => {
   expect(later({ terminating: true, subscriptionId: subscriptionOf(state.image, shop).id })).toBe(ErrorCode.NONE);
   expect(later({})).toBe(ErrorCode.INVALID_REQUEST);
 });
+
+function kept(subscribed: string, points: readonly Partial<MetricPoint>[]): string[] {
+  const clock = { now: () => 0, monotonic: () => 0 };
+  const metrics = metricsRegistry(clock);
+  const image = imageWith({ all: { metrics: subscribed } });
+  const telemetry = new ClientTelemetry({ ...nodePlatform(), clock, metrics }, () => image, 10_000_000);
+  const whole = points.map((point): MetricPoint => ({
+    name: 'org.apache.kafka.producer.x',
+    attributes: {},
+    value: 1,
+    kind: 'gauge',
+    ...point,
+  }));
+  const push = { ...pushOf(0, 'gauge', subscriptionOf(image, shop).id), metrics: encodeMetrics(whole, 0, 1) };
+  expect(telemetry.push(shop, push)).toBe(ErrorCode.NONE);
+  const identity = `,client-id=shop,client-instance-id=${shop.client_instance_id}`;
+  return metrics
+    .snapshot()
+    .flatMap(({ name, attribute }) => (name.includes(identity) ? [`${name.replace(identity, '')} ${attribute}`] : []));
+}
+
+test('keeps only metrics that a subscription names', () => {
+  const points = [{}, { name: 'org.apache.kafka.consumer.y' }];
+  expect(kept('org.apache.kafka.consumer.', points)).toEqual(['kafka.consumer:type=consumer-metrics y']);
+  expect(kept('', points)).toEqual([]);
+});
+
+test('keeps nothing that looks like a metric of the node or of another client', () => {
+  const names = ['org.apache.kafka.server.x', 'Controller.x', 'server_raft.x', '.server.x'];
+  expect(
+    kept(
+      '*',
+      names.map((name) => ({ name })),
+    ),
+  ).toEqual([]);
+  const attributes = { type: 'raft-metrics', Client_Id: 'other', a: '1', A: '2', b: 'kafka.server<type=x><>y' };
+  expect(kept('*', [{ attributes }])).toEqual(['kafka.producer:type=producer-metrics,a=1,b="kafka.server%3Ctype=x%3E%3C%3Ey" x']);
+});
+
+test('limits the characters of the names of one client', () => {
+  const points = Array.from({ length: 2000 }, (_, index) => ({ attributes: { a: String(index).padEnd(2000, 'x'), b: 'y'.repeat(250) } }));
+  const names = kept('*', points);
+  expect(names.length).toBeGreaterThan(800);
+  expect(names.join('').length).toBeLessThan(512 * 1024);
+});

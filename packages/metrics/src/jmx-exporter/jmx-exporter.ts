@@ -20,6 +20,8 @@ interface Metric {
   readonly valueFactor: number;
   /** The MBean and its attribute as patterns see them. */
   readonly origin: string;
+  /** Why Prometheus does not accept it. */
+  readonly problem: string | null;
 }
 
 interface KnownBean {
@@ -36,6 +38,7 @@ interface Found {
   readonly value: number;
 }
 
+const SPARE_ATTRIBUTES = 32;
 const none: ReadonlySet<string> = new Set();
 
 export class JmxExporter {
@@ -49,9 +52,9 @@ export class JmxExporter {
 
   /**
    * Returns the metrics sorted by name. Yields after each MBean, because thousands of new ones take longer than other work may wait.
-   * @throws Error if the rules give a metric that Prometheus does not accept
+   * @param onProblem gets the reason for each sample that is left out because Prometheus would refuse the whole page for it
    */
-  *export(beans: Iterable<MBean>): Generator<void, MetricFamily[], void> {
+  *export(beans: Iterable<MBean>, onProblem: (problem: string) => void = () => {}): Generator<void, MetricFamily[], void> {
     const byName = new Map<string, Found[]>();
     const current = new Map<string, KnownBean | null>();
     for (const { name, attributes } of beans) {
@@ -59,10 +62,17 @@ export class JmxExporter {
       if (known === undefined) known = know(this.#config, name);
       current.set(name, known);
       if (known === null) continue;
+      // A client can replace the attributes of its MBean all the time.
+      if (known.metrics.size > 2 * attributes.length + SPARE_ATTRIBUTES) known.metrics.clear();
       for (const attribute of attributes) {
         const metric = this.#metricOf(known, attribute);
         const value = metric === null ? null : valueOf(metric, attribute);
         if (value === null) continue;
+        const problem = metric!.problem ?? (metric!.type === 'counter' && value < 0 ? 'a counter cannot be negative' : null);
+        if (problem !== null) {
+          onProblem(`${metric!.name}: ${problem}`);
+          continue;
+        }
         const others = byName.get(metric!.name);
         if (others === undefined) byName.set(metric!.name, [{ metric: metric!, value }]);
         else others.push({ metric: metric!, value });
@@ -124,11 +134,13 @@ function metricOf(
   const value = rule.value === null ? null : numberOf(rule.value.expand(groups));
   const { name, labels } = rule.name === null ? defaultName(config, bean, seen.name) : ownName(config, rule, groups);
   if (value === undefined || name === '') return null;
+  const sorted = sortedLabels(labels);
   return {
     name: withoutReservedSuffix(name),
     type: rule.type,
     help: rule.help === null ? defaultHelp(bean, attribute) : rule.help.expand(groups),
-    labels: sortedLabels(name, labels),
+    labels: sorted,
+    problem: labelProblem(sorted),
     value,
     valueFactor: rule.valueFactor,
     origin: seen.text.slice(0, seen.text.lastIndexOf(':')),
@@ -181,25 +193,27 @@ function defaultHelp({ domain, properties }: ObjectName, { name, description }: 
 function familyOf(found: readonly Found[]): MetricFamily {
   const [{ metric }] = found as readonly [Found];
   const type = found.every((one) => one.metric.type === metric.type) ? metric.type : 'untyped';
-  if (type === 'counter' && found.some(({ value }) => value < 0)) throw new Error(`${metric.name}: a counter cannot be negative`);
   return { name: metric.name, type, help: metric.help, samples: distinct(found) };
 }
 
-function sortedLabels(metric: string, labels: readonly Label[]): Label[] {
-  const sorted = labels.toSorted(([a], [b]) => compareText(a, b));
+function sortedLabels(labels: readonly Label[]): Label[] {
+  return labels.toSorted(([a], [b]) => compareText(a, b));
+}
+
+function labelProblem(sorted: readonly Label[]): string | null {
   for (const [at, [label]] of sorted.entries()) {
-    if (label === sorted[at + 1]?.[0]) throw new Error(`${metric}: the label ${label} occurs twice`);
-    if (!/^(?!__)[a-zA-Z_][a-zA-Z0-9_]*$/.test(label)) throw new Error(`${metric}: ${label} is not a valid name for a label`);
+    if (label === sorted[at + 1]?.[0]) return `the label ${label} occurs twice`;
+    if (!/^(?!__|_objectname$)[a-zA-Z_][a-zA-Z0-9_]*$/.test(label)) return `${label} is not a valid name for a label`;
   }
-  return sorted;
+  return null;
 }
 
 /** If samples have the same labels, all samples of the metric get their origin as another label. */
 function distinct(found: readonly Found[]): readonly Sample[] {
   const known = new Set(found.map(({ metric }) => JSON.stringify(metric.labels)));
   const isUnique = known.size === found.length;
-  return found.map(({ metric: { name, labels, origin }, value }) => ({
-    labels: isUnique ? labels : sortedLabels(name, [...labels, ['_objectname', origin]]),
+  return found.map(({ metric: { labels, origin }, value }) => ({
+    labels: isUnique ? labels : sortedLabels([...labels, ['_objectname', origin]]),
     value,
   }));
 }

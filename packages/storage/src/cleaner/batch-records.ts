@@ -2,6 +2,7 @@
  * Gives the cleaner the records of a batch. A small batch is decompressed and cleaned on the event loop, in steps. A large one would
  * block it for up to a second, so its records are only ever touched in a task of `Compute`.
  */
+import { MAX_STORED_RECORD_BYTES } from '../log/log-config.js';
 import { batchCodec, batchMagic, batchSizeInBytes, decompressBatch, ensureCodec, ProtocolError, RecordReader } from '@millrace/protocol';
 import { isLegacy } from '../segment/batch-fields.js';
 
@@ -32,13 +33,13 @@ export function openSmallBatch(source: Uint8Array, position: number): OpenBatch 
   }
 }
 
-function openBatch(source: Uint8Array, position: number, maxDecompressedBytes?: number): OpenBatch {
+function openBatch(source: Uint8Array, position: number, maxDecompressedBytes = MAX_STORED_RECORD_BYTES): OpenBatch {
   if (!isLegacy(source, position))
     return { buffer: source, at: position, records: decompressBatch(source, position, maxDecompressedBytes) };
   // Only the current format can have a delete horizon.
   const reader = new RecordReader(source.subarray(position), {
     checkCrcs: false,
-    ...(maxDecompressedBytes === undefined ? {} : { maxDecompressedBytes }),
+    maxDecompressedBytes,
   });
   reader.nextBatch();
   return { buffer: reader.buffer, at: reader.position, records: decompressBatch(reader.buffer, reader.position) };

@@ -22,7 +22,7 @@ import {
 } from '@millrace/protocol';
 import { batchWorkerScript } from '../batch-worker-script.js';
 import { refused, type AppendOptions, type AppendResult } from './append-result.js';
-import type { LogConfig } from './log-config.js';
+import { type LogConfig, MAX_STORED_RECORD_BYTES } from './log-config.js';
 import type { Log } from './log.js';
 import { needsRecompression, recompress, withRecords } from './recompress.js';
 
@@ -80,13 +80,18 @@ export const decompressTask: Task<CompressedBatch, Uint8Array | null> = {
     await loadCodecOf(batch);
     try {
       ensureValidBatch(batch, 0);
-      return withRecords(batch, 0, decompressBatch(batch, 0, Math.min(maxDecompressedBytes, DEFAULT_MAX_DECOMPRESSED_BYTES)));
+      return withRecords(batch, 0, decompressBatch(batch, 0, decompressionLimit(maxDecompressedBytes)));
     } catch (error) {
       if (error instanceof ProtocolError) return null;
       throw error;
     }
   },
 };
+
+/** Kafka's default is no limit, with which a batch of 64 KiB could take 2 GiB in each thread. Any other value applies as it is. */
+function decompressionLimit(setting: number): number {
+  return setting >= MAX_STORED_RECORD_BYTES ? DEFAULT_MAX_DECOMPRESSED_BYTES : setting;
+}
 
 /** Whether `checkAhead` may have something to do. It is called for every batch. */
 export function mayBeLarge(batch: Uint8Array): boolean {
@@ -139,7 +144,7 @@ export function checkBatch(
   batch: Uint8Array,
   config: LogConfig,
   options: AppendOptions,
-  maxDecompressedBytes: number = DEFAULT_MAX_DECOMPRESSED_BYTES,
+  maxDecompressedBytes: number = Infinity,
 ): AppendResult | null {
   const fromClient = options.origin === 'client';
   if (fromClient && batch.length > config.maxMessageBytes) {
@@ -152,7 +157,7 @@ export function checkBatch(
     timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
     timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
     fromClient,
-    maxDecompressedBytes: Math.min(config.maxDecompressedBytes, maxDecompressedBytes),
+    maxDecompressedBytes: Math.min(decompressionLimit(config.maxDecompressedBytes), maxDecompressedBytes),
   };
   const isGood = fromClient ? validateProduceRecords(batch, rules, validation) : validateOwn(batch, validation);
   if (!isGood) return refusal(validation);

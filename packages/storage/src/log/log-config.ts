@@ -5,6 +5,9 @@ import type { RemoteReads, TieringConfig } from './log-tiering.js';
 export type LogEnvironment = Pick<Platform, 'clock' | 'timers' | 'random' | 'files' | 'compute' | 'logger'> &
   Partial<Pick<Platform, 'metrics'>> & { readonly remoteReads?: RemoteReads };
 
+/** The default and the largest value of `max.decompressed.message.bytes`. A batch in a log may have been accepted with any value. */
+export const MAX_STORED_RECORD_BYTES = 2_147_483_639;
+
 export interface LogConfig {
   segmentBytes: number;
   segmentMs: number;
@@ -54,7 +57,7 @@ export const defaultLogConfig: Readonly<LogConfig> = {
   retentionMs: 604_800_000,
   retentionBytes: -1,
   maxMessageBytes: 1_048_588,
-  maxDecompressedBytes: 2_147_483_639,
+  maxDecompressedBytes: MAX_STORED_RECORD_BYTES,
   cleanupDelete: true,
   cleanupCompact: false,
   flushMessages: 2 ** 63,

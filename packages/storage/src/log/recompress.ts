@@ -11,7 +11,7 @@ import {
   updateCrc,
 } from '@millrace/protocol';
 import { writeInt32 } from '../raw-int64.js';
-import type { LogConfig } from './log-config.js';
+import { type LogConfig, MAX_STORED_RECORD_BYTES } from './log-config.js';
 
 const CODEC_BITS = 0x07;
 
@@ -23,7 +23,7 @@ export function needsRecompression(batch: Uint8Array, compressionType: LogConfig
 export function recompress(batch: Uint8Array, { compressionType, compressionLevel }: LogConfig): Uint8Array {
   if (compressionType === 'producer' || !needsRecompression(batch, compressionType)) return batch;
   const target = codecOf(compressionType);
-  const records = decompressBatch(batch, 0);
+  const records = decompressBatch(batch, 0, MAX_STORED_RECORD_BYTES);
   const payload = compressed(records, target.id, compressionLevel);
   if (payload === null) return batch;
   const changed = withRecords(batch, target.id, payload);

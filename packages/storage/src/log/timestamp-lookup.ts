@@ -3,6 +3,7 @@
  * ProtocolError, because the rest of the log is still good.
  * The search runs in steps: if timestamps do not increase, the index has no entries and all headers of a segment may have to be read.
  */
+import { MAX_STORED_RECORD_BYTES } from './log-config.js';
 import { callTask, type Steps, type Task } from '@millrace/platform';
 import { batchPartitionLeaderEpoch, ProtocolError, RecordReader } from '@millrace/protocol';
 import { batchWorkerScript } from '../batch-worker-script.js';
@@ -33,7 +34,7 @@ export const findRecordTask: Task<SearchedBatch, TimestampOffset | { readonly da
   name: 'findRecord',
   run(searched) {
     try {
-      return findRecord(searched);
+      return findRecord(searched, MAX_STORED_RECORD_BYTES);
     } catch (error) {
       if (error instanceof ProtocolError) return { damage: error.message };
       throw error;
@@ -103,8 +104,8 @@ function* findInBatch(
   return found;
 }
 
-function findRecord({ batch, timestamp, fromOffset }: SearchedBatch, maxDecompressedBytes?: number): TimestampOffset | null {
-  const reader = new RecordReader(batch, { checkCrcs: false, ...(maxDecompressedBytes !== undefined && { maxDecompressedBytes }) });
+function findRecord({ batch, timestamp, fromOffset }: SearchedBatch, maxDecompressedBytes: number): TimestampOffset | null {
+  const reader = new RecordReader(batch, { checkCrcs: false, maxDecompressedBytes });
   if (!reader.nextBatch()) return null;
   for (let record = reader.nextRecord(); record !== undefined; record = reader.nextRecord()) {
     if (record.timestamp >= timestamp && record.offset >= fromOffset) {
