@@ -1,5 +1,5 @@
 import { scryptSync } from 'node:crypto';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { parseGrant } from '../src/auth/permissions.js';
 import { Users } from '../src/auth/users.js';
 import { TestServer } from './test-server.js';
@@ -86,6 +86,95 @@ describe('roles', () => {
     }
     for (const [method, url, body] of requests)
       expect((await registry.request(method, url, body, ada)).status, `${method} ${url}`).toBe(200);
+    await registry.stop();
+  });
+
+  const [ada, bob, eve] = ['ada', 'bob', 'eve'].map((user) => basic(user, 'secret'));
+  const record = (name: string, type: string): string => JSON.stringify({ type: 'record', name, fields: [{ name: `of${name}`, type }] });
+
+  test('a reference leads only to subjects that the caller may read', async () => {
+    const registry = await TestServer.start({ authenticator: { users: users(), grants } });
+    const referring = (name: string, target: string, subject: string) => ({
+      schema: record(name, target),
+      references: [{ name: target, subject, version: 1 }],
+    });
+    await registry.request('POST', '/subjects/pay/versions', { schema: record('Pay', 'int') }, ada);
+    await registry.request('POST', '/subjects/orders-line/versions', { schema: record('Line', 'int') }, bob);
+    await registry.request('POST', '/subjects/orders-paid/versions', referring('Paid', 'Pay', 'pay'), ada);
+    const requests = [
+      ['POST', '/subjects/orders-a/versions', referring('A', 'Pay', 'pay')],
+      ['POST', '/subjects/orders-a/versions', referring('A', 'Pay', 'does-not-exist')],
+      ['POST', '/subjects/orders-a/versions', referring('A', 'Paid', 'orders-paid')],
+      ['POST', '/subjects/orders-line', referring('A', 'Pay', ':.:pay')],
+      ['POST', '/compatibility/subjects/orders-line/versions?verbose=true', referring('Line', 'Pay', 'pay')],
+      ['POST', '/compatibility/subjects/orders-paid/versions?verbose=true', { schema: record('Paid', 'int') }],
+      ['GET', '/subjects/orders-paid/versions/1?format=resolved', undefined],
+      ['GET', '/schemas/ids/3/schema?format=resolved', undefined],
+    ] as const;
+    for (const [method, url, body] of requests) expect((await registry.request(method, url, body, bob)).status, url).toBe(403);
+    expect((await registry.request('GET', '/subjects/orders-paid/versions/1', undefined, bob)).status).toBe(200);
+    expect((await registry.request('POST', '/subjects/orders-a/versions', referring('A', 'Line', 'orders-line'), bob)).status).toBe(200);
+    expect((await registry.request('GET', '/schemas/ids/3/schema?format=resolved', undefined, ada)).text).toContain('ofPay');
+    await registry.stop();
+  });
+
+  test('an import of a new ID needs the permission for the whole context', async () => {
+    const all = [...grants, parseGrant('readers:write::.own:')];
+    const registry = await TestServer.start({ authenticator: { users: users(), grants: all } });
+    const imported = async (subject: string, user: Record<string, string> | undefined): Promise<number> => {
+      await registry.request('PUT', `/mode/${subject}`, { mode: 'IMPORT' }, user);
+      return (await registry.request('POST', `/subjects/${subject}/versions`, { schema: '"int"', id: 70, version: 1 }, user)).status;
+    };
+    expect(await imported('orders-a', bob)).toBe(403);
+    expect(await imported(':.own:a', eve)).toBe(200);
+    expect(await imported('users', ada)).toBe(200);
+    expect(await imported('orders-a', bob)).toBe(200);
+    await registry.stop();
+  });
+
+  test('the settings of all subjects need an administrator under each of their names', async () => {
+    const registry = await TestServer.start({
+      authenticator: { users: users(), grants: ['admins:admin', 'orders-team:write:*'].map(parseGrant) },
+    });
+    for (const scope of [':.:', ':.__GLOBAL:']) {
+      expect((await registry.request('PUT', `/mode/${scope}`, { mode: 'READONLY' }, bob)).status).toBe(403);
+      expect((await registry.request('PUT', `/config/${scope}`, { compatibility: 'NONE' }, bob)).status).toBe(403);
+      expect((await registry.request('PUT', `/config/${scope}`, { compatibility: 'NONE' }, ada)).status).toBe(200);
+    }
+    await registry.stop();
+  });
+
+  test('an alias that changes while a deletion waits does not lead it to another subject', async () => {
+    const registry = await TestServer.start({ authenticator: { users: users(), grants } });
+    await registry.request('POST', '/subjects/pay/versions', { schema: '"int"' }, ada);
+    vi.spyOn(registry.node, 'leaderKnown').mockImplementationOnce(async () => {
+      expect((await registry.request('PUT', '/config/orders-x', { alias: 'pay' }, bob)).status).toBe(200);
+    });
+    expect((await registry.request('DELETE', '/subjects/orders-x', undefined, bob)).status).toBe(404);
+    expect((await registry.request('GET', '/subjects', undefined, ada)).json).toEqual(['pay']);
+    await registry.stop();
+  });
+
+  test('a body is not read before the login', async () => {
+    const registry = await TestServer.start({ authenticator: { users: users() } });
+    expect((await registry.request('POST', '/subjects/a/versions', '{')).status).toBe(401);
+    expect((await registry.request('POST', '/nowhere', '{')).status).toBe(404);
+    expect((await registry.request('POST', '/schemas/types', '{')).status).toBe(405);
+    await registry.stop();
+  });
+
+  test.each([
+    ['http://other.example', null, undefined, 403],
+    ['null', null, undefined, 403],
+    ['http://other.example', 'http://third.example', undefined, 403],
+    ['http://other.example', 'http://other.example', undefined, 200],
+    ['http://other.example', null, 'application/json', 200],
+    ['http://registry:8081', null, undefined, 200],
+  ])('a POST from %s, with %s allowed and the content type %s, gets %d', async (origin, allowed, type, status) => {
+    const registry = await TestServer.start({ server: { cors: allowed === null ? null : { origin: allowed, methods: 'POST' } } });
+    const headers = { origin, host: 'registry:8081', ...(type && { 'content-type': type }) };
+    const payload = Buffer.from(JSON.stringify({ schema: '"int"' }));
+    expect((await registry.server.inject({ method: 'POST', url: '/subjects/a/versions', headers, payload })).statusCode).toBe(status);
     await registry.stop();
   });
 

@@ -4,6 +4,7 @@
  */
 import { createHash, scrypt, timingSafeEqual } from 'node:crypto';
 import { parseProperties } from '@millrace/config';
+import { RegistryError } from '../core/registry-error.js';
 
 interface User {
   readonly password: string;
@@ -12,10 +13,14 @@ interface User {
 
 /** Successful logins are cached as hashes, because scrypt is too slow to run for every request. */
 const MAX_CACHED_LOGINS = 1_000;
+/** Anybody can send a password, and checking it takes a thread for a twentieth of a second. */
+const MAX_PENDING_LOGINS = 200;
 
 export class Users {
   readonly #users: ReadonlyMap<string, User>;
   readonly #known = new Map<string, ReadonlySet<string>>();
+  /** The clients of one service start together, and share one check. */
+  readonly #pending = new Map<string, Promise<ReadonlySet<string> | null>>();
 
   private constructor(users: ReadonlyMap<string, User>) {
     this.#users = users;
@@ -33,13 +38,24 @@ export class Users {
     return new Users(new Map(users));
   }
 
-  /** Returns the roles for an Authorization header, or null if it is not valid. */
+  /** Returns the roles for an Authorization header, or null if it is not valid. @throws RegistryError 503 */
   async login(authorization: string | undefined): Promise<ReadonlySet<string> | null> {
     const encoded = /^basic +([a-z0-9+/=_-]+) *$/i.exec(authorization ?? '')?.[1];
     if (encoded === undefined) return null;
     const digest = createHash('sha256').update(encoded).digest('base64');
     const known = this.#known.get(digest);
     if (known !== undefined) return known;
+    let pending = this.#pending.get(digest);
+    if (pending === undefined) {
+      if (this.#pending.size >= MAX_PENDING_LOGINS)
+        throw new RegistryError(503, 'Too many logins are waiting. Send the request again later');
+      pending = this.#check(encoded, digest).finally(() => this.#pending.delete(digest));
+      this.#pending.set(digest, pending);
+    }
+    return pending;
+  }
+
+  async #check(encoded: string, digest: string): Promise<ReadonlySet<string> | null> {
     const text = Buffer.from(encoded, 'base64').toString('utf8');
     const colon = text.indexOf(':');
     const user = this.#users.get(text.slice(0, Math.max(colon, 0)));

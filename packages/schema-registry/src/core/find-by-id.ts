@@ -3,6 +3,7 @@ import { DEFAULT_CONTEXT, parseSubject } from './qualified-subject.js';
 import type { Registry } from './registry.js';
 import { schemaNotFound, schemaOfIdNotFound } from './registry-error.js';
 import type { ContextIndex } from './context-index.js';
+import { anything, type MayRead } from './find-version.js';
 import type { RegistryState } from './registry-state.js';
 import type { StoredVersion } from './stored-version.js';
 
@@ -28,11 +29,17 @@ export function findByGuid({ state }: Registry, guid: string): StoredVersion {
 }
 
 /** Returns the ID of the schema in each context that has it; may be empty. */
-export function idsOfGuid({ state }: Registry, guid: string): ContextId[] {
+export function idsOfGuid({ state }: Registry, guid: string, mayRead: MayRead = anything): ContextId[] {
   const wanted = guid.toLowerCase();
   return state.contexts.flatMap((context): ContextId[] => {
     const stored = state.context(context)?.withGuid(wanted);
-    return stored === undefined ? [] : [{ context, id: stored.id }];
+    const isReadable =
+      stored !== undefined &&
+      state
+        .context(context)!
+        .versionsOf(stored.content)
+        .some(({ subject }) => mayRead(subject));
+    return !isReadable ? [] : [{ context, id: stored.id }];
   });
 }
 

@@ -8,10 +8,12 @@ import {
   type ReferencedSchema,
   type SchemaReference,
 } from '@millrace/schema';
+import { anything, type MayRead } from './find-version.js';
 import { KnownGuids } from './known-guids.js';
 import { qualifiedWithin } from './qualified-subject.js';
 import { invalidSchema, RegistryError } from './registry-error.js';
 import type { RegistryState } from './registry-state.js';
+import { SchemaCache } from './schema-cache.js';
 import { LATEST_VERSION, type SchemaDraft } from './schema-request.js';
 import type { StoredVersion } from './stored-version.js';
 
@@ -27,14 +29,20 @@ const schemaTypes: ReadonlySet<string> = new Set(allSchemaTypes);
 export class ParsedSchemas {
   readonly guids: KnownGuids;
   readonly #state: RegistryState;
-  readonly #limit: number;
-  /** Least recently used first. */
-  readonly #known = new Map<string, AnySchema>();
+  readonly #cache: SchemaCache;
+  readonly #mayRead: MayRead;
 
-  constructor(state: RegistryState, limit: number) {
-    this.guids = new KnownGuids(state);
+  /** @param source how many schemas the cache keeps, or the instance whose caches this one shares */
+  constructor(state: RegistryState, source: number | ParsedSchemas, mayRead: MayRead = anything) {
+    this.guids = typeof source === 'number' ? new KnownGuids(state) : source.guids;
     this.#state = state;
-    this.#limit = limit;
+    this.#cache = typeof source === 'number' ? new SchemaCache(state, source) : source.#cache;
+    this.#mayRead = mayRead;
+  }
+
+  /** Parsing then fails with error 403 if a reference leads, directly or not, to a subject that the caller may not read. */
+  restrictedTo(mayRead: MayRead): ParsedSchemas {
+    return new ParsedSchemas(this.#state, this, mayRead);
   }
 
   /** Parses a schema from a request. @throws RegistryError 42201 */
@@ -57,27 +65,18 @@ export class ParsedSchemas {
   }
 
   #parse(draft: SchemaDraft, { subject, isNew }: ParseOptions, kind: string): AnySchema {
+    const parse = (): AnySchema =>
+      parseSchema(draft.schemaType, {
+        schema: draft.schema,
+        references: draft.references,
+        resolve: (reference) => this.#resolve(reference, subject, isNew),
+        isNew,
+        metadata: draft.metadata,
+        ruleSet: draft.ruleSet,
+      });
     // References may lead to another schema later, so only schemas without references are cached.
-    const key =
-      draft.references.length > 0
-        ? null
-        : JSON.stringify([kind, draft.schemaType, draft.metadata ?? null, draft.ruleSet ?? null, draft.schema]);
-    const known = key === null ? undefined : this.#known.get(key);
-    if (known !== undefined && key !== null) {
-      this.#known.delete(key);
-      this.#known.set(key, known);
-      return known;
-    }
-    const parsed = parseSchema(draft.schemaType, {
-      schema: draft.schema,
-      references: draft.references,
-      resolve: (reference) => this.#resolve(reference, subject, isNew),
-      isNew,
-      metadata: draft.metadata,
-      ruleSet: draft.ruleSet,
-    });
-    if (key !== null) this.#remember(key, parsed);
-    return parsed;
+    if (draft.references.length > 0) return parse();
+    return this.#cache.get(JSON.stringify([kind, draft.schemaType, draft.metadata ?? null, draft.ruleSet ?? null]) + draft.schema, parse);
   }
 
   /**
@@ -86,18 +85,11 @@ export class ParsedSchemas {
    */
   #resolve(reference: SchemaReference, subject: string, isNew: boolean): ReferencedSchema | undefined {
     const target = qualifiedWithin(subject, reference.subject);
+    if (!this.#mayRead(target)) throw new RegistryError(403, `The schema refers to the subject ${target}, and you may not read it`);
     const stored = reference.version === LATEST_VERSION ? this.#state.latest(target) : this.#state.version(target, reference.version);
     if (stored === undefined || (isNew && stored.deleted)) return undefined;
     const references = stored.content.references.map((further) => ({ ...further, subject: qualifiedWithin(target, further.subject) }));
     return { schema: stored.content.schema, references, version: stored.version };
-  }
-
-  #remember(key: string, parsed: AnySchema): void {
-    this.#known.set(key, parsed);
-    for (const oldest of this.#known.keys()) {
-      if (this.#known.size <= this.#limit) break;
-      this.#known.delete(oldest);
-    }
   }
 }
 

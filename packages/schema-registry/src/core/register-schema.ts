@@ -17,6 +17,8 @@ import { hasTags, withPropagatedTags, withRequestedTags } from './tagged-draft.j
 
 export interface RegisterOptions {
   readonly normalize?: boolean;
+  /** All subjects of a context share its IDs, so a new one may be imported only with the permission for all of them. Default: true. */
+  readonly mayChooseId?: boolean;
 }
 
 export interface RegisteredSchema {
@@ -30,7 +32,7 @@ export function registerSchema(
   registry: Registry,
   subject: string,
   requested: SchemaRequest,
-  { normalize = false }: RegisterOptions = {},
+  { normalize = false, mayChooseId = true }: RegisterOptions = {},
 ): Decision<RegisteredSchema> {
   // Other tags make another schema. Asking for the next version records it as `confluent:version` in the metadata.
   const request = hasTags(requested) ? { ...requested, version: requested.version ?? LATEST_VERSION } : requested;
@@ -59,6 +61,8 @@ export function registerSchema(
     );
     if (messages.length > 0) throw incompatibleSchema(registry.rules.incompatibleCode, subject, messages);
   }
+  if (!isKnown && (request.id ?? -1) >= 0 && !mayChooseId)
+    throw new RegistryError(403, `Importing the ID ${request.id} needs the permission to write all subjects of its context`);
   const version = versionToBe(request, newVersion, mode);
   const id = idToBe(registry, subject, request, isKnown ? known : undefined, canonical.content);
   return {

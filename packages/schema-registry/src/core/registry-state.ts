@@ -21,6 +21,8 @@ export interface ForgottenVersion {
 }
 
 const MAX_FORGOTTEN = 10_000;
+/** A subject can have 10,000 characters. */
+const MAX_FORGOTTEN_CHARACTERS = 4 * 1_048_576;
 const noVersions: readonly StoredVersion[] = [];
 
 export class RegistryState {
@@ -42,6 +44,7 @@ export class RegistryState {
   #sortedContexts: readonly string[] | null = null;
   #schemaCount = 0;
   #revision = 0;
+  #forgottenCharacters = 0;
 
   constructor(hash?: Md5) {
     this.#contents = new ContentPool(hash);
@@ -141,11 +144,13 @@ export class RegistryState {
 
   #noteForgotten(subject: string, version: number, old: StoredVersion | undefined): void {
     const key = referenceKey(subject, version);
-    this.forgotten.delete(key);
+    if (this.forgotten.delete(key)) this.#forgottenCharacters -= key.length;
     if (old === undefined) return;
+    this.#forgottenCharacters += key.length;
     this.forgotten.set(key, { subject, version, id: old.id });
     for (const oldest of this.forgotten.keys()) {
-      if (this.forgotten.size <= MAX_FORGOTTEN) break;
+      if (this.forgotten.size <= MAX_FORGOTTEN && this.#forgottenCharacters <= MAX_FORGOTTEN_CHARACTERS) break;
+      this.#forgottenCharacters -= oldest.length;
       this.forgotten.delete(oldest);
     }
   }

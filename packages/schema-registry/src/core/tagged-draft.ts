@@ -34,18 +34,19 @@ export function withPropagatedTags(
   previous: StoredVersion | undefined,
 ): SchemaDraft {
   if (previous === undefined) return draft;
-  return taggedEntities(registry.parsed.ofStored(previous)).reduce(
-    (tagged, entity) => withOwnTags(registry, subject, tagged, entity),
-    draft,
-  );
+  return withExistingTags(registry, subject, draft, taggedEntities(registry.parsed.ofStored(previous)));
 }
 
-function withOwnTags(registry: Registry, subject: string, draft: SchemaDraft, entity: EntityTags): SchemaDraft {
+/** Each attempt parses and writes the whole schema. So all tags are tried at once, and then by halves to find those that have no place. */
+function withExistingTags(registry: Registry, subject: string, draft: SchemaDraft, entities: readonly EntityTags[]): SchemaDraft {
+  if (entities.length === 0) return draft;
   const parsed = registry.parsed.ofDraft(draft, { subject, isNew: false });
   try {
-    return { ...draft, schema: withTags(parsed, { add: [entity], remove: [] }) };
+    return { ...draft, schema: withTags(parsed, { add: entities, remove: [] }) };
   } catch (error) {
-    if (error instanceof SchemaError) return draft;
-    throw error;
+    if (!(error instanceof SchemaError)) throw error;
   }
+  if (entities.length === 1) return draft;
+  const half = entities.length >> 1;
+  return withExistingTags(registry, subject, withExistingTags(registry, subject, draft, entities.slice(0, half)), entities.slice(half));
 }

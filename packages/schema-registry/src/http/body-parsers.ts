@@ -1,19 +1,29 @@
 /** Reads request bodies as JSON, whatever media type they have, and keeps their bytes for forwarding. */
-import type { FastifyInstance } from 'fastify';
+import type { Readable } from 'node:stream';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { RegistryError } from '../core/registry-error.js';
 import type { RequestBody } from './call.js';
 import { badBody, httpError } from './errors.js';
 import { consumedTypes } from './headers.js';
 
-export function addParsers(server: FastifyInstance): void {
+/** For the bodies of all requests that have no response yet, such as writes that wait for their turn. */
+const MAX_HELD_BYTES = 64 * 1_048_576;
+/** The first bytes of a body are not counted, so that large requests cannot keep out the usual ones. */
+const UNCOUNTED_BYTES = 32 * 1024;
+/** A value can take two bytes and becomes an object. A schema is one value, because it is sent as a string. */
+const MAX_VALUES = 100_000;
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const COMMA = 0x2c;
+const OPENING_BRACKET = 0x5b;
+const OPENING_BRACE = 0x7b;
+
+export function addParsers(server: FastifyInstance, maxBodyBytes: number): void {
+  const bodies = new Bodies(maxBodyBytes);
   server.removeAllContentTypeParsers();
-  server.addContentTypeParser([...consumedTypes], { parseAs: 'buffer' }, (_request, body, done) => {
-    try {
-      // With parseAs 'buffer', the body is a Buffer.
-      done(null, parsed(body as Buffer));
-    } catch (error) {
-      done(error as Error);
-    }
-  });
+  server.addContentTypeParser([...consumedTypes], async (request: FastifyRequest, payload: Readable) =>
+    parsed(await bodies.read(request, payload)),
+  );
   server.addContentTypeParser('*', (_request, payload, done) => {
     payload.resume();
     done(httpError(415));
@@ -24,13 +34,80 @@ export function addParsers(server: FastifyInstance): void {
     if (hasBody && request.headers['content-type'] === undefined) request.headers['content-type'] = 'application/octet-stream';
     done();
   });
+  // This also runs if the client has left, and only when the handler has ended.
+  server.addHook('onSend', (request, _reply, payload, done) => {
+    bodies.release(request);
+    done(null, payload);
+  });
+}
+
+class Bodies {
+  readonly #maxBodyBytes: number;
+  readonly #counted = new WeakMap<FastifyRequest, number>();
+  #heldBytes = 0;
+
+  constructor(maxBodyBytes: number) {
+    this.#maxBodyBytes = maxBodyBytes;
+  }
+
+  /** Counts the bytes as they arrive: a size that a client only claims must not keep out others. */
+  read(request: FastifyRequest, payload: Readable): Promise<Buffer> {
+    return new Promise((resolve, reject) => {
+      const chunks: Buffer[] = [];
+      let length = 0;
+      const fail = (error: RegistryError): void => {
+        payload.off('data', onData);
+        chunks.length = 0;
+        reject(error);
+      };
+      const onData = (chunk: Buffer): void => {
+        length += chunk.length;
+        chunks.push(chunk);
+        if (length > this.#maxBodyBytes) fail(httpError(413));
+        else if (!this.#hold(request, length))
+          fail(new RegistryError(503, 'Too many large requests are in progress. Send this one again later'));
+      };
+      if (Number(request.headers['content-length']) > this.#maxBodyBytes) return reject(httpError(413));
+      if (payload.destroyed) return reject(httpError(400));
+      payload.on('data', onData).once('end', () => resolve(Buffer.concat(chunks.splice(0))));
+      payload.on('error', () => fail(httpError(400)));
+    });
+  }
+
+  release(request: FastifyRequest): void {
+    if (this.#heldBytes === 0) return;
+    this.#heldBytes -= this.#counted.get(request) ?? 0;
+    this.#counted.delete(request);
+  }
+
+  #hold(request: FastifyRequest, length: number): boolean {
+    if (length <= UNCOUNTED_BYTES) return true;
+    this.release(request);
+    if (this.#heldBytes + length > Math.max(MAX_HELD_BYTES, this.#maxBodyBytes)) return false;
+    this.#counted.set(request, length);
+    this.#heldBytes += length;
+    return true;
+  }
 }
 
 function parsed(bytes: Buffer): RequestBody | undefined {
   if (bytes.length === 0) return undefined;
+  if (bytes.length > MAX_VALUES && valueCount(bytes) > MAX_VALUES) throw badBody(`The request body has more than ${MAX_VALUES} values`);
   try {
     return { bytes, value: JSON.parse(bytes.toString('utf8')) as unknown };
   } catch (error) {
     throw badBody(`The request body is not valid JSON: ${(error as Error).message}`);
   }
+}
+
+function valueCount(json: Buffer): number {
+  let count = 0;
+  let isInString = false;
+  for (let at = 0; at < json.length; at++) {
+    const byte = json[at];
+    if (byte === BACKSLASH) at++;
+    else if (byte === QUOTE) isInString = !isInString;
+    else if (!isInString && (byte === COMMA || byte === OPENING_BRACKET || byte === OPENING_BRACE)) count++;
+  }
+  return count;
 }

@@ -9,7 +9,7 @@ import { leaderUnknown } from '../core/registry-error.js';
 import type { Decision } from '../core/registry-record.js';
 import { parseVersion } from '../core/schema-request.js';
 import { JsonMembers } from '../records/json-members.js';
-import type { Permissions } from '../auth/permissions.js';
+import { allPermissions, type Permissions } from '../auth/permissions.js';
 import type { StoredVersion } from '../core/stored-version.js';
 import type { RegistryNode } from '../registry-node.js';
 import { NotLeaderError, operations, type OperationName } from '../store/operation.js';
@@ -58,6 +58,7 @@ export class Call {
   /** Null for requests that need no permission. */
   readonly permissions: Permissions | null;
   readonly #request: FastifyRequest;
+  #subject: string | undefined;
 
   constructor(node: RegistryNode, settings: ServiceSettings, request: FastifyRequest, permissions: Permissions | null) {
     this.node = node;
@@ -67,7 +68,14 @@ export class Call {
   }
 
   get registry(): Registry {
-    return this.node.registry;
+    return this.#restricted(this.node.registry);
+  }
+
+  /** References lead only to subjects that the caller may read. */
+  #restricted(registry: Registry): Registry {
+    const { permissions } = this;
+    if (permissions === null || permissions === allPermissions) return registry;
+    return { ...registry, parsed: registry.parsed.restrictedTo((subject) => permissions.mayRead(subject)) };
   }
 
   get style(): EntityStyle {
@@ -78,9 +86,9 @@ export class Call {
     return (this.#request.params as Record<string, string>)[name] ?? '';
   }
 
-  /** Returns the subject in the path, with its alias resolved. */
+  /** Returns the subject in the path, with its alias resolved. That happens once: the alias may change after the permission was checked. */
   subject(): string {
-    return resolveAlias(this.registry, normalizedSubject(this.param('subject')));
+    return (this.#subject ??= resolveAlias(this.node.registry, normalizedSubject(this.param('subject'))));
   }
 
   /** Returns the scope for config and mode. The default context is the global scope. */
@@ -194,7 +202,7 @@ export class Call {
   async writes(name: OperationName, run: (write: Write) => Promise<unknown>): Promise<unknown> {
     await this.node.leaderKnown(this.settings.leaderTimeoutMs);
     try {
-      return await run((decide) => this.node.write(operations[name], decide));
+      return await run((decide) => this.node.write(operations[name], (registry) => decide(this.#restricted(registry))));
     } catch (error) {
       if (!(error instanceof NotLeaderError)) throw error;
       return this.#forward(name);

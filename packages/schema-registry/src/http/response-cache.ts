@@ -12,6 +12,7 @@ export interface CachedResponse {
 
 /** The limit for URLs and responses together. */
 const MAX_BYTES = 32 * 1_048_576;
+const BYTES_PER_ENTRY = 300;
 
 export class ResponseCache {
   readonly #responses = new Map<string, CachedResponse>();
@@ -26,9 +27,12 @@ export class ResponseCache {
 
   /** Adds a response that was made from the state of the last `get`. */
   set(url: string, response: CachedResponse): void {
-    this.#bytes += url.length + response.bytes.length;
+    this.#bytes += BYTES_PER_ENTRY + url.length + response.bytes.length;
     if (this.#bytes > MAX_BYTES) return;
-    this.#responses.set(url, response);
+    // A small buffer is a part of a shared one, and would keep all of that in memory.
+    const bytes = Buffer.alloc(response.bytes.length);
+    bytes.set(response.bytes);
+    this.#responses.set(url, { ...response, bytes });
   }
 
   #empty(state: RegistryState): void {

@@ -2,9 +2,8 @@
  * Serves a route with Fastify: checks the Accept header and permissions, calls the handler and sends the response. Reads run without
  * promises, which would cost more than the read itself.
  */
-import type { FastifyReply, FastifyRequest, RouteHandlerMethod } from 'fastify';
-import { resolveAlias } from '../core/change-config.js';
-import { normalizedSubject } from '../core/qualified-subject.js';
+import type { FastifyReply, FastifyRequest, onRequestHookHandler, RouteHandlerMethod } from 'fastify';
+import { contextOf, GLOBAL_CONTEXT, normalizedSubject } from '../core/qualified-subject.js';
 import type { Authenticator } from '../auth/authenticator.js';
 import { allPermissions, type Permissions } from '../auth/permissions.js';
 import type { RegistryNode } from '../registry-node.js';
@@ -21,31 +20,29 @@ export interface Service {
   readonly cache: ResponseCache;
 }
 
-export function routeHandler(route: Route, service: Service): RouteHandlerMethod {
-  return (request, reply) => {
+/** The login is checked before the body is read, so that only users can make the registry hold one. */
+export function routeHandlers(route: Route, service: Service): { onRequest: onRequestHookHandler[]; handler: RouteHandlerMethod } {
+  const { authenticator } = service;
+  const needsLogin = route.access !== 'none' && !authenticator.isOpen;
+  const granted = new WeakMap<FastifyRequest, Permissions>();
+  const logIn = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
+    const permissions = await authenticator.permissions(request);
+    if (permissions !== null) return void granted.set(request, permissions);
+    reply.header('www-authenticate', authenticator.challenge);
+    throw unauthorized();
+  };
+  const handler: RouteHandlerMethod = (request, reply) => {
     const type = negotiatedType(request.headers.accept);
     if (type === undefined) throw httpError(406);
-    const permissions = route.access === 'none' ? null : service.authenticator.permissions(request);
-    const result =
-      permissions instanceof Promise
-        ? permissions.then((known) => handle(route, service, known, request, reply))
-        : handle(route, service, permissions, request, reply);
+    const permissions = needsLogin ? granted.get(request)! : route.access === 'none' ? null : allPermissions;
+    const result = handle(route, service, permissions, request);
     if (result instanceof Promise) result.then((late) => send(reply, type, late)).catch((error: Error) => void reply.send(error));
     else send(reply, type, result);
   };
+  return { onRequest: needsLogin ? [logIn] : [], handler };
 }
 
-function handle(
-  route: Route,
-  { node, authenticator, settings, cache }: Service,
-  permissions: Permissions | null,
-  request: FastifyRequest,
-  reply: FastifyReply,
-): unknown {
-  if (permissions === null && route.access !== 'none') {
-    reply.header('www-authenticate', authenticator.challenge);
-    throw unauthorized();
-  }
+function handle(route: Route, { node, settings, cache }: Service, permissions: Permissions | null, request: FastifyRequest): unknown {
   const isCached = route.isCached === true && permissions === allPermissions;
   const cached = isCached ? cache.get(request.url, node.registry.state) : undefined;
   if (cached !== undefined) return cached.bytes;
@@ -72,7 +69,9 @@ function checkAccess({ access }: Route, call: Call): void {
     return;
   }
   const own = normalizedSubject(named);
-  for (const subject of new Set([own, resolveAlias(call.registry, own)])) {
+  // `:.:` and `:.__GLOBAL:` are further names for the settings of all subjects.
+  if (access === 'write' && (own === '' || contextOf(own) === GLOBAL_CONTEXT) && !permissions.mayAdminister) throw httpError(403);
+  for (const subject of new Set([own, call.subject()])) {
     if (!(access === 'write' ? permissions.mayWrite(subject) : permissions.mayRead(subject))) throw httpError(403);
   }
 }

@@ -16,7 +16,7 @@ import { DEFAULT_TYPE, negotiatedType, requestId } from './headers.js';
 import { addParsers } from './body-parsers.js';
 import { addOperations } from './operations-routes.js';
 import { rewriteContexts } from './rewrite-contexts.js';
-import { bytesOf, routeHandler, type Service } from './route-handler.js';
+import { bytesOf, routeHandlers, type Service } from './route-handler.js';
 import type { Method, Route } from './route.js';
 import { associationRoutes } from './routes/associations.js';
 import { routes } from './routes/table.js';
@@ -51,7 +51,6 @@ export async function createServer(
 ): Promise<FastifyInstance> {
   const server = fastify({
     logger: false,
-    bodyLimit: settings.maxBodyBytes,
     requestTimeout: settings.requestTimeoutMs,
     routerOptions: { maxParamLength: MAX_PARAMETER_LENGTH, ignoreTrailingSlash: true },
     genReqId: (request) => requestId(request.headers['x-request-id']),
@@ -65,8 +64,8 @@ export async function createServer(
   // Handlers build valid responses and check bodies themselves, with Confluent's messages.
   server.setValidatorCompiler(() => () => true);
   server.setSerializerCompiler(() => JSON.stringify);
-  addParsers(server);
-  addErrors(server, logger);
+  refuseOtherSites(server, settings.cors?.origin ?? '');
+  addParsers(server, settings.maxBodyBytes);
   refuseWhileClosing(server);
   if (settings.cors !== null) addCors(server, settings.cors);
   if (settings.compresses) addCompression(server);
@@ -81,12 +80,13 @@ export async function createServer(
     metrics.observe(request.method, request.routeOptions.url ?? 'none', reply.statusCode, reply.elapsedTime / 1_000);
     done();
   });
+  addErrors(server, logger);
   await addDocumentation(server, settings.service.version);
   addOperations(server, node, metrics);
   const service: Service = { node, authenticator, settings: settings.service, cache: new ResponseCache() };
   const served = settings.hasAssociations ? routes : routes.filter((route) => !associationRoutes.includes(route));
   for (const route of served)
-    server.route({ method: route.method, url: route.path, schema: documentationOf(route), handler: routeHandler(route, service) });
+    server.route({ method: route.method, url: route.path, schema: documentationOf(route), ...routeHandlers(route, service) });
   addOtherMethods(server, served);
   if (authenticator.isOpen && settings.cors === null)
     addShortcut(server, { node, cache: service.cache, metrics, clock, compresses: settings.compresses });
@@ -95,9 +95,20 @@ export async function createServer(
 
 function addErrors(server: FastifyInstance, logger: Logger): void {
   server.setErrorHandler((error, request, reply) => sendError(reply, request, registryErrorOf(error, logger)));
-  server.setNotFoundHandler((request, reply) => {
-    const isBadContext = request.url.startsWith(BAD_CONTEXT);
-    sendError(reply, request, isBadContext ? new RegistryError(400, 'Context name cannot contain a colon') : httpError(404));
+  // A hook instead of a handler, so that the body of a request without a login is not read.
+  server.addHook('onRequest', (request, _reply, done) => {
+    if (!request.is404) return done();
+    done(request.url.startsWith(BAD_CONTEXT) ? new RegistryError(400, 'Context name cannot contain a colon') : httpError(404));
+  });
+}
+
+/** A page of any site can make a browser send a POST without a content type, and the browser does not ask the server first. */
+function refuseOtherSites(server: FastifyInstance, allowedOrigins: string): void {
+  const allowed = new Set(allowedOrigins.split(',').map((origin) => origin.trim()));
+  server.addHook('onRequest', ({ method, headers: { origin, host, 'content-type': type = '' } }, _reply, done) => {
+    if (method !== 'POST' || origin === undefined || /^application\/[\w.+-]*(?:json|octet-stream)/i.test(type)) return done();
+    const isAllowed = allowed.has('*') || allowed.has(origin) || origin.replace(/^https?:\/\//, '') === host;
+    done(isAllowed ? undefined : new RegistryError(403, 'A request from another site needs a content type such as application/json'));
   });
 }
 
@@ -127,10 +138,12 @@ function addOtherMethods(server: FastifyInstance, all: readonly Route[]): void {
       method: others,
       url,
       schema: { hide: true },
-      handler: (_request, reply) => {
+      // The hook responds before the body is read.
+      onRequest: (_request, reply, done) => {
         reply.header('allow', [...own].join(', '));
-        throw httpError(405);
+        done(httpError(405));
       },
+      handler: () => {},
     });
   }
 }

@@ -5,6 +5,9 @@ import { invalidAssociation } from '../core/registry-error.js';
 import { readSchemaRequest } from '../http/read-schema-request.js';
 import { JsonMembers } from './json-members.js';
 
+/** Each one is compared with all associations. */
+const MAX_REQUESTS = 10_000;
+
 /** One operation of a batch for one resource. */
 export type AssociationStep =
   | ({ readonly opType: 'CREATE' | 'UPSERT' } & RequestedAssociation)
@@ -48,6 +51,7 @@ export function readAssociationQuery(members: JsonMembers): AssociationQuery {
 export function readRequests(members: JsonMembers): JsonMembers[] {
   const requests = members.optionalList('requests', (item, place) => new JsonMembers(item, place)) ?? [];
   if (requests.length === 0) throw invalidAssociation('requests', 'cannot be null or empty');
+  if (requests.length > MAX_REQUESTS) throw invalidAssociation('requests', `cannot have more than ${MAX_REQUESTS} items`);
   return requests;
 }
 

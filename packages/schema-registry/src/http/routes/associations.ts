@@ -122,6 +122,9 @@ const deleteRoute: Route = {
   },
 };
 
+/** A short request can name the same large schema many times. */
+const MAX_RESULT_CHARACTERS = 32 * 1_048_576;
+
 const batchGetRoute: Route = {
   method: 'POST',
   path: '/associations::batchGet',
@@ -131,7 +134,14 @@ const batchGetRoute: Route = {
   body: { requests: [{ resourceId: resourceExample.resourceId }] },
   handle: (call) => {
     const requests = call.body(readRequests);
-    return new StatusResponse(207, { results: requests.map((members) => found(call, members)) });
+    let characters = 0;
+    const results = requests.map((members) => {
+      const result = found(call, members);
+      characters += JSON.stringify(result).length;
+      if (characters > MAX_RESULT_CHARACTERS) throw invalidAssociation('requests', 'would get more than 32 MiB of results. Send fewer');
+      return result;
+    });
+    return new StatusResponse(207, { results });
   },
 };
 

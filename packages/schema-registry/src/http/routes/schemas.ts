@@ -41,7 +41,9 @@ export const schemaRoutes: readonly Route[] = [
         latestOnly: call.flag('latestOnly'),
         aliases: call.flag('aliases'),
         ...(ruleType === undefined || ruleType === '' ? {} : { ruleType }),
-      }).filter(({ stored }) => call.mayRead(stored.subject));
+      })
+        .filter(({ stored }) => call.mayRead(stored.subject))
+        .map((one) => ({ ...one, aliases: call.readable(one.aliases) }));
       const associationsOf = associationFilter(call);
       const shown = listed
         .map((one) => ({ ...one, associations: associationsOf(one.stored.subject) }))
@@ -127,7 +129,7 @@ export const schemaRoutes: readonly Route[] = [
     path: '/schemas/guids/:guid/ids',
     summary: 'List the IDs of the schema with a GUID, by context',
     access: 'read',
-    handle: (call) => idsOfGuid(call.registry, call.param('guid')),
+    handle: (call) => idsOfGuid(call.registry, call.param('guid'), (subject) => call.mayRead(subject)),
   },
 ];
 

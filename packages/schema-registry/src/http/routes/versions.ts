@@ -3,6 +3,7 @@ import { deleteVersion } from '../../core/deletes.js';
 import { findVersion, referencedBy } from '../../core/find-version.js';
 import { listVersions } from '../../core/list-schemas.js';
 import { modifyTags, type TagRequest } from '../../core/modify-tags.js';
+import { contextOf, contextPrefix } from '../../core/qualified-subject.js';
 import { registeredAlready, registerSchema, type RegisteredSchema } from '../../core/register-schema.js';
 import type { StoredVersion } from '../../core/stored-version.js';
 import type { JsonMembers } from '../../records/json-members.js';
@@ -46,9 +47,10 @@ export const versionRoutes: readonly Route[] = [
       // Most registrations are of schemas that exist. Any instance can respond to those without the leader.
       const known = registeredAlready(call.registry, subject, request, { normalize });
       if (known !== undefined) return formattedRegistration(call, subject, known);
+      const mayChooseId = call.permissions?.mayWrite(contextPrefix(contextOf(subject))) ?? true;
       return call.write(
         'register',
-        (registry) => registerSchema(registry, subject, request, { normalize }),
+        (registry) => registerSchema(registry, subject, request, { normalize, mayChooseId }),
         (registered) => formattedRegistration(call, subject, registered),
       );
     },
