@@ -30,7 +30,7 @@ export async function loadSettings({ file, overrides, imageFile }: BrokerArgumen
       file: file ?? 'properties',
       environment,
       overrides,
-      providers: { readText: (path) => machine.readText(path, 'verbatim'), environment, providerOf: (name) => kubernetes.providerOf(name) },
+      providers: { readText: (path, kind) => machine.readText(path, kind), environment, providerOf: (name) => kubernetes.providerOf(name) },
       complete,
     });
   let loaded = load();

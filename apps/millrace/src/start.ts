@@ -117,7 +117,16 @@ async function serveUntilStopped(
 }
 
 function startCommand(io: ToolIo): Command {
-  return toolCommand('Start a broker and controller on this machine.', io)
+  const command = toolCommand('Start a broker and controller on this machine.', io);
+  return command
+    .allowExcessArguments()
+    .action(() => {
+      const [argument] = command.args;
+      if (argument === undefined) return;
+      throw new ToolError(
+        `${io.command} takes only flags, such as --override key=value, not ${argument}. To start a broker with a properties file: millrace-broker ${argument}`,
+      );
+    })
     .option('--directory <path>', 'the data directory; created and formatted if it is new', './data')
     .option(
       '--nodes <count>',

@@ -27,6 +27,7 @@ describe('millrace', () => {
     [['help', 'tpoics'], 'There is no tool tpoics. Did you mean topics? `millrace --help` lists the tools.'],
     [['consume'], expect.stringContaining('Did you mean console-consumer or')],
     [['kafka-server-start.sh'], expect.stringContaining('Did you mean the program millrace-broker?')],
+    [['start', 'server.properties'], expect.stringContaining('with a properties file: millrace-broker server.properties')],
     [['storage', 'bogus'], 'millrace storage: expected info, format, version-mapping, feature-dependencies or random-uuid, got bogus'],
   ])('prints one line for %j and returns 1', async (args, message) => {
     const io = fakeIo();

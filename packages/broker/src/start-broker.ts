@@ -11,6 +11,7 @@ import {
 import type { ProviderSources } from '@millrace/config/config-providers';
 import { type Files, type LogLevel, nodeFiles, nodePlatform, type Platform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
+import { decodeText } from '@millrace/text/decode-text';
 import { format, unformattedDirectories } from './node/format.js';
 import type { RecordValidator } from './record-validation/record-validator.js';
 import { StartError } from './node/start-error.js';
@@ -130,7 +131,7 @@ function hintFor(name: string, known: readonly string[]): string {
 
 /** `config.providers` read real files, also if the data is in memory. */
 export function providerSources(files: Files = nodeFiles()): ProviderSources {
-  return { readText: (path) => new TextDecoder().decode(files.readAll(path)), environment: process.env };
+  return { readText: (path, kind) => decodeText(files.readAll(path), path, kind), environment: process.env };
 }
 
 /** The settings as text. @throws StartError */

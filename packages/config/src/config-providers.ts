@@ -7,8 +7,8 @@ import { propertiesRecord } from './properties.js';
 
 /** Where providers find values. */
 export interface ProviderSources {
-  /** Returns the content of a file, or throws. */
-  readonly readText: (path: string) => string;
+  /** Returns the content of a file, or throws. A `verbatim` file is one value, so its line ends must stay. */
+  readonly readText: (path: string, kind?: 'properties' | 'verbatim') => string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Providers of other classes. Returns undefined for a class that it does not know. */
   readonly providerOf?: (className: string) => ((path: string, key: string) => string | undefined) | undefined;
@@ -48,10 +48,10 @@ function providerOf(name: string, settings: Properties, sources: ProviderSources
   const { readText, environment } = sources;
   const setting = (key: string): string | undefined => settings[`config.providers.${name}.${key}`];
   const className = setting('class')?.trim();
-  const read = (path: string): string => {
+  const read = (path: string, kind: 'properties' | 'verbatim'): string => {
     requireAllowed(path, setting('param.allowed.paths'));
     try {
-      return readText(path);
+      return readText(path, kind);
     } catch (error) {
       throw new Error(`config provider ${name}: cannot read ${path}: ${(error as Error).message}`, { cause: error });
     }
@@ -60,9 +60,9 @@ function providerOf(name: string, settings: Properties, sources: ProviderSources
   if (other !== undefined) return other;
   switch (className) {
     case `${CLASSES}FileConfigProvider`:
-      return (path, key) => ownValue(propertiesRecord(read(path)), key);
+      return (path, key) => ownValue(propertiesRecord(read(path, 'properties')), key);
     case `${CLASSES}DirectoryConfigProvider`:
-      return (path, key) => (/[/\\]|^\.\.?$/.test(key) ? undefined : read(`${path}/${key}`));
+      return (path, key) => (/[/\\]|^\.\.?$/.test(key) ? undefined : read(`${path}/${key}`, 'verbatim'));
     case `${CLASSES}EnvVarConfigProvider`: {
       const allowed = allowlist(name, setting('param.allowlist.pattern') ?? '.*');
       return (_path, key) => (allowed.test(key) ? ownValue(environment, key) : undefined);

@@ -142,6 +142,7 @@ function openFile(path: string, kind: StoreKind, given: SettingText, readFile: R
   const type = storeType(kind, given);
   const content = Buffer.from(readFile(path));
   const text = content.toString('latin1');
+  if (!isPem(text) && isPem(text.replaceAll('\0', ''))) throw new KeyStoreError('it is a PEM file in UTF-16. Save the file as UTF-8');
   if (type === 'PEM' && !isPem(text)) throw new KeyStoreError(`it is not a PEM file, but ssl.${kind}.type is PEM`);
   if (isPem(text)) {
     if (type !== null && type !== 'PEM') throw new KeyStoreError(`it is a PEM file, but ssl.${kind}.type is ${type}`);

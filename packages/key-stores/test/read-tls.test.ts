@@ -204,3 +204,10 @@ test.each([
 ])('refuses %s, which OpenSSL would refuse at the first connection', (name, reason) => {
   expect(() => read({ 'ssl.keystore.location': name })).toThrow(`ssl.keystore.location=${name}: OpenSSL refuses it: ${reason}`);
 });
+
+test('names a PEM file in UTF-16', () => {
+  const setting = (name: string) => (name === 'ssl.truststore.location' ? 'ca.pem' : null);
+  expect(() => readTls(setting, () => Buffer.from(`\uFEFF${text('ca.pem')}`, 'utf16le'), 0)).toThrow(
+    /ca.pem.*in UTF-16. Save the file as UTF-8/,
+  );
+});

@@ -172,7 +172,10 @@ export class TokenSource {
   }
 
   #readText(path: string): string {
-    return new TextDecoder().decode(this.#platform.files.readAll(path)).trim();
+    const bytes = this.#platform.files.readAll(path);
+    // PowerShell's `>` writes UTF-16, which the broker would only call an invalid token.
+    if (bytes.includes(0)) throw new SaslError(`${path}, line 1: the file is UTF-16 or binary. Save the file as UTF-8.`);
+    return new TextDecoder().decode(bytes).trim();
   }
 }
 

@@ -125,6 +125,13 @@ test('reads tokens and assertions from files', async () => {
   expect(requests[0]!.body.get('client_assertion')).toBe('a.b.c');
 });
 
+test('names a token file in UTF-16', async () => {
+  files.replace('/token', Buffer.from('\uFEFFa.b.c\n', 'utf16le'));
+  await expect(new TokenSource({ ...login, tokenEndpointUrl: 'file:///token' }, platform).token()).rejects.toThrow(
+    '/token, line 1: the file is UTF-16',
+  );
+});
+
 test('makes unsigned tokens', async () => {
   const { value } = await new TokenSource(
     { mechanism: 'OAUTHBEARER', unsecuredClaims: { sub: 'alice' }, lifetimeSeconds: 5 },
