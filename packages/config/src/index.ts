@@ -79,3 +79,4 @@ export { adminTable, consumerTable, producerTable } from './tables/clients.js';
 export { schemaRegistrySettingGroups, schemaRegistryTable } from './tables/schema-registry.js';
 export { brokerSettingEffect, isListenerLimit } from './tables/effects.js';
 export { brokerQuotas, ipQuotas, userAndClientQuotas } from './tables/run-time.js';
+export * from './deprecated.js';

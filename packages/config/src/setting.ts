@@ -12,8 +12,9 @@ export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
  * yes: the setting works. ignored: it has no effect here, and the start warns of it.
  * not-needed: it tunes a part of Apache Kafka that Millrace does not have, such as a pool of threads.
  * protects: it enables protection that is not supported yet, so any value but the default stops the start.
+ * none-yet: no effect; only the deprecated `topicSettingEffect` returns it.
  */
-export type Effect = 'yes' | 'ignored' | 'not-needed' | 'protects';
+export type Effect = 'yes' | 'ignored' | 'not-needed' | 'protects' | 'none-yet';
 
 /** The broker setting that provides the default of a topic or group setting, multiplied by `times`. */
 export interface ServerSynonym {

@@ -35,17 +35,31 @@ export interface ControllerOptions {
   /** `broker.session.timeout.ms`. */
   readonly sessionTimeoutMs: number;
   /** `leader.imbalance.check.interval.seconds`; Infinity without `auto.leader.rebalance.enable`. */
-  readonly leaderBalanceIntervalMs: number;
+  readonly leaderBalanceIntervalMs?: number;
   /** `unclean.leader.election.interval.ms`. */
-  readonly uncleanElectionIntervalMs: number;
-  readonly delegationTokens: DelegationTokenOptions;
+  readonly uncleanElectionIntervalMs?: number;
+  readonly delegationTokens?: DelegationTokenOptions;
   readonly configs: ConfigKnowledge;
   /** The voters of the quorum. A feature level is finalized only if each of them has registered. */
-  readonly controllerIds: readonly number[];
+  readonly controllerIds?: readonly number[];
   /** The finalized level of kraft.version, which is stored by the quorum. */
   readonly kraftVersion: number;
   /** Why the quorum cannot set kraft.version to this level; null if it can. */
-  readonly kraftVersionProblem: (level: number) => string | null;
+  readonly kraftVersionProblem?: (level: number) => string | null;
   /** The feature levels that this node supports, such as `supportedFeatures`. */
   readonly features: readonly FeatureRange[];
 }
+
+/** Without these options, the controller only fences brokers by itself. */
+export const defaultOptions: Required<
+  Pick<
+    ControllerOptions,
+    'leaderBalanceIntervalMs' | 'uncleanElectionIntervalMs' | 'delegationTokens' | 'controllerIds' | 'kraftVersionProblem'
+  >
+> = {
+  leaderBalanceIntervalMs: Infinity,
+  uncleanElectionIntervalMs: Infinity,
+  delegationTokens: { secretKey: null, maxLifetimeMs: 0, expiryTimeMs: 0, checkIntervalMs: Infinity },
+  controllerIds: [],
+  kraftVersionProblem: () => 'the quorum of this controller cannot change it',
+};

@@ -5,7 +5,7 @@ import type { BrokerSessions } from './broker-sessions.js';
 import type { ControllerOptions } from './controller-options.js';
 
 export interface ControllerState {
-  readonly options: ControllerOptions;
+  readonly options: Required<ControllerOptions>;
   /** Everything that was replayed, committed or not. */
   readonly image: MetadataImage;
   readonly sessions: BrokerSessions;

@@ -49,7 +49,7 @@ import { alterPartitionReassignments } from './alter-partition-reassignments.js'
 import { assignReplicasToDirs } from './assign-replicas-to-dirs.js';
 import { brokerHeartbeat } from './broker-heartbeat.js';
 import { BrokerSessions } from './broker-sessions.js';
-import type { ControllerOptions } from './controller-options.js';
+import { defaultOptions, type ControllerOptions } from './controller-options.js';
 import type { ControllerState } from './controller-state.js';
 import { createAcls } from './create-acls.js';
 import { createPartitions } from './create-partitions.js';
@@ -89,7 +89,7 @@ interface Point {
 }
 
 export class Controller implements ControllerState {
-  readonly options: ControllerOptions;
+  readonly options: Required<ControllerOptions>;
   readonly sessions: BrokerSessions;
   /** When the next periodic elections are due. Volatile, as the sessions are. */
   readonly #nextElectionsMs: Record<PeriodicElection, number> = { preferred: Infinity, unclean: Infinity };
@@ -101,7 +101,8 @@ export class Controller implements ControllerState {
   #uncommitted: Point[] = [];
 
   constructor(options: ControllerOptions) {
-    this.options = options;
+    // Some options are getters, whose values change while the node leads.
+    this.options = Object.defineProperties({ ...defaultOptions, ...options }, Object.getOwnPropertyDescriptors(options));
     this.sessions = new BrokerSessions(options.sessionTimeoutMs);
   }
 
@@ -159,6 +160,11 @@ export class Controller implements ControllerState {
   revertLastBatch(): void {
     this.#uncommitted.pop();
     this.#working = this.#uncommitted.at(-1) ?? this.#committed;
+  }
+
+  /** @deprecated Use `revertLastBatch`. */
+  takeBack(): void {
+    this.revertLastBatch();
   }
 
   /** Everything below the high watermark is committed. */
@@ -233,6 +239,11 @@ export class Controller implements ControllerState {
     if (election === undefined) return refusal(null);
     const { records, response: mayNeedMore } = election === 'preferred' ? balanceLeaders(this) : electUncleanLeaders(this);
     return { records, events: [{ type: 'electionsHeld', election, isComplete: !mayNeedMore }], response: null };
+  }
+
+  /** @deprecated Use `runDueTask`. */
+  fenceStaleBroker(context: DecisionContext): Decision<number | null> {
+    return fenceStaleBroker(this, context);
   }
 
   /** The election has taken a part of the session already. If the node lives, its broker needs the other half to find this controller. */

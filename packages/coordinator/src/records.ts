@@ -29,6 +29,8 @@ export interface GroupMetadataRecord {
 export interface ForeignRecord {
   readonly type: 'foreign';
   readonly recordType: number;
+  /** @deprecated Always null: the records of every kind of group have types of their own. */
+  readonly groupId?: string | null;
   readonly keyBytes: Uint8Array;
   readonly valueBytes: Uint8Array | null;
 }
@@ -85,7 +87,7 @@ export function decodeCoordinatorRecord(keyBytes: Uint8Array, valueBytes: Uint8A
     default: {
       const type = groupRecordType(recordType);
       if (type !== undefined) return decodeGroupRecord(type, reader, valueBytes === null ? null : new Reader(valueBytes));
-      return { type: 'foreign', recordType, keyBytes, valueBytes };
+      return { type: 'foreign', recordType, groupId: null, keyBytes, valueBytes };
     }
   }
 }

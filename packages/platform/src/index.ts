@@ -21,3 +21,4 @@ export { nodeNetwork, type NodeNetworkOptions } from './node/node-network.js';
 export { nodeCompute } from './node/node-compute.js';
 export { nodeClock, nodePlatform, nodeRandom, shareMetrics, type NodePlatformOptions } from './node/node-platform.js';
 export { nodeTimers } from './node/node-timers.js';
+export { registerTask, writeHighWaterBytes } from './deprecated.js';

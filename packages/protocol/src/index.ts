@@ -17,3 +17,4 @@ export * from './writer.js';
 export * from './compression/index.js';
 export * from './crc/crc32c.js';
 export * from './records/index.js';
+export * from './deprecated.js';

@@ -45,3 +45,4 @@ export {
   snapshotIdFromFileName,
   writeSnapshot,
 } from './snapshot-file.js';
+export * from './deprecated.js';

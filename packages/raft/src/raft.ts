@@ -1,4 +1,5 @@
 /** One node of the quorum. `step` takes an event and the time, and returns effects and the next deadline. */
+import { completeOptions, presentEvent, type PresentEvent, withAnswer } from './earlier-driver.js';
 import { followHighWatermark, handleFetchResponse, handleFetchSnapshotResponse, retryFetch } from './follow-leader.js';
 import { handleFetch, updateHighWatermark } from './handle-fetch.js';
 import { handleFetchSnapshot } from './handle-fetch-snapshot.js';
@@ -18,9 +19,11 @@ import { handleVoterChangeResponse } from './voter-requests.js';
 
 export class Raft {
   readonly #core: RaftCore;
+  readonly #needsAnswers: boolean;
 
   constructor(options: RaftOptions) {
-    this.#core = new RaftCore(options);
+    this.#core = new RaftCore(completeOptions(options));
+    this.#needsAnswers = options.voters !== undefined;
   }
 
   get role(): Role {
@@ -85,13 +88,13 @@ export class Raft {
   step(event: RaftEvent, now: number): StepResult {
     const core = this.#core;
     core.effects = [];
-    apply(core, event, now);
+    apply(core, presentEvent(event, core.voterHistory.latest), now);
     runTimers(core, now);
-    return { effects: core.effects, deadline: nextDeadline(core) };
+    return { effects: this.#needsAnswers ? core.effects.map(withAnswer) : core.effects, deadline: nextDeadline(core) };
   }
 }
 
-function apply(core: RaftCore, event: RaftEvent, now: number): void {
+function apply(core: RaftCore, event: PresentEvent, now: number): void {
   switch (event.type) {
     case 'start':
       return start(core, now);
@@ -105,6 +108,10 @@ function apply(core: RaftCore, event: RaftEvent, now: number): void {
       return handleNoResponse(core, event.from, event.request, now);
     case 'logAppended':
       return appended(core, event, now);
+    case 'votersChanged':
+      core.voterHistory.append(core.log.endOffset - 1, { voters: event.voters, kraftVersion: event.kraftVersion });
+      votersChanged(core, now);
+      return updateHighWatermark(core);
     case 'logFlushed':
       return flushed(core, event.offset);
     case 'snapshotCreated':
@@ -197,7 +204,7 @@ function flushed(core: RaftCore, offset: number): void {
   if (core.role.name === 'follower' && core.log.flushedOffset === core.log.endOffset) core.fetchInFlight = null;
 }
 
-function installed(core: RaftCore, { id, voters, kraftVersion }: Extract<RaftEvent, { type: 'snapshotInstalled' }>): void {
+function installed(core: RaftCore, { id, voters, kraftVersion }: Extract<PresentEvent, { type: 'snapshotInstalled' }>): void {
   core.log.startAfter(id);
   core.voterHistory.restart({ offset: id.endOffset - 1, voters, kraftVersion });
   core.advanceHighWatermark(id.endOffset);

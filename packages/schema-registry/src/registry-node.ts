@@ -1,5 +1,5 @@
 /** One instance of the registry without HTTP: its store and its part in the leader election. Simulations run several of these. */
-import type { Logger, Platform, Timers } from '@millrace/platform';
+import { type Logger, nodeTimers, type Platform, type Timers } from '@millrace/platform';
 import type { Registry } from './core/registry.js';
 import type { Decision } from './core/registry-record.js';
 import type { Election } from './election/election.js';
@@ -35,7 +35,9 @@ export class RegistryNode {
   readonly #decided: Promise<void>;
   #onDecided: () => void = () => {};
 
-  constructor(store: RegistryStore, election: Election, { logger, timers }: Pick<Platform, 'logger' | 'timers'>) {
+  /** A logger in place of the platform is deprecated. */
+  constructor(store: RegistryStore, election: Election, platform: Pick<Platform, 'logger' | 'timers'> | Logger) {
+    const { logger, timers } = 'timers' in platform ? platform : { logger: platform, timers: nodeTimers() };
     this.store = store;
     this.#election = election;
     this.#logger = logger;

@@ -70,3 +70,4 @@ export type { EntityTags, EntityType, SchemaEntity } from './tags/schema-entity.
 
 export { type NamedSchema, typesOf, type TypesOptions } from './types/types-of.js';
 export type { LongType } from './types/avro-types.js';
+export * from './deprecated.js';

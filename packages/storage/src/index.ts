@@ -29,3 +29,4 @@ export type { TimestampOffset } from './log/timestamp-lookup.js';
 export { OffsetWaiters } from './log/offset-waiters.js';
 export { openLog, type OpenLogOptions } from './recovery/load-log.js';
 export { isDiskFull, StorageError, type StorageErrorKind } from './storage-error.js';
+export * from './deprecated.js';

@@ -1,4 +1,5 @@
 import type { Decoded } from '@millrace/protocol';
+import { groupTable, readSettings, type Settings } from '@millrace/config';
 import type { ConsumerGroupDescribeRequest } from '@millrace/protocol/messages/consumer-group-describe';
 import type { ConsumerGroupHeartbeatRequest } from '@millrace/protocol/messages/consumer-group-heartbeat';
 import type { DeleteGroupsRequest } from '@millrace/protocol/messages/delete-groups';
@@ -29,7 +30,8 @@ import { syncGroup } from './classic/sync-group.js';
 import { consumerGroupDescribe } from './consumer/describe.js';
 import { consumerGroupHeartbeat } from './consumer/heartbeat.js';
 import type { Decision, GroupContext, GroupEvent } from './decision.js';
-import type { GroupEnvironment } from './group-environment.js';
+import { defaultGroupConfig } from './group-config.js';
+import { type GroupEnvironment, noTopics } from './group-environment.js';
 import type { CoordinatorCore, LogPosition } from '../coordinator-core.js';
 import { Groups } from './groups.js';
 import { expireOffsets } from './offsets/expire-offsets.js';
@@ -60,8 +62,10 @@ export class GroupCoordinator implements CoordinatorCore<CoordinatorRecord, Grou
   readonly #environment: GroupEnvironment;
   readonly #groups: Groups = new Groups();
 
-  constructor(environment: GroupEnvironment) {
-    this.#environment = environment;
+  /** What is left out has Kafka's defaults, in a cluster without topics. */
+  constructor(environment: Partial<GroupEnvironment>) {
+    const settingsOf = (): Settings => readSettings(groupTable, new Map()).settings;
+    this.#environment = { ...defaultGroupConfig, topics: () => noTopics, settingsOf, ...environment };
   }
 
   /** Responds with a JoinGroupResponse, usually after the other members have joined. */

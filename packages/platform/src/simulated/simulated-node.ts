@@ -1,5 +1,6 @@
 /** A simulated machine. Its disk survives crashes; each start creates a new platform for its process. */
 import type { Task } from '../compute.js';
+import { runRegistered } from '../deprecated.js';
 import { memoryLogger, type MemoryLogger } from '../memory/memory-logger.js';
 import { metricsRegistry } from '../metrics-registry.js';
 import type { Platform } from '../platform.js';
@@ -133,10 +134,10 @@ export class SimulatedNode {
       files: new SimulatedFiles(this.#calls),
       network: network.networkOf(this.name, life),
       compute: {
-        run: <I, O>(task: Task<I, O>, input: I): Promise<O> =>
+        run: <I, O>(task: Task<I, O> | string, input: I): Promise<O> =>
           new Promise<O>((resolve, reject) => {
             timers.schedule(random.float() * LONGEST_TASK_MS, () => {
-              new Promise<O>((done) => done(task.run(input))).then(resolve, reject);
+              new Promise<O>((done) => done(typeof task === 'string' ? runRegistered(task, input) : task.run(input))).then(resolve, reject);
             });
           }),
       },

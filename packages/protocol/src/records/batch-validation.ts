@@ -51,6 +51,11 @@ export class BatchValidation {
   /** Offset delta of the first record with that timestamp. */
   maxTimestampOffsetDelta = -1;
 
+  /** @deprecated Use `refusedRecords`. */
+  get recordIndex(): number {
+    return this.refusedRecords[0]?.index ?? -1;
+  }
+
   /** Clears the result. */
   clear(): void {
     this.errorCode = 0;

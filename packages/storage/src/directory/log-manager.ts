@@ -58,6 +58,8 @@ export interface NewLog {
   config: LogConfig;
   /** The directory to use if it is online; by default the one with the fewest logs. */
   directory?: LogDirectory;
+  /** @deprecated Use `directory`. */
+  directoryId?: string;
   /** The paths of directories to use only if there is no other one (cordoned.log.dirs). */
   avoid?: ReadonlySet<string>;
 }
@@ -229,7 +231,12 @@ export class LogManager {
    * Creates the log of a new partition. Logs of an earlier topic with this name are set aside as strays.
    * Throws a `StorageError` if the partition exists, if no log directory is online, or if the disk is full (`isDiskFull`).
    */
-  create({ topic, partition, topicId, config, directory, avoid = new Set() }: NewLog): Log {
+  create({ topic, partition, topicId, config, directory, directoryId, avoid = new Set() }: NewLog): Log {
+    if (directoryId !== undefined) {
+      directory = this.directories.find((one) => one.directoryId === directoryId && one.error === null);
+      if (directory === undefined)
+        throw new StorageError('io', this.directories[0]?.path ?? '', `no log directory with the ID ${directoryId} is online`);
+    }
     const name = logDirectoryName(topic, partition);
     for (let other = this.#logs.get(name); other !== undefined; other = this.#logs.get(name)) {
       if (other.topicId === topicId) throw new StorageError('inconsistent', other.directory, 'the partition already exists');
