@@ -1,10 +1,12 @@
 /** Uses the deprecated names as programs of the release fc8ad32 do. interface/ keeps the names, and this keeps their behaviour. */
 import { expect, test } from 'vitest';
 import { brokerConfig, topicSettingEffect } from '@millrace/config';
+import { ConsumerRecord } from '@millrace/consumer';
 import { DEFAULT_GROUP_CONFIG, GroupCoordinator } from '@millrace/coordinator';
 import { nodePlatform, registerTask } from '@millrace/platform';
 import { BatchValidation, CONTROL_RECORD_NAMES, NO_BYTES } from '@millrace/protocol';
 import { BUILT_IN_IMPORTS, COMPATIBILITY_LEVELS, SCHEMA_TYPES } from '@millrace/schema';
+import { defineTopic, textKey } from '@millrace/serde';
 import { metadataTopic } from '@millrace/storage';
 
 test('constants have their values', () => {
@@ -40,8 +42,29 @@ test('a validation names the index of the refused record', () => {
 
 test('a group coordinator needs only its config', () => {
   const request = { groupId: 'g', sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000, memberId: '', groupInstanceId: null, reason: null };
-  const context = { clientId: 'c', clientHost: 'h', apiVersion: 5, now: 0, random: () => 'id', token: 1 };
+  const context = { clientId: 'c', clientHost: 'h', apiVersion: 5, now: 0, random: () => 'AAAAAAAAAAAAAAAAAAAAAA', token: 1 };
   const protocols = [{ name: 'range', metadata: NO_BYTES }];
   const decision = new GroupCoordinator(DEFAULT_GROUP_CONFIG).joinGroup({ ...request, protocolType: 'consumer', protocols }, context);
-  expect(decision.responses).toMatchObject([{ token: 1, body: { errorCode: 79, memberId: 'c-id' } }]);
+  expect(decision.responses).toMatchObject([{ token: 1, body: { errorCode: 79, memberId: 'c-00000000-0000-0000-0000-000000000000' } }]);
+});
+
+test('textKey writes text, and no key for undefined', async () => {
+  const topic = defineTopic('orders', { key: textKey, value: textKey });
+  expect(await topic.decode(await topic.encode({ key: 'größe', value: 'v' }))).toMatchObject({ key: 'größe', value: 'v' });
+  expect(textKey.serializer.serialize('orders', undefined)).toBeNull();
+});
+
+test('a consumer record is made from a view', () => {
+  const view = { offset: 7, timestamp: 9, timestampType: 'CreateTime', key: null, value: Buffer.from('v'), headers: [] };
+  const record = new ConsumerRecord('orders', 2, 5, view);
+  expect(record).toMatchObject({
+    topic: 'orders',
+    partition: 2,
+    leaderEpoch: 5,
+    deliveryCount: null,
+    offset: 7,
+    timestamp: 9,
+    key: null,
+    valueText: 'v',
+  });
 });

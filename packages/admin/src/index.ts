@@ -46,3 +46,4 @@ export type {
 } from '@millrace/network-client';
 export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export { ErrorCode, KafkaError, NetworkError, type ClientEvent, type ClientEvents, type ClientLogger } from '@millrace/network-client';
+export * from './deprecated.js';

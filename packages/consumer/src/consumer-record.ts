@@ -1,5 +1,5 @@
 /** The records that `poll` returns. */
-import type { RecordHeader, RecordRun, TimestampType } from '@millrace/protocol';
+import type { RecordHeader, RecordRun, RecordView, TimestampType } from '@millrace/protocol';
 
 /**
  * Key, value and headers are decoded on access, so `{ ...record }` does not have them. They are views of the fetched bytes: copy what you
@@ -12,16 +12,20 @@ export class ConsumerRecord {
   readonly leaderEpoch: number;
   /** How often the record was delivered to its share group, this time included. Null outside of share groups. */
   readonly deliveryCount: number | null;
-  readonly #run: RecordRun;
+  readonly #run: RecordParts;
   readonly #at: number;
 
   /** `at` is the record's position in the run. */
-  constructor({ topic, partition, leaderEpoch, run }: FetchedRun, at: number, deliveryCount: number | null = null) {
-    this.topic = topic;
-    this.partition = partition;
-    this.leaderEpoch = leaderEpoch;
-    this.deliveryCount = deliveryCount;
-    this.#run = run;
+  constructor(fetched: FetchedRun, at: number, deliveryCount?: number | null);
+  /** @deprecated Records come from `poll`. */
+  constructor(topic: string, partition: number, leaderEpoch: number, view: RecordView);
+  constructor(source: FetchedRun | string, at: number, deliveryCount: number | null = null, view?: RecordView) {
+    const isRun = typeof source !== 'string';
+    this.topic = isRun ? source.topic : source;
+    this.partition = isRun ? source.partition : at;
+    this.leaderEpoch = isRun ? source.leaderEpoch : deliveryCount!;
+    this.deliveryCount = isRun ? deliveryCount : null;
+    this.#run = isRun ? source.run : partsOfView(view!);
     this.#at = at;
   }
 
@@ -72,6 +76,17 @@ Object.defineProperty(ConsumerRecord.prototype, Symbol.for('nodejs.util.inspect.
   value(this: ConsumerRecord) {
     return this.toJSON();
   },
+});
+
+type RecordParts = Pick<RecordRun, 'timestampType' | 'offsetAt' | 'timestampAt' | 'keyAt' | 'valueAt' | 'headersAt'>;
+
+const partsOfView = (view: RecordView): RecordParts => ({
+  timestampType: view.timestampType,
+  offsetAt: () => view.offset,
+  timestampAt: () => view.timestamp,
+  keyAt: () => view.key,
+  valueAt: () => view.value,
+  headersAt: () => view.headers,
 });
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });

@@ -29,3 +29,4 @@ export type { TopicPattern } from './subscription.js';
 export type { ClientOptions, CommittedOffset, OffsetResponse, OffsetToCommit, TopicPartition } from '@millrace/network-client';
 export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export { ErrorCode, KafkaError, NetworkError, type ClientEvent, type ClientEvents, type ClientLogger } from '@millrace/network-client';
+export * from './deprecated.js';

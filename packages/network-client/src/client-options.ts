@@ -71,6 +71,8 @@ export interface ControllerOptions {
 export interface ClientSettings {
   /** The nodes are controllers. */
   usesControllers: boolean;
+  /** @deprecated Use `usesControllers`. */
+  asksControllers?: boolean;
   bootstrap: readonly BrokerAddress[];
   clientId: string;
   sasl: SaslOptions | null;
@@ -207,6 +209,7 @@ export function clientSettings(options: ClientOptions & ControllerOptions, defau
     throw new RangeError('connectionsMaxIdleMs=0: expected at least 1, or -1 to keep idle connections');
   return {
     usesControllers: bootstrapControllers !== undefined,
+    asksControllers: bootstrapControllers !== undefined,
     bootstrap: servers === undefined ? [GATEWAY_BOOTSTRAP] : parseBootstrapServers(servers),
     clientId,
     sasl: loginOf(options),

@@ -7,8 +7,8 @@ import { metadataApi } from './cluster-metadata.js';
 import { apiVersions } from './open-connection.js';
 import { FrameReader, type Api } from './index.js';
 
-/** What a handler may do in place of a response. */
-export type Instead = 'close' | 'no response';
+/** What a handler may do in place of a response. `no answer` is a deprecated name of `no response`. */
+export type Instead = 'close' | 'no response' | 'no answer';
 export type Handler<Request, Response> = (request: Decoded<Request>, version: number) => Response | Instead | Promise<Response | Instead>;
 
 export interface FakeTopic {
@@ -80,7 +80,7 @@ export class FakeBroker {
     }
     const response = await handler(api.request.decode(reader, version), version);
     if (response === 'close') return connection.destroy();
-    if (response === 'no response') return;
+    if (response === 'no response' || response === 'no answer') return;
     connection.writeAll(encodeResponseFrame(header.correlationId, api.response, response, version) as Uint8Array[]);
   }
 

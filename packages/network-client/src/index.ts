@@ -71,3 +71,4 @@ export { SupportedVersions, type VersionRange } from './supported-versions.js';
 export { byTopic, checkPartition, checkPartitions, partitionKey, partitionText, type TopicPartition } from './topic-partition.js';
 export { NetworkError, type LogLevel } from '@millrace/platform';
 export { ErrorCode, KafkaError } from '@millrace/protocol';
+export * from './deprecated.js';

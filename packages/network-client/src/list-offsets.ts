@@ -50,6 +50,8 @@ export interface ListOffsetsOptions {
   readCommitted?: boolean;
   /** Called for each offset when it comes, even if another partition is still missing or fails. */
   onResponse?: (response: OffsetResponse) => void;
+  /** @deprecated Use `onResponse`. */
+  onAnswer?: (response: OffsetResponse) => void;
 }
 
 /** Returns the offsets in the order of the questions. @throws KafkaError naming the partition, NetworkError */
@@ -84,7 +86,7 @@ async function lookUpRound(
       const failures = await sendToLeaders(client, [...open.values()], options, (response) => {
         if (!open.delete(partitionKey(response.topic, response.partition))) return;
         found.push(response);
-        options.onResponse?.(response);
+        (options.onResponse ?? options.onAnswer)?.(response);
       });
       const last = failures.find((failure) => !isRetriableFailure(failure)) ?? failures[0];
       if (last !== undefined) throw last;
