@@ -293,13 +293,17 @@ class ReplicaFetcher {
         this.#failures = 0;
       } catch (error) {
         if (this.#stopped) return;
-        this.#session.onFailure();
-        this.#listedMs = -Infinity;
+        this.#startNewSession();
         const log = this.#failures++ === 0 ? 'warn' : 'debug';
         this.#platform.logger[log](`cannot fetch from broker ${this.#leaderId}`, { error: String(error) });
         await pause(this.#platform.timers, this.#backoffMs(this.#failures));
       }
     }
+  }
+
+  #startNewSession(): void {
+    this.#session.onFailure();
+    this.#listedMs = -Infinity;
   }
 
   #takeRecent(): void {
@@ -395,11 +399,13 @@ class ReplicaFetcher {
     for (const topic of response.responses) {
       for (const data of topic.partitions) {
         const followed = this.#find(topic, data.partitionIndex);
-        if (followed === undefined) continue;
-        this.#answered.push(followed);
-        const target = wanted.get(followed.key);
+        if (followed !== undefined) this.#answered.push(followed);
+        const target = followed === undefined ? undefined : wanted.get(followed.key);
         // The leader, epoch or end of the partition may have changed since the request.
-        if (target === undefined || !isCurrent(followed.partition, target)) continue;
+        const isUsable = followed !== undefined && target !== undefined && isCurrent(followed.partition, target);
+        // A session reports each high watermark and start of a log once. If they are not applied now, only a new session has them again.
+        if (data.errorCode === ErrorCode.NONE && (!isUsable || data.divergingEpoch.epoch >= 0)) this.#startNewSession();
+        if (!isUsable) continue;
         await this.#take(followed, data, connection);
         // Handled at once: if the next partition fails, nobody waits for this one.
         stored.push(followed.partition.whenStored().catch(() => {}));

@@ -1,10 +1,11 @@
 import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
-import type { Platform } from '@millrace/platform';
+import { FileError, type Platform } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, RecordBatchBuilder } from '@millrace/protocol';
-import { fetchRequest, fetchResponse } from '@millrace/protocol/messages/fetch';
-import { expect, test, vi } from 'vitest';
+import { fetchRequest, fetchResponse, type FetchResponsePartitionData } from '@millrace/protocol/messages/fetch';
+import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
+import { describe, expect, test, vi } from 'vitest';
 import { ReplicationMetrics } from '../../src/metrics/replication-metrics.js';
 import { Partition } from '../../src/replication/partition.js';
 import { ReplicaFetchers } from '../../src/replication/replica-fetcher.js';
@@ -124,4 +125,127 @@ test('the next responses do not change batches that wait for room on the disk', 
   fetchers.close();
   expect(partitions.map(({ log }) => log.writtenOffset)).toEqual([0, 1]);
   expect(partitions[0]!.log.segments.active.pending.map(({ bytes }) => bytes)).toEqual([batches[0]]);
+});
+
+describe('a follower whose log has the offsets 0 and 1 of epoch 0, and 2 and 3 of epoch 2', () => {
+  type Result = Partial<FetchResponsePartitionData>;
+
+  /** A batch of a leader with one record for each offset. */
+  function stored(baseOffset: number, epoch: number, count = 1): Uint8Array {
+    const builder = new RecordBatchBuilder({});
+    for (let index = 0; index < count; index++) builder.append(0, null, new Uint8Array(10));
+    const bytes = builder.build().slice();
+    new DataView(bytes.buffer).setBigInt64(0, BigInt(baseOffset));
+    new DataView(bytes.buffer).setInt32(12, epoch);
+    return bytes;
+  }
+
+  /**
+   * Lets the leader of epoch 5 return these results, one for each fetch, and the offsets to ListOffsets; a negative one is an error. A second
+   * partition gets a record with every response.
+   */
+  async function follow(results: (Result | ((partition: Partition, fetchers: ReplicaFetchers) => Result))[], offsets: number[] = []) {
+    const simulation = new Simulation(1);
+    const leader = new FakeBroker(simulation.node('leader').platform, 'leader', 2);
+    const { platform } = simulation.node('follower');
+    const fetchers = fetchersOn(platform);
+    await simulation.complete(leader.listen());
+    const [partition, other] = (await simulation.complete(Promise.all([0, 1].map((index) => follower(platform, index))))) as [
+      Partition,
+      Partition,
+    ];
+    partition.update(registration({ leader: 2, replicas: [2, 1], leaderEpoch: 5 }));
+    for (const offset of [0, 1, 2, 3]) partition.appendAsFollower(stored(offset, offset & 2), 1, 0);
+    const asked: { fetchOffset: number; lastFetchedEpoch: number; sessionEpoch: number; ms: number }[] = [];
+    let isAsked = false;
+    leader.handle(api(fetchRequest, fetchResponse), async ({ topics, forgottenTopicsData, sessionEpoch, maxWaitMs }) => {
+      const named = topics.flatMap((topic) => topic.partitions).some((one) => one.partition === 0);
+      isAsked = named || (isAsked && sessionEpoch > 0 && !forgottenTopicsData.some(({ partitions }) => partitions.includes(0)));
+      const { logEndOffset: fetchOffset, latestEpoch } = partition.log;
+      if (isAsked) asked.push({ fetchOffset, lastFetchedEpoch: latestEpoch ?? -1, sessionEpoch, ms: simulation.timeMs });
+      const next = isAsked ? results.shift() : undefined;
+      if (next === undefined) await new Promise<void>((resolve) => simulation.after(maxWaitMs, resolve));
+      const empty = { errorCode: 0, highWatermark: 0, logStartOffset: 0, abortedTransactions: null, records: null };
+      const partitions: FetchResponsePartitionData[] = [{ ...empty, partitionIndex: 1, records: stored(other.log.logEndOffset, 0) }];
+      if (next !== undefined)
+        partitions.unshift({ ...empty, partitionIndex: 0, ...(typeof next === 'function' ? next(partition, fetchers) : next) });
+      return { throttleTimeMs: 0, errorCode: 0, sessionId: 7, responses: [{ topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitions }] };
+    });
+    leader.handle(api(listOffsetsRequest, listOffsetsResponse), () => {
+      const offset = offsets.shift()!;
+      const partitions = [{ partitionIndex: 0, errorCode: offset < 0 ? ErrorCode.UNKNOWN_LEADER_EPOCH : 0, timestamp: -1, offset }];
+      return { throttleTimeMs: 0, topics: [{ name: 'orders', partitions }] };
+    });
+    for (const one of [partition, other]) fetchers.follow(one, 2);
+    await simulation.run({ maxTimeMs: 2_000 });
+    const { maxLag, failedCount } = fetchers;
+    fetchers.close();
+    expect(other.log.logEndOffset).toBeGreaterThan(1);
+    return { log: partition.log, asked, maxLag, failedCount };
+  }
+
+  test.each([
+    ['the end of an epoch that both have', { epoch: 2, endOffset: 3 }, 3, 2],
+    ['its own end of the epoch before one that it does not know', { epoch: 1, endOffset: 4 }, 2, 0],
+    ['nothing if its log is shorter', { epoch: 2, endOffset: 9 }, 4, 2],
+  ])('truncates to %s, and takes the offsets of that response from a new session', async (_, divergingEpoch, end, lastFetchedEpoch) => {
+    const { log, asked } = await follow([{}, { divergingEpoch, highWatermark: 9, records: stored(4, 5) }]);
+    expect(log).toMatchObject({ logEndOffset: end, highWatermark: 1 });
+    expect(asked.slice(1, 3)).toMatchObject([{ sessionEpoch: 1 }, { fetchOffset: end, lastFetchedEpoch, sessionEpoch: 0 }]);
+  });
+
+  test.each([
+    ['truncates if it is beyond the end of the leader', [3, 0], { logStartOffset: 0, logEndOffset: 3 }],
+    ['starts again if it ends before the start of the leader', [20, 10], { logStartOffset: 10, logEndOffset: 10 }],
+    ['keeps its log if the leader has its offset by now', [20, 0], { logStartOffset: 0, logEndOffset: 4 }],
+    ['keeps its log if the leader is in another epoch', [-1, 10], { logStartOffset: 0, logEndOffset: 4 }],
+  ])('after OFFSET_OUT_OF_RANGE %s, and fetches again', async (_, offsets, expected) => {
+    const { log, asked } = await follow([{ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }], offsets);
+    expect([log, asked[1]]).toMatchObject([expected, { fetchOffset: expected.logEndOffset }]);
+  });
+
+  test('takes a first batch that begins before the start of the leader', async () => {
+    const results = [{ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }, { records: stored(8, 5, 4), highWatermark: 12, logStartOffset: 10 }];
+    expect((await follow(results, [12, 10])).log).toMatchObject({ logStartOffset: 10, logEndOffset: 12 });
+  });
+
+  test.each([
+    ['an error of the epoch', { errorCode: ErrorCode.FENCED_LEADER_EPOCH }],
+    ['a damaged batch', { records: stored(4, 5).fill(1, 65, 70) }],
+  ])('waits longer after each response with %s, without delaying the other partition', async (_, result) => {
+    const { log, asked } = await follow([result, result, result, { records: stored(4, 5) }]);
+    expect(asked.slice(1, 4).map(({ ms }, index) => Math.floor((ms - asked[index]!.ms) / 20))).toEqual([1, 2, 4]);
+    expect(log.logEndOffset).toBe(5);
+  });
+
+  test('appends no batch of a later leader epoch than it knows', async () => {
+    const { log } = await follow([{ records: Uint8Array.of(...stored(4, 5), ...stored(5, 6)) }]);
+    expect(log.logEndOffset).toBe(5);
+  });
+
+  test.each([
+    [
+      'the leader epoch has changed',
+      (partition: Partition) => partition.update(registration({ leader: 2, replicas: [2, 1], leaderEpoch: 6 })),
+    ],
+    ['it no longer follows', (partition: Partition, fetchers: ReplicaFetchers) => fetchers.unfollow(partition)],
+  ])('neither appends nor truncates if %s since the request', async (_, change) => {
+    for (const result of [{ records: stored(4, 5) }, { divergingEpoch: { epoch: 0, endOffset: 1 } }]) {
+      const { log } = await follow([(...parts) => (change(...parts), result)]);
+      expect(log.logEndOffset).toBe(4);
+    }
+  });
+
+  test.each([
+    ['an append', { records: stored(4, 5) }],
+    ['a truncation', { divergingEpoch: { epoch: 0, endOffset: 1 } }],
+  ])('counts the partition as failed if its log fails before %s, and goes on with the other', async (_, result) => {
+    const { asked, failedCount } = await follow([({ log }) => (log.fail(new FileError('EIO', 'write', '/data')), result)]);
+    expect([asked.length, failedCount]).toEqual([1, 1]);
+  });
+
+  test('takes the high watermark and its lag from a response without records', async () => {
+    const { log, maxLag } = await follow([{ highWatermark: 10 }]);
+    expect([log.highWatermark, maxLag]).toEqual([4, 6]);
+  });
 });
