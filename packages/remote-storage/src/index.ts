@@ -6,4 +6,4 @@ export { ReadCache, type ReadCacheOptions } from './read-cache.js';
 export { type RemoteSegment, RemoteSegments, SegmentState, type TopicIdPartition } from './remote-segments.js';
 export { type CreateRemoteStore, type ObjectContent, type RemoteStore, StoreSettings } from './remote-store.js';
 export { SegmentReader } from './segment-reader.js';
-export { deleteSegment, TieredLog, type TieringContext, type TieringProgress } from './tiered-log.js';
+export { deleteSegment, TieredLog, type TieringContext, type TieringProgress, type TieringSwitch } from './tiered-log.js';

@@ -6,9 +6,16 @@ import { type MessageCodec, partitionForKey, ProtocolError, Reader, readInt32, u
 import { remoteLogSegmentMetadataRecord as added, remoteLogSegmentMetadataUpdateRecord as updated } from '@millrace/storage/tiering';
 import type { RemoteSegment, TopicIdPartition } from './remote-segments.js';
 
-export type SegmentEvent =
+export type SegmentEvent = (
   | { readonly kind: 'added'; readonly segment: RemoteSegment }
-  | { readonly kind: 'updated'; readonly segment: TopicIdPartition & { readonly id: string }; readonly state: number };
+  | { readonly kind: 'updated'; readonly segment: TopicIdPartition & { readonly id: string }; readonly state: number }
+) & {
+  /**
+   * The offset of `__cluster_metadata` at which the writer saw tiering on (for a copy) or off (for the start of a deletion). It fences
+   * deletions: see `RemoteSegments.replay`. Kafka's format has no field for it, so it is stored in a header of the record.
+   */
+  readonly decidedAt?: number;
+};
 
 const FRAME_VERSION = 1;
 const VERSION = 0;

@@ -44,6 +44,13 @@ export class RemoteSegments {
   #sorted: RemoteSegment[] | null = null;
   /** The largest number of offsets in a segment. It limits how far a search has to look back. */
   #longest = 0;
+  #tieredAt = -1;
+  #deletedUpTo = 0;
+
+  /** The highest offset of `__cluster_metadata` at which a writer saw tiering on; -1 if none has said so. */
+  get tieredAt(): number {
+    return this.#tieredAt;
+  }
 
   get size(): number {
     return this.#byId.size;
@@ -58,9 +65,16 @@ export class RemoteSegments {
     return this.#byId.get(id);
   }
 
-  /** Ignores events that come too late, such as the end of a copy that another leader has begun to delete. */
+  /**
+   * Ignores events that come too late: the end of a copy that another leader has begun to delete, and a deletion that was decided while
+   * tiering was off, if it is on again. Replicas may have deleted their local segments since.
+   */
   replay(event: SegmentEvent): void {
     const known = this.#byId.get(event.segment.id);
+    if (event.kind === 'updated' && event.state >= SegmentState.DELETE_STARTED) {
+      if ((event.decidedAt ?? Infinity) < this.#tieredAt) return;
+      if (known?.state === SegmentState.COPY_FINISHED) this.#deletedUpTo = Math.max(this.#deletedUpTo, known.endOffset + 1);
+    } else this.#tieredAt = Math.max(this.#tieredAt, event.decidedAt ?? -1);
     this.#sorted = null;
     if (event.kind === 'added') {
       if (known === undefined) this.#byId.set(event.segment.id, event.segment);
@@ -104,6 +118,21 @@ export class RemoteSegments {
     if (this.find(offset, lineage) !== null) return offset;
     const next = this.#finished.find((segment) => segment.startOffset > offset && usableEndOf(segment, lineage) > segment.startOffset);
     return next?.startOffset ?? Infinity;
+  }
+
+  /**
+   * The first offset from `offset` on after which no deleted copy interrupts the records before `localStart`. A replica that was away while
+   * tiering was off still counts copies to its log of which some are gone. A gap that no deletion explains is left, because skipping it would
+   * have the copies before it deleted.
+   */
+  startWithoutGaps(offset: number, localStart: number, lineage: Lineage): number {
+    for (let start = this.firstOffsetFrom(offset, lineage); start < localStart;) {
+      let end = start;
+      for (const { usableEnd } of this.from(start, lineage)) end = usableEnd;
+      if (end >= Math.min(localStart, this.#deletedUpTo)) return start;
+      start = this.firstOffsetFrom(end, lineage);
+    }
+    return localStart;
   }
 
   /**

@@ -28,10 +28,21 @@ export interface TieringContext {
   record(event: SegmentEvent): Promise<void>;
   /** Resolves if the controller says that this broker leads the partition in the epoch that it knows. Rejects otherwise. */
   confirmLeader(partition: TopicIdPartition): Promise<void>;
+  /** What the metadata of this broker say now. Without it, deletions from a time when tiering was off are not fenced. */
+  tieringOf?(partition: TopicIdPartition): TieringSwitch;
   /** Runs a copy or a deletion within the limits of the broker, and counts it. */
   run(work: 'copy' | 'delete', topic: string, job: () => Promise<void>): Promise<void>;
   /** Resolves when the quota allows to copy these bytes. */
   copying(topic: string, bytes: number): Promise<void>;
+}
+
+export interface TieringSwitch {
+  /** remote.storage.enable */
+  readonly isOn: boolean;
+  /** How far the broker has read `__cluster_metadata`. */
+  readonly offset: number;
+  /** The settings of the topic. Another object after each change, also if tiering was turned off and on again in between. */
+  readonly settings: object;
 }
 
 /** For the metrics of a leader. */
@@ -56,6 +67,8 @@ export class TieredLog {
   #attempt: { readonly local: LogSegment; readonly truncations: number; readonly id: string } | null = null;
   /** The copy whose end was sent to be recorded last. Even after a rejection, other brokers may rely on its objects. */
   #finishedId = '';
+  /** When this replica first saw the current settings of the topic. Tiering may have been off at any offset before. */
+  #settingsSince: TieringSwitch | null = null;
 
   /** @param isLeader whether this broker leads the partition with this log now */
   constructor(log: Log, context: TieringContext, isLeader: () => boolean) {
@@ -70,11 +83,12 @@ export class TieredLog {
     const isFlushed = log.flushedOffset >= log.segments.active.baseOffset && log.segments.all.slice(0, -1).every((one) => one.isDurable);
     if (!isFlushed) await log.flush();
     const segments = await this.#context.currentSegments(log);
-    if (log.config.tiering === null) return this.#delete(segments.all(), () => this.#isStillOff());
-    log.copiedOffset = segments.copiedUpTo(log.localLogStartOffset, log);
-    if (!this.#isLeader()) return false;
+    if (log.config.tiering === null) return this.#delete(segments.all(), (segment) => this.#deleteIfStillOff(segment, segments));
+    await this.#fenceDeletions(segments);
+    this.#countOnCopies(segments);
+    if (!this.#isLeader() || log.config.tiering === null) return false;
     log.deleteRecordsBefore(Math.min(this.#retainedFrom(segments), log.highWatermark));
-    const hasMoreToDelete = await this.#delete(this.#surplus(segments), () => Promise.resolve(true));
+    const hasMoreToDelete = await this.#delete(this.#surplus(segments), (segment) => deleteSegment(this.#context, segment));
     return (await this.#copyAll(segments)) || hasMoreToDelete;
   }
 
@@ -100,7 +114,7 @@ export class TieredLog {
   #retainedFrom(segments: RemoteSegments): number {
     const { log } = this;
     const { cleanupDelete, retentionMs, retentionBytes, tiering } = log.config;
-    let start = Math.min(segments.firstOffsetFrom(log.logStartOffset, log), log.localLogStartOffset);
+    let start = segments.startWithoutGaps(log.logStartOffset, log.localLogStartOffset, log);
     if (!cleanupDelete) return start;
     const parts = Array.from(segments.from(start, log), ({ segment, usableEnd }) => ({ ...segment, nextOffset: usableEnd }));
     const remoteEnd = parts.at(-1)?.nextOffset ?? start;
@@ -138,17 +152,53 @@ export class TieredLog {
       );
   }
 
-  /** With old metadata, this broker would delete the copies of a new leader for which tiering is on again. */
-  async #isStillOff(): Promise<boolean> {
-    await this.#context.confirmLeader(this.log);
-    return this.log.config.tiering === null;
+  /** Whether no deletion from a time when tiering was off can remove any of these copies. */
+  #isFenced(segments: RemoteSegments): boolean {
+    const current = this.#context.tieringOf?.(this.log);
+    if (current === undefined) return true;
+    if (current.settings !== this.#settingsSince?.settings) this.#settingsSince = current;
+    return current.isOn && segments.tieredAt >= this.#settingsSince.offset;
   }
 
-  async #delete(surplus: readonly RemoteSegment[], isStillWanted: () => Promise<boolean>): Promise<boolean> {
+  /** Every copy records that tiering is on. Without a new one, the end of an earlier copy is recorded again, which changes nothing else. */
+  async #fenceDeletions(segments: RemoteSegments): Promise<void> {
+    if (this.#isFenced(segments)) return;
+    const segment = segments.all().findLast(({ state }) => state === SegmentState.COPY_FINISHED);
+    const decided = this.#whileOn();
+    if (segment === undefined || decided.decidedAt === undefined) return;
+    await this.#context.record({ kind: 'updated', segment, state: SegmentState.COPY_FINISHED, ...decided });
+  }
+
+  /** Allows the log to delete the local segments that have a copy. */
+  #countOnCopies(segments: RemoteSegments): void {
+    const { log } = this;
+    if (log.config.tiering === null) return;
+    log.copiedOffset = this.#isFenced(segments) ? segments.copiedUpTo(log.localLogStartOffset, log) : log.localLogStartOffset;
+  }
+
+  #whileOn(): Pick<SegmentEvent, 'decidedAt'> {
+    const current = this.#context.tieringOf?.(this.log);
+    return current?.isOn === true ? { decidedAt: current.offset } : {};
+  }
+
+  /** Tiering can be turned on again at any moment, so only the order of the records decides whether the deletion takes place. */
+  async #deleteIfStillOff(segment: RemoteSegment, segments: RemoteSegments): Promise<void> {
+    await this.#context.confirmLeader(this.log);
+    const current = this.#context.tieringOf?.(this.log);
+    if (this.log.config.tiering !== null || current?.isOn === true) return;
+    if (segment.state !== SegmentState.DELETE_STARTED) {
+      const decided = current === undefined ? {} : { decidedAt: current.offset };
+      await this.#context.record({ kind: 'updated', segment, state: SegmentState.DELETE_STARTED, ...decided });
+    }
+    const recorded = segments.get(segment.id);
+    if (recorded?.state === SegmentState.DELETE_STARTED) await deleteSegment(this.#context, recorded);
+  }
+
+  async #delete(surplus: readonly RemoteSegment[], deleteOne: (segment: RemoteSegment) => Promise<void>): Promise<boolean> {
     for (const segment of surplus.slice(0, DELETIONS_PER_ROUND)) {
       if (!this.#isLeader()) return false;
       await this.#context.run('delete', segment.topic, async () => {
-        if (this.#isLeader() && (await isStillWanted())) await deleteSegment(this.#context, segment);
+        if (this.#isLeader()) await deleteOne(segment);
       });
     }
     return surplus.length > DELETIONS_PER_ROUND;
@@ -163,7 +213,7 @@ export class TieredLog {
         const local = this.#nextToCopy(segments);
         if (local !== null) await this.#copy(local, segments);
       });
-      if (log.config.tiering !== null) log.copiedOffset = segments.copiedUpTo(log.localLogStartOffset, log);
+      this.#countOnCopies(segments);
     }
     return true;
   }
@@ -200,7 +250,7 @@ export class TieredLog {
     };
     local.held.hold();
     try {
-      if (!isRepeated) await this.#context.record({ kind: 'added', segment });
+      if (!isRepeated) await this.#context.record({ kind: 'added', segment, ...this.#whileOn() });
       await store.put(objectKey(segment, '.log'), this.#recordsOf(local, mustBeWanted));
       for (const [suffix, bytes] of objects) {
         const read = (position: number, length: number) => Promise.resolve(bytes.subarray(position, position + length));
@@ -215,7 +265,7 @@ export class TieredLog {
       local.held.release();
     }
     this.#finishedId = id;
-    await this.#context.record({ kind: 'updated', segment, state: SegmentState.COPY_FINISHED });
+    await this.#context.record({ kind: 'updated', segment, state: SegmentState.COPY_FINISHED, ...this.#whileOn() });
     this.#attempt = null;
     // Another broker has deleted the segment during the copy, and has missed the objects that came later.
     if (segments.get(id)?.state !== SegmentState.COPY_FINISHED) await deleteObjects(store, segment);

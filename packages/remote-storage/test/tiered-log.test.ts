@@ -137,3 +137,57 @@ test('serves every reader if there are more than the cache has room for', async 
   }
   expect(waiting).toEqual([]);
 });
+
+/** The topic is tiered, and the broker has read the metadata up to this offset. */
+const tieredAt = (offset: number, settings: object = {}) => ({ tieringOf: () => ({ isOn: true, offset, settings }) });
+
+test('a deletion that was decided while tiering was off does not take a copy that a replica counts on', async () => {
+  const { log, segments, context, work } = await leader();
+  await work(tieredAt(10));
+  const [segment] = segments.all() as [RemoteSegment];
+  await new TieredLog(log, { ...context, ...tieredAt(30) }, () => false).work();
+  expect([log.copiedOffset, segments.tieredAt]).toEqual([4, 30]);
+  segments.replay({ kind: 'updated', segment, state: SegmentState.DELETE_STARTED, decidedAt: 20 });
+  expect(segments.get(segment.id)?.state).toBe(SegmentState.COPY_FINISHED);
+  segments.replay({ kind: 'updated', segment, state: SegmentState.DELETE_STARTED, decidedAt: 40 });
+  expect(segments.get(segment.id)?.state).toBe(SegmentState.DELETE_STARTED);
+});
+
+test('a replica records that tiering is on once for the same settings, and counts on no copy until that succeeds', async () => {
+  const { log, segments, context, work } = await leader();
+  await work(tieredAt(10));
+  log.updateConfig({ ...log.config });
+  const settings = {};
+  let offset = 30;
+  let isDown = true;
+  const record: TieringContext['record'] = (event) => (isDown ? Promise.reject(new Error('timed out')) : context.record(event));
+  const follower = new TieredLog(log, { ...context, record, tieringOf: () => ({ isOn: true, offset, settings }) }, () => false);
+  await expect(follower.work()).rejects.toThrow('timed out');
+  expect(log.copiedOffset).toBe(0);
+  isDown = false;
+  for (offset of [31, 32]) await follower.work();
+  expect([log.copiedOffset, segments.tieredAt]).toEqual([4, 31]);
+});
+
+test('a leader that sees tiering off leaves the objects if its deletion is recorded too late', async () => {
+  const { platform, log, segments, work } = await leader();
+  await work(tieredAt(30));
+  const paths = platform.files.list('/data/t/xtzWWN4bTjitpL3kfd9s5g/0');
+  log.updateConfig({ ...log.config, tiering: null });
+  await work({ tieringOf: () => ({ isOn: false, offset: 20, settings: {} }) });
+  expect([segments.size, platform.files.list('/data/t/xtzWWN4bTjitpL3kfd9s5g/0')]).toEqual([2, paths]);
+  await work({ tieringOf: () => ({ isOn: false, offset: 40, settings: {} }) });
+  expect(segments.size).toBe(0);
+});
+
+test.each([
+  ['skips a gap that a deletion has left', true, 20],
+  ['keeps the copies before a gap that no deletion explains', false, 0],
+])('the start of a log %s', (_, isDeleted, start) => {
+  const segments = new RemoteSegments();
+  const copy = (from: number) => ({ ...ofAnotherLeader(from, from + 9, SegmentState.COPY_FINISHED), id: String(from) });
+  for (const from of isDeleted ? [0, 10, 20] : [0, 20]) segments.replay({ kind: 'added', segment: copy(from) });
+  segments.replay({ kind: 'updated', segment: copy(10), state: SegmentState.DELETE_STARTED });
+  const lineage = { leaderEpochs: { entries: [{ epoch: 0, startOffset: 0 }] }, logEndOffset: 40 };
+  expect([segments.startWithoutGaps(0, 30, lineage), segments.startWithoutGaps(0, 10, lineage)]).toEqual([start, 0]);
+});

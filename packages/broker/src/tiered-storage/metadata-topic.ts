@@ -33,6 +33,8 @@ const FETCH_BYTES = 262_144;
  * topic can be sure that it was deleted. Otherwise the topic could also be new, or belong to a cluster whose records were copied here.
  */
 const METADATA_OFFSET_HEADER = 'millrace.metadata.offset';
+/** `<cluster ID>:<offset>`: `SegmentEvent.decidedAt`. */
+const DECIDED_AT_HEADER = 'millrace.decided.at';
 
 export interface MetadataTopicSettings {
   readonly partitions: number;
@@ -90,8 +92,10 @@ export class MetadataTopic {
     const replayed = this.#replayedFor(event.segment);
     const now = Math.floor(platform.clock.now());
     const builder = new RecordBatchBuilder();
-    const header = { key: METADATA_OFFSET_HEADER, value: new TextEncoder().encode(`${clusterId}:${image.offset}`) };
-    builder.append(now, null, encodeSegmentEvent(event, nodeId, now), [header]);
+    const header = (key: string, offset: number) => ({ key, value: new TextEncoder().encode(`${clusterId}:${offset}`) });
+    const headers = [header(METADATA_OFFSET_HEADER, image.offset)];
+    if (event.decidedAt !== undefined) headers.push(header(DECIDED_AT_HEADER, event.decidedAt));
+    builder.append(now, null, encodeSegmentEvent(event, nodeId, now), headers);
     const partitionData = [{ index: replayed.index, records: builder.build() }];
     const { responses } = await this.#send(replayed, produce, {
       transactionalId: null,
@@ -192,15 +196,22 @@ export class MetadataTopic {
       for (let record = reader.nextRecord(); record !== undefined && !reader.isControl; record = reader.nextRecord()) {
         const event = record.offset < replayed.nextOffset ? null : this.#decode(replayed, record.offset, record.value);
         if (event === null) continue;
-        segmentsIn(replayed, event.segment).replay(event);
-        const header = record.headers.find(({ key }) => key === METADATA_OFFSET_HEADER)?.value ?? null;
+        const decidedAt = this.#offsetIn(record.headers, DECIDED_AT_HEADER);
+        segmentsIn(replayed, event.segment).replay(decidedAt === null ? event : { ...event, decidedAt });
         const { topicId } = event.segment;
-        const [clusterId, text = ''] = header === null ? [] : new TextDecoder().decode(header).split(':');
-        const offset = clusterId === this.#node.clusterId ? Number.parseInt(text, 10) : Infinity;
+        const offset = this.#offsetIn(record.headers, METADATA_OFFSET_HEADER) ?? Infinity;
         if (offset < (replayed.existedAt.get(topicId) ?? Infinity)) replayed.existedAt.set(topicId, offset);
       }
       replayed.nextOffset = Math.max(replayed.nextOffset, reader.lastOffset + 1);
     }
+  }
+
+  /** Null unless the header has an offset of this cluster's metadata. */
+  #offsetIn(headers: readonly { readonly key: string; readonly value: Uint8Array | null }[], name: string): number | null {
+    const header = headers.find(({ key }) => key === name)?.value ?? null;
+    const [clusterId, text = ''] = header === null ? [] : new TextDecoder().decode(header).split(':');
+    const offset = Number.parseInt(text, 10);
+    return clusterId === this.#node.clusterId && Number.isSafeInteger(offset) ? offset : null;
   }
 
   /** A client can write to the topic by mistake. That must not stop the tiering of all partitions that share its partition. */

@@ -153,8 +153,7 @@ export class RemoteLogManager {
     if (log.config.tiering !== null) return true;
     if (!isLeader || !this.#metadata.exists) return false;
     if (topic === REMOTE_LOG_METADATA_TOPIC) return log.highWatermark > 0;
-    const deletes = this.#node.image.configValues(ConfigResourceType.TOPIC, topic).get('remote.log.delete.on.disable');
-    return deletes?.trim().toLowerCase() === 'true';
+    return isTrue(this.#node.image.configValues(ConfigResourceType.TOPIC, topic).get('remote.log.delete.on.disable'));
   }
 
   #newTask(partition: Partition): Task {
@@ -222,6 +221,12 @@ export class RemoteLogManager {
       currentSegments: (partition) => this.#metadata.current(partition),
       record: (event) => this.#metadata.record(event),
       confirmLeader: ({ topicId, partition }) => this.#confirmLeader(topicId, partition),
+      tieringOf: ({ topic, topicId }) => {
+        const { image } = this.#node;
+        const settings = image.configValues(ConfigResourceType.TOPIC, topic);
+        const isOn = image.topicByName(topic)?.id === topicId && isTrue(settings.get('remote.storage.enable'));
+        return { isOn, offset: image.offset, settings };
+      },
       run: (work, topic, job) =>
         (work === 'copy' ? copiers : deleters).run(() => this.#metrics.count(work === 'copy' ? 'RemoteCopy' : 'RemoteDelete', topic, job)),
       copying: async (topic, bytes) => {
@@ -261,4 +266,8 @@ export class RemoteLogManager {
   #warn(message: string, error: unknown): void {
     if (!this.#isClosed) this.#platform.logger.warn(message, { error: String(error) });
   }
+}
+
+function isTrue(setting: string | undefined): boolean {
+  return setting?.trim().toLowerCase() === 'true';
 }

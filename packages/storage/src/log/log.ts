@@ -175,6 +175,8 @@ export class Log {
 
   updateConfig(config: LogConfig): void {
     if (config.tiering === null && this.config.tiering !== null) endTiering(this);
+    // Tiering may have been off between the two configurations, and then its copies are being deleted.
+    else if (config !== this.config) this.copiedOffset = 0;
     this.config = config;
     // The cleaner never cleans the active segment, so records must leave it in time.
     const segmentMs = config.cleanupCompact ? Math.min(config.segmentMs, config.maxCompactionLagMs) : config.segmentMs;
