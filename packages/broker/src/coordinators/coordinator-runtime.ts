@@ -45,6 +45,11 @@ export interface CoordinatorType<Core extends CoordinatorCore<Record, Event, Eff
   readonly metrics: CoordinatorMetrics;
   /** Counts records that were appended. @param isRequested whether a request caused them */
   onAppended?(records: readonly Record[], isRequested: boolean): void;
+  /**
+   * Returns a record without effect if a response must not come from a former leader that does not know of its successor yet; otherwise null.
+   * Such a leader cannot commit the record.
+   */
+  proofOfLeadership?(response: unknown): Record | null;
   /** Does what a decision requires elsewhere, and reports the results to the coordinator. */
   carryOut?(effect: Effect, partition: Partition, report: (decide: Decide<Core, Record, Event, Effect>) => void): void;
 }
@@ -118,7 +123,13 @@ export class CoordinatorRuntime<Core extends CoordinatorCore<Record, Event, Effe
     }
     this.#responders.add(responder);
     const context = { now: this.#platform.clock.now(), random: () => this.#platform.random.uuid(), token: responder };
-    this.#apply(decide(this.#core, context), responder);
+    this.#apply(this.#withProof(decide(this.#core, context)), responder);
+  }
+
+  #withProof(decision: CoordinatorDecision<Record, Event, Effect>): CoordinatorDecision<Record, Event, Effect> {
+    if (decision.records.length > 0 || this.#partition.replicas?.all.length === 1) return decision;
+    const proof = this.#type.proofOfLeadership?.(decision.responses[0]?.body) ?? null;
+    return proof === null ? decision : { ...decision, records: [proof] };
   }
 
   /**

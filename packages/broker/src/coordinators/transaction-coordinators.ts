@@ -9,12 +9,32 @@ import {
   type TransactionRecord,
 } from '@millrace/coordinator';
 import type { Platform } from '@millrace/platform';
+import { ErrorCode } from '@millrace/protocol';
 import type { WriteTxnMarkersRequestWritableTxnMarker } from '@millrace/protocol/messages/write-txn-markers';
 import { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import type { CoordinatorType } from './coordinator-runtime.js';
 import { Coordinators } from './coordinators.js';
 
 const UNCOMPRESSED = 0;
+/**
+ * These errors end a producer or its transaction. Leaders of partitions may already use a new coordinator while the producer still asks the
+ * former one, or the other way round. Its state is then outdated, and would make a rolling restart end healthy producers.
+ */
+const finalErrors: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.INVALID_TXN_STATE,
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+  ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+  ErrorCode.PRODUCER_FENCED,
+  ErrorCode.TRANSACTION_ABORTABLE,
+]);
+/** Deletes the empty transactional ID, which no producer can have. */
+const noChange: TransactionRecord = { type: 'transaction-state', transactionalId: '', value: null, valueVersion: 1 };
+
+/** Where the responses of the coordinator have their errors. */
+interface Response {
+  readonly errorCode?: number;
+  readonly topicResults?: readonly { readonly resultsByPartition: readonly { readonly partitionErrorCode: number }[] }[];
+}
 
 export type MarkerResult = Parameters<TransactionCoordinator['markersWritten']>[1];
 
@@ -40,6 +60,7 @@ export class TransactionCoordinators extends Coordinators<TransactionCoordinator
       commitTimeoutMs: options.commitTimeoutMs,
       codec: UNCOMPRESSED,
       metrics: new CoordinatorMetrics(platform.clock),
+      proofOfLeadership: (response) => (hasFinalError((response ?? {}) as Response) ? noChange : null),
       carryOut: (markers, partition, report) =>
         options.writeMarker(wireMarker(markers, partition.leaderEpoch), (result) =>
           report((core, now) => core.markersWritten(markers.transactionalId, result, now)),
@@ -47,6 +68,11 @@ export class TransactionCoordinators extends Coordinators<TransactionCoordinator
     };
     super(platform, type, options.partitionsWhenNew);
   }
+}
+
+function hasFinalError({ errorCode, topicResults = [] }: Response): boolean {
+  const ofPartitions = topicResults.flatMap(({ resultsByPartition }) => resultsByPartition.map((result) => result.partitionErrorCode));
+  return [errorCode, ...ofPartitions].some((one) => finalErrors.has(one));
 }
 
 function wireMarker(markers: TransactionMarkers, coordinatorEpoch: number): WriteTxnMarkersRequestWritableTxnMarker {

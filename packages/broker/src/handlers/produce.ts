@@ -1,5 +1,5 @@
 /** Produce (KIP-98, KIP-110, KIP-467, KIP-516): appends one batch per partition, and responds as `acks` requires. */
-import { ErrorCode, ZERO_UUID, ZSTD, type Decoded } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, ErrorCode, ZERO_UUID, ZSTD, type Decoded } from '@millrace/protocol';
 import {
   produceRequest,
   produceResponse,
@@ -18,7 +18,7 @@ import type { BrokerServices } from '../node/broker-services.js';
 import { currentLeader, nodeEndpoints } from '../metadata/endpoints.js';
 import { isInternalTopic } from '../metadata/internal-topics.js';
 import { type RecordsRefused, validateLargeRecords, validateRecords } from '../record-validation/validate-records.js';
-import { findPartition, findPartitionById, type FoundPartition } from '../replication/find-partition.js';
+import { findPartition, findPartitionById, findReplica, findReplicaById, type FoundPartition } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
 import { type AnyHandler, CloseConnection, handler, type RequestContext } from './handler.js';
 import { FIRST_VERSION_THAT_ADDS, hasSeveralProducers, hasTransactional, unverified } from './transactional-batches.js';
@@ -159,7 +159,7 @@ async function verifyAndAppend(
     retriableErrorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
   };
   const now = node.platform.clock.now();
-  for (const { partition, records } of batches) partition.log.producerState.beginVerification(records, 0, !verifyOnly, now);
+  for (const { partition, records } of batches) partition.log.producerState.expectFirst(records, 0, !verifyOnly, now);
   return joinTransaction(node, producer, partitions, verifyOnly, (errorCodeOf) => {
     // Meanwhile this node may have become the leader of further partitions. Their batches would begin a transaction that nobody ends.
     const late = new Set(unverified(node, request, context).map(({ partition }) => partition));
@@ -186,6 +186,11 @@ function append(
     partitionResponses: topic.partitionData.map((data) => {
       const found = findIn(node, topic, data.index, context);
       const errorCode = typeof found === 'number' ? found : errorCodeOf(found);
+      if (found === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
+        // This replica may be the leader when the producer's next batch arrives.
+        const replica = byId ? findReplicaById(node, topic.topicId, data.index) : findReplica(node, topic.name, data.index);
+        if (typeof replica !== 'number') expectAgain(node, replica, batchOf(data, context.apiVersion));
+      }
       if (typeof found === 'number' || errorCode !== ErrorCode.NONE) return failure(data.index, errorCode, null);
       return appendOne(node, found, data, acks, context, checked, delayed);
     }),
@@ -231,6 +236,7 @@ function appendOne(
     return { ...failure(data.index, invalid.errorCode, invalid.errorMessage), recordErrors: [...invalid.recordErrors] };
   }
   if (acks === ALL_IN_SYNC && partition.isUnderMinIsr) {
+    expectAgain(node, partition, records);
     return failure(data.index, ErrorCode.NOT_ENOUGH_REPLICAS, `${partition.name} has fewer in-sync replicas than min.insync.replicas.`);
   }
   const { memory } = context;
@@ -240,6 +246,7 @@ function appendOne(
   if (appended.errorCode !== ErrorCode.NONE || appended.duplicate) memory?.release();
   if (appended.errorCode !== ErrorCode.NONE) {
     node.trafficMetrics.refused(partition.topic, records.length, appended.errorCode);
+    if (appended.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) expectAgain(node, partition, records);
     const failed = failure(data.index, appended.errorCode, appended.errorMessage);
     if (!withoutLogStart.has(appended.errorCode)) failed.logStartOffset = partition.log.logStartOffset;
     failed.recordErrors = appended.recordErrors.map((error) => ({
@@ -258,6 +265,12 @@ function appendOne(
   };
   if (acks !== 0) delayed.waitFor(partition, appended.lastOffset + 1, acks === ALL_IN_SYNC, response);
   return response;
+}
+
+/** After a retriable error for the first batch of a producer, its second batch must not be appended before it. */
+function expectAgain(node: BrokerServices, { log }: Partition, batch: ReturnType<typeof batchOf>): void {
+  if (!(batch instanceof Uint8Array) || batch.length < BATCH_HEADER_BYTES) return;
+  log.producerState.expectFirst(batch, 0, false, node.platform.clock.now());
 }
 
 /**

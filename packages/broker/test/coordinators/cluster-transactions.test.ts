@@ -1,7 +1,16 @@
 /** Transactions in a cluster of three nodes: the coordinator, and the leaders of the partitions, are different brokers. */
 import { ErrorCode } from '@millrace/protocol';
 import { expect, test, vi } from 'vitest';
-import { addPartitionsToTxn, endTxn, findCoordinator, initProducerId, metadata, produce } from '../apis.js';
+import {
+  addPartitionsToTxn,
+  alterPartitionReassignments,
+  electLeaders,
+  endTxn,
+  findCoordinator,
+  initProducerId,
+  metadata,
+  produce,
+} from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch } from '../story.js';
 
@@ -139,3 +148,55 @@ test('asks producers to retry while no controller can assign producer IDs', () =
     for (const id of [2, 3]) await story.restart(id);
     expect(await idOf(null)).toMatchObject({ errorCode: ErrorCode.NONE });
   }));
+
+test('a former coordinator that does not know of its successor sends a producer on instead of ending it', () =>
+  tellCluster(3, { ...properties, 'replica.lag.time.max.ms': '1000' }, async (story) => {
+    await story.createTopic('t', allPartitions.length);
+    const producer = await begin(story);
+    const former = await coordinatorOf(story);
+    const { image, partitions, transactions } = story.node(former).node;
+    const [topic, index] = [image.topicByName('__transaction_state')!, transactions.partitionFor('tx')];
+    const commit = async (id: number) =>
+      (await story.ask(id, endTxn, { transactionalId: 'tx', ...producer, committed: true }, 5)).errorCode;
+    // The real coordinator may say that there is nothing to commit.
+    expect(await commit(former)).toBe(ErrorCode.INVALID_TXN_STATE);
+    const update = vi.spyOn(partitions.get(topic.id, index)!, 'update').mockReturnValue(false);
+    const replicas = topic.partitions[index]!.replicas.toReversed();
+    const next = replicas[0]!;
+    await story.ask(next, alterPartitionReassignments, {
+      timeoutMs: 5_000,
+      topics: [{ name: topic.name, partitions: [{ partitionIndex: index, replicas }] }],
+    });
+    await story.ask(next, electLeaders, {
+      electionType: 0,
+      topicPartitions: [{ topic: topic.name, partitions: [index] }],
+      timeoutMs: 5_000,
+    });
+    await story.wait(3_000);
+    const partitionData = [{ index: 0, records: batch(['a'], { ...producer, baseSequence: 0, transactional: true }) }];
+    const request = { transactionalId: 'tx', acks: -1, timeoutMs: 5_000, topicData: [{ name: 't', partitionData }] };
+    const leader = await story.leaderOf('t');
+    expect((await story.ask(leader, produce, request, 12)).responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
+    expect(await commit(former)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    expect(await commit(next)).toBe(ErrorCode.NONE);
+    update.mockRestore();
+  }));
+
+test.each(['has too few in-sync replicas', 'is not the leader yet'])(
+  'the second batch of an idempotent producer does not overtake the first, which a replica refused that %s',
+  (reason) =>
+    tellCluster(3, properties, async (story) => {
+      await story.createTopic('t', 1, 3, { 'min.insync.replicas': '3' });
+      const [leader = -1, follower = -1] = story.node(1).node.image.topicByName('t')!.partitions[0]!.replicas;
+      const isLeader = reason.startsWith('has');
+      const send = async (baseSequence: number) =>
+        (await story.produceTo(isLeader ? leader : follower, 't', batch(['a'], { producerId: 7, producerEpoch: 0, baseSequence })))
+          .errorCode;
+      if (isLeader) await story.stop(follower);
+      expect(await send(0)).toBe(isLeader ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      if (!isLeader) await story.stop(leader);
+      await story.restart(isLeader ? follower : leader);
+      await story.until(() => story.replica(isLeader ? leader : follower, 't').replicas?.isr.length === 3);
+      expect([await send(1), await send(0), await send(1)]).toEqual([ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, 0, 0]);
+    }),
+);

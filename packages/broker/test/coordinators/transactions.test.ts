@@ -1,6 +1,7 @@
 /** Transactions of clients, over the network: markers, isolation, offsets, verification, and what a restart continues. */
 import { ErrorCode } from '@millrace/protocol';
 import { describe, expect, test, vi } from 'vitest';
+import { CoordinatorRuntime } from '../../src/coordinators/coordinator-runtime.js';
 import { writeMarker } from '../../src/coordinators/transaction-markers.js';
 import {
   addOffsetsToTxn,
@@ -453,4 +454,51 @@ test('asks the coordinator only about the transactional batches of partitions th
     );
     expect(responses[0]!.partitionResponses.map(({ errorCode }) => errorCode)).toEqual([0, ErrorCode.NOT_LEADER_OR_FOLLOWER]);
     expect(handle).not.toHaveBeenCalled();
+  }));
+
+test('a coordinator returns COORDINATOR_LOAD_IN_PROGRESS while it loads, and NOT_COORDINATOR without its partition', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    const producer = await begin(story);
+    const { transactions } = story.node.node;
+    const index = transactions.partitionFor('tx');
+    const errorCodes = async (): Promise<number[]> => {
+      const added = { transactionalId: 'tx', ...producer, verifyOnly: false, topics: [{ name: 't', partitions: [0] }] };
+      return [
+        (await story.request(initProducerId, { transactionalId: 'tx', transactionTimeoutMs: 1_000, ...producer }, 5)).errorCode,
+        (await story.request(addPartitionsToTxn, { transactions: [added] }, 5)).resultsByTransaction[0]!.topicResults[0]!
+          .resultsByPartition[0]!.partitionErrorCode,
+        (await story.request(endTxn, { transactionalId: 'tx', ...producer, committed: false }, 5)).errorCode,
+        (await story.request(describeTransactions, { transactionalIds: ['tx'] })).transactionStates[0]!.errorCode,
+      ];
+    };
+    transactions.closePartition(index);
+    expect(await errorCodes()).toEqual(Array(4).fill(ErrorCode.NOT_COORDINATOR));
+    const load = vi.spyOn(CoordinatorRuntime.prototype, 'load').mockResolvedValue();
+    void transactions.open(story.partition('__transaction_state', index)!);
+    load.mockRestore();
+    expect(await errorCodes()).toEqual(Array(4).fill(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
+  }));
+
+test('an abort that cannot be logged leaves the epoch, whether a new producer or the timeout requests it', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    const producer = await begin(story);
+    expect(await send(story, producer, 'a', newVersions.produce)).toBe(0);
+    const { log } = story.partition('__transaction_state', story.node.node.transactions.partitionFor('tx'))!;
+    const append = vi.spyOn(log, 'append').mockReturnValue({ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS } as never);
+    const state = async () => (await story.request(describeTransactions, { transactionalIds: ['tx'] })).transactionStates[0];
+    const request = { transactionalId: 'tx', transactionTimeoutMs: 1_000, producerId: -1, producerEpoch: -1 };
+    for (const _ of [1, 2]) expect((await story.request(initProducerId, request, 5)).errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    await story.wait(80_000);
+    expect(await state()).toMatchObject({ transactionState: 'Ongoing', producerEpoch: 0 });
+    append.mockRestore();
+    await story.wait(2_000);
+    expect(await state()).toMatchObject({ transactionState: 'CompleteAbort', producerEpoch: 1 });
+  }));
+
+test('DescribeTransactions refuses an empty transactional ID', () =>
+  withBroker({}, async (story) => {
+    const { transactionStates } = await story.request(describeTransactions, { transactionalIds: [''] });
+    expect(transactionStates).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST }]);
   }));

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@millrace/protocol';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { TransactionDriver } from './transaction-driver.js';
 
 const LAST_EPOCH = 32_766;
@@ -99,4 +99,43 @@ test('asks the client to retry while there are no producer IDs', () => {
   driver.add('t', exhausted, [0]);
   expect(driver.init('t')).toEqual(failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
   expect(driver.describe('t')).toMatchObject({ transactionState: 'Ongoing' });
+});
+
+test('fences an earlier epoch of the producer ID that was replaced, and any epoch of another ID', () => {
+  const driver = new TransactionDriver();
+  driver.init('t', skipTo(driver, 't', LAST_EPOCH));
+  for (const producerId of [100, 7]) expect(driver.init('t', { producerId, producerEpoch: 5 })).toEqual(failed(ErrorCode.PRODUCER_FENCED));
+});
+
+test('gives a new producer ID to a producer whose transactional ID has expired', () => {
+  const response = new TransactionDriver().init('t', { producerId: 7, producerEpoch: 5 });
+  expect(response).toMatchObject({ errorCode: 0, producerId: 100, producerEpoch: 0 });
+});
+
+describe('in the last epoch of a producer ID', () => {
+  test.each([
+    [0, 'another producer'],
+    [2, 'another producer'],
+    [0, 'the timeout'],
+    [2, 'the timeout'],
+  ])('transaction.version=%i aborts for %s with the epoch that no client gets', (version, cause) => {
+    const driver = new TransactionDriver(version);
+    driver.add('t', skipTo(driver, 't', LAST_EPOCH), [0], { apiVersion: version === 2 ? 5 : 3 });
+    if (cause === 'the timeout') driver.pass(80_000);
+    else driver.init('t');
+    expect(driver.markers).toMatchObject([{ producerId: 100, producerEpoch: LAST_EPOCH + 1, isCommit: false }]);
+    driver.writeMarkers();
+    expect(driver.init('t')).toMatchObject({ errorCode: 0, producerId: 101 });
+  });
+
+  test('a commit returns a new ID, which must wait for the markers, and returns it again if it is repeated', () => {
+    const driver = new TransactionDriver();
+    const exhausted = skipTo(driver, 't', LAST_EPOCH);
+    driver.add('t', exhausted, [0]);
+    const next = driver.end('t', exhausted, true);
+    expect(next).toMatchObject({ errorCode: 0, producerId: 101, producerEpoch: 0 });
+    expect(driver.add('t', next, [0])).toEqual([ErrorCode.CONCURRENT_TRANSACTIONS]);
+    driver.writeMarkers();
+    expect([driver.end('t', exhausted, true), driver.add('t', next, [0])]).toEqual([next, [0]]);
+  });
 });

@@ -49,3 +49,12 @@ test('removes a transactional ID after a week without a change, unless its trans
   driver.load();
   expect(driver.describe('unused').errorCode).toBe(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
 });
+
+test('does not abort a transaction whose commit is under way', () => {
+  const driver = new TransactionDriver();
+  const producer = driver.init('t', undefined, 5, 1_000);
+  driver.add('t', producer, [0]);
+  driver.end('t', producer, true);
+  driver.pass(60_000);
+  expect(driver.describe('t')).toMatchObject({ transactionState: 'PrepareCommit', producerEpoch: 1 });
+});

@@ -1,6 +1,6 @@
 /**
- * The sequences with which unknown transactional producers must begin (KIP-890). A producer's first batch can get a retriable error while
- * its partition is added to the transaction. If the second batch were appended meanwhile, the first one could never follow.
+ * The sequences with which unknown producers must begin. A producer's first batch can get a retriable error, for example while its partition
+ * is added to the transaction (KIP-890). If the second batch were appended meanwhile, the first one could never follow.
  */
 
 /** Producers wait here only until their first append. Beyond this number the oldest one is forgotten, and may begin with any sequence. */

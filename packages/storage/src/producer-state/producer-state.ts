@@ -14,7 +14,7 @@ import {
   readInt32,
 } from '@millrace/protocol';
 import { type RawInt64, numberOfRaw, readRawInt64 } from '../raw-int64.js';
-import { MAX_TIMESTAMP_AT, PRODUCER_ID_AT } from '../segment/batch-fields.js';
+import { hasProducerId, MAX_TIMESTAMP_AT, PRODUCER_ID_AT } from '../segment/batch-fields.js';
 import { StorageError } from '../storage-error.js';
 import { readEndTransactionMarker } from './end-transaction-marker.js';
 import { FirstSequences } from './first-sequences.js';
@@ -81,13 +81,13 @@ export class ProducerState {
   }
 
   /**
-   * Call this before the transaction coordinator is asked about this batch. No later batch of its producer is accepted before it.
+   * Call this for a batch that cannot be appended yet and will come again. No later batch of its producer is accepted before it.
    * @param beginsAtZero whether the producer begins each transaction with a new epoch and sequence 0 (transaction.version 2)
    */
-  beginVerification(bytes: Uint8Array, at: number, beginsAtZero: boolean, now: number): void {
+  expectFirst(bytes: Uint8Array, at: number, beginsAtZero: boolean, now: number): void {
     const key = producerKeyAt(bytes, at);
-    if (this.#producers.has(key)) return;
-    this.#firstSequences.note(key, batchProducerEpoch(bytes, at), beginsAtZero ? 0 : batchBaseSequence(bytes, at), now);
+    if (!hasProducerId(bytes, at) || this.#producers.has(key)) return;
+    this.#firstSequences.note(key, batchProducerEpoch(bytes, at), beginsAtZero ? 0 : Math.max(0, batchBaseSequence(bytes, at)), now);
   }
 
   /** Adds an appended batch to the state. Returns the transaction that it ended, if any. */
@@ -188,6 +188,7 @@ export class ProducerState {
   /** Forgets all producers. The state then begins at `endOffset`. */
   clear(endOffset: number): void {
     this.#producers.clear();
+    this.#firstSequences.forgetUpTo(Infinity);
     this.transactions.clear();
     this.endOffset = endOffset;
     this.#snapshotOffset = Math.max(0, this.snapshots.latestUpTo(endOffset));
