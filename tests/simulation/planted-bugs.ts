@@ -255,7 +255,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a deleted topic stays in the image',
-    found: /is listed|was deleted, and is there again|was made with id/,
+    found: /is listed|was deleted, and is there again|was made with id|exists already/,
     plant: () =>
       replaced(
         MetadataLoader.prototype,

@@ -168,7 +168,8 @@ export class MetadataDelta {
   #replayTopic(change: MetadataRecord): boolean {
     switch (change.type) {
       case 'TopicRecord':
-        this.#topics.create(change.record.name, change.record.topicId);
+        if (!this.#topics.create(change.record.name, change.record.topicId))
+          throw this.#error(`topic ${change.record.name} exists already`);
         return true;
       case 'PartitionRecord':
         if (!this.#topics.setPartition(change.record.topicId, change.record.partitionId, partitionFrom(change.record))) {

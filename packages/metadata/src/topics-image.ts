@@ -43,11 +43,14 @@ export class TopicsDraft {
     this.#idByName = new MapDraft(base.idByName);
   }
 
-  create(name: string, id: string): void {
+  /** Returns false if another topic has the name or the ID. Replacing that one would drop its partitions without a record that says so. */
+  create(name: string, id: string): boolean {
+    if (this.#idByName.get(name) !== undefined || this.#byId.get(id) !== undefined) return false;
     const topic: OpenTopic = { name, id, partitions: [] };
     this.#open.set(id, topic);
     this.#byId.set(id, topic);
     this.#idByName.set(name, id);
+    return true;
   }
 
   /** Returns the name of the removed topic; undefined if it does not exist. */

@@ -169,3 +169,12 @@ test("levels of metadata.version have Kafka's names", () => {
   expect(metadataVersionFromName('4.5-IV0')).toBeUndefined();
   expect([losesMetadata(33, 32), losesMetadata(29, 24)]).toEqual([true, false]);
 });
+
+test('a second topic with the name or the ID of another one cannot be replayed', () => {
+  for (const second of [topic(OTHER), topic(TOPIC, 'other')]) expect(() => after([topic(), partition(), second])).toThrow(MetadataError);
+});
+
+test('a ClearElrRecord changes no partition epoch', () => {
+  const image = after([topic(), partition(), metadataRecord('ClearElrRecord', 0, { topicName: '' })]);
+  expect(image.partition(TOPIC, 0)?.partitionEpoch).toBe(after([topic(), partition()]).partition(TOPIC, 0)?.partitionEpoch);
+});

@@ -11,7 +11,7 @@ import {
   type TopicImage,
 } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { ensureCodec, ZSTD } from '@millrace/protocol';
+import { DirectoryId, ensureCodec, ZSTD } from '@millrace/protocol';
 import { isDiskFull, type Log, type LogConfig, type LogManager, StorageError } from '@millrace/storage';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
 import type { ShareCoordinators } from '../coordinators/share-coordinators.js';
@@ -250,7 +250,7 @@ export class MetadataPublisher {
   #openLog(topic: TopicImage, index: number, registration: PartitionRegistration, config: LogConfig, isNew: boolean): Log | null {
     const { dynamicConfig, logs, moves } = this.#options;
     const found = isNew ? null : logs.find(topic.name, index, topic.id);
-    if (found?.state === 'offline') {
+    if (found?.state === 'offline' && !this.#mayBeginEmpty(topic, index, registration)) {
       this.#logOffline(topic, index, found.error);
       return null;
     }
@@ -264,6 +264,21 @@ export class MetadataPublisher {
     }
     found.log.updateConfig(config);
     return found.log;
+  }
+
+  /**
+   * Whether a replica may begin with an empty log although a directory could not be read: the controller does not place it there, and nobody
+   * counts on its records. Otherwise no reassignment to this broker would end until its disk is repaired.
+   */
+  #mayBeginEmpty(topic: TopicImage, index: number, registration: PartitionRegistration): boolean {
+    const { logs, nodeId } = this.#options;
+    const { leader, isr, eligibleLeaderReplicas } = registration;
+    if (leader < 0 || isr.includes(nodeId) || eligibleLeaderReplicas.includes(nodeId) || logs.get(topic.name, index) !== undefined)
+      return false;
+    const assigned = this.#assignedDirectory(registration);
+    return (
+      assigned === DirectoryId.UNASSIGNED || logs.directories.some(({ directoryId, error }) => directoryId === assigned && error === null)
+    );
   }
 
   /** The ID of the log directory that the controller knows for this node's replica. */

@@ -559,7 +559,7 @@ class NodeAssembly {
       clientQuotas,
       authorizer: this.#authorizer,
       requestMetrics: new RequestMetrics(platform.metrics, platform.clock),
-      replicaSelector: replicaSelector(config, () => quorum.image),
+      replicaSelector: replicaSelector(config, () => quorum.image, platform.logger),
     });
     return services;
   }
