@@ -1,7 +1,7 @@
 import { metadataRecord } from '@millrace/metadata';
 import { ErrorCode } from '@millrace/protocol';
-import { expect, test } from 'vitest';
-import { Cluster } from './cluster.js';
+import { describe, expect, test } from 'vitest';
+import { Cluster, typesOf } from './cluster.js';
 
 function cluster(): Cluster {
   const one = new Cluster();
@@ -87,4 +87,67 @@ test('a leader reports that it has recovered from an unclean election', () => {
   const { leaderEpoch = 0, partitionEpoch = 0 } = before ?? {};
   one.apply(alter(one, { isr: [1], leaderEpoch, partitionEpoch }));
   expect(one.partition('orders')).toMatchObject({ leaderRecoveryState: 0, leaderEpoch, partitionEpoch: partitionEpoch + 1 });
+});
+
+test('refuses a broker that is shutting down as in-sync replica', () => {
+  const one = cluster();
+  one.apply(one.createTopic('other', { assignments: [[2, 1]] }));
+  one.heartbeat(2, { wantShutDown: true });
+  expect(one.controller.image.brokers.get(2)).toMatchObject({ fenced: false, inControlledShutdown: true });
+  expect(alter(one, { partitionEpoch: 1 }).response.topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA);
+});
+
+test('refuses an unknown topic ID and an unknown partition', () => {
+  const { controller } = cluster();
+  const topics = [controller.image.topicByName('orders')!.id, 'x'.repeat(21) + 'A'].map((topicId) => ({
+    topicId,
+    partitions: [{ partitionIndex: 1, leaderEpoch: 0, newIsrWithEpochs: [], partitionEpoch: 0 }],
+  }));
+  const { response } = controller.alterPartition({ brokerId: 1, brokerEpoch: controller.image.brokers.get(1)!.epoch, topics });
+  const errorCodes = response.topics.map(({ partitions }) => partitions[0]?.errorCode);
+  expect(errorCodes).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID]);
+});
+
+describe('eligible leader replicas', () => {
+  function withElr(minIsr: number): Cluster {
+    const one = new Cluster({}, new Map([['eligible.leader.replicas.version', 1]]));
+    for (const id of [1, 2, 3]) one.addBroker(id);
+    one.apply(one.createTopic('orders', { assignments: [[1, 2, 3]], configs: { 'min.insync.replicas': String(minIsr) } }));
+    return one;
+  }
+
+  function setIsr(one: Cluster, isr: number[]): readonly number[] {
+    const { leaderEpoch, partitionEpoch } = one.partition('orders')!;
+    one.apply(alter(one, { isr, leaderEpoch, partitionEpoch }));
+    return one.partition('orders')!.eligibleLeaderReplicas;
+  }
+
+  test('are those that left the in-sync set below min.insync.replicas, until it is large enough again', () => {
+    const one = withElr(2);
+    expect([[1, 2], [1], [1, 3]].map((isr) => setIsr(one, isr))).toEqual([[], [2], []]);
+  });
+
+  test('count a min.insync.replicas of at most all replicas', () => {
+    const one = withElr(5);
+    expect([[1], [1, 3], [1, 2, 3]].map((isr) => setIsr(one, isr))).toEqual([[2, 3], [2], []]);
+  });
+
+  test('lead without an unclean election when no replica is in sync, unless they may have lost records', () => {
+    const one = withElr(3);
+    for (const id of [3, 2, 1]) one.heartbeat(id, { wantFence: true });
+    expect(one.partition('orders')).toMatchObject({ leader: -1, isr: [], eligibleLeaderReplicas: [3, 2, 1], lastKnownElr: [1] });
+    one.now += 9001;
+    one.addBroker(3, { run: 2 });
+    expect(one.partition('orders')).toMatchObject({ leader: -1, eligibleLeaderReplicas: [2, 1] });
+    one.heartbeat(2);
+    expect(one.partition('orders')).toMatchObject({ leader: 2, isr: [2], eligibleLeaderReplicas: [1], leaderRecoveryState: 0 });
+  });
+
+  test('end with their topic', () => {
+    const one = withElr(2);
+    setIsr(one, [1]);
+    one.apply(one.controller.deleteTopics({ topicNames: ['orders'], timeoutMs: 1000 }));
+    one.now += 9001;
+    expect(typesOf(one.register(2, { run: 2 }).records)).toEqual(['RegisterBrokerRecord']);
+  });
 });

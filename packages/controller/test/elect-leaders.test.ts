@@ -104,3 +104,13 @@ test('elects an unclean leader after the interval, where the topic allows it', (
   one.controller.replay(one.controller.runDueTask(one.context).records, one.log.length + 1, 1);
   expect(one.partition('orders')).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 1 });
 });
+
+test('a preferred election is never unclean, also if the topic allows that', () => {
+  const one = withOtherLeader();
+  for (const id of [2, 3]) one.heartbeat(id, { wantFence: true });
+  one.heartbeat(1);
+  one.apply({ records: [config(2, 'orders', 'unclean.leader.election.enable', 'true')], events: [], response: null });
+  const { records, response } = elect(one, PREFERRED);
+  const errorCode = response.replicaElectionResults[0]?.partitionResult[0]?.errorCode;
+  expect([one.partition('orders')?.leader, records, errorCode]).toEqual([-1, [], ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE]);
+});

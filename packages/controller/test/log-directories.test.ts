@@ -135,3 +135,10 @@ test('a broker whose directories are all cordoned gets no new replicas', () => {
   const { response } = one.createTopic('three', { partitions: 1, replicationFactor: 2 });
   expect(response.topics[0]?.errorCode).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
 });
+
+test('refuses AssignReplicasToDirs at a metadata.version without directories', () => {
+  const one = cluster();
+  const lowered = metadataRecord('FeatureLevelRecord', 0, { name: 'metadata.version', featureLevel: 15 });
+  one.apply({ records: [lowered], events: [], response: null });
+  expect(assign(one, second)).toMatchObject({ records: [], response: { errorCode: ErrorCode.UNSUPPORTED_VERSION } });
+});

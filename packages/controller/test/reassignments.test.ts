@@ -166,3 +166,10 @@ test('ListPartitionReassignments returns the partitions that are being moved', (
     ]),
   ).toEqual(ongoing);
 });
+
+test('cancels a reassignment that changes the replication factor, also if the request does not allow such changes', () => {
+  const one = cluster();
+  one.apply(reassign(one, [1, 2, 3, 4]));
+  expect(resultOf(one.apply(reassign(one, null, { allow: false })))?.errorCode).toBe(ErrorCode.NONE);
+  expect(one.partition('orders')).toMatchObject({ replicas: [1, 2, 3], addingReplicas: [] });
+});

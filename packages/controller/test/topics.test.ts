@@ -218,3 +218,60 @@ test('topic names', () => {
   expect(['a', 'A-z_0.9', 'x'.repeat(249)].map(checkTopicName)).toEqual([null, null, null]);
   expect(checkTopicName('ä')).toMatch(/'ä' contains/);
 });
+
+describe.each([
+  ['fenced', { wantFence: true }],
+  ['shutting down', { wantShutDown: true }],
+])('a broker that is %s', (_, heartbeat) => {
+  /** Broker 2 leads a partition, so that its shutdown does not end at once. */
+  function cluster(): Cluster {
+    const one = withBrokers(2);
+    one.apply(one.createTopic('orders', { assignments: [[2, 1]] }));
+    one.apply(one.createTopic('single', { assignments: [[2]] }));
+    one.heartbeat(2, heartbeat);
+    return one;
+  }
+  const grow = (one: Cluster, name: string, brokerIds: number[] | null) =>
+    one.apply(
+      one.controller.createPartitions(
+        { topics: [{ name, count: 2, assignments: brokerIds && [{ brokerIds }] }], timeoutMs: 1000, validateOnly: false },
+        one.context,
+      ),
+    ).response.results[0]?.errorCode;
+
+  test('gets replicas of new partitions, but is not in sync', () => {
+    const one = cluster();
+    one.apply(one.createTopic('new', { replicationFactor: 2 }));
+    expect(grow(one, 'orders', null)).toBe(ErrorCode.NONE);
+    for (const partition of [one.partition('new'), one.partition('orders', 1)])
+      expect(partition).toMatchObject({ replicas: { length: 2 }, isr: [1], leader: 1 });
+  });
+
+  test('cannot have the only replica of a new partition', () => {
+    const one = cluster();
+    expect(one.createTopic('new', { assignments: [[2]] }).response.topics[0]?.errorCode).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    expect(grow(one, 'single', [2])).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+  });
+
+  test('is not chosen for the only replica, and without other brokers nothing is created', () => {
+    const one = cluster();
+    one.apply(one.createTopic('new', { partitions: 4, replicationFactor: 1 }));
+    expect([0, 1, 2, 3].map((index) => one.partition('new', index)?.leader)).toEqual([1, 1, 1, 1]);
+    one.heartbeat(1, heartbeat);
+    expect(one.createTopic('none').response.topics[0]?.errorCode).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
+    expect(grow(one, 'single', null)).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
+  });
+});
+
+test('refuses too many assigned partitions, added partitions beyond the quota, and an invalid topic with validateOnly', () => {
+  const cluster = withBrokers(1);
+  const many = cluster.createTopic('many', { assignments: Array.from({ length: 10_001 }, () => [1]) });
+  expect([many.records, many.response.topics[0]?.errorCode]).toEqual([[], ErrorCode.POLICY_VIOLATION]);
+  cluster.apply(cluster.createTopic('orders'));
+  const request = { topics: [{ name: 'orders', count: 2, assignments: null }], timeoutMs: 1000, validateOnly: false };
+  const grown = cluster.controller.createPartitions(request, { ...cluster.context, takeMutations: () => false });
+  expect([grown.records, grown.response.results[0]?.errorCode]).toEqual([[], ErrorCode.THROTTLING_QUOTA_EXCEEDED]);
+  const topics = [{ name: 'wide', numPartitions: 1, replicationFactor: 2, assignments: [], configs: [] }];
+  const dry = cluster.controller.createTopics({ topics, validateOnly: true }, cluster.context);
+  expect(dry.response.topics[0]?.errorCode).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
+});

@@ -66,3 +66,20 @@ describe('recompression', () => {
     expect(log.logEndOffset).toBe(0);
   });
 });
+
+test('a timestamp far in the future holds up rolling by time and retention.ms, but not segment.bytes and DeleteRecords', async () => {
+  const year = 365 * 86_400_000;
+  const log = await newLog(memoryEnvironment(), { segmentMs: 1000, retentionMs: 1000, messageTimestampAfterMaxMs: 2 * year });
+  const append = (timestamp: number) => log.append(batchOf(['a'], { timestamp }), { ...asClient, now: START_MS + 10_000 });
+  for (const timestamp of [START_MS, START_MS + year, START_MS + 5_000, START_MS + 10_000]) expect(append(timestamp).errorCode).toBe(0);
+  expect(log.segments.all.map(({ baseOffset }) => baseOffset)).toEqual([0, 1]);
+  log.updateConfig({ ...log.config, segmentBytes: 100 });
+  append(START_MS + 10_000);
+  await log.flush();
+  log.updateHighWatermark(5);
+  log.applyRetention(START_MS + 60_000);
+  expect(log.segments.all.map(({ baseOffset }) => baseOffset)).toEqual([1, 4]);
+  log.deleteRecordsBefore(4);
+  log.applyRetention(START_MS + 60_000);
+  expect(log.logStartOffset).toBe(5);
+});

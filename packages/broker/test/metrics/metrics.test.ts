@@ -173,3 +173,62 @@ function valueOn(story: ClusterStory, id: number, name: string): number | undefi
   const samples = story.member(id).host.platform.metrics.snapshot();
   return samples.find((sample) => `${sample.name} ${sample.attribute}` === name)?.value as number | undefined;
 }
+
+test('counts producers, and partitions whose transaction is open for longer than any may be', () =>
+  withBroker({ 'transaction.max.timeout.ms': '60000', 'transaction.partition.verification.enable': 'false' }, async (story) => {
+    await story.createTopic('t');
+    const gauges = () =>
+      ['ProducerIdCount', 'PartitionsWithLateTransactionsCount'].map((name) =>
+        read(story).get(`kafka.server:type=ReplicaManager,name=${name} Value`),
+      );
+    for (const producerId of [1, 2]) {
+      const records = batch([{ value: 'a', timestamp: Math.floor(story.nowMs) }], {
+        producerId,
+        producerEpoch: 0,
+        baseSequence: 0,
+        transactional: producerId === 2,
+      });
+      await story.request(
+        produce,
+        { transactionalId: 'tx', acks: -1, timeoutMs: 1_000, topicData: [{ name: 't', partitionData: [{ index: 0, records }] }] },
+        11,
+      );
+    }
+    await story.wait(350_000);
+    expect(gauges()).toEqual([2, 0]);
+    await story.wait(20_000);
+    expect(gauges()).toEqual([2, 1]);
+    await story.restart();
+    expect(gauges()).toEqual([2, 1]);
+    story.partition('t', 0)!.log.truncateTo(1);
+    expect(gauges()).toEqual([1, 0]);
+  }));
+
+test('counts the bytes of a reassignment, and keeps no metric of a replica that has left', () =>
+  tellCluster(2, { 'min.insync.replicas': '1' }, async (story) => {
+    const of = (id: number) => story.member(id).host.platform.metrics.snapshot();
+    const count = (id: number, name: string) => of(id).find((one) => `${one.name} ${one.attribute}` === traffic(name))?.value;
+    await story.createTopic('t', 1, 1);
+    const from = await story.leaderOf('t');
+    const to = 3 - from;
+    const records = batch(['a']);
+    await story.produceTo(from, 't', records);
+    const move = async (replicas: number[]) => {
+      await story.ask(from, alterPartitionReassignments, {
+        timeoutMs: 5_000,
+        topics: [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }],
+      });
+      await story.wait(1_000);
+    };
+    await move([from, to]);
+    await story.produceTo(from, 't', records);
+    expect([count(from, 'ReassignmentBytesOutPerSec'), count(to, 'ReassignmentBytesInPerSec')]).toEqual([records.length, records.length]);
+    expect(count(to, 'ReplicationBytesInPerSec')).toBe(2 * records.length);
+    const ofPartition = (id: number) => of(id).filter(({ name }) => name.includes('topic=t,') && name.includes('partition=0')).length;
+    expect([from, to].map((id) => ofPartition(id) > 0)).toEqual([true, true]);
+    await move([to]);
+    expect(ofPartition(from)).toBe(0);
+    await move([to, from]);
+    await move([to]);
+    expect(ofPartition(from)).toBe(0);
+  }));

@@ -95,3 +95,34 @@ test('commits nothing without a replica that left until the metadata say so, bec
   one.partition.update(registration({ replicas: [1, 2], isr: [1], partitionEpoch: 1 }));
   expect(one.log.highWatermark).toBe(12);
 });
+
+test.each([
+  ['NEW_LEADER_ELECTED', 1],
+  ['FENCED_LEADER_EPOCH', 1],
+  ['INVALID_UPDATE_VERSION', 1],
+  ['INVALID_REQUEST', 1],
+  ['UNKNOWN_TOPIC_ID', 1],
+  ['UNKNOWN_TOPIC_OR_PARTITION', 1],
+  ['UNKNOWN_SERVER_ERROR', 3],
+  ['NOT_CONTROLLER', 3],
+] as const)('after %s a change is sent %i times in 120 ms, and the leader waits for both sets', async (name, count) => {
+  for (const change of ['joins', 'leaves']) {
+    const one = leader(() => Promise.resolve(result(ErrorCode[name])), change);
+    await one.wait(120);
+    expect([one.requests.length, one.partition.replicas?.isr.length, commitsAlone(one)]).toEqual([
+      count,
+      change === 'joins' ? 1 : 2,
+      false,
+    ]);
+  }
+});
+
+test('ignores a response that comes after newer metadata', async () => {
+  let respond = (_: AlterPartitionResponse): void => {};
+  const one = leader(() => new Promise((resolve) => (respond = resolve)));
+  await one.wait(1);
+  one.partition.update(registration({ replicas: [1, 2], isr: [1], partitionEpoch: 2 }));
+  respond(result(ErrorCode.NONE, [1, 2], 1));
+  await one.wait(1);
+  expect(one.partition.replicas).toMatchObject({ isr: [1], partitionEpoch: 2, hasPendingChange: false });
+});

@@ -1,6 +1,7 @@
 /** Three combined nodes: replication factor 3, a leader and two followers. */
 import { expect, test } from 'vitest';
 import { ErrorCode } from '@millrace/protocol';
+import { electLeaders, updateFeatures } from '../apis.js';
 import { tellCluster } from '../cluster-story.js';
 import { batch, valuesIn } from '../story.js';
 
@@ -81,4 +82,23 @@ test('a broker that waits for its cluster deletes no records before it knows the
     await story.wait(3_000);
     await Promise.all([starting, story.restart(2), story.restart(3)]);
     expect(story.replica(1, 't').log.logStartOffset).toBe(0);
+  }));
+
+test('after all nodes were killed, a partition waits for the last one, unless an unclean election is requested', () =>
+  tellCluster(3, {}, async (story) => {
+    const featureUpdates = [{ feature: 'eligible.leader.replicas.version', maxVersionLevel: 1, upgradeType: 1 }];
+    expect(await story.ask(1, updateFeatures, { timeoutMs: 5_000, featureUpdates })).toMatchObject({ errorCode: 0 });
+    await story.createTopic('t', 2);
+    await story.produceTo(await story.leaderOf('t'), 't', batch(['a']));
+    for (const id of [1, 2, 3]) story.crash(id, { powerLost: false });
+    await Promise.all([story.restart(1), story.restart(2)]);
+    await story.wait(20_000);
+    expect([await story.leaderOf('t', 0), await story.leaderOf('t', 1)]).toEqual([-1, -1]);
+    await story.ask(1, electLeaders, { electionType: 1, topicPartitions: [{ topic: 't', partitions: [0] }], timeoutMs: 5_000 });
+    await story.wait(1_000);
+    expect(valuesIn((await story.fetchFrom(await story.leaderOf('t'), 't')).records)).toEqual(['0:a']);
+    expect(await story.leaderOf('t', 1)).toBe(-1);
+    await story.restart(3);
+    await story.wait(1_000);
+    expect(await story.leaderOf('t', 1)).toBe(3);
   }));
