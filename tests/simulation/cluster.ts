@@ -249,12 +249,12 @@ export function notWhole(hosts: readonly BrokerHost[]): string | null {
 }
 
 /** The image of a node that is not cut off from the controllers. */
-function newestImage(hosts: readonly BrokerHost[]): RunningNode['node']['image'] {
+export function newestImage(hosts: readonly BrokerHost[]): RunningNode['node']['image'] {
   return hosts.map(({ running }) => running!.node.image).reduce((one, other) => (other.offset > one.offset ? other : one));
 }
 
 /** The records of the leader. Just after an election it may not know yet that it leads. */
-function onDisk(hosts: readonly BrokerHost[], topic: string, partition: number): DiskRecord[] {
+export function onDisk(hosts: readonly BrokerHost[], topic: string, partition: number): DiskRecord[] {
   const { id, partitions } = newestImage(hosts).topicByName(topic)!;
   const { leader } = partitions[partition]!;
   const { node, running } = hosts.find((host) => host.running!.nodeId === leader)!;

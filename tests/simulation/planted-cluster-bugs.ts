@@ -13,7 +13,7 @@ type VoteRequest = Extract<Parameters<RunningNode['node']['quorum']['handle']>[0
 type Controller = Parameters<Parameters<ActiveController['decide']>[0]>[0];
 
 /** Changes every partition of every node, from the start of its node or from its creation on. */
-function inPartitions(change: (partition: Partition, nodeId: number) => void): StoryOptions {
+export function inPartitions(change: (partition: Partition, nodeId: number) => void): StoryOptions {
   return {
     onStarted: ({ node }) => {
       const { partitions, nodeId } = node;
@@ -42,7 +42,7 @@ function afterUpdates(act: (partition: Partition, hadLed: boolean) => void): Sto
 }
 
 /** Changes what leaders know about their followers. */
-function inLeaders(change: (replicas: InSyncReplicas) => void): StoryOptions {
+export function inLeaders(change: (replicas: InSyncReplicas) => void): StoryOptions {
   const changed = new WeakSet<InSyncReplicas>();
   return afterUpdates(({ replicas }) => {
     if (replicas === null || changed.has(replicas)) return;

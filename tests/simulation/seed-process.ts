@@ -4,11 +4,13 @@ import { runExactlyOnce } from './exactly-once.js';
 import { runOneBroker } from './one-broker.js';
 import { firstFailure, plantedBugs } from './planted-bugs.js';
 import { plantedClusterBugs } from './planted-cluster-bugs.js';
+import { plantedProgressBugs } from './planted-progress-bugs.js';
 import { plantedTransactionBugs } from './planted-transaction-bugs.js';
 import { runQuietGroup } from './quiet-groups.js';
 import { runRebalances } from './rebalances.js';
 import { checkEnough } from './seeds.js';
 import { runSharing } from './sharing.js';
+import { runSteadyLoad } from './steady-load.js';
 import { runStreams } from './streams.js';
 
 /** Each takes a seed, or the index of a planted bug. */
@@ -16,6 +18,7 @@ const jobs = {
   'one-broker': async (seed: number) => checkEnough(await runOneBroker(seed)),
   clusters: async (seed: number) => checkEnough(await runCluster(seed)),
   'exactly-once': (seed: number) => runExactlyOnce(seed),
+  'steady-load': (seed: number) => runSteadyLoad(seed),
   streams: (seed: number) => runStreams(seed),
   rebalances: (seed: number) => runRebalances(seed),
   sharing: (seed: number) => runSharing(seed),
@@ -24,6 +27,7 @@ const jobs = {
   'streams-at-least-once': (seed: number) => runStreams(seed, { processingGuarantee: 'at_least_once' }),
   'one-broker-bug': (index: number) => firstFailure(plantedBugs[index]!, runOneBroker, 100),
   'cluster-bug': (index: number) => firstFailure(plantedClusterBugs[index]!, runCluster, 60),
+  'progress-bug': (index: number) => firstFailure(plantedProgressBugs[index]!, runSteadyLoad, 10),
   'transaction-bug': (index: number) => firstFailure(plantedTransactionBugs[index]!, runExactlyOnce, 25),
 };
 

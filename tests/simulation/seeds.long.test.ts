@@ -5,6 +5,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { plantedBugs } from './planted-bugs.js';
 import { plantedClusterBugs } from './planted-cluster-bugs.js';
+import { plantedProgressBugs } from './planted-progress-bugs.js';
 import { plantedTransactionBugs } from './planted-transaction-bugs.js';
 import type { Job, ResultOf } from './seed-process.js';
 import { SeedProcesses } from './seed-processes.js';
@@ -38,6 +39,7 @@ describe('under faults', { timeout: TIMEOUT_MS }, () => {
   test.for([
     ['a cluster loses, doubles and reorders nothing', 1_000, 'clusters'],
     ['each record is processed exactly once', 1_000, 'exactly-once'],
+    ['a cluster of distant nodes makes progress while the load runs', 20, 'steady-load'],
     ['one broker keeps its promises', 300, 'one-broker'],
   ] as const)('%s in %i seeds', async ([, count, job]) => {
     const outcomes = await runAll(job, 1, count);
@@ -74,6 +76,7 @@ describe.concurrent('the simulation finds', { timeout: TIMEOUT_MS }, () => {
     // planted-bugs.test.ts runs the others.
     ...plantedBugs.map((bug, index) => ({ ...bug, index, job: 'one-broker-bug' as const })).filter((bug) => bug.takesManySeeds === true),
     ...plantedClusterBugs.map((bug, index) => ({ ...bug, index, job: 'cluster-bug' as const })),
+    ...plantedProgressBugs.map((bug, index) => ({ ...bug, index, job: 'progress-bug' as const })),
     ...plantedTransactionBugs.map((bug, index) => ({ ...bug, index, job: 'transaction-bug' as const })),
   ])('$name', async ({ job, index, found }) => {
     expect(await processes.run(job, index)).toMatch(found);

@@ -30,6 +30,7 @@ export class SimulatedNetwork implements Carrier {
   readonly #connections: Set<SimulatedConnection> = new Set();
   readonly #blocked: Set<string> = new Set();
   readonly #refusing: Set<string> = new Set();
+  readonly #linkDelaysMs: Map<string, number> = new Map();
   #nextPort = FIRST_FREE_PORT;
 
   constructor(queue: EventQueue, random: Random, trace: Trace, counts: Faults) {
@@ -49,6 +50,11 @@ export class SimulatedNetwork implements Carrier {
   block(from: string, to: string): void {
     this.#counts.partitions++;
     this.#blocked.add(`${from}>${to}`);
+  }
+
+  /** Adds this time to `faults.delayMs` in each direction between two hosts, as their distance would. */
+  setDistance(one: string, other: string, delayMs: number): void {
+    this.#linkDelaysMs.set(`${one}>${other}`, delayMs).set(`${other}>${one}`, delayMs);
   }
 
   /** Ends all blocks. */
@@ -121,7 +127,7 @@ export class SimulatedNetwork implements Carrier {
     if (typeof parcel === 'string') this.#trace.text(parcel);
     else this.#trace.bytes(parcel.subarray(0, TRACED_BYTES));
     from.travelling.push(parcel);
-    from.lastArrivalMs = Math.max(from.lastArrivalMs, this.queue.localMs(from.life) + this.#delayMs());
+    from.lastArrivalMs = Math.max(from.lastArrivalMs, this.queue.localMs(from.life) + this.#delayMs(from.localHost, from.remoteHost));
     this.#arriveAt(from.lastArrivalMs, from);
     if (!from.peer.life.alive) this.#missPeer(from);
   }
@@ -174,12 +180,14 @@ export class SimulatedNetwork implements Carrier {
   }
 
   #resetLater(connection: SimulatedConnection): void {
-    this.queue.at(this.queue.nowMs + this.#delayMs(), connection.life, 'reset', () => connection.arrive('reset'));
+    const delayMs = this.#delayMs(connection.remoteHost, connection.localHost);
+    this.queue.at(this.queue.nowMs + delayMs, connection.life, 'reset', () => connection.arrive('reset'));
   }
 
-  #delayMs(): number {
+  #delayMs(from: string, to: string): number {
     const [least, most] = this.faults.delayMs;
-    return least + this.#random.float() * (most - least);
+    const distanceMs = this.#linkDelaysMs.size === 0 ? 0 : (this.#linkDelaysMs.get(`${from}>${to}`) ?? 0);
+    return distanceMs + least + this.#random.float() * (most - least);
   }
 
   #listen(name: string, life: Life, options: ListenOptions, accept: (connection: Connection) => void): Promise<Listener> {
@@ -213,7 +221,7 @@ export class SimulatedNetwork implements Carrier {
         } else if (failure !== null) reject(failure);
         else this.#establish({ name, life }, target, options.port, resolve);
       };
-      this.queue.at(this.queue.localMs(life) + this.#delayMs(), life, 'connect', attempt);
+      this.queue.at(this.queue.localMs(life) + this.#delayMs(name, target), life, 'connect', attempt);
     });
   }
 

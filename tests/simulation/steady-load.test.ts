@@ -1,0 +1,17 @@
+/** Progress under steady load, with distant nodes. `MILLRACE_SEED=n` runs one seed, to repeat a failure. */
+import { expect, test } from 'vitest';
+import { askedSeed } from './seeds.js';
+import { runSteadyLoad } from './steady-load.js';
+
+const asked = askedSeed();
+
+test.each(asked === null ? [3, 4] : [asked])(
+  'followers join, reassignments end, rolling restarts go on and transactions commit while the load runs, in seed %i',
+  { timeout: 300_000 },
+  async (seed) => {
+    const { acknowledged, commits, starts } = await runSteadyLoad(seed);
+    expect(acknowledged).toBeGreaterThan(500);
+    expect(commits).toBeGreaterThan(10);
+    expect(starts).toBeGreaterThanOrEqual(8);
+  },
+);
