@@ -489,7 +489,8 @@ test('an abort that cannot be logged leaves the epoch, whether a new producer or
     const append = vi.spyOn(log, 'append').mockReturnValue({ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS } as never);
     const state = async () => (await story.request(describeTransactions, { transactionalIds: ['tx'] })).transactionStates[0];
     const request = { transactionalId: 'tx', transactionTimeoutMs: 1_000, producerId: -1, producerEpoch: -1 };
-    for (const _ of [1, 2]) expect((await story.request(initProducerId, request, 5)).errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    for (let attempt = 0; attempt < 2; attempt++)
+      expect((await story.request(initProducerId, request, 5)).errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     await story.wait(80_000);
     expect(await state()).toMatchObject({ transactionState: 'Ongoing', producerEpoch: 0 });
     append.mockRestore();
