@@ -1,4 +1,4 @@
 /** How keys and values become bytes; see README.md. */
-export { bytes, json, text } from './ready-made.js';
+export { bytes, json, text, type JsonOptions } from './ready-made.js';
 export { SerdeError, type Part, type SerdeErrorPlace, type SerdeErrorReason } from './serde-error.js';
 export type { Deserializer, HeadersToRead, HeadersToWrite, Serde, Serializer } from './serializer.js';

@@ -1,10 +1,26 @@
 /** Serdes that need neither a schema nor a registry. */
+import { inexactNumber, withInexactNumbersQuoted } from './inexact-numbers.js';
+import { jsonProblem } from './json-problem.js';
 import { SerdeError } from './serde-error.js';
 import type { Deserializer, Serde, Serializer } from './serializer.js';
+import { isWellFormed, pathText, type ValueProblem } from './values.js';
+
+export interface JsonOptions {
+  /**
+   * What reading does with a number that JavaScript would round, such as a 64-bit ID: `refuse` fails, `string` returns its text, and
+   * `round` returns the nearest number. Default: refuse.
+   */
+  inexactNumbers?: 'refuse' | 'string' | 'round';
+}
 
 /** JSON in UTF-8. `T` is only a type: values are not checked against it. */
-export function json<T = unknown>(): Serde<T> {
-  return serdeOf<T>(jsonBytes, (content) => JSON.parse(utf8.decode(content)) as T);
+export function json<T = unknown>(options: JsonOptions = {}): Serde<T> {
+  const { inexactNumbers = 'refuse' } = options;
+  const unknown = Object.keys(options).find((name) => name !== 'inexactNumbers');
+  if (unknown !== undefined) throw new TypeError(`json(): unknown option ${unknown}; the only option is inexactNumbers`);
+  if (inexactNumbers !== 'refuse' && inexactNumbers !== 'string' && inexactNumbers !== 'round')
+    throw new TypeError(`json(): inexactNumbers: expected refuse, string or round, got ${String(inexactNumbers)}`);
+  return serdeOf<T>(jsonBytes, (content) => jsonValue(utf8.decode(content), inexactNumbers) as T);
 }
 
 /** Text in UTF-8. */
@@ -12,6 +28,7 @@ export function text(): Serde<string> {
   return serdeOf<string>(
     (value) => {
       if (typeof value !== 'string') throw new TypeError(`expected a string, got ${nameOf(value)}`);
+      if (!isWellFormed(value)) throw new TypeError('the string has half of a surrogate pair, which UTF-8 cannot represent');
       return textBytes(value);
     },
     (content) => utf8.decode(content),
@@ -43,11 +60,25 @@ function textBytes(value: string): Uint8Array {
 }
 
 function jsonBytes(value: unknown): Uint8Array {
-  const written: string | undefined = JSON.stringify(value);
-  if (written === undefined) throw new TypeError(`expected a value that JSON can represent, got ${nameOf(value)}`);
-  // NaN and an invalid Date become null, which would read as a deleted record.
+  const problem = jsonProblem(value);
+  if (problem !== undefined) throw new TypeError(problemText(problem));
+  const written = JSON.stringify(value);
+  // If `toJSON` returns null, the value would read as a deleted record.
   if (written === 'null') throw new TypeError(`expected a value that JSON can represent, got ${String(value)}`);
   return textBytes(written);
+}
+
+function jsonValue(written: string, inexactNumbers: JsonOptions['inexactNumbers']): unknown {
+  const value: unknown = JSON.parse(written);
+  if (inexactNumbers === 'round') return value;
+  const problem = inexactNumber(written);
+  if (problem === undefined) return value;
+  if (inexactNumbers === 'string') return JSON.parse(withInexactNumbersQuoted(written));
+  throw new RangeError(`${problemText(problem)}; read it with json({ inexactNumbers: 'string' }), or allow it with 'round'`);
+}
+
+function problemText({ detail, path }: ValueProblem): string {
+  return path.length === 0 ? detail : `${detail} at ${pathText(path)}`;
 }
 
 function serdeOf<T>(toBytes: (value: T) => Uint8Array, fromBytes: (content: Uint8Array) => T): Serde<T> {

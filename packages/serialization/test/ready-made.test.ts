@@ -1,3 +1,5 @@
+import fc from 'fast-check';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { bytes, json, SerdeError, text, type Serde } from '@millrace/serialization';
 
@@ -51,6 +53,89 @@ test.each([
   ['REGISTRY', true],
 ] as const)('a SerdeError with the reason %s is retriable: %s', (reason, retriable) => {
   expect(new SerdeError(reason, 'x', { topic: 't' }).retriable).toBe(retriable);
+});
+
+describe('json() when it writes', () => {
+  class Hidden {
+    readonly #id = 7;
+    get id() {
+      return this.#id;
+    }
+  }
+  const cycle: Record<string, unknown> = {};
+  cycle['self'] = cycle;
+
+  test.each<[string, unknown]>([
+    ['a Map', new Map([['a', 1]])],
+    ['a Map', runInNewContext('new Map([[1, 2]])')],
+    ['a Set', new Set([1])],
+    ['a Promise', Promise.resolve(1)],
+    ['an Error', Object.assign(new Error('lost'), { code: 1 })],
+    ['a RegExp', /a/],
+    ['a Buffer', Buffer.of(1)],
+    ['a Uint8Array', Uint8Array.of(1)],
+    ['a URLSearchParams', new URLSearchParams('a=1')],
+    ['a Hidden', new Hidden()],
+    ['NaN', Number.NaN],
+    ['-Infinity', -Infinity],
+    ['NaN', { toJSON: () => Number.NaN }],
+    ['an invalid Date', new Date(Number.NaN)],
+    ['the BigInt 5', 5n],
+    ['a function', Date.now],
+    ['a symbol', Symbol('s')],
+  ])('refuses %s and names its place', (what, wrong) => {
+    const expected = `topic t: expected a value that JSON can represent, got ${what}`;
+    expect(() => through(json(), wrong)).toThrow(expected);
+    expect(() => through(json(), { a: [0, { 'b c': wrong }] })).toThrow(`${expected} at $.a[1]["b c"]`);
+  });
+
+  test('refuses undefined in an array, and a value that contains itself', () => {
+    expect(() => through(json(), [1, undefined])).toThrow('got undefined at $[1]');
+    expect(() => through(json(), cycle)).toThrow('the value contains itself');
+  });
+
+  test('accepts instances of classes, toJSON and missing members', () => {
+    class Line {
+      price = 2;
+      total = () => this.price;
+    }
+    const value = { line: new Line(), at: new Date(0), url: new URL('http://a/'), no: undefined, other: runInNewContext('({ a: {} })') };
+    expect(through(json(), value)).toEqual({ line: { price: 2 }, at: '1970-01-01T00:00:00.000Z', url: 'http://a/', other: { a: {} } });
+  });
+});
+
+describe('json() when it reads', () => {
+  const read = (written: string, options = {}) => json(options).deserializer.deserialize('t', Buffer.from(written));
+
+  test.each(['9007199254740993', '-1541815603606036481', '0.12345678901234567890', '1234567890.123456789', '1e400', '1.5E-400'])(
+    'does not round %s unless that is allowed',
+    (number) => {
+      const written = `{"s":"\\":${number}", "a": [{}, [1, 2], {"i\\u0064":\n${number}}]}`;
+      expect(() => read(written)).toThrow(`the number ${number} would be rounded to ${Number(number)} at $.a[2].id`);
+      expect(() => read(number)).toThrow('would be rounded');
+      expect(read(written, { inexactNumbers: 'string' })).toEqual({ s: `":${number}`, a: [{}, [1, 2], { id: number }] });
+      expect(read(written, { inexactNumbers: 'round' })).toEqual(JSON.parse(written));
+    },
+  );
+
+  test.each(['9007199254740992', '1.10000000000000000000', '1.7976931348623157E308', '0.0e999', '["a:9007199254740993"]'])(
+    'accepts %s',
+    (written) => expect(read(written)).toEqual(JSON.parse(written)),
+  );
+
+  test('accepts every number that JavaScript writes', () => {
+    const numbers = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }).map((number) => number + 0));
+    fc.assert(fc.property(numbers, (value) => void expect(through(json(), value)).toEqual(value)));
+  });
+
+  test('refuses unknown options', () => {
+    expect(() => read('1', { numbers: 'string' })).toThrow('unknown option numbers');
+    expect(() => read('1', { inexactNumbers: 'keep' })).toThrow('expected refuse, string or round, got keep');
+  });
+});
+
+test('text() refuses half of a surrogate pair', () => {
+  expect(() => through(text(), '😀'.slice(0, 1))).toThrow('half of a surrogate pair');
 });
 
 describe('types', () => {
