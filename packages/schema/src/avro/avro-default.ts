@@ -35,7 +35,9 @@ export function isValidDefault(type: AvroType, value: JsonValue | undefined, dep
     case 'record':
       return (
         isJsonObject(value) &&
-        type.fields.every((field) => isValidDefault(field.type, value.get(field.name) ?? field.defaultValue, depth + 1))
+        type.fields.every((field) =>
+          isValidDefault(field.type, value.has(field.name) ? value.get(field.name) : field.defaultValue, depth + 1),
+        )
       );
   }
 }

@@ -27,7 +27,7 @@ export function dataCheck(schema: AnySchema, options: DataCheckOptions = {}): Da
     case 'PROTOBUF':
       return options.messageIndexes === undefined
         ? withIndexes(schema)
-        : protobufDataCheck(schema, messageAt(schema.file, options.messageIndexes));
+        : protobufDataCheck(schema, messageAt(schema.messageFile ?? schema.file, options.messageIndexes));
   }
 }
 
@@ -51,7 +51,7 @@ function withIndexes(schema: ProtobufSchema): DataCheck {
 
 function nameAt(schema: ProtobufSchema, indexes: readonly number[]): string | undefined {
   try {
-    return messageAt(schema.file, indexes);
+    return messageAt(schema.messageFile ?? schema.file, indexes);
   } catch (error) {
     if (error instanceof SchemaError) return undefined;
     throw error;

@@ -66,8 +66,13 @@ export function fileOfDescriptorText(text: string, known: readonly TypeSource[] 
 
 /** Random bytes may parse as a descriptor. Invalid names would produce a text that cannot be parsed again. */
 function checkDescriptor(proto: FileDescriptorProto): void {
-  if (proto.messageType.length + proto.enumType.length + proto.extension.length + proto.service.length === 0)
-    throw new Error('the descriptor has no types');
+  const hasTypes = proto.messageType.length + proto.enumType.length + proto.extension.length + proto.service.length > 0;
+  // A file may have only imports or options.
+  const looksLikeFile =
+    ['proto2', 'proto3', 'editions'].includes(proto.syntax) ||
+    proto.name === 'default' ||
+    [proto.name, ...proto.dependency].some((name) => name.endsWith('.proto'));
+  if (!hasTypes && !looksLikeFile) throw new Error('the descriptor has no types');
   const check = (messages: FileDescriptorProto['messageType'], depth: number) => {
     if (depth > MAX_MESSAGE_NESTING)
       throw new SchemaError('LIMIT_EXCEEDED', '1:1', `Messages are nested more than ${MAX_MESSAGE_NESTING} deep`);

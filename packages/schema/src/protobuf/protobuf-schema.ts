@@ -23,6 +23,8 @@ export interface ProtobufSchema extends ParsedSchema {
   /** Referenced and built-in imports by name. Each file comes after the files that it imports. */
   readonly imported: ReadonlyMap<string, ProtoFile>;
   readonly table: TypeTable;
+  /** The file that message indexes refer to, if `file` only passes it on with `import public`. */
+  readonly messageFile?: ProtoFile;
 }
 
 export interface ProtobufSchemaInput {
@@ -114,12 +116,14 @@ function protobufSchema(
   const sources = [...imported].map(([name, importedFile]) => ({ file: importedFile, origin: origins.get(name) }));
   const table = new TypeTable([...sources, { file, origin: '' }]);
   const canonicalString = protoText(file);
+  const messageFile = passedOnFile(file, imported);
   return {
     schemaType: 'PROTOBUF',
     file,
     imported,
     table,
-    name: messageNames(file)[0],
+    ...(messageFile === undefined ? {} : { messageFile }),
+    name: messageNames(messageFile ?? file)[0],
     canonicalString,
     references,
     referenced: carried.resolved.texts,
@@ -131,6 +135,15 @@ function protobufSchema(
       return format === 'serialized' ? serializedDescriptor(SCHEMA_FILE_NAME, file, table) : canonicalString;
     },
   };
+}
+
+/** When types move to another file, the old one often remains with only an `import public`. Confluent then uses the imported file. */
+function passedOnFile(file: ProtoFile, imported: ReadonlyMap<string, ProtoFile>): ProtoFile | undefined {
+  let current: ProtoFile | undefined = file;
+  // The imports of a stored schema may form a cycle.
+  for (let step = 0; step <= imported.size && current?.types.length === 0; step++)
+    current = current.publicImports.length === 1 ? imported.get(current.publicImports[0] ?? '') : undefined;
+  return current === file ? undefined : current;
 }
 
 /**

@@ -41,7 +41,7 @@ function addTypes(file: TypeFile, { schema, name }: NamedSchema, long: LongType)
       jsonTypeText(file, schema, schema.name ?? name);
       return;
     case 'PROTOBUF':
-      for (const messageName of messageNames(schema.file)) {
+      for (const messageName of messageNames(schema.messageFile ?? schema.file)) {
         const message = registryOf(schema).getMessage(messageName);
         if (message !== undefined) messageTypeText(file, message);
       }

@@ -1,4 +1,5 @@
-import type { JsonObject, JsonValue } from '../../json/json-value.js';
+import { decimalKey } from '../../json/decimal-order.js';
+import { JsonNumber, type JsonObject, type JsonValue } from '../../json/json-value.js';
 import type { DataProblem } from '../../data/data-problem.js';
 
 /** Schemas that one validation may apply to values. Alternatives inside alternatives could otherwise run forever. */
@@ -63,7 +64,7 @@ export function dataProblem({ detail, steps }: JsonProblem): DataProblem {
 }
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof JsonNumber);
 }
 
 /** What `JSON.stringify` will write for a value: a Date is checked as its text. Parsed JSON stays as it is. */
@@ -93,6 +94,7 @@ export function valueKey(value: unknown, depth = 0): string {
   if (depth > MAX_VALIDATION_DEPTH) throw new ValidationLimit(`the value is nested more than ${MAX_VALIDATION_DEPTH} deep`);
   const json = asWritten(value);
   if (Array.isArray(json)) return `[${json.map((item) => valueKey(item, depth + 1)).join()}]`;
+  if (json instanceof JsonNumber) return decimalKey(json.text);
   if (!isObject(json)) return JSON.stringify(json) ?? 'null';
   return `{${Object.keys(json)
     .filter((key) => !isLeftOut(json[key]))

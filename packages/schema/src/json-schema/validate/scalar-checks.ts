@@ -1,5 +1,6 @@
 import { isMultiple } from '../../json/decimal-multiple.js';
-import { isJsonArray, JsonNumber, type JsonObject, type JsonValue, toPlainValue } from '../../json/json-value.js';
+import { compareDecimals, isWholeDecimal } from '../../json/decimal-order.js';
+import { isJsonArray, isJsonObject, JsonNumber, type JsonObject, type JsonValue, toPlainValue } from '../../json/json-value.js';
 import { type Dialect, isModern } from '../dialect.js';
 import { type Check, type CheckMaker, problem, valueKey } from './json-problem.js';
 import { matchesFormat } from './string-formats.js';
@@ -23,11 +24,13 @@ function typeChecks(json: JsonObject): Check[] {
 }
 
 function isOfType(value: unknown, word: string): boolean {
-  return word === 'integer' ? Number.isInteger(value) : typeOf(value) === word;
+  if (word !== 'integer') return typeOf(value) === word;
+  return Number.isInteger(value) || (value instanceof JsonNumber && isWholeDecimal(value.text));
 }
 
 function typeOf(value: unknown): string {
-  if (typeof value === 'object') return value === null ? 'null' : Array.isArray(value) ? 'array' : 'object';
+  if (typeof value === 'object')
+    return value === null ? 'null' : Array.isArray(value) ? 'array' : value instanceof JsonNumber ? 'number' : 'object';
   // JSON has no NaN and no infinities: `JSON.stringify` writes them as null.
   return typeof value === 'number' && !Number.isFinite(value) ? String(value) : typeof value;
 }
@@ -36,8 +39,8 @@ function valueChecks(json: JsonObject, dialect: Dialect): Check[] {
   const checks: Check[] = [];
   const values = json.get('enum');
   if (isJsonArray(values)) {
-    const keys = new Set(values.map((value) => valueKey(toPlainValue(value))));
-    const allowed = excerpt([...keys].join(', '));
+    const keys = new Set(values.flatMap(keysOf));
+    const allowed = excerpt([...new Set(values.map((value) => keysOf(value)[0]))].join(', '));
     checks.push((value) => {
       const key = valueKey(value);
       return keys.has(key) ? undefined : problem(`expected one of ${allowed}, got ${excerpt(key)}`);
@@ -45,13 +48,22 @@ function valueChecks(json: JsonObject, dialect: Dialect): Check[] {
   }
   const constant = json.get('const');
   if (constant !== undefined && dialect !== 'draft-04') {
-    const expected = valueKey(toPlainValue(constant));
+    const [expected, rounded] = keysOf(constant);
     checks.push((value) => {
       const key = valueKey(value);
-      return key === expected ? undefined : problem(`expected ${excerpt(expected)}, got ${excerpt(key)}`);
+      return key === expected || key === rounded ? undefined : problem(`expected ${excerpt(expected)}, got ${excerpt(key)}`);
     });
   }
   return checks;
+}
+
+/** With exact numbers and with rounded ones, because the checked value may come from `JSON.parse`. */
+function keysOf(value: JsonValue): [string, string] {
+  const exact = (json: JsonValue): unknown => {
+    if (isJsonArray(json)) return json.map(exact);
+    return isJsonObject(json) ? Object.fromEntries([...json].map(([name, member]) => [name, exact(member)])) : json;
+  };
+  return [valueKey(exact(value)), valueKey(toPlainValue(value))];
 }
 
 function textChecks({ json, finds }: CheckMaker, dialect: Dialect): Check[] {
@@ -78,29 +90,35 @@ function lengthOf(text: string): number {
   return length;
 }
 
+/** A value may be a JsonNumber if a double would round it. */
 function numberChecks(json: JsonObject, dialect: Dialect): Check[] {
   const checks: Check[] = [];
-  const add = (limit: number | undefined, isWrong: (value: number, limit: number) => boolean, sign: string) => {
-    if (limit !== undefined)
-      checks.push((value) =>
-        typeof value === 'number' && isWrong(value, limit) ? problem(`expected a number ${sign} ${limit}, got ${value}`) : undefined,
-      );
+  const add = (keyword: string, isWrong: (value: number, limit: number) => boolean, sign: string) => {
+    const exact = json.get(keyword);
+    if (!(exact instanceof JsonNumber)) return;
+    const limit = exact.value;
+    checks.push((value) => {
+      if (typeof value === 'number') return isWrong(value, limit) ? problem(`expected a number ${sign} ${limit}, got ${value}`) : undefined;
+      return value instanceof JsonNumber && isWrong(compareDecimals(value.text, exact.text), 0)
+        ? problem(`expected a number ${sign} ${exact.text}, got ${excerpt(value.text)}`)
+        : undefined;
+    });
   };
-  const [minimum, maximum] = [limitOf(json.get('minimum')), limitOf(json.get('maximum'))];
   const isOpen = (keyword: string) => dialect === 'draft-04' && json.get(keyword) === true;
-  if (isOpen('exclusiveMinimum')) add(minimum, (value, limit) => value <= limit, '>');
-  else add(minimum, (value, limit) => value < limit, '>=');
-  if (isOpen('exclusiveMaximum')) add(maximum, (value, limit) => value >= limit, '<');
-  else add(maximum, (value, limit) => value > limit, '<=');
-  add(limitOf(json.get('exclusiveMinimum')), (value, limit) => value <= limit, '>');
-  add(limitOf(json.get('exclusiveMaximum')), (value, limit) => value >= limit, '<');
+  if (isOpen('exclusiveMinimum')) add('minimum', (value, limit) => value <= limit, '>');
+  else add('minimum', (value, limit) => value < limit, '>=');
+  if (isOpen('exclusiveMaximum')) add('maximum', (value, limit) => value >= limit, '<');
+  else add('maximum', (value, limit) => value > limit, '<=');
+  add('exclusiveMinimum', (value, limit) => value <= limit, '>');
+  add('exclusiveMaximum', (value, limit) => value >= limit, '<');
   const step = json.get('multipleOf');
   if (step instanceof JsonNumber) {
-    checks.push((value) =>
-      typeof value === 'number' && !isMultiple(String(value), step.text)
-        ? problem(`expected a multiple of ${step.text}, got ${value}`)
-        : undefined,
-    );
+    checks.push((value) => {
+      const text = value instanceof JsonNumber ? value.text : Number.isFinite(value) ? String(value) : undefined;
+      return text === undefined || isMultiple(text, step.text)
+        ? undefined
+        : problem(`expected a multiple of ${step.text}, got ${excerpt(text)}`);
+    });
   }
   return checks;
 }
