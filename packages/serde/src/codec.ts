@@ -26,6 +26,11 @@ export interface Codec<T> {
    * @throws ValueError if this schema cannot read the writer's data
    */
   readerOf(writer: Codec<T>): Decode<T>;
+  /**
+   * Lets `change` replace the value as the writer stored it, and then reads the result with `read`. Decryption needs this, because
+   * ciphertext cannot be converted to another schema or to a logical type.
+   */
+  decodeChanged?(bytes: Uint8Array, indexes: readonly number[], change: (value: T) => Promise<T>, read: Decode<T>): Promise<T>;
   /** Converts to plain data for migration rules, and back. `fromPlain` checks the result; `like` is the value before the rule. */
   toPlain(value: T): unknown;
   fromPlain(plain: unknown, like: T): T;

@@ -6,6 +6,7 @@ import type { Rule } from '@millrace/schema';
 import { SerdeError, type Deserializer, type HeadersToRead, type SerdeErrorReason } from '@millrace/serialization';
 import { BoundedMap } from './bounded-map.js';
 import type { Codec, Decode, SchemaFormat } from './codec.js';
+import { readingRules, type ReadingRules } from './decryption.js';
 import { migrationsBetween, type Migration } from './migrations.js';
 import { fetchReferences } from './references.js';
 import { RegistryError } from './registry/registry-error.js';
@@ -18,7 +19,7 @@ import { headerOf } from './wire/headers.js';
 import { GUID_LENGTH, PREFIX_LENGTH, readGuid, readId, readIndexes, schemaIdHeader } from './wire/schema-id.js';
 
 /** How data of one schema is read for one topic. */
-interface Reader<T> {
+interface Reader<T> extends ReadingRules {
   readonly read: Decode<T>;
   readonly writer: RegisteredSchema;
   readonly writerCodec: Codec<T>;
@@ -27,7 +28,6 @@ interface Reader<T> {
   readonly targetCodec: Codec<T>;
   readonly subject: string;
   readonly migrations: readonly Migration[];
-  readonly domainRules: readonly Rule[];
   readonly encodingRules: readonly Rule[];
   /** Converts a value after the rules to the schema of the application, if there is one and it is another. */
   readonly finish: ((value: T) => T) | undefined;
@@ -145,14 +145,12 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
       schema: reader.writer,
       codec: undefined,
     })) as Uint8Array;
-    let value: T;
-    if (reader.migrations.length === 0) value = reader.read(payload, 0, found.indexes);
-    else {
-      const written = reader.writerCodec.decode(payload, 0, found.indexes);
-      let plain = reader.writerCodec.toPlain(written);
+    let value: T = await this.#decrypted(reader, topic, payload, found.indexes);
+    if (reader.migrations.length > 0) {
+      let plain = reader.writerCodec.toPlain(value);
       for (const { mode, rules, schema } of reader.migrations)
         plain = await runner.run(plain, { ...task, mode, rules, schema, codec: undefined });
-      value = reader.targetCodec.fromPlain(plain, written);
+      value = reader.targetCodec.fromPlain(plain, value);
     }
     // Rules handle values of any type.
     const ruled = (await runner.run(value, {
@@ -163,6 +161,15 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
       codec: reader.targetCodec as Codec<unknown>,
     })) as T;
     return reader.finish === undefined ? ruled : reader.finish(ruled);
+  }
+
+  async #decrypted(reader: Reader<T>, topic: string, payload: Uint8Array, indexes: readonly number[]): Promise<T> {
+    const { decryptionRules: rules, writer: schema, writerCodec, subject, read } = reader;
+    if (rules.length === 0) return read(payload, 0, indexes);
+    const { runner, part } = this.#settings;
+    const task = { mode: 'READ', topic, part, subject, rules, schema, codec: writerCodec as Codec<unknown> } as const;
+    const decrypt = (value: T) => runner.run(value, task) as Promise<T>;
+    return writerCodec.decodeChanged?.(payload, indexes, decrypt, read) ?? decrypt(read(payload, 0, indexes));
   }
 
   #find(bytes: Uint8Array, headers: HeadersToRead | undefined): Found {
@@ -217,24 +224,26 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
     const target = latest ?? writer;
     const targetCodec = latest === undefined ? writerCodec : await this.#codec(latest, latest.id);
     const migrations = latest === undefined ? [] : await migrationsBetween(registry, subject, writer, latest);
-    const domainRules = selectRules(target.ruleSet, 'domain', 'READ');
+    const { decryptionRules, domainRules } = readingRules(writer, target);
     const encodingRules = selectRules(writer.ruleSet, 'encoding', 'READ');
-    const isPlain = domainRules.length + encodingRules.length + migrations.length === 0;
+    const isPlain = decryptionRules.length + domainRules.length + encodingRules.length + migrations.length === 0;
     const ownCodec = await this.#ownCodec(writer, targetCodec);
     // Rules need the value in the form of the registered schema, which has their tags.
-    const codecToRead = isPlain ? ownCodec : targetCodec;
+    const isReadAsOwn = domainRules.length + migrations.length === 0;
+    const codecToRead = isReadAsOwn ? ownCodec : targetCodec;
     return {
       read:
         codecToRead === writerCodec || migrations.length > 0
           ? (bytes, start, indexes) => writerCodec.decode(bytes, start, indexes)
           : codecToRead.readerOf(writerCodec),
-      finish: isPlain || ownCodec === targetCodec ? undefined : finisher(ownCodec, targetCodec),
+      finish: isReadAsOwn || ownCodec === targetCodec ? undefined : finisher(ownCodec, targetCodec),
       writer,
       writerCodec,
       target,
       targetCodec,
       subject,
       migrations,
+      decryptionRules,
       domainRules,
       encodingRules,
       isPlain,

@@ -13,6 +13,7 @@ export {
 } from './avro/logical-types/logical-types.js';
 export { jsonDeserializer, jsonSerializer, type JsonDeserializerOptions, type JsonSerializerOptions } from './json/json-serde.js';
 export type { JsonValueOptions } from './json/json-codec.js';
+export { JsonNumber } from '@millrace/text';
 export {
   protobufDeserializer,
   protobufSerializer,
@@ -27,6 +28,7 @@ export {
   type Deserializer,
   type HeadersToRead,
   type HeadersToWrite,
+  type JsonOptions,
   type Part,
   type Serde,
   type SerdeErrorReason,

@@ -1,4 +1,5 @@
 /** Errors of codecs, which know the place in the value but not the topic, and the text of values in messages. */
+import { className, hasMembers, pathText } from '@millrace/serialization/internal';
 
 /** Thrown by codecs for a wrong value. Serializers turn it into a SerdeError with the topic. */
 export class ValueError extends Error {
@@ -23,13 +24,18 @@ export function mismatch(expected: string, value: unknown): ValueError {
   return new ValueError([], `expected ${expected}, got ${shown(value)}`);
 }
 
-/** `$.lines[3].price`; names that are not identifiers are quoted. */
-function pathText(path: readonly (string | number)[]): string {
-  const steps = path.map((step) => {
-    if (typeof step === 'number') return `[${step}]`;
-    return /^[\p{L}_$][\p{L}\p{Nd}_$]*$/u.test(step) ? `.${step}` : `[${JSON.stringify(step)}]`;
-  });
-  return `$${steps.join('')}`;
+/** Rules are asynchronous, so they would wait for a promise and pass on its result unchecked. */
+export function refusePromise(value: unknown): void {
+  if (typeof (value as { readonly then?: unknown } | null | undefined)?.then === 'function') throw mismatch('a value', value);
+}
+
+export function illFormedString(): ValueError {
+  return new ValueError([], 'the string has half of a surrogate pair, which UTF-8 cannot represent');
+}
+
+/** Whether a number stays finite, or not, with 32 bits. */
+export function fitsFloat(value: number): boolean {
+  return Number.isFinite(Math.fround(value)) || !Number.isFinite(value);
 }
 
 /** The text of a value in a message, at most 100 characters. */
@@ -37,7 +43,9 @@ export function shown(value: unknown): string {
   if (value === undefined) return 'undefined';
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`;
+  if (typeof value === 'number') return String(value);
   if (value instanceof Uint8Array) return `${value.length} bytes`;
+  if (typeof value === 'object' && value !== null && !Array.isArray(value) && !hasMembers(value)) return className(value);
   let text: string;
   try {
     text = JSON.stringify(value, (_key, inner: unknown) => (typeof inner === 'bigint' ? `${inner}n` : inner)) ?? typeof value;

@@ -12,7 +12,7 @@ import type { RegisteredSchema, SchemaToRegister } from './registry/registry-api
 import { RuleError } from './rules/rule-context.js';
 import { selectRules } from './rules/select-rules.js';
 import { chooseSchema, followsLatest } from './schema-choice.js';
-import { messageOf, ValueError } from './serde-error.js';
+import { messageOf, refusePromise, ValueError } from './serde-error.js';
 import { serdeSettings, type SerdeSettings, type SerializerOptions } from './serde-options.js';
 import { asBuffer } from './wire/as-buffer.js';
 import { setHeader } from './wire/headers.js';
@@ -95,9 +95,16 @@ export class RegistrySerializer<T> implements Serializer<T> {
 
   async #ruled(target: Target<T>, topic: string, value: T, headers: HeadersToWrite | undefined): Promise<Uint8Array> {
     const { codec, schema, subject } = target;
+    refusePromise(value);
     const task = { mode: 'WRITE', topic, part: this.#settings.part, subject, schema } as const;
     // Rules handle values of any type.
-    const ruled = (await this.#settings.runner.run(value, { ...task, rules: target.domainRules, codec: codec as Codec<unknown> })) as T;
+    const ruled = (await this.#settings.runner
+      .run(value, { ...task, rules: target.domainRules, codec: codec as Codec<unknown> })
+      .catch((error: unknown) => {
+        // If the rule failed because the value is wrong, the encoder names the place, and a retry would not help.
+        if (error instanceof RuleError && mayBeWrongValue(error, target.domainRules)) codec.encode(value, 0);
+        throw error;
+      })) as T;
     const bytes = codec.encode(ruled, 0);
     const encoded = (await this.#settings.runner.run(bytes, { ...task, rules: target.encodingRules, codec: undefined })) as Uint8Array;
     return this.#withId(target, codec.indexesOf(ruled), encoded, headers);
@@ -174,6 +181,11 @@ export class RegistrySerializer<T> implements Serializer<T> {
     if (error instanceof SerdeError) return error;
     return new SerdeError(reasonOf(error), messageOf(error), { topic, part: this.#settings.part }, error);
   }
+}
+
+/** A condition that is false keeps its own message. */
+function mayBeWrongValue(error: RuleError, rules: readonly Rule[]): boolean {
+  return error.cause instanceof ValueError || rules.some(({ name, kind }) => name === error.rule && kind !== 'CONDITION');
 }
 
 function keyOf(topic: string, kind: string): string {

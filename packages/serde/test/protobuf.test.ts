@@ -1,8 +1,8 @@
-import { create, createFileRegistry, fromBinary, toBinary, type DescMessage } from '@bufbuild/protobuf';
-import { FileDescriptorProtoSchema, FileDescriptorSetSchema, TimestampSchema } from '@bufbuild/protobuf/wkt';
+import { create, createFileRegistry, fromBinary, fromJson, toBinary, type DescMessage } from '@bufbuild/protobuf';
+import { FileDescriptorProtoSchema, FileDescriptorSetSchema, StructSchema, TimestampSchema } from '@bufbuild/protobuf/wkt';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { parseSchema } from '@millrace/schema';
+import { dataCheck, parseSchema } from '@millrace/schema';
 import { protobufDeserializer, protobufSerializer, qualifiedReferenceNameStrategy, recordNameStrategy } from '@millrace/serde';
 import { FakeRegistry } from './fake-registry.js';
 
@@ -208,6 +208,90 @@ describe('plain objects', () => {
     expect(JSON.stringify(read.m)).toBe('{"__proto__":"c","constructor":"d"}');
     expect(await through({ hasOwnProperty: 'x' }, text)).toMatchObject({ hasOwnProperty: 'x' });
   });
+});
+
+describe('values that the library would change', () => {
+  const schema = `syntax = "proto3"; import "google/protobuf/struct.proto";
+    message M { string user_id = 1; oneof kind { string name = 2; } M inner = 3; google.protobuf.Struct extra = 4; }`;
+  const through = async (value: object): Promise<unknown> => {
+    const registry = new FakeRegistry().client();
+    return protobufDeserializer({ registry }).deserialize('t', await protobufSerializer({ registry, schema }).serialize('t', value));
+  };
+  const nested = (depth: number): object => (depth === 1 ? {} : { inner: nested(depth - 1) });
+  const nestedList = (depth: number): unknown => (depth === 0 ? 1 : [nestedList(depth - 1)]);
+
+  test.each<[object, string]>([
+    [new Map([['userId', 'a']]), 'expected M, got a Map'],
+    [{ $typeName: 'M', usrId: 'a' }, 'message M has no field usrId'],
+    [{ userId: 'a', user_id: 'b' }, 'userId and user_id are the same field'],
+    [{ kind: { name: 'a' } }, 'expected { case, value } with one of the cases name'],
+    [{ kind: { case: 'name' } }, 'expected string, got undefined at $.name'],
+    [nested(101), 'messages are nested more than 100 deep'],
+    [{ extra: { a: nestedList(49) } }, 'messages are nested more than 100 deep'],
+  ])('are refused (%#)', (value, message) => expect(through(value)).rejects.toThrow(message));
+
+  test('come back from getters, from a Struct as a message, and from the greatest depth', async () => {
+    class User {
+      readonly #id = 'u';
+      get userId() {
+        return this.#id;
+      }
+    }
+    expect(await through({ inner: Object.assign(new User(), { name: 'n' }) })).toMatchObject({
+      inner: { userId: 'u', kind: { value: 'n' } },
+    });
+    expect(await through(new User())).toMatchObject({ userId: 'u' });
+    expect(await through({ extra: fromJson(StructSchema, { a: [1] }) })).toHaveProperty('extra', { a: [1] });
+    expect(await through({ ...nested(100), extra: { a: nestedList(48) } })).toMatchObject({ ...nested(100), extra: { a: nestedList(48) } });
+  });
+});
+
+describe('a field whose type has changed', () => {
+  async function read(writer: string, reader: string, x: unknown): Promise<unknown> {
+    const fake = new FakeRegistry();
+    const file = (type: string) => `syntax = "proto3"; message M { N n = 1; } message N { ${type} x = 1; }`;
+    const bytes = await protobufSerializer({ registry: fake.client(), schema: file(writer) }).serialize('t', { n: { x } });
+    fake.register('t-value', { schemaType: 'PROTOBUF', schema: file(reader) });
+    const deserializer = protobufDeserializer<{ n: { x: unknown } }>({ registry: fake.client(), useLatestVersion: true });
+    return (await deserializer.deserialize('t', bytes)).n.x;
+  }
+
+  test.each<[string, string, unknown, unknown]>([
+    ['int64', 'int32', -5n, -5],
+    ['int32', 'repeated int64', 5, [5n]],
+    ['string', 'bytes', 'a', Uint8Array.of(97)],
+    ['string', 'int32', '', 0],
+  ])('is read from %s as %s if the value stays', async (writer, reader, x, expected) => {
+    expect(await read(writer, reader, x)).toEqual(expected);
+  });
+
+  test.each<[string, string, unknown]>([
+    ['int64', 'int32', 2n ** 32n + 5n],
+    ['int32', 'uint32', -1],
+    ['int32', 'sint32', 5],
+    ['string', 'int32', 'a'],
+    ['fixed32', 'float', 5],
+    ['repeated int32', 'int32', [5]],
+    ['map<int64, bool>', 'map<int32, bool>', { 4294967301: true }],
+  ])('is refused from %s as %s if the value would change', async (writer, reader, x) => {
+    await expect(read(writer, reader, x)).rejects.toThrow(`was written as ${writer} and cannot be read as ${reader} at $.n.x`);
+  });
+});
+
+test('a file that only passes on another one stands for it, as text and as a descriptor', async () => {
+  const fake = new FakeRegistry();
+  const reference = (name: string) => [{ name, subject: name, version: 1 }];
+  fake.register('new.proto', { schemaType: 'PROTOBUF', schema: COMMON });
+  const file = create(FileDescriptorProtoSchema, { name: 'old.proto', dependency: ['new.proto'], publicDependency: [0] });
+  const descriptor = Buffer.from(toBinary(FileDescriptorProtoSchema, file)).toString('base64');
+  fake.register('old.proto', { schemaType: 'PROTOBUF', schema: descriptor, references: reference('new.proto') });
+  const registry = fake.client();
+  const schema = 'syntax = "proto3"; import public "old.proto";';
+  const bytes = await protobufSerializer({ registry, schema, references: reference('old.proto') }).serialize('t', { units: 7n });
+  expect([...bytes]).toEqual([0, 0, 0, 0, 3, 0, 8, 7]);
+  expect(await protobufDeserializer({ registry }).deserialize('t', bytes)).toEqual({ $typeName: 'acme.Money', units: 7n });
+  const resolve = ({ subject }: { subject: string }) => fake.stored.find((stored) => stored.subject === subject);
+  expect(dataCheck(parseSchema('PROTOBUF', { schema, references: reference('old.proto'), resolve }))(bytes.subarray(5))).toBeUndefined();
 });
 
 test('messages nested too deep are refused, as by other libraries', async () => {

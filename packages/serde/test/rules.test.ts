@@ -188,6 +188,41 @@ describe('CEL transformations', () => {
   });
 });
 
+describe('the form of a value that rules see', () => {
+  test('has the defaults, and the fields that a class has as getters', async () => {
+    class Person {
+      get name() {
+        return 'Kim';
+      }
+      get age() {
+        return 30;
+      }
+    }
+    const { raw } = contract([
+      rule({ expr: 'size(message.emails) == 0 && message.born == timestamp(0)' }),
+      rule({ name: 's', kind: 'TRANSFORM', type: 'CEL_FIELD', expr: 'name == "name" ; value + "!"' }),
+    ]);
+    expect(await raw(new Person())).toEqual({ name: 'Kim!', ssn: null, age: 30, born: new Date(0), emails: [] });
+  });
+
+  test('may be wrong if a rule repairs it', async () => {
+    const { raw } = contract([rule({ kind: 'TRANSFORM', expr: '{"name": message.name, "age": int(message.age)}' })]);
+    expect(await raw({ name: 'Kim', age: '30' })).toMatchObject({ age: 30 });
+  });
+
+  test('is never a promise, whose result would pass unchecked', async () => {
+    await expect(contract([rule({ expr: 'true' })]).write(Promise.resolve(kim))).rejects.toThrow('got a Promise');
+  });
+
+  test('has the other fields of a Protobuf message', async () => {
+    const schema = 'syntax = "proto3"; message M { int32 n = 1; string s = 2; }';
+    const domainRules = [rule({ kind: 'TRANSFORM', type: 'CEL_FIELD', expr: 'name == "s" ; value + string(message.n)' })];
+    const registry = new FakeRegistry().client();
+    const bytes = await protobufSerializer({ registry, schema, ruleSet: { domainRules } }).serialize('t', { n: 7, s: 'a' });
+    expect(await protobufDeserializer({ registry }).deserialize('t', bytes)).toMatchObject({ s: 'a7' });
+  });
+});
+
 describe('actions', () => {
   test('call DLQ with the value that failed, then fail', async () => {
     const DLQ = vi.fn();

@@ -1,5 +1,7 @@
 /** The bytes of one Avro value while it is read or written. */
 import { MAX_DATA_DEPTH } from '@millrace/schema';
+import { isWellFormed } from '@millrace/serialization/internal';
+import { illFormedString } from '../serde-error.js';
 
 /** Items that take no bytes, such as nulls, that one value may have: a damaged count of them could otherwise fill the memory. */
 const MAX_EMPTY_ITEMS = 1_000_000;
@@ -216,6 +218,7 @@ export class AvroOutput {
   text(value: string): void {
     if (value.length < 64 && this.#shortAscii(value)) return;
     const length = Buffer.byteLength(value);
+    if (length !== value.length && !isWellFormed(value)) throw illFormedString();
     this.long(length);
     this.#reserve(length);
     this.#position += this.#bytes.write(value, this.#position, length, 'utf8');

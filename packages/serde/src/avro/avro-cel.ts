@@ -1,11 +1,17 @@
 /** Converts Avro values to CEL and back. In CEL, ints and longs are ints, floats and doubles are doubles. */
 import { logicalTypeOf, type AvroTypeNode } from '@millrace/schema';
+import { hasMembers } from '@millrace/serialization/internal';
 import { plainToCel } from '../rules/cel-values.js';
 import type { AvroTypeOptions } from './avro-options.js';
+import { StoredValue } from './logical-values.js';
 import { UnionBranches } from './union-branches.js';
 
 export function avroToCel(type: AvroTypeNode, value: unknown, options: AvroTypeOptions): unknown {
   if (value === null || value === undefined) return null;
+  if (value instanceof StoredValue) return plainToCel(value.base);
+  // A transformation may still repair a wrong value. Otherwise the encoder refuses it.
+  const isObject = type.kind === 'map' || type.kind === 'record';
+  if (isObject ? !hasMembers(value) : type.kind === 'array' && !Array.isArray(value)) return plainToCel(value);
   switch (type.kind) {
     case 'union': {
       const { branch, inner } = new UnionBranches(type.branches, options).branchOf(value);
@@ -36,10 +42,11 @@ export function avroFromCel(type: AvroTypeNode, value: unknown, options: AvroTyp
     case 'array':
       return Array.isArray(value) ? value.map((item) => avroFromCel(type.items, item, options)) : value;
     case 'map':
-      return typeof value === 'object'
+      return hasMembers(value)
         ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, avroFromCel(type.values, item, options)]))
         : value;
     case 'record': {
+      if (!hasMembers(value)) return value;
       const types = new Map(type.fields.map((field) => [field.name, field.type]));
       return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, avroFromCel(types.get(key) ?? type, item, options)]));
     }

@@ -11,6 +11,7 @@ import { avroTypeOptions, type AvroTypeOptions, type AvroValueOptions } from './
 import { mapAvroFields } from './map-avro-fields.js';
 import { avroReader } from './read-avro.js';
 import type { Read, Write } from './record-functions.js';
+import { AvroDefaults } from './with-defaults.js';
 import { avroWriter } from './write-avro.js';
 
 const noIndexes: Uint8Array = new Uint8Array(0);
@@ -38,6 +39,8 @@ export class AvroCodec implements Codec<unknown> {
   readonly #write: Write;
   /** Confluent's serializers write a top-level `bytes` without its length. */
   readonly #isBareBytes: boolean;
+  readonly #defaults: AvroDefaults;
+  #readLossless: Read | undefined;
 
   constructor(type: AvroTypeNode, recordName: string | undefined, options: AvroTypeOptions) {
     this.recordName = recordName;
@@ -46,6 +49,7 @@ export class AvroCodec implements Codec<unknown> {
     this.#read = avroReader(type, type, options);
     this.#write = avroWriter(type, options);
     this.#isBareBytes = type.kind === 'bytes';
+    this.#defaults = new AvroDefaults(options);
   }
 
   indexesOf(): Uint8Array {
@@ -81,8 +85,18 @@ export class AvroCodec implements Codec<unknown> {
     return (bytes, start) => this.#decode(writer, read, bytes, start);
   }
 
+  async decodeChanged(
+    bytes: Uint8Array,
+    indexes: readonly number[],
+    change: (value: unknown) => Promise<unknown>,
+    read: Decode<unknown>,
+  ): Promise<unknown> {
+    this.#readLossless ??= avroReader(this.#type, this.#type, { ...this.#options, isLossless: true });
+    return read(this.encode(await change(this.#decode(this, this.#readLossless, bytes, 0)), 0), 0, indexes);
+  }
+
   toPlain(value: unknown): unknown {
-    return value;
+    return this.#asEncoded(value);
   }
 
   /** Fills in defaults and checks the value against the schema. */
@@ -91,7 +105,7 @@ export class AvroCodec implements Codec<unknown> {
   }
 
   toCel(value: unknown): unknown {
-    return avroToCel(this.#type, value, this.#options);
+    return avroToCel(this.#type, this.#asEncoded(value), this.#options);
   }
 
   fromCel(result: unknown): unknown {
@@ -99,7 +113,17 @@ export class AvroCodec implements Codec<unknown> {
   }
 
   mapFields(value: unknown, visit: FieldVisitor): Promise<unknown> {
-    return mapAvroFields(this.#type, value, visit, this.#options);
+    return mapAvroFields(this.#type, this.#asEncoded(value), { visit, options: this.#options, defaults: this.#defaults });
+  }
+
+  /** Rules see the defaults that the encoder would write. A wrong value stays as it is: a rule may repair it, or the encoder refuses it. */
+  #asEncoded(value: unknown): unknown {
+    try {
+      this.encode(value, 0);
+    } catch {
+      return value;
+    }
+    return this.#defaults.filledIn(this.#type, value);
   }
 
   #decode(writer: AvroCodec, read: Read, bytes: Uint8Array, start: number): unknown {

@@ -65,7 +65,8 @@ function write(output: AvroOutput, type: AvroTypeNode, value: JsonValue): boolea
     }
     case 'record':
       return type.fields.every((field) => {
-        const member = (value as ReadonlyMap<string, JsonValue>).get(field.name) ?? field.defaultValue;
+        const members = value as ReadonlyMap<string, JsonValue>;
+        const member = members.has(field.name) ? members.get(field.name) : field.defaultValue;
         return member !== undefined && write(output, field.type, member);
       });
   }

@@ -20,6 +20,8 @@ export interface AvroTypeOptions {
   readonly long: AvroLong;
   readonly logicalTypes: Readonly<Record<string, AvroLogicalType | undefined>>;
   readonly hasNamedUnions: boolean;
+  /** Reading returns a StoredValue where it would fail or lose something, so that the value can be written again. */
+  readonly isLossless?: boolean;
 }
 
 export function avroTypeOptions({ long = 'number', logicalTypes = {}, unions }: AvroValueOptions): AvroTypeOptions {

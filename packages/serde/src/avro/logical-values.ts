@@ -1,7 +1,8 @@
 /** The logical type that a value is converted by, if it has one. */
 import { JsonNumber, logicalTypeOf, type AvroTypeNode } from '@millrace/schema';
+import { messageOf, shown, ValueError } from '../serde-error.js';
 import type { AvroTypeOptions } from './avro-options.js';
-import type { AvroLogicalType, LogicalTypePlace } from './logical-types/logical-types.js';
+import type { AvroBase, AvroLogicalType, LogicalTypePlace, ValueKind } from './logical-types/logical-types.js';
 
 export interface LogicalValue {
   readonly name: string;
@@ -31,7 +32,44 @@ export function logicalValueOf(type: AvroTypeNode, options: AvroTypeOptions): Lo
   }
 }
 
-function wholeProp(type: Exclude<AvroTypeNode, { kind: 'union' }>, name: string): number {
+/**
+ * What Avro stores, in the place of a value that cannot express it, such as the ciphertext of a decimal. It exists only between rules
+ * and the encoder, which writes it unchanged.
+ */
+export class StoredValue {
+  readonly base: AvroBase;
+  /** The kind of the value that it stands for, so that a union finds its branch. */
+  readonly kind: ValueKind;
+
+  constructor(base: AvroBase, kind: ValueKind) {
+    this.base = base;
+    this.kind = kind;
+  }
+}
+
+/** @throws ValueError */
+export function baseOf({ name, type, place }: LogicalValue, value: unknown): AvroBase {
+  if (value instanceof StoredValue) return value.base;
+  try {
+    return type.toAvro(value, place);
+  } catch (error) {
+    throw new ValueError([], `expected ${name}, got ${shown(value)}: ${messageOf(error)}`, error);
+  }
+}
+
+/** The value for what Avro stores if it is written as the same bytes again, otherwise a StoredValue. */
+export function losslessValue({ type, place }: LogicalValue, base: AvroBase): unknown {
+  try {
+    const value = type.fromAvro(base, place);
+    const again = type.toAvro(value, place);
+    if (typeof base === 'object' ? Buffer.compare(base, again as Uint8Array) === 0 : again === base) return value;
+  } catch {
+    // The logical type has no such value.
+  }
+  return new StoredValue(base, type.valueKind);
+}
+
+export function wholeProp(type: Exclude<AvroTypeNode, { kind: 'union' }>, name: string): number {
   const value = type.props.get(name);
   return value instanceof JsonNumber ? value.value : 0;
 }

@@ -1,65 +1,90 @@
-/** Applies field rules to a copy of an Avro value. */
+/** Applies field rules to a copy of an Avro value. It fails for a wrong container, because the fields in it would be missed. */
 import type { AvroRecord, AvroTypeNode } from '@millrace/schema';
-import type { Field, FieldType, FieldVisitor } from '../rules/field-visitor.js';
+import { hasMembers } from '@millrace/serialization/internal';
+import type { FieldType, FieldVisitor, PlacedField } from '../rules/field-visitor.js';
+import { mismatch, refusePromise } from '../serde-error.js';
 import type { AvroTypeOptions } from './avro-options.js';
+import type { AvroBase } from './logical-types/logical-types.js';
+import { baseOf, logicalValueOf, losslessValue, StoredValue } from './logical-values.js';
+import { memberOf } from './record-functions.js';
 import { UnionBranches } from './union-branches.js';
+import type { AvroDefaults } from './with-defaults.js';
+
+export interface AvroWalk {
+  readonly visit: FieldVisitor;
+  readonly options: AvroTypeOptions;
+  readonly defaults: AvroDefaults;
+}
 
 /** @param enclosing the field that contains the value, also through arrays and maps */
-export async function mapAvroFields(
-  type: AvroTypeNode,
-  value: unknown,
-  visit: FieldVisitor,
-  options: AvroTypeOptions,
-  enclosing?: Field,
-): Promise<unknown> {
+export async function mapAvroFields(type: AvroTypeNode, value: unknown, walk: AvroWalk, enclosing?: PlacedField): Promise<unknown> {
   if (value === null || value === undefined) return value;
-  switch (type.kind) {
-    case 'union':
-      return mapUnion(type.branches, value, visit, options, enclosing);
-    case 'array': {
-      if (!Array.isArray(value)) return value;
-      const items: unknown[] = [];
-      for (const item of value) items.push(await mapAvroFields(type.items, item, visit, options, enclosing));
-      return items;
-    }
-    case 'map': {
-      const values: [string, unknown][] = [];
-      for (const [key, item] of Object.entries(value))
-        values.push([key, await mapAvroFields(type.values, item, visit, options, enclosing)]);
-      return Object.fromEntries(values);
-    }
-    case 'record':
-      return mapRecord(type, value as Record<string, unknown>, visit, options);
-    default:
-      return enclosing === undefined ? value : visit({ ...enclosing, type: fieldTypeOf(type) }, value);
+  refusePromise(value);
+  if (type.kind === 'union') return mapUnion(type.branches, value, walk, enclosing);
+  if ((type.kind === 'record' || type.kind === 'map') && !hasMembers(value)) throw mismatch(type.kind, value);
+  if (type.kind === 'record') return mapRecord(type, value as Record<string, unknown>, walk, enclosing);
+  const field = enclosing && { ...enclosing, nearbyTags: [...(enclosing.nearbyTags ?? []), ...tagsOf(type.props)] };
+  if (type.kind === 'array') {
+    if (!Array.isArray(value)) throw mismatch('array', value);
+    const items: unknown[] = [];
+    for (const item of value) items.push(await mapAvroFields(type.items, item, walk, field));
+    return items;
   }
+  if (type.kind === 'map') {
+    const values: [string, unknown][] = [];
+    for (const [key, item] of Object.entries(value)) values.push([key, await mapAvroFields(type.values, item, walk, field)]);
+    return Object.fromEntries(values);
+  }
+  return field === undefined ? value : mapPrimitive(type, value, walk, field);
+}
+
+async function mapPrimitive(type: AvroTypeNode, value: unknown, { visit, options }: AvroWalk, enclosing: PlacedField): Promise<unknown> {
+  const logical = logicalValueOf(type, options);
+  const stored = logical && {
+    logicalType: logical.name,
+    base: () => baseOf(logical, value),
+    valueFor: (base: unknown) => losslessValue(logical, base as AvroBase),
+  };
+  const field: PlacedField = { ...enclosing, type: fieldTypeOf(type), ...(stored && { stored }) };
+  const seen = value instanceof StoredValue ? value.base : value;
+  const result = await visit(field, seen);
+  return result === seen ? value : result;
 }
 
 async function mapRecord(
   record: AvroRecord,
   value: Record<string, unknown>,
-  visit: FieldVisitor,
-  options: AvroTypeOptions,
+  walk: AvroWalk,
+  enclosing: PlacedField | undefined,
 ): Promise<unknown> {
-  const copy: Record<string, unknown> = { ...value };
-  for (const { name, type, props } of record.fields) {
-    if (!(name in value)) continue;
-    const field: Field = { containing: value, fullName: `${record.name.full}.${name}`, name, type: fieldTypeOf(type), tags: tagsOf(props) };
-    copy[name] = await mapAvroFields(type, value[name], visit, options, field);
+  const members: [string, unknown][] = [];
+  for (const declared of record.fields) {
+    const { name, type, props } = declared;
+    const member = memberOf(value, name);
+    if (member === undefined) continue;
+    const own = { containing: value, fullName: `${record.name.full}.${name}`, name, type: fieldTypeOf(type), tags: tagsOf(props) };
+    const isDefault = () => enclosing?.isDefault?.() === true || isSame(member, walk.defaults.of(declared));
+    members.push([name, await mapAvroFields(type, member, walk, { ...own, enclosing, isDefault })]);
   }
-  return copy;
+  return { ...value, ...Object.fromEntries(members) };
+}
+
+function isSame(one: unknown, other: unknown): boolean {
+  if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return Object.is(one, other);
+  const [members, others] = [Object.entries(one), other as Readonly<Record<string, unknown>>];
+  return members.length === Object.keys(other).length && members.every(([name, member]) => isSame(member, others[name]));
 }
 
 async function mapUnion(
   branches: readonly AvroTypeNode[],
   value: unknown,
-  visit: FieldVisitor,
-  options: AvroTypeOptions,
-  enclosing: Field | undefined,
+  walk: AvroWalk,
+  enclosing: PlacedField | undefined,
 ): Promise<unknown> {
-  const { branch, name, inner } = new UnionBranches(branches, options).branchOf(value);
-  if (branch === undefined) return value;
-  const mapped = await mapAvroFields(branch, inner, visit, options, enclosing);
+  const union = new UnionBranches(branches, walk.options);
+  const { branch, name, inner } = union.branchOf(value);
+  if (branch === undefined) throw mismatch(union.expected, value);
+  const mapped = await mapAvroFields(branch, inner, walk, enclosing);
   return name === undefined ? mapped : { [name]: mapped };
 }
 

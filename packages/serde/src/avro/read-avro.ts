@@ -2,12 +2,14 @@
  * Schema resolution (Avro 1.12): compiles a pair of types into a function that reads data of the writer's type as values of the
  * reader's type. To read data with its own schema, pass the same type twice.
  */
-import { takesNoBytes, type AvroField, type AvroRecord, type AvroTypeNode } from '@millrace/schema';
+import { logicalTypeOf, takesNoBytes, type AvroField, type AvroRecord, type AvroTypeNode } from '@millrace/schema';
 import { AvroInput } from './avro-bytes.js';
 import { defaultBytes } from './avro-default.js';
 import type { AvroTypeOptions } from './avro-options.js';
 import type { AvroBase } from './logical-types/logical-types.js';
-import { logicalValueOf } from './logical-values.js';
+import { logicalValueOf, losslessValue, StoredValue } from './logical-values.js';
+import { matchingBranches } from './matching-branches.js';
+import { conversionOf } from './logical-types/conversions.js';
 import { recordReader, type Read, type ReadMember } from './record-functions.js';
 import { branchName, UnionBranches } from './union-branches.js';
 
@@ -34,16 +36,34 @@ class ReaderCompiler {
     this.#options = options;
   }
 
-  reader(reader: AvroTypeNode, writer: AvroTypeNode): Read {
+  /** @param siblings the branches of the writer's union, if the type is one of them */
+  reader(reader: AvroTypeNode, writer: AvroTypeNode, siblings: readonly AvroTypeNode[] = []): Read {
     if (++this.#pairs > MAX_PAIRS) throw new TypeError(`the schemas need more than ${MAX_PAIRS} comparisons`);
     if (writer.kind === 'union') return this.#writerUnion(reader, writer.branches);
-    if (reader.kind === 'union') return this.#readerUnion(reader.branches, writer);
+    if (reader.kind === 'union') return this.#readerUnion(reader.branches, writer, siblings);
+    if (siblings.length > 0 && matchingBranches([reader], writer, siblings).length === 0)
+      throw new ResolutionError(`${labelOf(writer)} cannot be read as ${labelOf(reader)}`);
+    const convert = conversionOf(reader, writer);
+    if (convert === undefined) return this.#logical(reader, writer);
+    if (convert === 'impossible') throw new ResolutionError(`${logicalTypeOf(writer)} cannot be read as ${logicalTypeOf(reader)}`);
+    // The types below the logical ones must match too.
+    this.#plain(reader, writer);
+    const read = this.#logical(reader, reader);
+    return (input) => read(convert(input));
+  }
+
+  #logical(reader: AvroTypeNode, writer: AvroTypeNode): Read {
     const logical = logicalValueOf(reader, this.#options);
     if (logical === undefined) return this.#plain(reader, writer);
     const { type, place } = logical;
-    if (type.isWide === true && (writer.kind === 'long' || writer.kind === 'int')) return (input) => type.fromAvro(input.bigLong(), place);
-    const read = reader.kind === 'long' && writer.kind === 'long' ? readExactLong : this.#plain(reader, writer);
-    return (input) => type.fromAvro(read(input) as AvroBase, place);
+    const isWide = type.isWide === true && (writer.kind === 'int' || writer.kind === 'long');
+    // Fails if the reader's type is narrower than the writer's.
+    const readPlain = this.#plain(reader, writer);
+    const isLong = reader.kind === 'long' && writer.kind === 'long';
+    const read: Read = isWide ? (input) => input.bigLong() : isLong ? readExactLong : readPlain;
+    if (this.#options.isLossless !== true) return (input) => type.fromAvro(read(input) as AvroBase, place);
+    const readBase = isLong && !isWide ? readAnyLong : read;
+    return (input) => losslessValue(logical, readBase(input) as AvroBase);
   }
 
   #plain(reader: AvroTypeNode, writer: AvroTypeNode): Read {
@@ -64,7 +84,7 @@ class ReaderCompiler {
     const own = reader.kind === 'union' && reader.branches === branches ? new UnionBranches(branches, this.#options) : undefined;
     const failures: ResolutionError[] = [];
     const reads = branches.map((branch, index): Read => {
-      const read = own === undefined ? this.#readerOrFailure(reader, branch) : wrapped(this.reader(branch, branch), branch, own);
+      const read = own === undefined ? this.#readerOrFailure(reader, branch, branches) : wrapped(this.reader(branch, branch), branch, own);
       if (!(read instanceof ResolutionError)) return read;
       failures.push(read);
       return () => {
@@ -81,20 +101,28 @@ class ReaderCompiler {
     };
   }
 
-  /** Of several branches that can read a type, Java takes one of the same type before one that the type must be promoted to. */
-  #readerUnion(branches: readonly AvroTypeNode[], writer: AvroTypeNode): Read {
+  #readerUnion(branches: readonly AvroTypeNode[], writer: AvroTypeNode, siblings: readonly AvroTypeNode[]): Read {
     const named = new UnionBranches(branches, this.#options);
-    const exactFirst = branches.toSorted((a, b) => Number(isSameType(b, writer)) - Number(isSameType(a, writer)));
-    for (const branch of exactFirst) {
+    const readable: { readonly branch: AvroTypeNode; readonly read: Read }[] = [];
+    let reason = '';
+    for (const branch of matchingBranches(branches, writer, siblings)) {
       const read = this.#readerOrFailure(branch, writer);
-      if (!(read instanceof ResolutionError)) return wrapped(read, branch, named);
+      if (!(read instanceof ResolutionError)) readable.push({ branch, read });
+      else if (branch.kind === writer.kind) reason = `: ${read.message}`;
     }
-    throw new ResolutionError(`${labelOf(writer)} cannot be read as any of ${branches.map(labelOf).join(', ')}`);
+    const [first] = readable;
+    if (first === undefined)
+      throw new ResolutionError(`${labelOf(writer)} cannot be read as any of ${branches.map(labelOf).join(', ')}${reason}`);
+    if (readable.length > 1 && 'name' in writer) {
+      const labels = readable.map(({ branch }) => labelOf(branch)).join(' or ');
+      throw new ResolutionError(`${labelOf(writer)} could be ${labels}; give one of them the alias ${writer.name.full}`);
+    }
+    return wrapped(first.read, first.branch, named);
   }
 
-  #readerOrFailure(reader: AvroTypeNode, writer: AvroTypeNode): Read | ResolutionError {
+  #readerOrFailure(reader: AvroTypeNode, writer: AvroTypeNode, siblings?: readonly AvroTypeNode[]): Read | ResolutionError {
     try {
-      return this.reader(reader, writer);
+      return this.reader(reader, writer, siblings);
     } catch (error) {
       if (error instanceof ResolutionError) return error;
       throw error;
@@ -108,7 +136,11 @@ class ReaderCompiler {
     if (known instanceof ResolutionError) throw known;
     if (known !== undefined) return known;
     let compiled: Read | undefined;
-    ofReader.set(writer, (input) => compiled?.(input));
+    // A record inside of this one may keep the function even if this one turns out to be unreadable.
+    ofReader.set(writer, (input) => {
+      if (compiled === undefined) throw new RangeError(`${labelOf(writer)} cannot be read as ${labelOf(reader)}`);
+      return compiled(input);
+    });
     try {
       compiled = this.#compiledRecord(reader, writer);
       ofReader.set(writer, compiled);
@@ -172,11 +204,6 @@ function haveSameName(reader: Exclude<AvroTypeNode, { kind: 'union' }>, writer: 
   return reader.name.name === writer.name.name || reader.aliases.some((alias) => alias.name === writer.name.name);
 }
 
-function isSameType(branch: AvroTypeNode, writer: AvroTypeNode): boolean {
-  if (branch.kind !== writer.kind || branch.kind === 'union' || writer.kind === 'union') return false;
-  return !('name' in branch) || !('name' in writer) || branch.name.name === writer.name.name;
-}
-
 function labelOf(type: AvroTypeNode): string {
   return 'name' in type ? `${type.kind} ${type.name.full}` : type.kind;
 }
@@ -236,7 +263,16 @@ const readAnyLong: Read = (input) => {
   return input.bigLong();
 };
 
-function primitiveReader(reader: AvroTypeNode['kind'], writer: AvroTypeNode['kind'], { long }: AvroTypeOptions): Read | undefined {
+const readLosslessLong: Read = (input) => {
+  const value = readAnyLong(input);
+  return typeof value === 'bigint' ? new StoredValue(value, 'number') : value;
+};
+
+function primitiveReader(
+  reader: AvroTypeNode['kind'],
+  writer: AvroTypeNode['kind'],
+  { long, isLossless }: AvroTypeOptions,
+): Read | undefined {
   switch (`${writer} as ${reader}`) {
     case 'null as null':
       return () => null;
@@ -248,7 +284,8 @@ function primitiveReader(reader: AvroTypeNode['kind'], writer: AvroTypeNode['kin
       return (input) => input.int();
     case 'int as long':
     case 'long as long':
-      return long === 'bigint' ? (input) => input.bigLong() : long === 'auto' ? readAnyLong : readExactLong;
+      if (long === 'number') return isLossless === true ? readLosslessLong : readExactLong;
+      return long === 'bigint' ? (input) => input.bigLong() : readAnyLong;
     case 'long as float':
     case 'long as double':
       return (input) => input.long();

@@ -3,6 +3,7 @@
  * own call site; a loop over the fields takes several times as long. Names enter the code only as JSON strings, so a schema cannot
  * inject code.
  */
+import { hasMembers } from '@millrace/serialization/internal';
 import { mismatch, ValueError } from '../serde-error.js';
 import type { AvroInput, AvroOutput } from './avro-bytes.js';
 
@@ -45,6 +46,7 @@ export function recordWriter(label: string, fields: readonly WriteField[]): Writ
     const [${list('w', fields)}] = writes;
     const [${list('d', fields)}] = defaults;
     return (output, value) => {
+      if (typeof value !== 'object' || value === null || value.constructor !== Object) checkObject(value);
       let at = 0;
       let usesDefault = false;
       output.enterRecord();
@@ -61,21 +63,26 @@ export function recordWriter(label: string, fields: readonly WriteField[]): Writ
   const checkMembers = (value: object) => {
     const unknown = Object.keys(value).find((name) => !names.has(name));
     if (unknown === undefined) return;
-    const missing = fields.filter(({ name }) => ownMember(value, name) === undefined).map(({ name }) => name);
+    const missing = fields.filter(({ name }) => memberOf(value, name) === undefined).map(({ name }) => name);
     throw new ValueError([unknown], `${label} has no field ${unknown}, and ${missing.join(', ')} is missing`);
   };
-  // oxlint-disable-next-line typescript/no-implied-eval -- see above
-  const write = new Function('writes', 'defaults', 'within', 'checkMembers', 'ownMember', body)(
-    writes,
-    defaults,
-    within,
-    checkMembers,
-    ownMember,
-  ) as Write;
-  return (output, value) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) throw mismatch(label, value);
-    write(output, value);
+  const checkObject = (value: unknown) => {
+    if (!hasMembers(value) && !hasGetterFor(value, fields)) throw mismatch(label, value);
   };
+  // oxlint-disable-next-line typescript/no-implied-eval -- see above
+  const compile = new Function('writes', 'defaults', 'within', 'checkObject', 'checkMembers', 'ownMember', body);
+  return compile(writes, defaults, within, checkObject, checkMembers, ownMember) as Write;
+}
+
+/** Reads a field as the generated code does. */
+export function memberOf(value: object, name: string): unknown {
+  return name in Object.prototype ? ownMember(value, name) : (value as Readonly<Record<string, unknown>>)[name];
+}
+
+/** An instance of a class may have its fields as getters. The `size` of a Map and the `length` of an array are not fields. */
+function hasGetterFor(value: unknown, fields: readonly WriteField[]): boolean {
+  if (typeof value !== 'object' || value === null || Symbol.iterator in value || 'then' in value) return false;
+  return fields.some(({ name }) => memberOf(value, name) !== undefined);
 }
 
 function fieldCode({ name, defaultBytes }: WriteField, index: number): string {

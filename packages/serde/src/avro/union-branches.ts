@@ -5,6 +5,7 @@
 import { logicalTypeOf, type AvroTypeNode } from '@millrace/schema';
 import type { AvroTypeOptions } from './avro-options.js';
 import type { ValueKind } from './logical-types/logical-types.js';
+import { StoredValue } from './logical-values.js';
 
 export interface UnionBranch {
   /** Undefined if the value fits no branch. */
@@ -69,6 +70,7 @@ export function branchName(type: AvroTypeNode): string {
 function kindOf(value: unknown): ValueKind {
   if (value === null) return 'null';
   if (typeof value !== 'object') return typeof value as ValueKind;
+  if (value instanceof StoredValue) return value.kind;
   return value instanceof Uint8Array ? 'bytes' : Array.isArray(value) ? 'array' : 'object';
 }
 

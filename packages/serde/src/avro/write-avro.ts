@@ -1,10 +1,10 @@
 /** Compiles an Avro type into a function that writes its values. */
 import type { AvroTypeNode } from '@millrace/schema';
-import { messageOf, mismatch, shown, ValueError } from '../serde-error.js';
+import { hasMembers } from '@millrace/serialization/internal';
+import { fitsFloat, mismatch, ValueError } from '../serde-error.js';
 import { defaultBytes } from './avro-default.js';
 import type { AvroTypeOptions } from './avro-options.js';
-import type { AvroBase } from './logical-types/logical-types.js';
-import { logicalValueOf } from './logical-values.js';
+import { baseOf, logicalValueOf, StoredValue } from './logical-values.js';
 import { recordWriter, type Write } from './record-functions.js';
 import { UnionBranches } from './union-branches.js';
 
@@ -26,15 +26,7 @@ class WriterCompiler {
     const logical = logicalValueOf(type, this.#options);
     if (logical === undefined) return this.#plain(type);
     const write = type.kind === 'long' ? writeLong : this.#plain(type);
-    return (output, value) => {
-      let base: AvroBase;
-      try {
-        base = logical.type.toAvro(value, logical.place);
-      } catch (error) {
-        throw new ValueError([], `expected ${logical.name}, got ${shown(value)}: ${messageOf(error)}`, error);
-      }
-      write(output, base);
-    };
+    return (output, value) => write(output, baseOf(logical, value));
   }
 
   #plain(type: AvroTypeNode): Write {
@@ -57,7 +49,7 @@ class WriterCompiler {
         return this.#long();
       case 'float':
         return (output, value) => {
-          if (typeof value !== 'number') throw mismatch('float', value);
+          if (typeof value !== 'number' || !fitsFloat(value)) throw mismatch('float', value);
           output.float(value);
         };
       case 'double':
@@ -100,6 +92,7 @@ class WriterCompiler {
     return (output, value) => {
       if (long !== 'bigint' && typeof value === 'number' && Number.isSafeInteger(value)) output.long(value);
       else if (long !== 'number' && typeof value === 'bigint' && BigInt.asIntN(64, value) === value) output.bigLong(value);
+      else if (value instanceof StoredValue) writeLong(output, value.base);
       else throw mismatch(long === 'bigint' ? 'a bigint of 64 bits for long' : 'long', value);
     };
   }
@@ -120,14 +113,14 @@ class WriterCompiler {
 
   #map(write: Write): Write {
     return (output, value) => {
-      if (typeof value !== 'object' || value === null || Array.isArray(value)) throw mismatch('map', value);
+      if (!hasMembers(value)) throw mismatch('map (a plain object)', value);
       const names = Object.keys(value);
       let at = '';
       if (names.length > 0) output.long(names.length);
       try {
         for (at of names) {
           output.text(at);
-          write(output, (value as Readonly<Record<string, unknown>>)[at]);
+          write(output, value[at]);
         }
       } catch (error) {
         throw error instanceof ValueError ? error.within(at) : error;
@@ -168,8 +161,9 @@ class WriterCompiler {
 
 /** For logical types, which return a number or a bigint. */
 const writeLong: Write = (output, value) => {
-  if (typeof value === 'bigint') output.bigLong(value);
-  else output.long(value as number);
+  if (typeof value === 'bigint' && BigInt.asIntN(64, value) === value) output.bigLong(value);
+  else if (Number.isSafeInteger(value)) output.long(value as number);
+  else throw mismatch('a long of 64 bits', value);
 };
 
 function enumWriter(name: string, symbols: readonly string[]): Write {

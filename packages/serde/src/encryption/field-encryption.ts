@@ -5,11 +5,10 @@
  * `encrypt.dek.algorithm` (AES256_GCM, AES128_GCM, AES256_SIV) and `encrypt.dek.expiry.days`. If keys expire, the ciphertext begins
  * with a zero byte and the version of its key in four bytes.
  */
-import type { Field } from '../rules/field-visitor.js';
 import { RuleError, type RuleContext, type RuleExecutor } from '../rules/rule-context.js';
-import { overTaggedFields } from '../rules/tagged-fields.js';
 import { decrypt, encrypt, keyLengths } from './aes.js';
 import { DekStore, fromBase64, toBase64, type DekRequest, type DekStoreOptions } from './dek-store.js';
+import { overEncryptedFields } from './encrypted-fields.js';
 import type { DekAlgorithm } from '../registry/dek-registry.js';
 
 /** Pass the result to a serializer as `rules: { executors }`. */
@@ -18,23 +17,23 @@ export function fieldEncryption(options: DekStoreOptions): readonly RuleExecutor
   return [
     {
       type: 'ENCRYPT',
-      run: (value, context) => overTaggedFields(value, context, (field, fieldValue) => overField(keys, context, field, fieldValue)),
+      run: (value, context) => overEncryptedFields(value, context, (content) => overField(keys, context, content)),
     },
     { type: 'ENCRYPT_PAYLOAD', run: (value, context) => overBytes(keys, context, asBytes(context, value)) },
   ];
 }
 
-async function overField(keys: DekStore, context: RuleContext, field: Field, value: unknown): Promise<unknown> {
+/** `ignoreBOM`: a leading U+FEFF is part of the text. */
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
+
+async function overField(keys: DekStore, context: RuleContext, value: string | Uint8Array): Promise<string | Uint8Array> {
   const isText = typeof value === 'string';
-  if (!isText && !(value instanceof Uint8Array)) {
-    throw new RuleError(context.rule, `field ${field.fullName} has the type ${field.type}, but only strings and bytes can be encrypted`);
-  }
   if (context.mode === 'WRITE') {
     const encrypted = await overBytes(keys, context, isText ? new TextEncoder().encode(value) : value);
     return isText ? toBase64(encrypted) : encrypted;
   }
   const decrypted = await overBytes(keys, context, isText ? fromBase64(value) : value);
-  return isText ? new TextDecoder().decode(decrypted) : decrypted;
+  return isText ? utf8.decode(decrypted) : decrypted;
 }
 
 async function overBytes(keys: DekStore, context: RuleContext, bytes: Uint8Array): Promise<Uint8Array> {

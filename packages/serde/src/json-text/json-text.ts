@@ -52,7 +52,7 @@ export class JsonTextDecoder {
     this.#options = options;
     this.#values = {
       AVRO: avroDeserializer<unknown>({ ...options, ...avroValues }),
-      JSON: jsonDeserializer<unknown>({ ...options, validate: false }),
+      JSON: jsonDeserializer<unknown>({ ...options, validate: false, inexactNumbers: 'keep' }),
       PROTOBUF: protobufDeserializer<object>(options),
     };
   }

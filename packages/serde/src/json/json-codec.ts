@@ -4,7 +4,8 @@ import type { Codec, Decode, SchemaFormat } from '../codec.js';
 import type { SchemaToRegister } from '../registry/registry-api.js';
 import { plainToCel } from '../rules/cel-values.js';
 import type { FieldVisitor } from '../rules/field-visitor.js';
-import { messageOf, mismatch, ValueError } from '../serde-error.js';
+import { messageOf, ValueError } from '../serde-error.js';
+import { checkWritten, parsedJson, valueToValidate, writtenJson, type InexactNumbers } from './exact-numbers.js';
 import { JsonFields } from './map-json-fields.js';
 
 export interface JsonValueOptions {
@@ -15,17 +16,24 @@ export interface JsonValueOptions {
    * time. Default: linear.
    */
   patterns?: 'linear' | 'native';
+  /**
+   * For numbers that JavaScript would round, such as 64-bit IDs. `refuse` fails. `keep` reads and writes integers beyond 2^53 as bigint,
+   * and long decimals as `JsonNumber`. `round` reads the nearest number. Default: refuse.
+   */
+  inexactNumbers?: InexactNumbers;
 }
 
 const noIndexes: Uint8Array = new Uint8Array(0);
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false });
 
-export function jsonFormat({ validate = true, patterns = 'linear' }: JsonValueOptions): SchemaFormat<unknown> {
+export function jsonFormat({ validate = true, patterns = 'linear', inexactNumbers = 'refuse' }: JsonValueOptions): SchemaFormat<unknown> {
+  if (inexactNumbers !== 'refuse' && inexactNumbers !== 'keep' && inexactNumbers !== 'round')
+    throw new TypeError(`inexactNumbers: expected refuse, keep or round, got ${JSON.stringify(inexactNumbers)}`);
   return {
     schemaType: 'JSON',
     compile: (schema: SchemaToRegister, resolve: ResolveReference) => {
       const parsed = parseSchema('JSON', { schema: schema.schema, references: schema.references, resolve });
-      return new JsonCodec(parsed, validate ? jsonValueCheck(parsed, { patterns }) : undefined);
+      return new JsonCodec(parsed, validate ? jsonValueCheck(parsed, { patterns }) : undefined, inexactNumbers);
     },
   };
 }
@@ -34,12 +42,14 @@ export class JsonCodec implements Codec<unknown> {
   readonly recordName: string | undefined;
   readonly #schema: JsonSchema;
   readonly #check: JsonCheck | undefined;
+  readonly #inexactNumbers: InexactNumbers;
   #fields: JsonFields | undefined;
 
-  constructor(schema: JsonSchema, check: JsonCheck | undefined) {
+  constructor(schema: JsonSchema, check: JsonCheck | undefined, inexactNumbers: InexactNumbers) {
     this.recordName = schema.name;
     this.#schema = schema;
     this.#check = check;
+    this.#inexactNumbers = inexactNumbers;
   }
 
   indexesOf(): Uint8Array {
@@ -47,14 +57,9 @@ export class JsonCodec implements Codec<unknown> {
   }
 
   encode(value: unknown, room: number): Uint8Array {
-    let text: string | undefined;
-    try {
-      text = JSON.stringify(value);
-    } catch (error) {
-      throw new ValueError([], `JSON cannot represent the value: ${messageOf(error)}`, error);
-    }
-    if (text === undefined) throw mismatch('a value that JSON can represent', value);
-    this.#validate(value);
+    const text = writtenJson(value, this.#inexactNumbers);
+    this.#validate(value, text);
+    checkWritten(value, this.#inexactNumbers);
     const length = Buffer.byteLength(text);
     const bytes = Buffer.allocUnsafe(room + length);
     bytes.write(text, room);
@@ -62,13 +67,16 @@ export class JsonCodec implements Codec<unknown> {
   }
 
   decode(bytes: Uint8Array, start: number): unknown {
+    let text: string;
     let value: unknown;
     try {
-      value = JSON.parse(utf8.decode(start === 0 ? bytes : bytes.subarray(start)));
+      text = utf8.decode(start === 0 ? bytes : bytes.subarray(start));
+      value = parsedJson(text, this.#inexactNumbers);
     } catch (error) {
+      if (error instanceof ValueError) throw error;
       throw new ValueError([], `cannot read ${bytes.length - start} bytes as JSON: ${messageOf(error)}`, error);
     }
-    this.#validate(value);
+    this.#validate(value, text);
     return value;
   }
 
@@ -78,16 +86,16 @@ export class JsonCodec implements Codec<unknown> {
   }
 
   toPlain(value: unknown): unknown {
-    return value;
+    return this.#asEncoded(value);
   }
 
   fromPlain(plain: unknown): unknown {
-    this.#validate(plain);
+    this.#validate(plain, writtenJson(plain, this.#inexactNumbers));
     return plain;
   }
 
   toCel(value: unknown): unknown {
-    return plainToCel(value);
+    return plainToCel(this.#asEncoded(value));
   }
 
   fromCel(result: unknown): unknown {
@@ -95,11 +103,18 @@ export class JsonCodec implements Codec<unknown> {
   }
 
   mapFields(value: unknown, visit: FieldVisitor): Promise<unknown> {
-    return (this.#fields ??= new JsonFields(this.#schema)).map(value, visit);
+    return (this.#fields ??= new JsonFields(this.#schema)).map(this.#asEncoded(value), visit);
   }
 
-  #validate(value: unknown): void {
-    const problem = this.#check?.(value);
+  /** Rules see what is written: the text of a Date, for example. */
+  #asEncoded(value: unknown): unknown {
+    const text = writtenJson(value, this.#inexactNumbers);
+    checkWritten(value, this.#inexactNumbers);
+    return parsedJson(text, this.#inexactNumbers);
+  }
+
+  #validate(value: unknown, text: string): void {
+    const problem = this.#check?.(this.#inexactNumbers === 'keep' ? valueToValidate(text) : value);
     if (problem !== undefined) throw new ValueError([], problem.place === '$' ? problem.detail : `${problem.detail} at ${problem.place}`);
   }
 }

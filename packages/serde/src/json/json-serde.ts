@@ -24,7 +24,7 @@ export interface JsonDeserializerOptions extends DeserializerOptions, JsonValueO
   schema?: JsonSchemaLiteral | string;
 }
 
-const valueNames: OptionNames<JsonValueOptions> = { validate: {}, patterns: {} };
+const valueNames: OptionNames<JsonValueOptions> = { validate: {}, patterns: {}, inexactNumbers: {} };
 const serializerNames: OptionNames<JsonSerializerOptions> = { ...serializerOptionNames, ...valueNames, schema: {} };
 const deserializerNames: OptionNames<JsonDeserializerOptions> = { ...deserializerOptionNames, ...valueNames, schema: {} };
 

@@ -1,4 +1,4 @@
-/** Applies field rules to a copy of a JSON value. Finds the schemas that apply to each member, because they contain its tags. */
+/** Applies field rules to a copy of a parsed JSON value. Finds the schemas that apply to each member, because they contain its tags. */
 import {
   patternFinds,
   schemaDocuments,
@@ -8,7 +8,8 @@ import {
   type SchemaDocument,
   type SchemaDocuments,
 } from '@millrace/schema';
-import type { Field, FieldType, FieldVisitor } from '../rules/field-visitor.js';
+import type { FieldType, FieldVisitor, PlacedField } from '../rules/field-visitor.js';
+import { isKept } from './exact-numbers.js';
 
 /** A schema and its document, which its references are resolved against. */
 interface Schema {
@@ -32,19 +33,21 @@ export class JsonFields {
   }
 
   map(value: unknown, visit: FieldVisitor): Promise<unknown> {
-    return this.#map(this.#root, '$', value, undefined, visit);
+    // The whole value is not a field. Only encryption gets it, to refuse a tag that it cannot apply.
+    return this.#map(
+      this.#root,
+      '$',
+      value,
+      { containing: value, fullName: '$', name: '', type: typeOf(value), tags: [], isWhole: true },
+      visit,
+    );
   }
 
   /** @param schemas all schemas that apply to the value */
-  async #map(
-    schemas: readonly Schema[],
-    path: string,
-    value: unknown,
-    enclosing: Field | undefined,
-    visit: FieldVisitor,
-  ): Promise<unknown> {
+  async #map(schemas: readonly Schema[], path: string, value: unknown, enclosing: PlacedField, visit: FieldVisitor): Promise<unknown> {
     if (value === null || value === undefined) return value;
     const applied = this.#resolved(schemas);
+    const field = { ...enclosing, nearbyTags: [...(enclosing.nearbyTags ?? []), ...tagsOf(applied)] };
     if (Array.isArray(value)) {
       const items: unknown[] = [];
       for (const [index, item] of value.entries())
@@ -53,26 +56,23 @@ export class JsonFields {
             applied.flatMap((schema) => itemSchemas(schema, index)),
             path,
             item,
-            enclosing,
+            field,
             visit,
           ),
         );
       return items;
     }
-    if (typeof value === 'object') return this.#object(applied, path, value, visit);
-    return enclosing === undefined ? value : visit({ ...enclosing, type: typeOf(value) }, value);
+    if (typeof value === 'object' && !isKept(value)) return this.#object(applied, path, value, field, visit);
+    return visit({ ...field, type: typeOf(value) }, value);
   }
 
-  async #object(schemas: readonly Schema[], path: string, value: object, visit: FieldVisitor): Promise<unknown> {
+  async #object(schemas: readonly Schema[], path: string, value: object, enclosing: PlacedField, visit: FieldVisitor): Promise<unknown> {
     const members: [string, unknown][] = [];
     for (const [name, member] of Object.entries(value)) {
       const own = this.#resolved(schemas.flatMap((schema) => memberSchemas(schema, name)));
       const fullName = `${path}.${name}`;
-      const tags = new Set(own.flatMap(({ json }) => stringsOf(json.get('confluent:tags'))));
-      members.push([
-        name,
-        await this.#map(own, fullName, member, { containing: value, fullName, name, type: typeOf(member), tags: [...tags] }, visit),
-      ]);
+      const field = { containing: value, fullName, name, type: typeOf(member), tags: [...new Set(tagsOf(own))], enclosing };
+      members.push([name, await this.#map(own, fullName, member, field, visit)]);
     }
     return Object.fromEntries(members);
   }
@@ -125,12 +125,17 @@ function schemasAt(value: JsonValue | undefined, document: SchemaDocument): Sche
   return value instanceof Map ? [{ json: value as JsonObject, document }] : [];
 }
 
+function tagsOf(schemas: readonly Schema[]): string[] {
+  return schemas.flatMap(({ json }) => stringsOf(json.get('confluent:tags')));
+}
+
 function stringsOf(value: JsonValue | undefined): string[] {
   return Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
 }
 
 function typeOf(value: unknown): FieldType {
   if (Array.isArray(value)) return 'ARRAY';
+  if (isKept(value)) return typeof value === 'bigint' ? 'LONG' : 'DOUBLE';
   switch (typeof value) {
     case 'string':
       return 'STRING';

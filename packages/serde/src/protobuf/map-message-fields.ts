@@ -1,76 +1,69 @@
-/** Applies field rules to a copy of a message. */
-import { getOption, hasOption, ScalarType, type DescField, type DescMessage, type Message, type Registry } from '@bufbuild/protobuf';
-import type { Field, FieldType, FieldVisitor } from '../rules/field-visitor.js';
+/** Applies field rules to a message. Reflection shows wrappers and Structs as the messages that they are in the encoding. */
+import { getOption, hasOption, ScalarType, type DescField, type DescMessage, type Registry } from '@bufbuild/protobuf';
+import { isReflectMessage, reflect, type ReflectMessage } from '@bufbuild/protobuf/reflect';
+import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt';
+import type { FieldType, FieldVisitor, PlacedField } from '../rules/field-visitor.js';
+import { isLong } from './check-scalar.js';
 
-/** Skips fields that are not set. */
-export async function mapMessageFields(desc: DescMessage, message: Message, visit: FieldVisitor, registry: Registry): Promise<Message> {
-  // Messages are objects with a member for each field; a oneof is `{ case, value }`.
-  const before = message as unknown as Record<string, unknown>;
-  const copy: Record<string, unknown> = { ...before };
-  // The type's name is not enumerable in every message.
-  Object.defineProperty(copy, '$typeName', { value: message.$typeName, enumerable: true });
-  for (const field of desc.fields) {
-    if (field.oneof !== undefined) {
-      const chosen = before[field.oneof.localName] as { case: string | undefined; value: unknown };
-      if (chosen.case === field.localName)
-        copy[field.oneof.localName] = { case: chosen.case, value: await mapField(desc, field, chosen.value, before, visit, registry) };
-    } else if (before[field.localName] !== undefined) {
-      copy[field.localName] = await mapField(desc, field, before[field.localName], before, visit, registry);
-    }
-  }
-  return copy as unknown as Message;
+export interface MessageWalk {
+  readonly visit: FieldVisitor;
+  /** The descriptors of the registered file. Those of generated code may lack its tags. */
+  readonly registry: Registry;
 }
 
-async function mapField(
-  desc: DescMessage,
+/**
+ * Returns a copy. Fields that can be absent stay so; all others are visited even with their zero value.
+ *
+ * @param registered the message of the registered file, whose fields are matched by their numbers
+ */
+export async function mapMessageFields(
+  message: ReflectMessage,
+  registered: DescMessage | undefined,
+  walk: MessageWalk,
+  enclosing?: PlacedField,
+): Promise<ReflectMessage> {
+  // The encoder checks the results of the rules, and names their place.
+  const copy = reflect(message.desc, undefined, false);
+  const unknown = message.getUnknown();
+  if (unknown !== undefined) copy.setUnknown(unknown);
+  for (const field of message.fields) {
+    if (field.presence !== FeatureSet_FieldPresence.IMPLICIT && !message.isSet(field)) continue;
+    const declared = registered?.fields.find(({ number }) => number === field.number);
+    const { name, parent } = declared ?? field;
+    const own = { containing: message.message, fullName: `${parent.typeName}.${name}`, name, type: elementType(field) };
+    const seen: PlacedField = { ...own, tags: tagsOf(declared, walk.registry), enclosing };
+    const mapped = (item: unknown) => mapElement(field, item, declared, walk, seen);
+    if (field.fieldKind === 'list') for (const item of message.get(field)) copy.get(field).add(await mapped(item));
+    else if (field.fieldKind === 'map') for (const [key, item] of message.get(field)) copy.get(field).set(key, await mapped(item));
+    else copy.set(field, await mapped(message.get(field)));
+  }
+  return copy;
+}
+
+function mapElement(
   field: DescField,
-  value: unknown,
-  containing: unknown,
-  visit: FieldVisitor,
-  registry: Registry,
+  item: unknown,
+  declared: DescField | undefined,
+  walk: MessageWalk,
+  seen: PlacedField,
 ): Promise<unknown> {
-  const seen: Field = {
-    containing,
-    fullName: `${desc.typeName}.${field.name}`,
-    name: field.name,
-    type: fieldTypeOf(field),
-    tags: tagsOf(desc, field, registry),
-  };
-  const one = (item: unknown): Promise<unknown> => {
-    if (field.message !== undefined) return mapMessageFields(field.message, item as Message, visit, registry);
-    return visit({ ...seen, type: elementType(field) }, item);
-  };
-  if (field.fieldKind === 'list') {
-    const items: unknown[] = [];
-    for (const item of value as readonly unknown[]) items.push(await one(item));
-    return items;
-  }
-  if (field.fieldKind === 'map') {
-    const values: [string, unknown][] = [];
-    for (const [key, item] of Object.entries(value as object)) values.push([key, await one(item)]);
-    return Object.fromEntries(values);
-  }
-  return one(value);
+  if (isReflectMessage(item)) return mapMessageFields(item, declared?.message, walk, seen);
+  // Reflection has a bigint where the message has a string.
+  return walk.visit(seen, 'longAsString' in field && field.longAsString && typeof item === 'bigint' ? String(item) : item);
 }
 
-/** Tags are in the option `(confluent.field_meta).tags`. Only the descriptors of the registered file have it. */
-function tagsOf(desc: DescMessage, field: DescField, registry: Registry): readonly string[] {
+/** Tags are in the option `(confluent.field_meta).tags`. */
+function tagsOf(field: DescField | undefined, registry: Registry): readonly string[] {
   const extension = registry.getExtension('confluent.field_meta');
-  const registered = registry.getMessage(desc.typeName)?.fields.find(({ number }) => number === field.number);
-  if (extension === undefined || registered === undefined || !hasOption(registered, extension)) return [];
-  const { tags } = getOption(registered, extension) as { tags?: unknown };
+  if (extension === undefined || field === undefined || !hasOption(field, extension)) return [];
+  const { tags } = getOption(field, extension) as { tags?: unknown };
   return Array.isArray(tags) ? tags.filter((tag): tag is string => typeof tag === 'string') : [];
 }
 
-function fieldTypeOf(field: DescField): FieldType {
-  if (field.fieldKind === 'list') return 'ARRAY';
-  return field.fieldKind === 'map' ? 'MAP' : elementType(field);
-}
-
 function elementType(field: DescField): FieldType {
-  if (field.message !== undefined) return 'RECORD';
-  if (field.enum !== undefined) return 'ENUM';
   switch (field.scalar) {
+    case undefined:
+      return field.enum === undefined ? 'RECORD' : 'ENUM';
     case ScalarType.STRING:
       return 'STRING';
     case ScalarType.BYTES:
@@ -81,13 +74,7 @@ function elementType(field: DescField): FieldType {
       return 'FLOAT';
     case ScalarType.DOUBLE:
       return 'DOUBLE';
-    case ScalarType.INT64:
-    case ScalarType.UINT64:
-    case ScalarType.SINT64:
-    case ScalarType.FIXED64:
-    case ScalarType.SFIXED64:
-      return 'LONG';
     default:
-      return 'INT';
+      return isLong(field.scalar) ? 'LONG' : 'INT';
   }
 }

@@ -19,13 +19,14 @@ import {
   registryOf,
   writtenMessageIndexes,
   type ProtobufSchema,
+  type ProtoFile,
   type ResolveReference,
 } from '@millrace/schema';
 import type { Codec, Decode, SchemaFormat } from '../codec.js';
 import type { SchemaToRegister } from '../registry/registry-api.js';
 import type { FieldVisitor } from '../rules/field-visitor.js';
 import { messageOf, shown, ValueError } from '../serde-error.js';
-import { checkMessage } from './check-message.js';
+import { checkChangedTypes, hasChangedTypes } from './changed-types.js';
 import { mapMessageFields } from './map-message-fields.js';
 import { messageFrom } from './plain-message.js';
 
@@ -46,15 +47,17 @@ export function protobufFormat(options: ProtobufFormatOptions): SchemaFormat<obj
 
 export class ProtobufCodec implements Codec<object> {
   readonly recordName: string | undefined;
-  readonly #schema: ProtobufSchema;
+  readonly #file: ProtoFile;
   readonly #options: ProtobufFormatOptions;
   readonly #registry: FileRegistry;
   readonly #indexes = new Map<string, Uint8Array>();
   readonly #descs = new Map<string, DescMessage>();
+  /** By the message of the writer. */
+  readonly #changed = new WeakMap<DescMessage, boolean>();
 
   constructor(schema: ProtobufSchema, options: ProtobufFormatOptions) {
     this.recordName = options.messageName ?? schema.name;
-    this.#schema = schema;
+    this.#file = schema.messageFile ?? schema.file;
     this.#options = options;
     this.#registry = registryOf(schema);
   }
@@ -73,9 +76,7 @@ export class ProtobufCodec implements Codec<object> {
     const desc = this.#desc(this.#nameOf(value));
     let payload: Uint8Array;
     try {
-      const message = messageFrom(desc, value);
-      checkMessage(desc, message);
-      payload = toBinary(desc, message);
+      payload = toBinary(desc, messageFrom(desc, value));
     } catch (error) {
       if (error instanceof ValueError) throw error;
       throw new ValueError([], `cannot write ${shown(value)} as ${desc.typeName}: ${messageOf(error)}`, error);
@@ -87,12 +88,21 @@ export class ProtobufCodec implements Codec<object> {
   }
 
   decode(bytes: Uint8Array, start: number, indexes: readonly number[]): Message {
-    return this.#read(this.#nameAt(indexes), plainBytes(bytes, start));
+    return this.#readFrom(this, this.#nameAt(indexes), plainBytes(bytes, start));
   }
 
   readerOf(writer: Codec<object>): Decode<Message> {
     if (!(writer instanceof ProtobufCodec)) throw new ValueError([], 'the data was not written with a Protobuf schema');
-    return (bytes, start, indexes) => this.#read(writer.#nameAt(indexes), plainBytes(bytes, start));
+    return (bytes, start, indexes) => this.#readFrom(writer, writer.#nameAt(indexes), plainBytes(bytes, start));
+  }
+
+  async decodeChanged(
+    bytes: Uint8Array,
+    indexes: readonly number[],
+    change: (value: object) => Promise<object>,
+    read: Decode<object>,
+  ): Promise<object> {
+    return read(this.encode(await change(this.decode(bytes, 0, indexes)), 0), 0, indexes);
   }
 
   toPlain(value: object): unknown {
@@ -120,17 +130,30 @@ export class ProtobufCodec implements Codec<object> {
     throw new ValueError([], `the transformation returned ${shown(message)} instead of ${this.#nameOf(before)}`);
   }
 
-  mapFields(value: object, visit: FieldVisitor): Promise<Message> {
+  async mapFields(value: object, visit: FieldVisitor): Promise<Message> {
     const desc = this.#desc(this.#nameOf(value));
-    return mapMessageFields(desc, messageFrom(desc, value), visit, this.#registry as Registry);
+    const registry = this.#registry as Registry;
+    const message = reflect(desc, messageFrom(desc, value));
+    return (await mapMessageFields(message, registry.getMessage(desc.typeName), { visit, registry })).message;
   }
 
-  #read(name: string, payload: Uint8Array): Message {
+  /** Generated code, or the latest version, may have other types than the file that the data was written with. */
+  #readFrom(writer: ProtobufCodec, name: string, payload: Uint8Array): Message {
     const desc = this.#desc(name);
+    const written = writer.#registry.getMessage(name);
+    if (written !== undefined && written !== desc) {
+      const isChanged = this.#changed.get(written) ?? hasChangedTypes(desc, written);
+      this.#changed.set(written, isChanged);
+      if (isChanged) checkChangedTypes(desc, reflect(written, this.#read(written, payload)));
+    }
+    return this.#read(desc, payload);
+  }
+
+  #read(desc: DescMessage, payload: Uint8Array): Message {
     try {
       return fromBinary(desc, payload);
     } catch (error) {
-      throw new ValueError([], `cannot read ${payload.length} bytes as ${name}: ${messageOf(error)}`, error);
+      throw new ValueError([], `cannot read ${payload.length} bytes as ${desc.typeName}: ${messageOf(error)}`, error);
     }
   }
 
@@ -143,7 +166,7 @@ export class ProtobufCodec implements Codec<object> {
 
   #nameAt(indexes: readonly number[]): string {
     try {
-      return messageAt(this.#schema.file, indexes);
+      return messageAt(this.#file, indexes);
     } catch (error) {
       throw new ValueError([], messageOf(error), error);
     }
@@ -151,7 +174,7 @@ export class ProtobufCodec implements Codec<object> {
 
   #indexesOfName(name: string): readonly number[] {
     try {
-      return messageIndexes(this.#schema.file, name);
+      return messageIndexes(this.#file, name);
     } catch (error) {
       throw new ValueError([], `the registered schema has no message ${name}`, error);
     }

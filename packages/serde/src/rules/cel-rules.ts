@@ -6,7 +6,7 @@ import { celEnv, isCelError, isCelList, isCelMap, isCelUint, parse, plan, type C
 import { strings } from '@bufbuild/cel/ext';
 import { isMessage } from '@bufbuild/protobuf';
 import { timestampDate, TimestampSchema } from '@bufbuild/protobuf/wkt';
-import { plainToCel } from './cel-values.js';
+import { plainToCel, withNearestDoubles } from './cel-values.js';
 import type { Field } from './field-visitor.js';
 import { RuleError, type RuleContext, type RuleExecutor } from './rule-context.js';
 import { overTaggedFields } from './tagged-fields.js';
@@ -22,7 +22,7 @@ export const celRules: RuleExecutor = {
   type: 'CEL',
   run: (value, context) => {
     const message = context.codec === undefined ? plainToCel(value) : context.codec.toCel(value);
-    const result = evaluate(context, { message }, skippedField);
+    const result = evaluate(context, { message: forRule(message, context) }, skippedField);
     if (result === skippedField) return context.rule.kind === 'CONDITION' ? true : value;
     if (context.rule.kind === 'CONDITION') return result;
     return context.codec === undefined ? celToPlain(result) : context.codec.fromCel(celToPlain(result), value);
@@ -33,7 +33,7 @@ export const celFieldRules: RuleExecutor = {
   type: 'CEL_FIELD',
   run: (value, context) =>
     overTaggedFields(value, context, (field, fieldValue) => {
-      const result = evaluate(context, fieldBindings(field, fieldValue), skippedField);
+      const result = evaluate(context, fieldBindings(field, fieldValue, context), skippedField);
       if (result === skippedField) return context.rule.kind === 'CONDITION' ? true : fieldValue;
       return context.rule.kind === 'CONDITION' ? result : likeBefore(result, fieldValue);
     }),
@@ -41,16 +41,27 @@ export const celFieldRules: RuleExecutor = {
 
 const skippedField: unique symbol = Symbol('skipped');
 
-function fieldBindings(field: Field, value: unknown): Bindings {
+function fieldBindings(field: Field, value: unknown, context: RuleContext): Bindings {
+  const { containing } = field;
   const isWhole = field.type === 'INT' || field.type === 'LONG';
   return {
-    value: isWhole && typeof value === 'number' ? BigInt(value) : plainToCel(value, false),
+    value: isWhole && typeof value === 'number' ? BigInt(value) : forRule(plainToCel(value, false), context),
     fullName: field.fullName,
     name: field.name,
     typeName: field.type,
     tags: field.tags,
-    message: plainToCel(field.containing),
+    // Few expressions use it, so it is converted only then. CEL needs the descriptor of a Protobuf message.
+    get message() {
+      return isMessage(containing) && context.codec !== undefined
+        ? context.codec.toCel(containing)
+        : forRule(plainToCel(containing), context);
+    },
   };
+}
+
+/** CEL has no exact decimals. A condition gets the nearest double. A transformation would write that, so it fails if it uses the value. */
+function forRule(value: unknown, context: RuleContext): unknown {
+  return context.rule.kind === 'CONDITION' && context.schema.schemaType === 'JSON' ? withNearestDoubles(value) : value;
 }
 
 function evaluate(context: RuleContext, bindings: Bindings, skipped: typeof skippedField): unknown {

@@ -28,6 +28,20 @@ export interface Field {
   readonly tags: readonly string[];
 }
 
+/** What the formats tell encryption about a field. */
+export interface PlacedField extends Field {
+  /** The field whose record contains this one. */
+  readonly enclosing?: PlacedField | undefined;
+  /** Tags that no rule applies, because they are on the type of the value or on the items of an array instead of on the field. */
+  readonly nearbyTags?: readonly string[];
+  /** The value is a whole JSON document, or an item of one, and not in a field. */
+  readonly isWhole?: boolean;
+  /** Whether the field has its default. */
+  readonly isDefault?: () => boolean;
+  /** Set if Avro stores something other than the value. `valueFor` is the inverse of `base`. */
+  readonly stored?: { readonly logicalType: string; base(): unknown; valueFor(base: unknown): unknown };
+}
+
 /** Called for each primitive value of a field, including the elements of arrays and maps. Not called for null. */
 export type FieldVisitor = (field: Field, value: unknown) => Promise<unknown>;
 

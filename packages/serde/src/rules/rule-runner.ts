@@ -58,12 +58,12 @@ export class RuleRunner {
         result = value;
       }
     } catch (error) {
-      await this.#act(
-        actionName(rule, context.mode, rule.onFailure) ?? 'ERROR',
-        context,
-        value,
-        error instanceof Error ? error : new Error(String(error)),
-      );
+      const failure = error instanceof Error ? error : new Error(String(error));
+      await this.#act(actionName(rule, context.mode, rule.onFailure) ?? 'ERROR', context, value, failure);
+      // Going on would write the value in clear text, so no action can allow it.
+      if (context.mode === 'WRITE' && (rule.type === 'ENCRYPT' || rule.type === 'ENCRYPT_PAYLOAD')) throw failed(rule, failure);
+      if (context.mode === 'READ' && rule.type === 'ENCRYPT')
+        await (await import('../encryption/encrypted-fields.js')).checkReadableAsCiphertext(value, context, failure);
       return value;
     }
     await this.#act(actionName(rule, context.mode, rule.onSuccess) ?? 'NONE', context, result, undefined);
@@ -95,9 +95,12 @@ export class RuleRunner {
         `rule ${context.rule.name} needs the action ${name}; pass it to the serializer as rules.actions.${name}`,
         error,
       );
-    if (name === 'ERROR' || name === 'DLQ')
-      throw new RuleError(context.rule, `rule ${context.rule.name} failed${error === undefined ? '' : `: ${messageOf(error)}`}`, error);
+    if (name === 'ERROR' || name === 'DLQ') throw failed(context.rule, error);
   }
+}
+
+function failed(rule: Rule, error: Error | undefined): RuleError {
+  return new RuleError(rule, `rule ${rule.name} failed${error === undefined ? '' : `: ${messageOf(error)}`}`, error);
 }
 
 function contextOf(rule: Rule, task: RuleTask): RuleContext {

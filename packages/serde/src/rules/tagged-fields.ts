@@ -1,7 +1,7 @@
 /** Applies field rules to the fields that have one of the rule's tags. */
 import { patternSizeProblem } from '@millrace/config/internal';
 import { RE2JS } from 're2js';
-import { isPrimitive, type Field } from './field-visitor.js';
+import { isPrimitive, type Field, type PlacedField } from './field-visitor.js';
 import { RuleError, type RuleContext } from './rule-context.js';
 
 /**
@@ -12,20 +12,43 @@ export async function overTaggedFields(
   context: RuleContext,
   run: (field: Field, value: unknown) => unknown,
 ): Promise<unknown> {
-  const { codec, rule } = context;
-  if (codec === undefined) throw new RuleError(rule, `rules of type ${rule.type} are domain rules, because they need a value with fields`);
-  const wanted = new Set(rule.tags ?? []);
-  const tagsOf = metadataTags(context);
-  const changed = await codec.mapFields(value, async (field, fieldValue) => {
-    if (!isPrimitive(field.type)) return fieldValue;
-    const tags = [...new Set([...field.tags, ...tagsOf(field.fullName)])];
-    if (wanted.size > 0 && !tags.some((tag) => wanted.has(tag))) return fieldValue;
-    const result = await run({ ...field, tags }, fieldValue);
+  const { rule } = context;
+  const { tagsOf, isWanted } = fieldTags(context);
+  const changed = await mapFields(value, context, async (field, fieldValue) => {
+    if (!isPrimitive(field.type) || field.isWhole === true) return fieldValue;
+    const tags = tagsOf(field);
+    if (!isWanted(tags)) return fieldValue;
+    const { containing, fullName, name, type } = field;
+    const result = await run({ containing, fullName, name, type, tags }, fieldValue);
     if (rule.kind !== 'CONDITION') return result;
     if (result !== true) throw new RuleError(rule, `${rule.doc ?? `${rule.expr} is false`} (field ${field.fullName})`);
     return fieldValue;
   });
   return rule.kind === 'CONDITION' ? true : changed;
+}
+
+export function mapFields(
+  value: unknown,
+  { codec, rule }: RuleContext,
+  visit: (field: PlacedField, value: unknown) => Promise<unknown>,
+): Promise<unknown> {
+  if (codec === undefined) throw new RuleError(rule, `rules of type ${rule.type} are domain rules, because they need a value with fields`);
+  return codec.mapFields(value, visit);
+}
+
+export interface FieldTags {
+  /** The tags in the schema and those in its metadata. */
+  readonly tagsOf: (field: Field) => readonly string[];
+  readonly isWanted: (tags: readonly string[]) => boolean;
+}
+
+export function fieldTags(context: RuleContext): FieldTags {
+  const wanted = new Set(context.rule.tags ?? []);
+  const ofMetadata = metadataTags(context);
+  return {
+    tagsOf: (field) => [...new Set([...field.tags, ...ofMetadata(field.fullName)])],
+    isWanted: (tags) => wanted.size === 0 || tags.some((tag) => wanted.has(tag)),
+  };
 }
 
 /** The schema's metadata assigns tags to fields by patterns for their full names. */
