@@ -23,6 +23,11 @@ export function missingKcat(): string | null {
   return runs('kcat', '-V') ? null : 'missing: kcat';
 }
 
+/** Null if protoc is installed, otherwise what is missing. */
+export function missingProtoc(): string | null {
+  return runs('protoc', '--version') ? null : 'missing: protoc';
+}
+
 /** Null if all modules are installed, otherwise what is missing. */
 export function missingPythonModules(...modules: string[]): string | null {
   return runs(PYTHON, '-c', `import ${modules.join(', ')}`) ? null : `missing: Python modules ${modules.join(', ')}`;
@@ -64,6 +69,11 @@ export function javaConnect(): { classPath: string; missing: string | null } {
 /** The class path of the OpenSearch server, and null or what is missing. */
 export function javaOpenSearch(): { classPath: string; missing: string | null } {
   return jars('opensearch', /^opensearch-\d.*\.jar$/, 'MILLRACE_OPENSEARCH_JARS');
+}
+
+/** The class path of Apache Avro and Google's Protobuf, and null or what is missing. */
+export function javaFormats(): { classPath: string; missing: string | null } {
+  return jars('formats', /^avro-\d.*\.jar$/, 'MILLRACE_FORMATS_JARS');
 }
 
 function jars(name: string, one: RegExp, variable: string): { classPath: string; missing: string | null } {
