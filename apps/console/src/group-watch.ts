@@ -11,6 +11,8 @@ export interface WatchedGroup {
   readonly row: GroupRow;
   /** With committed offsets only; no members. */
   readonly partitions: readonly GroupPartition[];
+  /** The lag just after its last commit. Null if none was seen. */
+  readonly lagAtCommit: number | null;
 }
 
 interface GroupMeasurements {
@@ -24,6 +26,8 @@ const CONCURRENCY = 16;
 const MAX_PARTITION_HISTORIES = 64;
 /** Charts show the partitions that are furthest behind. */
 const SHOWN_HISTORIES = 8;
+/** After a longer pause, a commit that is seen for the first time may be old. */
+const MAX_COMMIT_AGE_MS = 10_000;
 
 export class GroupWatch {
   readonly #admin: Admin;
@@ -31,6 +35,7 @@ export class GroupWatch {
   readonly #cluster: ClusterWatch;
   readonly #shared: SharedRead<ReadonlyMap<string, WatchedGroup>>;
   #measurements = new Map<string, GroupMeasurements>();
+  #last: { readonly groups: ReadonlyMap<string, WatchedGroup>; readonly timeMs: number } | null = null;
 
   constructor(admin: Admin, clock: Clock, cluster: ClusterWatch) {
     this.#admin = admin;
@@ -76,7 +81,15 @@ export class GroupWatch {
       const lag = partitions.length === 0 ? null : sum(partitions.map((partition) => partition.lag));
       const { groupId, state, type } = listing;
       const names = [...new Set(partitions.map(({ topic }) => topic))];
-      groups.set(groupId, { listing, partitions, row: { groupId, state, type: type === '' ? 'classic' : type, topics: names, lag } });
+      const before = nowMs - (this.#last?.timeMs ?? 0) <= MAX_COMMIT_AGE_MS ? this.#last?.groups.get(groupId) : undefined;
+      const hasCommitted = before !== undefined && committedSum(before.partitions) !== committedSum(partitions);
+      const lagAtCommit = hasCommitted ? lag : (before?.lagAtCommit ?? null);
+      groups.set(groupId, {
+        listing,
+        partitions,
+        lagAtCommit,
+        row: { groupId, state, type: type === '' ? 'classic' : type, topics: names, lag },
+      });
       const measurements = this.#measurements.get(groupId) ?? { lag: new Measurements(), partitions: new Map<string, Measurements>() };
       measured.set(groupId, measurements);
       if (lag !== null) measurements.lag.add(nowMs, lag);
@@ -88,6 +101,7 @@ export class GroupWatch {
       }
     });
     this.#measurements = measured;
+    this.#last = { groups, timeMs: nowMs };
     return new Map([...groups].toSorted(([left], [right]) => (left < right ? -1 : 1)));
   }
 
@@ -119,6 +133,10 @@ export class GroupWatch {
       })
       .toSorted((left, right) => (left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1));
   }
+}
+
+function committedSum(partitions: readonly GroupPartition[]): number | null {
+  return sum(partitions.map(({ committed }) => committed ?? 0));
 }
 
 async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {

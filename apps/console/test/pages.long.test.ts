@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { TopicDetails } from '../src/api.js';
 import { type RunningConsole, startConsole } from '../src/index.js';
 import { clusterProperties, type Demo, startDemo } from './demo.js';
+import { startProvider } from './open-id-provider.js';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
@@ -44,7 +45,10 @@ beforeAll(async () => {
     streamsUrls: demo.streamsUrls,
     port: 0,
   });
-  browser = await chromium.launch({ executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium', args: ['--no-sandbox'] });
+  browser = await chromium.launch({
+    executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
+    args: ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-quic', '--no-first-run'],
+  });
   page = await browser.newPage({ baseURL: console.url, viewport: { width: 1280, height: 800 } });
   page.on('pageerror', (error) => problems.push(error.message));
   page.setDefaultTimeout(300_000);
@@ -329,6 +333,108 @@ test('a record is found by its offset, sent again, edited and exported', async (
   expect(readFileSync(await file.path(), 'utf8')).toMatch(/^.*"key":"customer-.*\n.*"key":"edited".*\n$/);
 });
 
+test('an edit changes only what was edited, and an import brings the bytes back', async () => {
+  const producer = new Producer({ bootstrapServers: demo.cluster.bootstrapServers, logLevel: 'silent' });
+  const headers = [
+    { key: 'partition', value: Buffer.of(0, 0, 0, 3) },
+    { key: 'stack', value: 'Error: no\r\n    at bill' },
+    { key: 'nothing', value: null },
+  ];
+  await producer.send({ topic: 'other-6', key: '', value: '{"price":10.10,"7":1.0}', headers });
+  await producer.close();
+  await page.goto('/topics/other-6?record=0-0');
+  await press('Edit and send');
+  await page.getByLabel('Content of header 2').press('End');
+  await page.keyboard.type('!');
+  expect(await seriousFindings()).toEqual([]);
+  await submit();
+  const exported = async (topic: string): Promise<string> => (await fetch(`${console.url}/api/topics/${topic}/export`)).text();
+  const file = await exported('other-6');
+  expect(file.split('\n')[1]).toContain(
+    String.raw`"key":"","value":"{\"price\":10.10,\"7\":1.0}","headers":[["partition",{"base64":"AAAAAw=="}],["stack","Error: no\r\n    at bill!"],["nothing",null]]`,
+  );
+  await page.goto('/topics/other-8');
+  await press('Import');
+  await page.getByLabel('File').setInputFiles({ name: 'records.jsonl', mimeType: 'text/plain', buffer: Buffer.from(file) });
+  await page.getByLabel('Keep the timestamps').check();
+  await submit();
+  expect(await exported('other-8')).toBe(file);
+});
+
+test('a record is written with the schema of its topic, and without it only after a warning', async () => {
+  const schema = JSON.stringify({ type: 'record', name: 'Size', fields: [{ name: 'id', type: 'long' }] });
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ schema }) };
+  await fetch(`${demo.registryUrl}/subjects/other-9-value/versions`, request);
+  await page.goto('/schemas/other-9-value');
+  await page.getByRole('link', { name: 'records' }).click();
+  await page.getByRole('link', { name: 'version 1' }).waitFor();
+  await press('Produce');
+  expect(await page.getByLabel('Value', { exact: true }).inputValue()).toBe('{\n  "id": 0\n}');
+  await submit({ Value: '{"id":1541815603606036481}' });
+  await press('Produce');
+  await page.getByLabel('Format of the value').selectOption('text');
+  await see('Consumers that expect the schema will fail');
+  expect(await page.locator('.dialog [type=submit]').isDisabled()).toBe(true);
+  await page.getByLabel('Send it without a schema').check();
+  await submit({ Value: '{"id":"text"}' });
+  await page.goto(`/topics/other-9?${new URLSearchParams({ expression: 'value.id > 1541815603606036480' })}`);
+  await see('1 match in 2 records.');
+  await see('The expression does not fit 1 of 2 records');
+});
+
+test('a decoder is remembered for its topic', async () => {
+  const producer = new Producer({ bootstrapServers: demo.cluster.bootstrapServers, logLevel: 'silent' });
+  for (const topic of ['other-10', 'other-11']) await producer.send({ topic, value: Buffer.from('0000000000001267', 'hex') });
+  await producer.close();
+  await page.goto('/topics/other-10');
+  await page.getByLabel('Decoder of values').selectOption('int64');
+  await see(/^4711$/);
+  await page.goto('/topics/other-11');
+  await see('0x0000000000001267');
+  await page.goto('/topics/other-10');
+  await see(/^4711$/);
+});
+
+test('several topics get a retention, and are deleted', async () => {
+  await page.goto('/topics?q=other-8');
+  for (const topic of ['other-80', 'other-81']) await page.getByLabel(`Select ${topic}`).check();
+  await press('Set retention');
+  await submit({ 'Keep records for (days)': '3' });
+  await expect.poll(() => page.getByRole('cell', { name: '3 days' }).count()).toBe(2);
+  for (const topic of ['other-80', 'other-81']) await page.getByLabel(`Select ${topic}`).check();
+  await press('Delete');
+  await submit();
+  await see('9 topics,');
+});
+
+test('a group named .. is opened', async () => {
+  const admin = new Admin({ bootstrapServers: demo.cluster.bootstrapServers, logLevel: 'silent', defaultApiTimeoutMs: 600_000 });
+  await admin.alterConsumerGroupOffsets('..', [{ topic: 'other-12', partition: 0, offset: 0 }]);
+  await admin.close();
+  await page.goto('/groups');
+  await page.getByRole('link', { name: /^\. ?\.$/ }).click();
+  await page.reload();
+  await page.getByRole('link', { name: 'other-12' }).waitFor();
+});
+
+test('a user logs in at a provider, returns to the page, and sees masked fields', async () => {
+  const provider = await startProvider();
+  const masks = JSON.stringify([{ topics: ['orders'], fields: ['value.shop'], roles: ['editor'] }]);
+  const guarded = await startConsole({ bootstrapServers: demo.cluster.bootstrapServers, port: 0, openId: provider.settings, masks });
+  try {
+    await page.goto(`${guarded.url}/topics/orders?record=0-0`);
+    await page.getByRole('link', { name: 'Log in with single sign-on' }).click();
+    await page.locator('input').fill('edith');
+    await press('Continue');
+    await see('masked for your role');
+    await see('"shop":"••••••"');
+    expect(await page.getByRole('button', { name: 'Edit and send' }).count()).toBe(0);
+  } finally {
+    await page.goto('/nowhere');
+    await Promise.all([guarded.stop(), provider.stop()]);
+  }
+});
+
 test('a group gets new offsets after a preview, and is deleted', async () => {
   await page.goto('/groups/search-index');
   await press('Reset offsets');
@@ -466,8 +572,8 @@ test('a viewer logs in, and gets no buttons that change something', async () => 
   }
 });
 
-test('a phone shows every page without scrolling sideways', async () => {
-  await page.setViewportSize({ width: 390, height: 844 });
+test.each([900, 390])('a screen of %d pixels shows every page without scrolling sideways, and all cells of its tables', async (width) => {
+  await page.setViewportSize({ width, height: 844 });
   for (const address of [
     '/',
     '/topics',
@@ -480,10 +586,13 @@ test('a phone shows every page without scrolling sideways', async () => {
     '/streams/revenue',
     '/schemas/orders-value',
     '/access',
+    '/access/users',
     '/transactions',
   ]) {
     await page.goto(address);
-    await page.locator('.table, .panel').first().waitFor();
-    expect([address, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([address, 390]);
+    await page.locator('.table, .panel:not(.state)').first().waitFor();
+    expect([address, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([address, width]);
+    const cut = `[...document.querySelectorAll('.table [role=row], .table .name')].filter((one) => one.scrollWidth > one.clientWidth).length`;
+    expect([address, await page.evaluate(cut)]).toEqual([address, 0]);
   }
 });

@@ -91,10 +91,10 @@ function problemsOf(
   };
   partitionProblem((row) => row.withoutLeader, 'error', 'without a leader');
   partitionProblem((row) => row.underReplicated - row.withoutLeader, 'warning', 'under-replicated');
-  for (const { row } of groups) {
+  for (const { row, lagAtCommit } of groups) {
     const { groupId, lag, state } = row;
     const rate = sum(row.topics.map((topic) => topics.get(topic)?.row.rate ?? null));
-    const detail = lagProblem({ state, lag, lagBefore: lagBefore(groupId), rate });
+    const detail = lagProblem({ groupId, state, lag, lagAtCommit, lagBefore: lagBefore(groupId), rate });
     if (detail !== null) problems.push({ severity: 'warning', title: groupId, detail, link: path('groups', groupId) });
   }
   return problems;

@@ -14,8 +14,10 @@ export interface Column<Row> {
   readonly isSecondary?: boolean;
   /** Left out unless the table is wide. */
   readonly isExtra?: boolean;
-  /** A name is never cut: it takes more lines. */
+  /** On a phone, a name gets a line of its own if several columns follow it. */
   readonly isName?: boolean;
+  /** What does not fit into one line is left out. Other cells take more lines. */
+  readonly isCut?: boolean;
 }
 
 /** The keys of the rows that the user has ticked. */
@@ -72,15 +74,17 @@ export function DataTable<Row>({
   const widths = (shown: readonly Column<Row>[]): string =>
     [...(selection === undefined ? [] : ['16px']), ...shown.map(({ width }) => width)].join(' ');
   const usual = columns.filter(({ isExtra }) => isExtra !== true);
+  const narrow = usual.filter(({ isSecondary }) => isSecondary !== true);
+  const isStacked = narrow.length > 2 && narrow[0]?.isName === true && selection === undefined;
   const style = {
     '--wide-columns': widths(columns),
     '--columns': widths(usual),
-    '--narrow-columns': widths(usual.filter(({ isSecondary }) => isSecondary !== true)),
+    '--narrow-columns': widths(narrow.slice(isStacked ? 1 : 0)),
   } as CSSProperties;
-  const classOf = ({ isNumber, isSecondary, isExtra, isName }: Column<Row>): string =>
-    [isNumber && 'right', isSecondary && 'secondary', isExtra && 'extra', isName && 'name'].filter(Boolean).join(' ');
+  const classOf = ({ isNumber, isSecondary, isExtra, isName, isCut }: Column<Row>): string =>
+    [isNumber && 'right', isSecondary && 'secondary', isExtra && 'extra', isName && 'name', isCut && 'cut'].filter(Boolean).join(' ');
   return (
-    <div className="table" role="table" aria-label={label} aria-rowcount={sorted.length + 1} style={style}>
+    <div className={isStacked ? 'table stacked' : 'table'} role="table" aria-label={label} aria-rowcount={sorted.length + 1} style={style}>
       <div role="rowgroup" className="head">
         <div role="row" aria-rowindex={1}>
           {selection !== undefined && <Tick role="columnheader" label="Select all" keys={rows.map(keyOf)} selection={selection} />}

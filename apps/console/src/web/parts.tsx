@@ -1,6 +1,6 @@
 /** Parts that several pages use. */
 import { Dialog as BaseDialog } from '@base-ui/react/dialog';
-import { cloneElement, useEffect, useId, type ReactElement, type ReactNode } from 'react';
+import { cloneElement, Fragment, useEffect, useId, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { UseQueryResult } from '@tanstack/react-query';
 import type { Command } from '../commands.js';
@@ -36,7 +36,7 @@ export function Page({
             </p>
           )}
           <h1>
-            {title} {badge}
+            <Name text={title} /> {badge}
           </h1>
         </div>
         {actions !== undefined && <div className="actions">{actions}</div>}
@@ -126,6 +126,16 @@ export function Panel({ title, note, children }: { title: string; note?: ReactNo
       {children}
     </section>
   );
+}
+
+/** A long name takes several lines, which end after its dots and underscores. */
+export function Name({ text }: { text: string }) {
+  return text.split(/(?<=[._])/).map((piece, index) => (
+    <Fragment key={index}>
+      {index > 0 && <wbr />}
+      {piece}
+    </Fragment>
+  ));
 }
 
 export function Tabs({ label, items }: { label: string; items: readonly { text: string; href: string; isCurrent: boolean }[] }) {

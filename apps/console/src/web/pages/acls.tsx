@@ -30,14 +30,14 @@ function permitted({ permission, operation }: Pick<AclRow, 'permission' | 'opera
 const columns = (remove: ((acl: AclRow) => void) | null): readonly Column<AclRow>[] => [
   {
     title: 'Principal',
-    width: 'minmax(84px, 2fr)',
+    width: 'minmax(84px, 3fr)',
     isName: true,
     by: ({ principal }) => principal,
     show: ({ principal }) => <strong title={principal}>{principal}</strong>,
   },
   {
     title: 'May',
-    width: 'minmax(70px, 1.4fr)',
+    width: 'minmax(70px, 1fr)',
     by: ({ permission, operation }) => `${permission} ${operation}`,
     show: (acl) => <span className={acl.permission === 'allow' ? 'badge good' : 'badge error'}>{permitted(acl)}</span>,
   },
@@ -61,7 +61,7 @@ const columns = (remove: ((acl: AclRow) => void) | null): readonly Column<AclRow
   },
   {
     title: 'From',
-    width: '120px',
+    width: '90px',
     isSecondary: true,
     by: ({ host }) => host,
     show: ({ host }) => (host === '*' ? <span className="muted">everywhere</span> : <span className="mono">{host}</span>),

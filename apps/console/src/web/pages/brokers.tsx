@@ -10,8 +10,7 @@ import { Moves } from './replicas.js';
 const brokerColumns = (leaderId: number | undefined): readonly Column<BrokerRow>[] => [
   {
     title: 'Broker',
-    width: 'minmax(64px, 1fr)',
-    isName: true,
+    width: 'minmax(76px, 1fr)',
     by: ({ nodeId }) => nodeId,
     show: ({ nodeId, problems }) => (
       <>
@@ -26,7 +25,7 @@ const brokerColumns = (leaderId: number | undefined): readonly Column<BrokerRow>
   },
   {
     title: 'Address',
-    width: 'minmax(100px, 2fr)',
+    width: 'minmax(120px, 2fr)',
     by: ({ host }) => host,
     show: ({ host, port, rack, problems }) => (
       <>
@@ -38,19 +37,19 @@ const brokerColumns = (leaderId: number | undefined): readonly Column<BrokerRow>
       </>
     ),
   },
-  { title: 'Leads', width: '80px', isNumber: true, by: ({ leaders }) => leaders, show: ({ leaders }) => count(leaders) },
+  { title: 'Leads', width: '52px', isSecondary: true, isNumber: true, by: ({ leaders }) => leaders, show: ({ leaders }) => count(leaders) },
   {
     title: 'Replicas',
-    width: '80px',
+    width: '62px',
     isNumber: true,
     isSecondary: true,
     by: ({ replicas }) => replicas,
     show: ({ replicas }) => count(replicas),
   },
-  { title: 'Size', width: '90px', isNumber: true, isSecondary: true, by: (broker) => broker.bytes, show: (broker) => bytes(broker.bytes) },
+  { title: 'Size', width: '66px', isNumber: true, isSecondary: true, by: (broker) => broker.bytes, show: (broker) => bytes(broker.bytes) },
   {
     title: 'Free disk',
-    width: 'minmax(80px, 150px)',
+    width: 'minmax(70px, 1.2fr)',
     isNumber: true,
     by: ({ usableBytes }) => usableBytes,
     show: ({ usableBytes, totalBytes }) => (

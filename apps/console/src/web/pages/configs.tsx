@@ -6,7 +6,7 @@ import { call, path, useChange, useSettings } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
 import { configMeaning } from '../format.js';
-import { Dialog, Field, FormEnd, SameInShell } from '../parts.js';
+import { Dialog, Field, FormEnd, Name, SameInShell } from '../parts.js';
 
 type Owner = { readonly topic: string } | { readonly broker: number };
 
@@ -30,12 +30,12 @@ export function ConfigTable({ owner, configs }: { owner: Owner; configs: readonl
   const columns: readonly Column<ConfigRow>[] = [
     {
       title: 'Name',
-      width: 'minmax(150px, 2fr)',
+      width: 'minmax(150px, 3fr)',
       isName: true,
       by: ({ name }) => name,
       show: (config) => (
         <button type="button" className="row-button mono" title={config.name} onClick={() => setOpened(config)}>
-          {config.name}
+          <Name text={config.name} />
         </button>
       ),
     },
@@ -53,7 +53,7 @@ export function ConfigTable({ owner, configs }: { owner: Owner; configs: readonl
     },
     {
       title: 'Set by',
-      width: 'minmax(120px, 1fr)',
+      width: '126px',
       isSecondary: true,
       by: ({ source }) => placeOf(source, owner),
       show: ({ isDefault, source }) => <span className={isDefault ? 'muted' : 'badge good'}>{placeOf(source, owner)}</span>,

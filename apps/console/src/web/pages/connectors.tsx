@@ -29,14 +29,14 @@ const columns: readonly Column<ConnectorRow>[] = [
   },
   {
     title: 'State',
-    width: 'minmax(80px, 120px)',
+    width: '92px',
     by: ({ state, tasks }) => (tasks.some((task) => task.state === 'FAILED') ? 'FAILED' : state),
     show: (connector) => <ConnectorHealth connector={connector} />,
   },
   {
     title: 'Tasks',
     isSecondary: true,
-    width: 'minmax(100px, 1.5fr)',
+    width: 'minmax(170px, 1.5fr)',
     by: ({ tasks }) => tasks.length,
     show: ({ tasks }) => {
       const running = tasks.filter(({ state }) => state === 'RUNNING').length;
@@ -48,7 +48,7 @@ const columns: readonly Column<ConnectorRow>[] = [
       );
     },
   },
-  { title: 'Type', width: '80px', isSecondary: true, by: ({ type }) => type, show: ({ type }) => type },
+  { title: 'Type', width: '56px', isSecondary: true, by: ({ type }) => type, show: ({ type }) => type },
   {
     title: 'Class',
     width: 'minmax(120px, 2fr)',

@@ -7,42 +7,53 @@ import { call, path, useApi, useChange, useSettings, type RequestError } from '.
 import { Chart } from '../chart.js';
 import { DataTable, type Column } from '../data-table.js';
 import { count, localTime, plural, shortCount } from '../format.js';
-import { Confirm, Dialog, Field, Figures, FormEnd, Loaded, Page, Panel, SameInShell } from '../parts.js';
+import { Confirm, Dialog, Field, Figures, FormEnd, Loaded, Name, Page, Panel, SameInShell } from '../parts.js';
 import { GroupState } from './groups.js';
 
 const partitionColumns: readonly Column<GroupPartition>[] = [
   {
     title: 'Topic',
-    width: 'minmax(90px, 2fr)',
+    width: 'minmax(90px, 3fr)',
     isName: true,
     by: ({ topic }) => topic,
-    show: ({ topic }) => <Link href={path('topics', topic)}>{topic}</Link>,
+    show: ({ topic }) => (
+      <Link href={path('topics', topic)}>
+        <Name text={topic} />
+      </Link>
+    ),
   },
-  { title: 'Partition', width: '66px', isNumber: true, by: ({ partition }) => partition, show: ({ partition }) => partition },
-  { title: 'Lag', width: 'minmax(60px, 100px)', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => count(lag) },
+  { title: 'Partition', width: '62px', isNumber: true, by: ({ partition }) => partition, show: ({ partition }) => partition },
+  { title: 'Lag', width: '84px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => count(lag) },
   {
     title: 'Committed',
-    width: '110px',
+    width: '96px',
     isNumber: true,
     isSecondary: true,
     by: ({ committed }) => committed,
     show: ({ committed }) => count(committed),
   },
-  { title: 'End offset', width: '110px', isNumber: true, isSecondary: true, by: ({ end }) => end, show: ({ end }) => count(end) },
+  { title: 'End offset', width: '96px', isNumber: true, isSecondary: true, by: ({ end }) => end, show: ({ end }) => count(end) },
   {
     title: 'Member',
     width: 'minmax(120px, 2fr)',
-    isSecondary: true,
+    isExtra: true,
+    isCut: true,
     by: ({ memberId }) => memberId,
     show: ({ memberId }) => (memberId === null ? <span className="muted">none</span> : <span className="mono">{memberId}</span>),
   },
 ];
 
 const memberColumns: readonly Column<GroupDetails['members'][number]>[] = [
-  { title: 'Client ID', width: 'minmax(100px, 1fr)', by: ({ clientId }) => clientId, show: ({ clientId }) => clientId },
+  { title: 'Client ID', width: 'minmax(90px, 1fr)', by: ({ clientId }) => clientId, show: ({ clientId }) => clientId },
   { title: 'Host', width: 'minmax(100px, 1fr)', by: ({ host }) => host, show: ({ host }) => <span className="mono">{host}</span> },
   { title: 'Partitions', width: '80px', isNumber: true, by: ({ partitions }) => partitions, show: ({ partitions }) => partitions },
-  { title: 'Member ID', width: 'minmax(120px, 2fr)', isSecondary: true, show: ({ memberId }) => <span className="mono">{memberId}</span> },
+  {
+    title: 'Member ID',
+    width: 'minmax(120px, 2fr)',
+    isCut: true,
+    isSecondary: true,
+    show: ({ memberId }) => <span className="mono">{memberId}</span>,
+  },
 ];
 
 export function GroupPage({ groupId }: { groupId: string }) {

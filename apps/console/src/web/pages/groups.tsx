@@ -4,7 +4,7 @@ import { path, useApi } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
 import { shortCount } from '../format.js';
-import { Loaded, Page } from '../parts.js';
+import { Loaded, Name, Page } from '../parts.js';
 
 export function GroupState({ state }: { state: string }) {
   const kind = state === 'Stable' ? 'good' : /Rebalanc|Assigning|Reconciling/.test(state) ? 'warning' : '';
@@ -14,18 +14,23 @@ export function GroupState({ state }: { state: string }) {
 export const groupColumns: readonly Column<GroupRow>[] = [
   {
     title: 'Group',
-    width: 'minmax(110px, 3fr)',
+    width: 'minmax(110px, 4fr)',
     isName: true,
     by: ({ groupId }) => groupId,
-    show: ({ groupId }) => <Link href={path('groups', groupId)}>{groupId}</Link>,
+    show: ({ groupId }) => (
+      <Link href={path('groups', groupId)}>
+        <Name text={groupId} />
+      </Link>
+    ),
   },
-  { title: 'State', width: 'minmax(70px, 130px)', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
-  { title: 'Lag', width: 'minmax(64px, 110px)', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => shortCount(lag) },
-  { title: 'Type', width: '90px', isSecondary: true, by: ({ type }) => type, show: ({ type }) => type },
+  { title: 'State', width: '110px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
+  { title: 'Lag', width: '64px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => shortCount(lag) },
+  { title: 'Type', width: '70px', isSecondary: true, by: ({ type }) => type, show: ({ type }) => type },
   {
     title: 'Topics',
     width: 'minmax(120px, 3fr)',
-    isSecondary: true,
+    isExtra: true,
+    isCut: true,
     show: ({ topics }) => <span title={topics.join(', ')}>{topics.join(', ')}</span>,
   },
 ];

@@ -3,7 +3,7 @@ import type { Overview } from '../../api.js';
 import { path, useApi, useSettings } from '../api-client.js';
 import { Chart } from '../chart.js';
 import { bytes, count, rate, shortCount } from '../format.js';
-import { Figures, Loaded, Page, Panel } from '../parts.js';
+import { Figures, Loaded, Name, Page, Panel } from '../parts.js';
 import { BrokerTable } from './brokers.js';
 
 export function OverviewPage() {
@@ -51,7 +51,9 @@ export function OverviewPage() {
                       {overview.busiest.map((topic) => (
                         <tr key={topic.name}>
                           <td>
-                            <Link href={path('topics', topic.name)}>{topic.name}</Link>
+                            <Link href={path('topics', topic.name)}>
+                              <Name text={topic.name} />
+                            </Link>
                           </td>
                           <td className="right">{rate(topic.rate)}</td>
                           <td className="right">{shortCount(topic.records)}</td>

@@ -14,18 +14,22 @@ const MORE = 5_000;
 /** Records of other days have a date in front of their time. Beside an open record there is room for less. */
 function columnsFor(rows: readonly RecordRow[], isNarrow: boolean): readonly Column<RecordRow>[] {
   const hasDates = rows.some(({ timestamp }) => time(timestamp).length > 12);
+  // Counts with windowed keys have long keys and short values.
+  const hasLongKeys = rows.slice(0, 20).some(({ key, value }) => value.format !== 'null' && key.text.length > value.text.length);
+  const keyShare = hasLongKeys ? 3.5 : 1.2;
   const all: readonly Column<RecordRow>[] = [
     {
       title: 'Time',
       width: hasDates ? '172px' : '92px',
+      isCut: true,
       show: ({ timestamp }) => time(timestamp),
     },
-    { title: 'Partition', width: '62px', isNumber: true, isSecondary: true, show: ({ partition }) => partition },
+    { title: 'Partition', width: '62px', isExtra: true, isNumber: true, show: ({ partition }) => partition },
     { title: 'Offset', width: '92px', isNumber: true, isSecondary: true, show: ({ offset }) => count(offset) },
-    { title: 'Key', width: 'minmax(60px, 1fr)', show: ({ key }) => <Preview content={key} /> },
-    { title: 'Value', width: 'minmax(120px, 4fr)', show: ({ value }) => <Preview content={value} /> },
+    { title: 'Key', width: `minmax(50px, ${keyShare}fr)`, isCut: true, show: ({ key }) => <Preview content={key} /> },
+    { title: 'Value', width: `minmax(50px, ${5 - keyShare}fr)`, isCut: true, show: ({ value }) => <Preview content={value} /> },
   ];
-  return isNarrow ? all.filter(({ isSecondary }) => isSecondary !== true) : all;
+  return isNarrow ? all.filter(({ isSecondary, isExtra }) => isSecondary !== true && isExtra !== true) : all;
 }
 
 const filters = {
@@ -104,7 +108,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
   return (
     <>
       <form
-        className="toolbar"
+        className="toolbar record-search"
         role="search"
         onSubmit={(event) => {
           event.preventDefault();

@@ -14,10 +14,15 @@ export function SchemaDifference({ shown, other }: { shown: Version; other: Vers
   const region = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const panel = region.current!;
-    const change = panel.querySelector('.added, .removed');
     // The first change comes into sight, with some lines above it. Only the panel scrolls, not the page.
-    panel.scrollTop = 0;
-    if (change !== null) panel.scrollTop = change.getBoundingClientRect().top - panel.getBoundingClientRect().top - panel.clientHeight / 4;
+    const observer = new ResizeObserver(() => {
+      const change = panel.querySelector('.added, .removed');
+      panel.scrollTop = 0;
+      if (change !== null)
+        panel.scrollTop = change.getBoundingClientRect().top - panel.getBoundingClientRect().top - panel.clientHeight / 4;
+    });
+    observer.observe(panel);
+    return () => observer.disconnect();
   }, [shown.version, other?.version]);
   return (
     // eslint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- scrolls by keyboard

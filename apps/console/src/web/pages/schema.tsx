@@ -86,7 +86,16 @@ function Versions({ details: { subject, compatibility, versions } }: { details: 
           ['Type', { AVRO: 'Avro', JSON: 'JSON Schema', PROTOBUF: 'Protobuf' }[shown.schemaType] ?? shown.schemaType],
           ['Versions', versions.length],
           ['Schema ID', shown.id],
-          ...(topic === undefined ? [] : [['Topic', <Link href={path('topics', topic.name)}>{topic.name}</Link>] as const]),
+          ...(topic === undefined
+            ? []
+            : [
+                [
+                  'Topic',
+                  <Link href={path('topics', topic.name)} title={topic.name}>
+                    records
+                  </Link>,
+                ] as const,
+              ]),
         ]}
       />
       <div className="toolbar">

@@ -4,7 +4,7 @@ import { path, useApi, useSettings } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
 import { Icon } from '../icons.js';
-import { Loaded, Page } from '../parts.js';
+import { Loaded, Name, Page } from '../parts.js';
 import { SchemaDialog } from './schema-dialog.js';
 
 const columns: readonly Column<string>[] = [
@@ -13,11 +13,16 @@ const columns: readonly Column<string>[] = [
     width: 'minmax(140px, 3fr)',
     isName: true,
     by: (subject) => subject,
-    show: (subject) => <Link href={path('schemas', subject)}>{subject}</Link>,
+    show: (subject) => (
+      <Link href={path('schemas', subject)}>
+        <Name text={subject} />
+      </Link>
+    ),
   },
   {
     title: 'Topic',
     width: 'minmax(100px, 2fr)',
+    isCut: true,
     isSecondary: true,
     // The usual name of a subject. Others follow other strategies.
     show: (subject) => {

@@ -16,8 +16,8 @@ const columns: readonly Column<StreamsRow>[] = [
     by: ({ applicationId }) => applicationId,
     show: ({ applicationId }) => <Link href={path('streams', applicationId)}>{applicationId}</Link>,
   },
-  { title: 'State', width: 'minmax(70px, 130px)', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
-  { title: 'Lag', width: 'minmax(64px, 110px)', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => shortCount(lag) },
+  { title: 'State', width: '110px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
+  { title: 'Lag', width: '64px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => shortCount(lag) },
   {
     title: 'Instances',
     width: 'minmax(120px, 3fr)',

@@ -118,7 +118,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
 }
 
 const partitionColumns = (lags: TopicDetails['lags']): readonly Column<PartitionRow>[] => [
-  { title: 'Partition', width: '80px', by: ({ partition }) => partition, show: ({ partition }) => partition },
+  { title: 'Partition', width: '62px', by: ({ partition }) => partition, show: ({ partition }) => partition },
   {
     title: 'Leader',
     width: 'minmax(70px, 1fr)',
@@ -140,8 +140,9 @@ const partitionColumns = (lags: TopicDetails['lags']): readonly Column<Partition
   {
     title: 'Highest lag',
     width: 'minmax(110px, 2fr)',
+    isExtra: true,
+    isCut: true,
     isNumber: true,
-    isSecondary: true,
     by: ({ partition }) => lags[partition]?.lag ?? null,
     show: ({ partition }) => {
       const worst = lags[partition];
@@ -156,7 +157,7 @@ const partitionColumns = (lags: TopicDetails['lags']): readonly Column<Partition
   },
   {
     title: 'First offset',
-    width: '110px',
+    width: '96px',
     isNumber: true,
     isSecondary: true,
     by: ({ startOffset }) => startOffset,
@@ -164,14 +165,14 @@ const partitionColumns = (lags: TopicDetails['lags']): readonly Column<Partition
   },
   {
     title: 'End offset',
-    width: 'minmax(80px, 110px)',
+    width: '96px',
     isNumber: true,
     by: ({ endOffset }) => endOffset,
     show: ({ endOffset }) => count(endOffset),
   },
   {
     title: 'Size',
-    width: '90px',
+    width: '66px',
     isNumber: true,
     isSecondary: true,
     by: (partition) => partition.bytes,

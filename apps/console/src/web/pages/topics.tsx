@@ -8,7 +8,7 @@ import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
 import { bytes, configMeaning, count, plural, rate, shortCount } from '../format.js';
 import { Icon } from '../icons.js';
-import { Dialog, Field, FormEnd, Loaded, Page, SameInShell, typed } from '../parts.js';
+import { Dialog, Field, FormEnd, Loaded, Name, Page, SameInShell, typed } from '../parts.js';
 import { TopicSelection } from './topic-selection.js';
 
 const columns: readonly Column<ListedTopic>[] = [
@@ -19,7 +19,10 @@ const columns: readonly Column<ListedTopic>[] = [
     by: ({ name }) => name,
     show: (topic) => (
       <>
-        <Link href={path('topics', topic.name)}>{topic.name}</Link> <TopicHealth topic={topic} />
+        <Link href={path('topics', topic.name)}>
+          <Name text={topic.name} />
+        </Link>{' '}
+        <TopicHealth topic={topic} />
       </>
     ),
   },
@@ -57,7 +60,7 @@ const columns: readonly Column<ListedTopic>[] = [
   },
   {
     title: 'Retention',
-    width: '84px',
+    width: '104px',
     isNumber: true,
     isSecondary: true,
     by: ({ retention }) =>

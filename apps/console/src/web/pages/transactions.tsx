@@ -21,13 +21,13 @@ const columns = (end: ((row: TransactionRow) => void) | null): readonly Column<T
   },
   {
     title: 'State',
-    width: 'minmax(86px, 140px)',
+    width: '120px',
     by: ({ state }) => state,
     show: (row) => <span className={`badge ${isLate(row) ? 'warning' : isOpen(row) ? 'good' : ''}`}>{row.state}</span>,
   },
   {
     title: 'Open for',
-    width: 'minmax(70px, 110px)',
+    width: '92px',
     isNumber: true,
     by: ({ startTimeMs }) => (startTimeMs === null ? null : -startTimeMs),
     show: ({ startTimeMs }) =>
@@ -35,22 +35,23 @@ const columns = (end: ((row: TransactionRow) => void) | null): readonly Column<T
   },
   {
     title: 'Writes to',
-    width: 'minmax(120px, 3fr)',
+    width: 'minmax(90px, 3fr)',
+    isCut: true,
     isSecondary: true,
     show: ({ partitions }) => <span title={partitions?.join(', ')}>{partitions?.join(', ') ?? ''}</span>,
   },
   {
     title: 'Producer ID',
     width: '90px',
+    isExtra: true,
     isNumber: true,
-    isSecondary: true,
     by: ({ producerId }) => producerId,
     show: ({ producerId }) => producerId,
   },
   {
     title: 'Coordinator',
     width: '90px',
-    isSecondary: true,
+    isExtra: true,
     by: ({ coordinator }) => coordinator,
     show: ({ coordinator }) => `broker ${coordinator}`,
   },
