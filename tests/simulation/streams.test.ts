@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { askedSeed } from './seeds.js';
 import { runStreams } from './streams.js';
 
-const SEEDS = 4;
+const SEEDS = 5;
 const asked = askedSeed();
 
 test('each record is in the state and in the results exactly once under faults', async () => {

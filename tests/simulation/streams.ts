@@ -2,7 +2,8 @@
  * Runs one seed of Kafka Streams on one node or three: two instances add up the orders of each customer exactly once, while brokers, network
  * and instances fail. In the end each committed order is in exactly one result, and in the order of the repartition topic. Every other seed
  * has a cache, which leaves out results: there the last ones must be the sums of all orders. Two of three seeds have a streams group
- * (KIP-1071), the others a classic one, and two of five have standby tasks.
+ * (KIP-1071), the others a classic one, and two of five have standby tasks. Four of seven have async functions before and after the
+ * sum, of which some outlast a rebalance.
  */
 import { Admin } from '@millrace/admin';
 import { NetworkError, type Random } from '@millrace/platform';
@@ -64,10 +65,14 @@ export async function runStreams(seed: number, options: StreamsStoryOptions = {}
   }
 }
 
-function topology(logging: boolean): Topology {
+/** Returns its argument, at once or later. */
+type LookUp = <T>(value: T) => T | Promise<T>;
+
+function topology(logging: boolean, lookUp: LookUp): Topology {
   const builder = new StreamsBuilder();
   builder
     .stream<string, Order>(input)
+    .mapValues((order) => lookUp(order), { concurrency: 4 })
     .groupBy((_key, { customer }) => customer)
     .aggregate(
       () => 0,
@@ -75,7 +80,7 @@ function topology(logging: boolean): Topology {
       { store: 'sums', logging },
     )
     .toStream()
-    .mapValues((sum, customer): Result => ({ customer, sum }))
+    .mapValues((sum, customer) => lookUp<Result>({ customer, sum }))
     .to(output);
   return builder.build();
 }
@@ -246,7 +251,9 @@ class StreamsStory {
     const { logging = true, processingGuarantee = 'exactly_once_v2' } = this.#options;
     this.#starts++;
     const isClassic = this.#seed % 3 === 0;
-    const app = new KafkaStreams(topology(logging), {
+    const delayMs = (): number => (random.below(30) === 0 ? random.below(1_500) : random.below(20));
+    const lookUp: LookUp = (value) => (this.#seed % 7 < 3 || random.below(4) === 0 ? value : pause(platform, delayMs()).then(() => value));
+    const app = new KafkaStreams(topology(logging, lookUp), {
       applicationId: 'sums',
       bootstrapServers: this.#world.bootstrapServers,
       platform,
@@ -254,6 +261,7 @@ class StreamsStory {
       ...(isClassic ? { numStandbyReplicas: standbysOf(this.#seed) } : { groupProtocol: 'streams' }),
       commitIntervalMs: 20 + random.below(400),
       cacheMaxBytes: this.#hasCache ? 1_000 : 0,
+      stopTimeoutMs: random.below(3) * 100,
       requestTimeoutMs: 2_000,
       consumer: {
         ...(isClassic && { sessionTimeoutMs: 3_000, heartbeatIntervalMs: 1_000 }),

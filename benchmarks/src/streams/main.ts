@@ -35,7 +35,13 @@ try {
     if (!(rate > 0)) throw new Error(`${command} ${given.join(' ')}: ${stderr.slice(-2_000)}`);
     return rate;
   };
-  console.log('| program | Millrace | Apache Kafka | ratio |\n| --- | --- | --- | --- |');
+  console.log('| a lookup of 10 ms, 100 at once | records per second |\n| --- | --- |');
+  for (const guarantee of ['at_least_once', 'exactly_once_v2']) {
+    const lookup = ['--conditions=@millrace/source', '--import', 'tsx', join(import.meta.dirname, 'lookup.ts')];
+    const rate = run(process.execPath, ...lookup, bootstrapServers, guarantee, String(Math.min(count, 60_000)));
+    console.log(`| ${guarantee} | ${rate.toLocaleString('en')} |`);
+  }
+  console.log('\n| program | Millrace | Apache Kafka | ratio |\n| --- | --- | --- | --- |');
   for (const program of ['stateless', 'aggregate', 'windowed', 'joined']) {
     const node = ['--conditions=@millrace/source', '--import', 'tsx', join(import.meta.dirname, 'subject.ts')];
     const java = ['-Xmx1g', '-cp', `${directory}:${join(jars, '*')}`, 'StreamsSubject'];

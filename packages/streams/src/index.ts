@@ -1,6 +1,6 @@
 /** Kafka Streams; see README.md. */
 export { Materialized } from './dsl/options.js';
-export type { Consumed, Grouped, Joined, Named, Produced, Repartitioned, StreamJoined, TableJoined } from './dsl/options.js';
+export type { Concurrent, Consumed, Grouped, Joined, Named, Produced, Repartitioned, StreamJoined, TableJoined } from './dsl/options.js';
 export { StreamsBuilder } from './dsl/streams-builder.js';
 export { BranchedKStream, type BranchOptions } from './dsl/branched-k-stream.js';
 export { KStream } from './dsl/k-stream.js';
@@ -21,7 +21,9 @@ export type {
   RecordMetadata,
   StreamRecord,
 } from './processor.js';
-export { long, sessionWindowed, timeWindowed } from './serdes.js';
+export type { CallOptions } from './promises.js';
+export type { SumAndCount } from './dsl/numeric-aggregates.js';
+export { bigLong, double, integer, long, sessionWindowed, timeWindowed } from './serdes.js';
 export {
   keyValueStore,
   timestampedKeyValueStore,
@@ -58,7 +60,7 @@ export {
   type StreamsGroupProtocol,
   type StreamsOptions,
 } from './runtime/streams-options.js';
-export type { FailedRecord, FailedRecordHandler, FailedRecordResponse } from './task/failed-record.js';
+export type { FailedRecord, FailedRecordHandler, FailedRecordResponse, LateRecord, LateRecordHandler } from './task/failed-record.js';
 export { StreamsError, TopologyError } from './streams-error.js';
 export { Topology } from './topology/topology.js';
 export type {
@@ -73,9 +75,10 @@ export type {
   TopicNameExtractor,
   TopicPattern,
   TopologyNode,
+  TopologyOptions,
 } from './topology/topology.js';
 export type { TopologyDescription } from './topology/topology-description.js';
-export { TestInputTopic, TestOutputTopic, type TestRecord } from './test-topics.js';
+export { TestInputTopic, TestOutputTopic, type Completion, type TestRecord } from './test-topics.js';
 export { TopologyTestDriver, type TestDriverOptions } from './topology-test-driver.js';
 export {
   JoinWindows,

@@ -26,7 +26,8 @@ export interface RecordContext {
 }
 
 export interface Processor<K = unknown, V = unknown> {
-  process(record: StreamRecord<K, V>): void;
+  /** It may return a promise. The record is done when that has settled, and only then is its offset committed. */
+  process(record: StreamRecord<K, V>): unknown;
   /** Called when the task is closed. */
   close?(): void;
 }
@@ -51,12 +52,14 @@ export interface ProcessorContext<K = unknown, V = unknown> {
   /** The largest timestamp of all records of this task so far; -1 before the first one. */
   readonly streamTimeMs: number;
   readonly systemTimeMs: number;
+  /** Aborted when the task stops. Only a context that a test makes itself lacks it. */
+  readonly signal?: AbortSignal;
   /** Passes a record on to all nodes that follow, or to the one with this name. */
   forward(record: StreamRecord<K, V>, child?: string): void;
   /** @throws StreamsError if the store is not connected to this processor */
   getStateStore<Store>(name: string): Store;
-  /** Calls `punctuator` regularly. Stream time only advances with records. */
-  schedule(interval: Duration, type: PunctuationType, punctuator: (timestamp: number) => void): Punctuation;
+  /** Calls `punctuator` regularly. It may return a promise. Stream time only advances with records. */
+  schedule(interval: Duration, type: PunctuationType, punctuator: (timestamp: number) => unknown): Punctuation;
   /** Asks for a commit soon, without waiting for the commit interval. */
   commit(): void;
 }

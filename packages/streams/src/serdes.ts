@@ -1,25 +1,99 @@
 /** Serdes of Kafka Streams, beside those of `@millrace/serialization`, and their use inside a task. */
-import { isPromise } from '@millrace/network-client/options';
+import { isPromise, valueText } from '@millrace/network-client/options';
 import { partitionForKey } from '@millrace/protocol';
 import { json, SerdeError, text, type Serde } from '@millrace/serialization';
+import { UnexpectedPromise } from './promises.js';
 import { StreamsError } from './streams-error.js';
 import type { StreamPartitioner } from './topology/topology.js';
 import type { Window, Windowed } from './windows.js';
 
-/** Whole numbers as eight bytes, as Java's LongSerde writes them. Counts have this format. */
+/** Whole numbers as eight bytes, as Java's LongSerde writes them. Counts have this format. For numbers beyond 2^53, use `bigLong`. */
 export function long(): Serde<number> {
-  return serdeOf<number>(
+  return numeric<number>(8, {
+    write: (bytes, value) => {
+      if (!Number.isSafeInteger(value)) throw new TypeError(`expected a whole number, got ${valueText(value)}`);
+      bytes.writeInt32BE(Math.floor(value / 2 ** 32));
+      bytes.writeUInt32BE(value >>> 0, 4);
+    },
+    read: (view) => {
+      const value = view.getInt32(0) * 2 ** 32 + view.getUint32(4);
+      if (!Number.isSafeInteger(value)) throw new RangeError(`a number cannot hold ${view.getBigInt64(0)} exactly: use bigLong()`);
+      return value;
+    },
+    parse: Number,
+  });
+}
+
+/** All of Java's Long, as bigint. */
+export function bigLong(): Serde<bigint> {
+  return numeric<bigint>(8, {
+    write: (bytes, value) => {
+      if (typeof value !== 'bigint' || BigInt.asIntN(64, value) !== value)
+        throw new TypeError(`expected a bigint of 64 bits, got ${valueText(value)}`);
+      bytes.writeBigInt64BE(value);
+    },
+    read: (view) => view.getBigInt64(0),
+    parse: BigInt,
+  });
+}
+
+/** Java's Integer: four bytes. */
+export function integer(): Serde<number> {
+  return numeric<number>(4, {
+    write: (bytes, value) => {
+      if (typeof value !== 'number' || (value | 0) !== value)
+        throw new TypeError(`expected a whole number of 32 bits, got ${valueText(value)}`);
+      bytes.writeInt32BE(value);
+    },
+    read: (view) => view.getInt32(0),
+    parse: Number,
+  });
+}
+
+/** Java's Double: eight bytes. Unlike JSON, it keeps NaN and Infinity. */
+export function double(): Serde<number> {
+  return numeric<number>(8, {
+    write: (bytes, value) => {
+      if (typeof value !== 'number') throw new TypeError(`expected a number, got ${valueText(value)}`);
+      bytes.writeDoubleBE(value);
+    },
+    read: (view) => view.getFloat64(0),
+    parse: Number,
+  });
+}
+
+interface NumberFormat<T> {
+  write(bytes: Buffer, value: T): void;
+  read(view: DataView): T;
+  readonly parse: (text: string) => T;
+}
+
+const parsers = new WeakMap<object, (text: string) => unknown>();
+
+function numeric<T>(length: number, format: NumberFormat<T>): Serde<T> {
+  const serde = serdeOf<T>(
     (_topic, value) => {
-      if (!Number.isSafeInteger(value)) throw new TypeError(`expected a whole number, got ${String(value)}`);
-      const bytes = Buffer.allocUnsafe(8);
-      bytes.writeBigInt64BE(BigInt(value));
+      const bytes = Buffer.allocUnsafe(length);
+      format.write(bytes, value);
       return bytes;
     },
     (_topic, bytes) => {
-      if (bytes.length !== 8) throw new TypeError(`expected 8 bytes, got ${bytes.length}`);
-      return Number(viewOf(bytes).getBigInt64(0));
+      if (bytes.length !== length) throw new TypeError(`expected ${length} bytes, got ${bytes.length}`);
+      return format.read(viewOf(bytes));
     },
   );
+  parsers.set(serde, format.parse);
+  return serde;
+}
+
+/** The key that a text stands for, such as one in a URL. @throws SerdeError, SyntaxError or RangeError */
+export function keyOfText(serde: Serde<unknown>, topic: string, given: string): unknown {
+  const parse = parsers.get(serde);
+  // A registry's formats have no text, so their keys are given as JSON.
+  if (parse === undefined)
+    return serde.serializer.prepare === undefined ? now(serde.deserializer.deserialize(topic, Buffer.from(given))) : JSON.parse(given);
+  if (!/^-?\d+(\.\d+)?$/.test(given)) throw new RangeError(`key '${given}': expected a number`);
+  return parse(given);
 }
 
 /** The keys of tumbling, hopping and sliding windows: the key and the start of the window. `sizeMs` gives the end. */
@@ -96,7 +170,13 @@ export function windowedPartitioner(key: Serde<unknown> | undefined): StreamPart
 }
 
 /** What is used for keys and values without a serde. */
-export const defaultSerdes: { readonly key: Serde<unknown>; readonly value: Serde<unknown> } = {
+export interface DefaultSerdes {
+  readonly key: Serde<unknown>;
+  readonly value: Serde<unknown>;
+}
+
+/** Those of a topology that names none. */
+export const defaultSerdes: DefaultSerdes = {
   key: asDefault(text(), 'key', 'text'),
   value: asDefault(json(), 'value', 'JSON'),
 };
@@ -147,8 +227,8 @@ export function checkSerdes(place: string, serdes: { readonly key?: unknown; rea
 export function now<T>(result: T | Promise<T>): T {
   if (isPromise(result)) {
     result.catch(() => {}); // the error below says what to do
-    throw new StreamsError(
-      'the serde returned a promise, but state stores, windowed keys and TopologyTestDriver need a serde that works at once, such as json(). On a cluster, serdes of a registry do if their subjects are named after the topic and their schemas have no rules',
+    throw new UnexpectedPromise(
+      'the serde returned a promise, but state stores and windowed keys need a serde that works at once, such as json(). Serdes of a registry do if their subjects are named after the topic and their schemas have no rules. In a test, await driver.prepare() first, and read with readRecordsAsync()',
     );
   }
   return result;

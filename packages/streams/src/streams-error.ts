@@ -12,7 +12,7 @@ export class TopologyError extends StreamsError {
   }
 }
 
-/** The tasks of this instance must begin again: the group has gone on without it, or the topics have changed. */
+/** The tasks of this instance must begin again: the group has gone on without it, the topics have changed, or a registry is away. */
 export class TasksLost extends StreamsError {
   override readonly name = 'TasksLost';
 }

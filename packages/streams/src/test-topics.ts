@@ -1,9 +1,11 @@
 /** The topics of `TopologyTestDriver`. */
+import { isPromise } from '@millrace/network-client';
 import type { RecordHeader } from '@millrace/protocol';
 import type { Deserializer, Serializer } from '@millrace/serialization';
 import { now } from './serdes.js';
 import { keyText } from './state/state-store.js';
 import { StreamsError } from './streams-error.js';
+import { headerOf, type HeaderPairs } from './task/sink-writer.js';
 import { milliseconds, type Duration } from './windows.js';
 
 /** A record that the topology has written. */
@@ -17,14 +19,20 @@ export interface TestRecord<K, V> {
 
 export type WrittenRecord = TestRecord<Uint8Array, Uint8Array>;
 
+/** The end of a call of the driver. A synchronous topology is there when the call returns, so only others need to await it. */
+// oxlint-disable-next-line no-redundant-type-constituents -- with `void`, callers that return it from a void function still compile
+export type Completion = void & PromiseLike<void>;
+
+type Pipe = (record: WrittenRecord | Promise<WrittenRecord>) => Completion;
+
 export class TestInputTopic<K, V> {
   readonly topic: string;
   readonly #key: Serializer<K>;
   readonly #value: Serializer<V>;
-  readonly #pipe: (record: WrittenRecord) => void;
+  readonly #pipe: Pipe;
   #timeMs = 0;
 
-  constructor(topic: string, key: Serializer<K>, value: Serializer<V>, pipe: (record: WrittenRecord) => void) {
+  constructor(topic: string, key: Serializer<K>, value: Serializer<V>, pipe: Pipe) {
     this.topic = topic;
     this.#key = key;
     this.#value = value;
@@ -32,17 +40,30 @@ export class TestInputTopic<K, V> {
   }
 
   /** Writes a record and processes it. Without a timestamp it has the time of this topic, which begins at 0. */
-  pipeInput(key: K | null, value: V | null, timestamp: number = this.#timeMs, headers: readonly RecordHeader[] = []): void {
-    const bytes = { key: now(this.#key.serialize(this.topic, key)), value: now(this.#value.serialize(this.topic, value)) };
-    this.#pipe({ ...bytes, timestamp, headers });
+  pipeInput(key: K | null, value: V | null, timestamp: number = this.#timeMs, headers: readonly RecordHeader[] = []): Completion {
+    const pairs: HeaderPairs = headers.map((header) => [header.key, header.value]);
+    const parts = [this.#key.serialize(this.topic, key, pairs), this.#value.serialize(this.topic, value, pairs)] as const;
+    const recordOf = (bytes: readonly [Uint8Array | null, Uint8Array | null]): WrittenRecord => ({
+      key: bytes[0],
+      value: bytes[1],
+      timestamp,
+      headers: pairs.map(headerOf),
+    });
+    return this.#pipe(
+      isPromise(parts[0]) || isPromise(parts[1])
+        ? Promise.all([Promise.resolve(parts[0]), Promise.resolve(parts[1])]).then(recordOf)
+        : recordOf([parts[0], parts[1]]),
+    );
   }
 
   /** Writes records one after the other, and advances the time of this topic by `advance` after each. */
-  pipeKeyValueList(records: Iterable<readonly [K | null, V | null]>, advance: Duration = 0): void {
+  pipeKeyValueList(records: Iterable<readonly [K | null, V | null]>, advance: Duration = 0): Completion {
+    let last = Promise.resolve() as PromiseLike<void> as Completion;
     for (const [key, value] of records) {
-      this.pipeInput(key, value);
+      last = this.pipeInput(key, value);
       this.advanceTime(advance);
     }
+    return last;
   }
 
   /** Advances the time of records without a timestamp. It calls no punctuators. */
@@ -84,6 +105,19 @@ export class TestOutputTopic<K, V> {
   readRecords(): TestRecord<K, V>[] {
     const records: TestRecord<K, V>[] = [];
     while (!this.isEmpty) records.push(this.readRecord());
+    return records;
+  }
+
+  /** As `readRecords`, for serdes that ask a registry. */
+  async readRecordsAsync(): Promise<TestRecord<K, V>[]> {
+    const records: TestRecord<K, V>[] = [];
+    for (const { key, value, timestamp, headers } of this.#records().splice(0)) {
+      const read = {
+        key: await this.#key.deserialize(this.topic, key, headers),
+        value: await this.#value.deserialize(this.topic, value, headers),
+      };
+      records.push({ ...read, timestamp, headers });
+    }
     return records;
   }
 

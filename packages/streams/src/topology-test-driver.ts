@@ -1,9 +1,9 @@
 /**
  * Runs a topology in a test: without brokers, timers and waiting. As with Java's driver, all topics have one partition, and each record is
- * processed to its end before `pipeInput` returns.
+ * processed to its end before the next one. That happens before `pipeInput` returns, unless a function or a serde returns a promise: then await it.
  */
-import type { Deserializer, Serde, Serializer } from '@millrace/serialization';
-import { defaultSerdes, now } from './serdes.js';
+import { SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';
+import { prepareSerdes } from './runtime/prepare-serdes.js';
 import type { KeyValueStore, ValueAndTimestamp } from './state/key-value-store.js';
 import { DEFAULT_CACHE_MAX_BYTES, RecordCache } from './state/record-cache.js';
 import type { SessionStore } from './state/session-store.js';
@@ -12,8 +12,9 @@ import type { VersionedKeyValueStore } from './state/versioned-store.js';
 import type { WindowStore } from './state/window-store.js';
 import { plainKeyValueStore, plainWindowStore } from './state/without-timestamps.js';
 import { StreamsError } from './streams-error.js';
+import type { LateRecordHandler } from './task/failed-record.js';
 import { StreamTask, topicName, type OutputRecord, type TaskOptions } from './task/stream-task.js';
-import { TestInputTopic, TestOutputTopic, type WrittenRecord } from './test-topics.js';
+import { TestInputTopic, TestOutputTopic, type Completion, type WrittenRecord } from './test-topics.js';
 import type { SourceNode, Topology } from './topology/topology.js';
 import { milliseconds, type Duration } from './windows.js';
 
@@ -26,7 +27,14 @@ export interface TestDriverOptions {
   cacheMaxBytes?: number;
   /** Whether each record is committed, which empties the cache. Default true. Otherwise call `commit`. */
   commitsEachRecord?: boolean;
+  /** As in `StreamsOptions`. */
+  onLateRecord?: LateRecordHandler;
 }
+
+/** Work that yields a promise whenever it must wait. */
+type Steps = Generator<PromiseLike<unknown>, void, void>;
+
+const done = Promise.resolve() as PromiseLike<void> as Completion;
 
 export class TopologyTestDriver {
   readonly #topology: Topology;
@@ -37,7 +45,11 @@ export class TopologyTestDriver {
   readonly #output = new Map<string, WrittenRecord[]>();
   #sent: { readonly topic: string; readonly record: WrittenRecord }[] = [];
   readonly #commitsEachRecord: boolean;
+  readonly #applicationId: string;
   #wallClockTimeMs: number;
+  /** The last call that has to wait. Later ones follow it. */
+  #pending: Promise<void> | null = null;
+  #isPrepared = false;
 
   constructor(topology: Topology, options: TestDriverOptions = {}) {
     const {
@@ -47,6 +59,7 @@ export class TopologyTestDriver {
       commitsEachRecord = true,
     } = options;
     this.#topology = topology;
+    this.#applicationId = applicationId;
     this.#wallClockTimeMs = initialWallClockTimeMs;
     this.#commitsEachRecord = commitsEachRecord;
     const nodesOf = (isGlobal: boolean): TaskOptions['nodes'] => {
@@ -66,6 +79,7 @@ export class TopologyTestDriver {
       systemTimeMs: () => this.#wallClockTimeMs,
       emitIntervalMs: 0,
       onFailed: null,
+      onLate: options.onLateRecord,
       warn: () => {},
     };
     this.#globalTask = new StreamTask({ ...common, nodes: nodesOf(true), globalStores: new Map() });
@@ -80,7 +94,7 @@ export class TopologyTestDriver {
 
   /** A topic that the topology reads. Without serdes, keys are text and values JSON. */
   createInputTopic<K = string, V = unknown>(topic: string, serdes: { key?: Serde<K>; value?: Serde<V> } = {}): TestInputTopic<K, V> {
-    const { key = defaultSerdes.key, value = defaultSerdes.value } = serdes;
+    const { key = this.#topology.defaultSerdes.key, value = this.#topology.defaultSerdes.value } = serdes;
     if (!this.#sources.has(topic))
       throw new StreamsError(`the topology does not read topic '${topic}'. It reads: ${[...this.#sources.keys()].join(', ')}`);
     return new TestInputTopic<K, V>(topic, key.serializer as Serializer<K>, value.serializer as Serializer<V>, (record) =>
@@ -90,13 +104,11 @@ export class TopologyTestDriver {
 
   /** A topic that the topology writes. */
   createOutputTopic<K = string, V = unknown>(topic: string, serdes: { key?: Serde<K>; value?: Serde<V> } = {}): TestOutputTopic<K, V> {
-    const { key = defaultSerdes.key, value = defaultSerdes.value } = serdes;
-    return new TestOutputTopic<K, V>(
-      topic,
-      key.deserializer as Deserializer<K>,
-      value.deserializer as Deserializer<V>,
-      () => this.#output.get(topic) ?? [],
-    );
+    const { key = this.#topology.defaultSerdes.key, value = this.#topology.defaultSerdes.value } = serdes;
+    return new TestOutputTopic<K, V>(topic, key.deserializer as Deserializer<K>, value.deserializer as Deserializer<V>, () => {
+      this.#ensureDone();
+      return this.#output.get(topic) ?? [];
+    });
   }
 
   /** The topics that were written so far, internal ones included. */
@@ -104,17 +116,20 @@ export class TopologyTestDriver {
     return new Set(this.#output.keys());
   }
 
+  /** Registers and loads the schemas of state stores, as `KafkaStreams.start` does. Await it first if serdes use a registry. */
+  async prepare(): Promise<void> {
+    await prepareSerdes(this.#topology, this.#applicationId);
+    this.#isPrepared = true;
+  }
+
   /** Lets time pass, and calls the punctuators that are due. */
-  advanceWallClockTime(duration: Duration): void {
-    this.#wallClockTimeMs += milliseconds('duration', duration);
-    this.#task.punctuateSystemTime();
-    this.commit();
+  advanceWallClockTime(duration: Duration): Completion {
+    return this.#run(this.#advance(milliseconds('duration', duration)));
   }
 
   /** Passes on what the cache holds back. */
-  commit(): void {
-    this.#task.flush();
-    this.#completeWork();
+  commit(): Completion {
+    return this.#run(this.#commit());
   }
 
   /** The store of a table gives values without their timestamps; see `getTimestampedKeyValueStore`. */
@@ -148,11 +163,25 @@ export class TopologyTestDriver {
     this.#globalTask.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  /** Waits for the calls that nobody has awaited, and closes the processors. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    try {
+      await this.#pending;
+    } finally {
+      this.close();
+    }
+  }
+
   #hasTimestamps(store: string): boolean {
     return this.#topology.stores.get(store)?.hasTimestamps === true;
   }
 
   #store<Store extends StateStore>(name: string): Store {
+    this.#ensureDone();
     const store = this.#task.stores.get(name) ?? this.#globalTask.stores.get(name);
     if (store === undefined) {
       const names = [...this.#task.stores.keys(), ...this.#globalTask.stores.keys()];
@@ -162,35 +191,76 @@ export class TopologyTestDriver {
     return store as Store;
   }
 
-  #pipe(topic: string, record: WrittenRecord): void {
+  #ensureDone(): void {
+    if (this.#pending !== null)
+      throw new StreamsError('a function or serde of the topology has returned a promise: await pipeInput() before you read the results');
+  }
+
+  /** Runs as far as it can at once, so that a synchronous topology needs no `await`. */
+  #run(steps: Steps): Completion {
+    const first = this.#pending ?? steps.next().value;
+    if (first === undefined) return done;
+    const rest = async (): Promise<void> => {
+      await first;
+      for (const promise of steps) await promise;
+    };
+    const pending = rest().finally(() => {
+      if (this.#pending === pending) this.#pending = null;
+    });
+    this.#pending = pending;
+    return pending as PromiseLike<void> as Completion;
+  }
+
+  #pipe(topic: string, record: WrittenRecord | Promise<WrittenRecord>): Completion {
+    // Its turn may come later, and the failure with it.
+    if (record instanceof Promise) record.catch(() => {});
+    return this.#run(this.#receive(topic, record));
+  }
+
+  *#receive(topic: string, given: WrittenRecord | Promise<WrittenRecord>): Steps {
+    let record = given as WrittenRecord;
+    if (given instanceof Promise) {
+      yield given.then((written) => (record = written));
+      if (!this.#isPrepared) yield this.prepare();
+    }
     this.#add(topic, record);
-    this.#completeWork();
+    yield* this.#completeWork();
+  }
+
+  *#advance(durationMs: number): Steps {
+    this.#wallClockTimeMs += durationMs;
+    this.#task.punctuateSystemTime();
+    yield* settle(this.#task);
+    yield* this.#commit();
+  }
+
+  *#commit(): Steps {
+    yield* this.#flush();
+    yield* this.#completeWork();
+  }
+
+  *#flush(): Steps {
+    const task = this.#task;
+    // A call that was pending can have changed a store after its flush.
+    for (task.flush(); !task.isIdle; task.flush()) yield* settle(task);
   }
 
   #add(topic: string, { key, value, timestamp, headers }: WrittenRecord): void {
-    const { source, task } = this.#sources.get(topic)!;
     const offset = this.#offsets.get(topic) ?? 0;
     this.#offsets.set(topic, offset + 1);
-    task.queues.add({
-      topic,
-      partition: 0,
-      offset,
-      key: now(source.key.deserializer.deserialize(topic, key, headers)),
-      value: now(source.value.deserializer.deserialize(topic, value, headers)),
-      timestamp,
-      headers,
-      raw: { key, value },
-    });
-    // Global stores are up to date before anything else is processed.
-    if (task === this.#globalTask) while (task.process() !== null);
+    this.#sources.get(topic)!.task.queues.add({ topic, partition: 0, offset, key, value, timestamp, headers });
   }
 
-  #completeWork(): void {
-    this.#takeOutput();
-    while (this.#task.process() !== null) {
-      this.#task.punctuateStreamTime();
-      if (this.#commitsEachRecord) this.#task.flush();
-      this.#takeOutput();
+  *#completeWork(): Steps {
+    for (this.#takeOutput(); ; this.#takeOutput()) {
+      // Global stores are up to date before anything else is processed.
+      const task = this.#globalTask.queues.size > 0 ? this.#globalTask : this.#task;
+      while (task.queues.isReading) yield task.progress();
+      if (!processNext(task) && task === this.#task) return;
+      if (!task.isIdle) yield* settle(task);
+      if (task === this.#globalTask) continue;
+      if (task.punctuateStreamTime()) yield* settle(task);
+      if (this.#commitsEachRecord) yield* this.#flush();
     }
   }
 
@@ -207,8 +277,24 @@ export class TopologyTestDriver {
   }
 
   #send({ topic, key, value, timestamp, headers }: OutputRecord): null {
-    const record = { key: now(key), value: now(value), timestamp, headers };
-    this.#sent.push({ topic, record });
+    this.#sent.push({ topic, record: { key, value, timestamp, headers } });
     return null;
+  }
+}
+
+function* settle(task: StreamTask): Steps {
+  while (!task.isIdle) {
+    if (task.isAborted) throw new StreamsError('the driver was closed before the record was processed');
+    if (!task.step()) yield task.progress();
+  }
+}
+
+/** Returns false if no record waits. A test gets the error of a deserializer as it is. */
+function processNext(task: StreamTask): boolean {
+  try {
+    return task.process() !== null;
+  } catch (error) {
+    const { cause } = error as Error;
+    throw cause instanceof SerdeError && cause.reason === 'DATA' ? cause : error;
   }
 }

@@ -1,15 +1,21 @@
 /** The windows of aggregations and joins. Times are milliseconds since the epoch. */
 
-/** Milliseconds, or text such as '500ms', '30s', '5m', '1h' and '7d'. */
+/** Milliseconds, or text such as '500ms', '30s', '5m', '1h', '7d' and '5 minutes'. */
 export type Duration = number | string;
 
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const units: readonly (readonly [names: RegExp, ms: number])[] = [
+  [/^(ms|milliseconds?)$/, 1],
+  [/^(s|secs?|seconds?)$/, 1_000],
+  [/^(m|mins?|minutes?)$/, 60_000],
+  [/^(h|hours?)$/, 3_600_000],
+  [/^(d|days?)$/, 86_400_000],
+];
 
 /** @throws TypeError naming the argument */
-export function milliseconds(name: string, duration: Duration): number {
-  const [, count, unit] = typeof duration === 'string' ? (/^(\d+)(ms|s|m|h|d)$/.exec(duration) ?? []) : ['', duration, 'ms'];
-  const value = Number(count) * (unitMs[String(unit)] ?? Number.NaN);
-  if (!Number.isSafeInteger(value) || value < 0)
+export function milliseconds(name: string, duration: Duration, { isSigned = false }: { isSigned?: boolean } = {}): number {
+  const [, count, unit = ''] = typeof duration === 'string' ? (/^(-?\d+) ?([a-z]+)$/.exec(duration) ?? []) : ['', duration, 'ms'];
+  const value = Number(count) * (units.find(([names]) => names.test(String(unit)))?.[1] ?? Number.NaN);
+  if (!Number.isSafeInteger(value) || (value < 0 && !isSigned))
     throw new TypeError(`${name}=${String(duration)}: expected milliseconds, or text such as '500ms', '30s', '5m', '1h' or '7d'`);
   return value;
 }
@@ -157,12 +163,14 @@ export class JoinWindows {
     return new JoinWindows(differenceMs, differenceMs, 0);
   }
 
+  /** With a negative time, only records that are at least this much later are joined. */
   before(before: Duration): JoinWindows {
-    return new JoinWindows(milliseconds('before', before), this.afterMs, this.graceMs);
+    return new JoinWindows(milliseconds('before', before, { isSigned: true }), this.afterMs, this.graceMs);
   }
 
+  /** With a negative time, only records that are at least this much earlier are joined. */
   after(after: Duration): JoinWindows {
-    return new JoinWindows(this.beforeMs, milliseconds('after', after), this.graceMs);
+    return new JoinWindows(this.beforeMs, milliseconds('after', after, { isSigned: true }), this.graceMs);
   }
 
   /** Still joins records this long after the end of their window. Left and outer joins return records without a partner after that. */

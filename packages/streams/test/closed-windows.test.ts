@@ -1,17 +1,31 @@
 /** A closed window gives its result, however the time jumps and whatever the cache holds. */
 import { seededRandom } from '@millrace/platform/simulated';
 import { describe, expect, test } from 'vitest';
-import { JoinWindows, SessionWindows, SlidingWindows, StreamsBuilder, Suppressed, TimeWindows, TopologyTestDriver } from '../src/index.js';
+import {
+  JoinWindows,
+  SessionWindows,
+  SlidingWindows,
+  StreamsBuilder,
+  Suppressed,
+  TimeWindows,
+  TopologyTestDriver,
+  type EmitStrategy,
+  type KTable,
+  type Windowed,
+} from '../src/index.js';
 import { runTask } from './run-task.js';
 
+// oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
+type Loose = any;
+
 const MINUTE = 60_000;
-const write = (table) =>
+const write = (table: KTable<Windowed<string>, number>) =>
   table
     .toStream()
     .map(({ key, window }, value) => [`${key} ${window.start}-${window.end}`, value])
     .to('out');
 
-function run(describeProgram, input, options = {}) {
+function run(describeProgram: (builder: StreamsBuilder) => unknown, input: Loose[], options = {}) {
   const builder = new StreamsBuilder();
   describeProgram(builder);
   const driver = new TopologyTestDriver(builder.build(), options);
@@ -35,17 +49,29 @@ describe.each([0, 10_000_000])('with a cache of %i bytes', (cacheMaxBytes) => {
         return ['in', `k${random.below(3)}`, time - random.below(5_000)];
       });
       input.push(['in', 'end', time + 100 * MINUTE]);
-      const results = (strategy) =>
-        run((builder) => write(builder.stream('in').groupByKey().windowedBy(windows).emitStrategy(strategy).count()), input, {
-          cacheMaxBytes,
-        });
-      const last = [...new Map(results('onWindowUpdate'))].filter(([key, count]) => count !== null && !key.startsWith('end'));
+      const results = (strategy: EmitStrategy) =>
+        run(
+          (builder) =>
+            write(
+              builder
+                .stream('in')
+                .groupByKey()
+                .windowedBy(windows as TimeWindows)
+                .emitStrategy(strategy)
+                .count(),
+            ),
+          input,
+          {
+            cacheMaxBytes,
+          },
+        );
+      const last = [...new Map(results('onWindowUpdate'))].filter(([key, count]) => count !== null && !key!.startsWith('end'));
       expect(results('onWindowClose').map(String).sort()).toEqual(last.map(String).sort());
     }
   });
 
   test.each([1, 7])('a join of suppressed tables finds windows that are %i minutes apart', (step) => {
-    const closed = (builder, topic) =>
+    const closed = (builder: StreamsBuilder, topic: string) =>
       builder.stream(topic).groupByKey().windowedBy(TimeWindows.ofSize('1m')).count().suppress(Suppressed.untilWindowCloses());
     const input = [0, 1, 2, 3].flatMap((n) => ['views', 'clicks'].map((topic) => [topic, 'a', n * step * MINUTE]));
     const results = run((b) => write(closed(b, 'views').join(closed(b, 'clicks'), (left, right) => left + right)), input, {
@@ -60,13 +86,15 @@ describe.each([0, 10_000_000])('with a cache of %i bytes', (cacheMaxBytes) => {
       ['in', 'b', 14_000],
       ['in', 'a', 14_000],
     ];
-    const sessions = (builder) => write(builder.stream('in').groupByKey().windowedBy(SessionWindows.ofInactivityGap('4s')).count());
+    const sessions = (builder: StreamsBuilder) =>
+      write(builder.stream('in').groupByKey().windowedBy(SessionWindows.ofInactivityGap('4s')).count());
     expect(run(sessions, input, { cacheMaxBytes }).at(-1)).toEqual(['a 10000-14000', 2]);
   });
 });
 
 test('a join of windowed tables finds the windows that the cache has held back', () => {
-  const counts = (builder, topic) => builder.stream(topic).groupByKey().windowedBy(TimeWindows.ofSize('1m')).count();
+  const counts = (builder: StreamsBuilder, topic: string) =>
+    builder.stream(topic).groupByKey().windowedBy(TimeWindows.ofSize('1m')).count();
   const input = [0, 5].flatMap((n) => ['views', 'clicks'].map((topic) => [topic, 'a', n * MINUTE]));
   const results = run((b) => write(counts(b, 'views').join(counts(b, 'clicks'), (left, right) => left + right)), input, {
     commitsEachRecord: false,
@@ -77,7 +105,7 @@ test('a join of windowed tables finds the windows that the cache has held back',
   ]);
 });
 
-test.each([
+test.each<[string, (builder: StreamsBuilder) => unknown]>([
   ['windows', (b) => write(b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10)).emitStrategy('onWindowClose').count())],
   [
     'left joins',

@@ -223,8 +223,8 @@ test('filters take truthy and falsy results', () => {
   const builder = new StreamsBuilder();
   builder
     .stream<string, Record<string, boolean>>('in')
-    .filter((_key, { email }) => email)
-    .filterNot((_key, { deleted }) => deleted)
+    .filter((_key, { email }) => email!)
+    .filterNot((_key, { deleted }) => deleted!)
     .to('out');
   const input = [{ email: 'a' }, { email: '' }, { email: 'b', deleted: 1 }].map((user) => ['in', 'u', user] as const);
   expect(run(builder.build(), input)).toEqual([['u', { email: 'a' }]]);

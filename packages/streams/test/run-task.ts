@@ -5,6 +5,8 @@ import { StreamTask, type OutputRecord, type TaskOptions } from '../src/task/str
 
 export interface RunningTask {
   readonly task: StreamTask;
+  /** Only writes a record. */
+  add(topic: string, key: string, value: unknown, timestamp: number): void;
   /** Writes a record and processes it. The offsets of all topics together begin at 0. */
   pipe(topic: string, key: string, value: unknown, timestamp: number): void;
   /** The values that were written to a topic as JSON, with their times. */
@@ -37,11 +39,15 @@ export function runTask(topology: Topology, options: Partial<TaskOptions> = {}, 
   if (previous !== undefined) for (const store of task.stores.values()) restore(store, previous);
   task.start();
   let next = 0;
+  const add: RunningTask['add'] = (topic, key, value, timestamp) => {
+    const raw = { key: Buffer.from(key), value: Buffer.from(JSON.stringify(value)) };
+    task.queues.add({ topic, partition: 0, offset: next++, ...raw, timestamp, headers: [] });
+  };
   return {
     task,
-    pipe: (topic, key, value, timestamp) => {
-      const raw = { key: Buffer.from(key), value: Buffer.from(JSON.stringify(value)) };
-      task.queues.add({ topic, partition: 0, offset: next++, key, value, timestamp, headers: [], raw });
+    add,
+    pipe: (...record) => {
+      add(...record);
       while (task.process() !== null);
     },
     written: (topic) =>

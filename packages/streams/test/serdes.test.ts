@@ -5,7 +5,7 @@ test('says that a serde is missing if a key is not text', () => {
   const builder = new StreamsBuilder();
   builder
     .stream<string, number>('in')
-    .groupBy((_key, value) => value)
+    .groupBy((_key, value) => value, {})
     .count({ store: 'counts' });
   expect(() => new TopologyTestDriver(builder.build()).createInputTopic('in').pipeInput('a', 1)).toThrow(
     'key of topic test-counts-repartition: expected a string, got a number. Without a serde, keys are text: pass { key: serde }',

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { Topology } from '../src/index.js';
 import { TaskIdling } from '../src/runtime/task-idling.js';
 import { RecordQueues } from '../src/task/record-queues.js';
 
@@ -6,10 +7,11 @@ import { RecordQueues } from '../src/task/record-queues.js';
 function task(maxIdleMs: number) {
   let nowMs = 0;
   const topics = ['orders', 'prices'];
-  const queues = new RecordQueues(new Map(topics.map((topic) => [topic, undefined])), () => {});
+  const [source] = new Topology().addSource('source', topics).sources();
+  const queues = new RecordQueues(new Map(topics.map((topic) => [topic, source!])), { drop() {}, retry: () => null, onProgress() {} });
   const idling = new TaskIdling(maxIdleMs, { now: () => nowMs, monotonic: () => nowMs });
   const add = (topic: string, timestamp: number): void =>
-    queues.add({ topic, partition: 0, offset: 0, key: null, value: null, timestamp, headers: [], raw: null });
+    queues.add({ topic, partition: 0, offset: 0, key: null, value: null, timestamp, headers: [] });
   add('orders', 9);
   const check = (atMs: number, lag: number | null) => {
     nowMs = atMs;

@@ -158,6 +158,16 @@ const streams: Fragment[] = [
   },
   {
     page: readme('streams'),
+    has: 'priceOf',
+    before: `import { StreamsBuilder, TopologyTestDriver } from '@millrace/streams';
+      const builder = new StreamsBuilder();
+      const priceOf = async (sku: string, signal: AbortSignal) => (signal.aborted ? 0 : sku.length);`,
+    after: `const driver = new TopologyTestDriver(builder.build());
+      await driver.createInputTopic('orders').pipeInput('ann', { sku: 'lamp' });
+      expect(driver.createOutputTopic('priced-orders').readKeyValues()).toEqual([['ann', { sku: 'lamp', price: 4 }]]);`,
+  },
+  {
+    page: readme('streams'),
     has: 'historyRetention',
     before: `import { StreamsBuilder, TopologyTestDriver } from '@millrace/streams';
       const builder = new StreamsBuilder();`,

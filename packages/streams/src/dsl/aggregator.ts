@@ -10,15 +10,23 @@ import {
 } from '../operators/aggregate.js';
 import type { Change, TableOperator } from '../operators/table.js';
 import type { ProcessorSupplier } from '../processor.js';
+import { synchronous } from '../promises.js';
 import { long, sessionWindowed, timeWindowed } from '../serdes.js';
 import { sessionTableStore } from '../state/session-store.js';
 import type { StoreBuilder } from '../state/state-store.js';
 import { windowTableStore } from '../state/window-store.js';
 import { milliseconds, type SessionWindows, SlidingWindows, type FixedWindows, type Windowed } from '../windows.js';
-import { defined } from './k-grouped-table.js';
 import { addProcessor, type Flow } from './k-stream.js';
 import { KTable } from './k-table.js';
-import { isMaterialized, tableStore, tableStoreOptions, type Materialized, type TableStoreOptions } from './options.js';
+import {
+  defined,
+  isMaterialized,
+  refuseOptions,
+  tableStore,
+  tableStoreOptions,
+  type Materialized,
+  type TableStoreOptions,
+} from './options.js';
 import { erased, repartition } from './repartition.js';
 import type { GraphNode } from './topology-graph.js';
 
@@ -83,15 +91,32 @@ export class Aggregator<K, V> {
   }
 }
 
-/** The first value is the aggregate of a new group. */
-export function reduction<K, V>(reducer: (aggregate: V, value: V) => V): Aggregation<K, V, V> {
+/** The functions of `aggregate()`, with checks of their results. */
+export function checkedAggregation<K, V, VOut>(
+  initializer: () => VOut,
+  aggregator: (key: K, value: V, aggregate: VOut) => VOut,
+): Aggregation<K, V, VOut> {
   return {
-    initializer: () => null,
-    aggregator: (_key, value, aggregate) => ((aggregate as V | null) === null ? value : reducer(aggregate, value)),
+    initializer: synchronous('aggregate(): the initializer', initializer),
+    aggregator: synchronous('aggregate(): the aggregator', aggregator),
   };
 }
 
-export function byKey<K, V, VOut>(store: TableStoreOptions<K, VOut>, aggregation: Aggregation<K, V, VOut>): AggregateParts<K, V, K, VOut> {
+/** The first value is the aggregate of a new group. */
+export function reduction<K, V>(reducer: (aggregate: V, value: V) => V): Aggregation<K, V, V> {
+  const reduce = synchronous('reduce(): the reducer', reducer);
+  return {
+    initializer: () => null,
+    aggregator: (_key, value, aggregate) => ((aggregate as V | null) === null ? value : reduce(aggregate, value)),
+  };
+}
+
+export function byKey<K, V, VOut>(
+  store: TableStoreOptions<K, VOut>,
+  aggregation: Aggregation<K, V, VOut>,
+  options: Materialized<K, VOut>,
+): AggregateParts<K, V, K, VOut> {
+  refuseOptions(`store ${store.name}`, options, { retention: 'only windows expire' });
   return { operator: new StreamAggregate(store.name, aggregation), store: tableStore(store), key: store.key };
 }
 
@@ -130,7 +155,7 @@ export function sessionParts<K, V, VOut>(
   return (store, aggregation, options) => {
     const retentionMs = retentionOf(store.name, options, gapMs + graceMs);
     const caching = isFinal ? false : store.caching;
-    const operator = new SessionAggregate(store.name, windows, aggregation, merger, emitStrategy);
+    const operator = new SessionAggregate(store.name, windows, aggregation, synchronous('aggregate(): the merger', merger), emitStrategy);
     return {
       operator,
       store: { ...sessionTableStore({ ...store, caching, retentionMs }, operator.readers), isFinal },

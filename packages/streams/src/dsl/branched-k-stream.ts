@@ -1,3 +1,4 @@
+import { synchronous } from '../promises.js';
 import { addProcessor, KStream, passOn } from './k-stream.js';
 import type { Named } from './options.js';
 import type { GraphNode } from './topology-graph.js';
@@ -27,7 +28,7 @@ export class BranchedKStream<K, V> {
 
   /** `name` is added to the name of the split. `to` gets the branch, which is then not in the result. */
   branch(predicate: (key: K, value: V) => boolean, options: BranchOptions<K, V> = {}): this {
-    this.#predicates.push(predicate);
+    this.#predicates.push(synchronous('branch(): the predicate', predicate));
     this.#add(options, this.#predicates.length);
     return this;
   }

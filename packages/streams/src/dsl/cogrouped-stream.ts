@@ -1,8 +1,9 @@
 /** Streams with the same keys that are aggregated into one table. */
 import type { ProcessorSupplier } from '../processor.js';
+import type { NoPromise } from '../promises.js';
 import { type Change, type TableOperator, type TableView } from '../operators/table.js';
 import { type FixedWindows, SessionWindows, type Windowed } from '../windows.js';
-import { byKey, sessionParts, timeWindowParts, type MakeParts } from './aggregator.js';
+import { byKey, checkedAggregation, sessionParts, timeWindowParts, type MakeParts } from './aggregator.js';
 import type { KGroupedStream } from './k-grouped-stream.js';
 import { addProcessor, copartition } from './k-stream.js';
 import { KTable } from './k-table.js';
@@ -47,12 +48,12 @@ export class CogroupedKStream<K, VOut> {
     return this;
   }
 
-  aggregate(initializer: () => VOut, options: Materialized<K, VOut> = {}): KTable<K, VOut> {
-    return this.#aggregate(byKey, initializer, options);
+  aggregate(initializer: (() => VOut) & NoPromise<VOut>, options: Materialized<K, VOut> = {}): KTable<K, VOut> {
+    return this.#aggregate<K>(byKey, initializer, options);
   }
 
   windowedBy(windows: FixedWindows): {
-    aggregate(initializer: () => VOut, options?: Materialized<K, VOut>): KTable<Windowed<K>, VOut>;
+    aggregate(initializer: (() => VOut) & NoPromise<VOut>, options?: Materialized<K, VOut>): KTable<Windowed<K>, VOut>;
   };
   windowedBy(windows: SessionWindows): {
     aggregate(
@@ -83,7 +84,7 @@ export class CogroupedKStream<K, VOut> {
         : flow.node,
     );
     copartition(first!.flow, { graph, sources: new Set(others.flatMap(({ flow }) => [...flow.sources])) });
-    const parts = [...this.#groups.values()].map((aggregator) => make(store, { initializer, aggregator }, options));
+    const parts = [...this.#groups.values()].map((aggregator) => make(store, checkedAggregation(initializer, aggregator), options));
     const nodes = [...this.#groups.keys()].map(({ flow }, index) => {
       const name = graph.nameOr(options.name, 'COGROUPKSTREAM-AGGREGATE-', `-cogroup-agg-${index}`);
       const { operator, store: built, graceMs } = parts[index]!;

@@ -11,7 +11,7 @@ import {
   type ForeignKeyOptions,
 } from '../operators/foreign-key.js';
 import { TableSource } from '../operators/table.js';
-import { defaultSerdes, wrapping } from '../serdes.js';
+import { wrapping } from '../serdes.js';
 import { timestampedKeyValueStore } from '../state/key-value-store.js';
 import type { StreamPartitioner } from '../topology/topology.js';
 import { addProcessor, copartition, type Flow } from './k-stream.js';
@@ -47,10 +47,10 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
   };
 
   const subscriptionTopic = `${nameOf('KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-', '-subscription-registration')}-topic`;
-  const key = table.flow.key ?? (defaultSerdes.key as Serde<K>);
-  const value = table.flow.value ?? (defaultSerdes.value as Serde<V>);
-  const foreignKey = other.flow.key ?? (defaultSerdes.key as Serde<KForeign>);
-  const foreignValue = other.flow.value ?? (defaultSerdes.value as Serde<VForeign>);
+  const key = table.flow.key ?? (graph.topology.defaultSerdes.key as Serde<K>);
+  const value = table.flow.value ?? (graph.topology.defaultSerdes.value as Serde<V>);
+  const foreignKey = other.flow.key ?? (graph.topology.defaultSerdes.key as Serde<KForeign>);
+  const foreignValue = other.flow.value ?? (graph.topology.defaultSerdes.value as Serde<VForeign>);
   const send = nameOf('KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-', '-subscription-registration-processor');
   const subscriptionSink = nameOf('KTABLE-SINK-', '-subscription-registration-sink');
   const subscriptionSource = nameOf('KTABLE-SOURCE-', '-subscription-registration-source');

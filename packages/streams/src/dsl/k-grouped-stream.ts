@@ -1,11 +1,13 @@
 /** A stream that is grouped by its key, and its windows. */
 import { valueText } from '@millrace/network-client';
 import type { EmitStrategy } from '../operators/aggregate.js';
+import type { NoPromise } from '../promises.js';
 import { type FixedWindows, SessionWindows, UnlimitedWindows, type Windowed } from '../windows.js';
-import { Aggregator, byKey, reduction, sessionParts, timeWindowParts } from './aggregator.js';
+import { Aggregator, byKey, checkedAggregation, reduction, sessionParts, timeWindowParts } from './aggregator.js';
 import { CogroupedKStream } from './cogrouped-stream.js';
 import type { Flow } from './k-stream.js';
 import type { KTable } from './k-table.js';
+import { NumericAggregates } from './numeric-aggregates.js';
 import type { Materialized } from './options.js';
 
 /** Where the records of the groups come from. */
@@ -15,16 +17,18 @@ export interface Grouping {
   readonly repartitionName: string | undefined;
 }
 
-export class KGroupedStream<K, V> {
+export class KGroupedStream<K, V> extends NumericAggregates<K, V, K> {
   readonly flow: Flow<K, V>;
   readonly grouping: Grouping;
   readonly #aggregator: Aggregator<K, V>;
 
   /** Call `stream.groupByKey()` instead. */
   constructor(flow: Flow<K, V>, grouping: Grouping) {
+    const aggregator = new Aggregator(flow, grouping);
+    super(aggregator, () => byKey);
     this.flow = flow;
     this.grouping = grouping;
-    this.#aggregator = new Aggregator(flow, grouping);
+    this.#aggregator = aggregator;
   }
 
   /** Begins an aggregate of several streams with the same keys. */
@@ -41,11 +45,11 @@ export class KGroupedStream<K, V> {
   }
 
   aggregate<VOut>(
-    initializer: () => VOut,
+    initializer: (() => VOut) & NoPromise<VOut>,
     aggregator: (key: K, value: V, aggregate: VOut) => VOut,
     options: Materialized<K, VOut> = {},
   ): KTable<K, VOut> {
-    return this.#aggregator.add('KSTREAM-AGGREGATE-', byKey, { initializer, aggregator }, options);
+    return this.#aggregator.add('KSTREAM-AGGREGATE-', byKey, checkedAggregation<K, V, VOut>(initializer, aggregator), options);
   }
 
   windowedBy(windows: SessionWindows): SessionWindowedKStream<K, V>;
@@ -57,12 +61,13 @@ export class KGroupedStream<K, V> {
 }
 
 /** Tumbling, hopping, sliding and unlimited windows. */
-export class TimeWindowedKStream<K, V> {
+export class TimeWindowedKStream<K, V> extends NumericAggregates<K, V, Windowed<K>> {
   readonly #aggregator: Aggregator<K, V>;
   readonly #windows: FixedWindows;
   readonly #emitStrategy: EmitStrategy | undefined;
 
   constructor(aggregator: Aggregator<K, V>, windows: FixedWindows, emitStrategy?: EmitStrategy) {
+    super(aggregator, () => timeWindowParts(windows, emitStrategy));
     this.#aggregator = aggregator;
     this.#windows = windows;
     this.#emitStrategy = emitStrategy;
@@ -85,26 +90,27 @@ export class TimeWindowedKStream<K, V> {
   }
 
   aggregate<VOut>(
-    initializer: () => VOut,
+    initializer: (() => VOut) & NoPromise<VOut>,
     aggregator: (key: K, value: V, aggregate: VOut) => VOut,
     options: Materialized<K, VOut> = {},
   ): KTable<Windowed<K>, VOut> {
     return this.#aggregator.add(
       'KSTREAM-AGGREGATE-',
       timeWindowParts(this.#windows, this.#emitStrategy),
-      { initializer, aggregator },
+      checkedAggregation<K, V, VOut>(initializer, aggregator),
       options,
     );
   }
 }
 
 /** Sessions. Two of them become one when a record comes between them. */
-export class SessionWindowedKStream<K, V> {
+export class SessionWindowedKStream<K, V> extends NumericAggregates<K, V, Windowed<K>> {
   readonly #aggregator: Aggregator<K, V>;
   readonly #windows: SessionWindows;
   readonly #emitStrategy: EmitStrategy | undefined;
 
   constructor(aggregator: Aggregator<K, V>, windows: SessionWindows, emitStrategy?: EmitStrategy) {
+    super(aggregator, (merge) => sessionParts(windows, (_key, left, right) => merge(left, right), emitStrategy));
     this.#aggregator = aggregator;
     this.#windows = windows;
     this.#emitStrategy = emitStrategy;
@@ -133,7 +139,7 @@ export class SessionWindowedKStream<K, V> {
   }
 
   aggregate<VOut>(
-    initializer: () => VOut,
+    initializer: (() => VOut) & NoPromise<VOut>,
     aggregator: (key: K, value: V, aggregate: VOut) => VOut,
     merger: (key: K, left: VOut, right: VOut) => VOut,
     options: Materialized<K, VOut> = {},
@@ -141,7 +147,7 @@ export class SessionWindowedKStream<K, V> {
     return this.#aggregator.add(
       'KSTREAM-AGGREGATE-',
       sessionParts(this.#windows, merger, this.#emitStrategy),
-      { initializer, aggregator },
+      checkedAggregation<K, V, VOut>(initializer, aggregator),
       options,
     );
   }

@@ -1,11 +1,13 @@
 /** A table that is grouped by a new key. Aggregations also take back the values that a group has lost. */
 import { TableAggregate, type Change } from '../operators/table.js';
-import { defaultSerdes, long, now, serdeOf, wrapping, writeNow } from '../serdes.js';
+import { synchronous, type NoPromise } from '../promises.js';
+import { long, now, serdeOf, wrapping, writeNow } from '../serdes.js';
 import { addProcessor, type Flow } from './k-stream.js';
 import { KTable } from './k-table.js';
-import { tableStore, tableStoreOptions, type Materialized } from './options.js';
+import { checkedNumbers } from './numeric-aggregates.js';
+import { defined, tableStore, tableStoreOptions, type Materialized } from './options.js';
 import { GraphNode } from './topology-graph.js';
-import type { Serde } from '@millrace/serialization';
+import { json, type Serde } from '@millrace/serialization';
 
 export class KGroupedTable<K, V> {
   readonly #flow: Flow<K, V>;
@@ -44,12 +46,23 @@ export class KGroupedTable<K, V> {
   }
 
   aggregate<VOut>(
-    initializer: () => VOut,
+    initializer: (() => VOut) & NoPromise<VOut>,
     adder: (key: K, value: V, aggregate: VOut) => VOut,
     subtractor: (key: K, value: V, aggregate: VOut) => VOut,
     options: Materialized<K, VOut> = {},
   ): KTable<K, VOut> {
-    return this.#aggregate('KTABLE-AGGREGATE-', options, { initializer, add: adder, subtract: subtractor });
+    return this.#aggregate<VOut>('KTABLE-AGGREGATE-', options, { initializer, add: adder, subtract: subtractor });
+  }
+
+  /** Adds up a number of each row. There is no minimum or maximum, because a row cannot be taken back from them. */
+  sum(numberOf: (value: V, key: K) => number, options: Materialized<K, number> = {}): KTable<K, number> {
+    const checked = checkedNumbers('sum()', numberOf);
+    return this.aggregate(
+      () => 0,
+      (key, value, sum) => sum + checked(value, key),
+      (key, value, sum) => sum - checked(value, key),
+      { value: json<number>(), ...defined(options) },
+    );
   }
 
   #aggregate<VOut>(
@@ -69,7 +82,13 @@ export class KGroupedTable<K, V> {
     if (this.#repartition === null || this.#repartitionName === undefined)
       this.#repartition = this.#repartitionNode(`${this.#repartitionName ?? store.name}-repartition`, sink, source);
     graph.add(node, this.#repartition);
-    const operator = new TableAggregate<K, V, VOut>(store.name, functions.initializer, functions.add, functions.subtract);
+    const what = prefix === 'KTABLE-REDUCE-' ? 'reduce() of a table' : 'aggregate() of a table';
+    const operator = new TableAggregate<K, V, VOut>(
+      store.name,
+      synchronous(`${what}: the initializer`, functions.initializer),
+      synchronous(`${what}: the adder`, functions.add),
+      synchronous(`${what}: the subtractor`, functions.subtract),
+    );
     const added = addProcessor({ ...this.#flow, node: this.#repartition }, name, operator.supplier, {}, [tableStore(store)]);
     const flow = { graph, name, node: added, key: store.key, value: store.value, sources: new Set([source]) };
     return new KTable<K, VOut>(flow, operator, options);
@@ -77,7 +96,7 @@ export class KGroupedTable<K, V> {
 
   #repartitionNode(topic: string, sink: string, source: string): GraphNode {
     const { key, value } = this.#flow;
-    const serde = value ?? (defaultSerdes.value as Serde<V>);
+    const serde = value ?? (this.#flow.graph.topology.defaultSerdes.value as Serde<V>);
     const changes = wrapping(changeSerde(serde), { serde });
     const write: ConstructorParameters<typeof GraphNode>[1] = (topology, parents) => {
       topology.internalTopics.set(topic, undefined);
@@ -87,11 +106,6 @@ export class KGroupedTable<K, V> {
     const repartition = { topic, key: undefined, value: undefined, canMerge: false, dropsNullKeys: false };
     return new GraphNode(source, write, { repartition });
   }
-}
-
-/** Options that are undefined must not replace defaults. */
-export function defined<Options extends object>(options: Options): Options {
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Options;
 }
 
 /** Java's format for changes: the last byte says which values there are. With both, the length of the new one comes first. */

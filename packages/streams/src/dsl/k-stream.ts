@@ -1,11 +1,14 @@
 /** A stream of records. Each operator returns a new stream or table, and adds a node to the topology. */
+import { isPromise } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
 import { joinBuffer } from '../operators/join-buffer.js';
 import { joinWindow, selfJoin, StreamJoin, unjoinedKey, unjoinedValues } from '../operators/stream-join.js';
+import { calling, collected, withCallOptions, type CallingOptions, type Many } from '../operators/stateless.js';
 import { streamTableJoin } from '../operators/table-joins.js';
 import { TableSource, type TableView } from '../operators/table.js';
-import type { ProcessorSupplier } from '../processor.js';
-import { defaultSerdes, windowedPartitioner, wrapping } from '../serdes.js';
+import type { ProcessorSupplier, StreamRecord } from '../processor.js';
+import { synchronous, UnexpectedPromise, type CallOptions, type NoPromise, type MaybePromise } from '../promises.js';
+import { windowedPartitioner, wrapping } from '../serdes.js';
 import { keyValueStore } from '../state/key-value-store.js';
 import type { StoreBuilder } from '../state/state-store.js';
 import { windowStore } from '../state/window-store.js';
@@ -16,9 +19,12 @@ import { GlobalKTable } from './global-k-table.js';
 import { KGroupedStream } from './k-grouped-stream.js';
 import { KTable } from './k-table.js';
 import {
+  checkConcurrent,
   checkOperatorOptions,
+  refuseOptions,
   tableStore,
   tableStoreOptions,
+  type Concurrent,
   type Grouped,
   type Joined,
   type Materialized,
@@ -54,6 +60,7 @@ export function addProcessor<KIn, VIn, KOut, VOut>(
     name,
     (topology, parents) => {
       topology.addProcessor(name, supplier, ...parents);
+      if (traits.concurrency !== undefined) topology.setConcurrency(name, traits.concurrency);
       for (const store of stores) {
         if (typeof store === 'string') topology.connectProcessorAndStateStores(name, store);
         else topology.addStateStore(store, name);
@@ -63,6 +70,12 @@ export function addProcessor<KIn, VIn, KOut, VOut>(
   );
   return graph.add(node, added);
 }
+
+/** A function whose result is `K` fits this type if `K` can be text. See `NoPromise` for the form. */
+type TextKey<K> = {
+  readonly [kind: string]: unknown;
+  readonly other: 'this key needs { key: serde }, or {} for the default serde of the builder';
+}[unknown extends K ? string : [K] extends [string | null | undefined] ? string : 'other'];
 
 type Place = Pick<Flow<unknown, unknown>, 'graph' | 'sources'>;
 
@@ -85,57 +98,69 @@ export class KStream<K, V> {
     this.#needsRepartition = needsRepartition;
   }
 
-  /** Keeps the records for which the predicate is true. */
-  filter(predicate: (key: K, value: V) => boolean, { name }: Named = {}): KStream<K, V> {
-    return this.#filter(predicate, true, name);
+  /** Keeps the records for which the predicate is true. It may return a promise, as in `map`, `flatMap`, `foreach` and `peek`. */
+  filter(predicate: (key: K, value: V, options: CallOptions) => MaybePromise<boolean>, options: Concurrent = {}): KStream<K, V> {
+    return this.#filter('filter()', predicate, true, options);
   }
 
-  filterNot(predicate: (key: K, value: V) => boolean, { name }: Named = {}): KStream<K, V> {
-    return this.#filter(predicate, false, name);
+  filterNot(predicate: (key: K, value: V, options: CallOptions) => MaybePromise<boolean>, options: Concurrent = {}): KStream<K, V> {
+    return this.#filter('filterNot()', predicate, false, options);
   }
 
-  selectKey<KOut>(mapper: (key: K, value: V) => KOut, { name }: Named = {}): KStream<KOut, V> {
-    return this.#then<KOut, V>({ name: this.flow.graph.nameOr(name, 'KSTREAM-KEY-SELECT-'), value: this.flow.value }, keySelector(mapper));
+  /** A key that is undefined becomes null. */
+  selectKey<KOut>(mapper: ((key: K, value: V) => KOut) & NoPromise<KOut>, { name }: Named = {}): KStream<KOut, V> {
+    const { graph, value, sources } = this.flow;
+    const added = graph.nameOr(name, 'KSTREAM-KEY-SELECT-');
+    const node = addProcessor(this.flow, added, keySelector('selectKey()', mapper), { changesKey: true });
+    return new KStream<KOut, V>({ graph, name: added, node, key: undefined, value, sources }, true);
   }
 
   /** Returns a new key and value for each record. If only the value changes, use `mapValues`. */
-  map<KOut, VOut>(mapper: (key: K, value: V) => readonly [KOut, VOut], { name }: Named = {}): KStream<KOut, VOut> {
-    return this.#then<KOut, VOut>({ name: this.flow.graph.nameOr(name, 'KSTREAM-MAP-') }, (context) => ({
-      process: (record) => {
-        const [key, value] = mapper(record.key, record.value);
-        context.forward({ key, value, timestamp: record.timestamp, headers: record.headers });
-      },
-    }));
+  map<KOut, VOut>(
+    mapper: (key: K, value: V, options: CallOptions) => MaybePromise<readonly [KOut, VOut]>,
+    options: Concurrent = {},
+  ): KStream<KOut, VOut> {
+    return this.#then<readonly [KOut, VOut], KOut, VOut>('map()', 'KSTREAM-MAP-', options, {
+      call: withCallOptions(mapper, options.concurrency),
+      emit: (context, record, pair) => context.forward(withPair('map(): a part of the pair that the mapper', record, pair)),
+    });
   }
 
-  mapValues<VOut>(mapper: (value: V, key: K) => VOut, { name }: Named = {}): KStream<K, VOut> {
-    return this.#thenValues<VOut>(this.flow.graph.nameOr(name, 'KSTREAM-MAPVALUES-'), (context) => ({
-      process: ({ key, value, timestamp, headers }) => context.forward({ key, value: mapper(value, key), timestamp, headers }),
-    }));
+  mapValues<VOut>(mapper: (value: V, key: K, options: CallOptions) => MaybePromise<VOut>, options: Concurrent = {}): KStream<K, VOut> {
+    const call = withCallOptions(mapper, options.concurrency);
+    return this.#thenValues<VOut, VOut>('mapValues()', 'KSTREAM-MAPVALUES-', options, {
+      call: (key, value, given) => call(value, key, given),
+      emit: (context, { key, timestamp, headers }, value) => context.forward({ key, value, timestamp, headers }),
+    });
   }
 
   /** Returns any number of keys and values for each record. */
-  flatMap<KOut, VOut>(mapper: (key: K, value: V) => Iterable<readonly [KOut, VOut]>, { name }: Named = {}): KStream<KOut, VOut> {
-    return this.#then<KOut, VOut>({ name: this.flow.graph.nameOr(name, 'KSTREAM-FLATMAP-') }, (context) => ({
-      process: (record) => {
-        const { timestamp, headers } = record;
-        for (const [key, value] of mapper(record.key, record.value)) context.forward({ key, value, timestamp, headers });
+  flatMap<KOut, VOut>(
+    mapper: (key: K, value: V, options: CallOptions) => Many<readonly [KOut, VOut]>,
+    options: Concurrent = {},
+  ): KStream<KOut, VOut> {
+    const call = withCallOptions(mapper, options.concurrency);
+    return this.#then<Iterable<readonly [KOut, VOut]>, KOut, VOut>('flatMap()', 'KSTREAM-FLATMAP-', options, {
+      call: (key, value, given) => collected(call(key, value, given)),
+      emit: (context, record, pairs) => {
+        for (const pair of pairs) context.forward(withPair('flatMap(): a part of the list that the mapper', record, pair));
       },
-    }));
+    });
   }
 
-  flatMapValues<VOut>(mapper: (value: V, key: K) => Iterable<VOut>, { name }: Named = {}): KStream<K, VOut> {
-    return this.#thenValues<VOut>(this.flow.graph.nameOr(name, 'KSTREAM-FLATMAPVALUES-'), (context) => ({
-      process: ({ key, value, timestamp, headers }) => {
-        for (const one of mapper(value, key)) context.forward({ key, value: one, timestamp, headers });
+  flatMapValues<VOut>(mapper: (value: V, key: K, options: CallOptions) => Many<VOut>, options: Concurrent = {}): KStream<K, VOut> {
+    const call = withCallOptions(mapper, options.concurrency);
+    return this.#thenValues<Iterable<VOut>, VOut>('flatMapValues()', 'KSTREAM-FLATMAPVALUES-', options, {
+      call: (key, value, given) => collected(call(value, key, given)),
+      emit: (context, { key, timestamp, headers }, values) => {
+        for (const value of values)
+          context.forward({ key, value: awaited('flatMapValues(): a part of the list that the mapper', value), timestamp, headers });
       },
-    }));
+    });
   }
 
-  foreach(action: (key: K, value: V) => void, { name }: Named = {}): void {
-    addProcessor<K, V, never, never>(this.flow, this.flow.graph.nameOr(name, 'KSTREAM-FOREACH-'), () => ({
-      process: ({ key, value }) => action(key, value),
-    }));
+  foreach(action: (key: K, value: V, options: CallOptions) => unknown, options: Concurrent = {}): void {
+    this.#calling('foreach()', 'KSTREAM-FOREACH-', options, { call: withCallOptions(action, options.concurrency), emit: () => {} });
   }
 
   /** Prints each record as `[label]: key, value`, for debugging. The default label is the name of the previous operator. */
@@ -146,13 +171,12 @@ export class KStream<K, V> {
   }
 
   /** Calls `action` for each record and passes the record on. */
-  peek(action: (key: K, value: V) => void, { name }: Named = {}): KStream<K, V> {
-    return this.#same(this.flow.graph.nameOr(name, 'KSTREAM-PEEK-'), (context) => ({
-      process: (record) => {
-        action(record.key, record.value);
-        context.forward(record);
-      },
-    }));
+  peek(action: (key: K, value: V, options: CallOptions) => unknown, options: Concurrent = {}): KStream<K, V> {
+    const added = this.#calling<unknown, K, V>('peek()', 'KSTREAM-PEEK-', options, {
+      call: withCallOptions(action, options.concurrency),
+      emit: (context, record) => context.forward(record),
+    });
+    return new KStream({ ...this.flow, ...added }, this.#needsRepartition);
   }
 
   /** Splits the stream: each record goes to the first branch whose predicate is true. */
@@ -195,6 +219,7 @@ export class KStream<K, V> {
   /** Writes the records to a topic, or to the one that the function returns for each record. */
   to(topic: string | TopicNameExtractor<K, V>, given: Produced<K, V> = {}): void {
     checkOperatorOptions('to()', given);
+    refuseOptions('to()', given, { partitions: 'create the topic with this number of partitions' });
     const { name, key, value, partitioner } = given;
     const { graph, node, key: keySerde, value: valueSerde } = this.flow;
     const sink = graph.nameOr(name, 'KSTREAM-SINK-');
@@ -224,12 +249,17 @@ export class KStream<K, V> {
     return new KTable({ graph, name, node: added, ...serdes, sources }, operator, options);
   }
 
-  /** Groups the records by a new key. */
-  groupBy<KOut>(mapper: (key: K, value: V) => KOut, options: Grouped<KOut, V> = {}): KGroupedStream<KOut, V> {
+  /** Groups the records by a new key. Records whose key is null or undefined are dropped. */
+  groupBy<KOut>(mapper: ((key: K, value: V) => KOut | undefined) & TextKey<KOut>): KGroupedStream<KOut, V>;
+  groupBy<KOut>(
+    mapper: ((key: K, value: V) => KOut | undefined) & NoPromise<KOut>,
+    options: Grouped<KOut, V> | undefined,
+  ): KGroupedStream<KOut, V>;
+  groupBy<KOut>(mapper: (key: K, value: V) => KOut | undefined, options: Grouped<KOut, V> = {}): KGroupedStream<KOut, V> {
     checkOperatorOptions('groupBy()', options);
     const { graph, sources } = this.flow;
     const name = graph.nameOr(options.name, 'KSTREAM-KEY-SELECT-');
-    const node = addProcessor(this.flow, name, keySelector(mapper), { changesKey: true });
+    const node = addProcessor(this.flow, name, keySelector('groupBy()', mapper), { changesKey: true });
     const flow = { graph, name, node, key: options.key, value: options.value ?? this.flow.value, sources };
     return new KGroupedStream(flow, { needsRepartition: true, repartitionName: options.name });
   }
@@ -243,21 +273,21 @@ export class KStream<K, V> {
   /** Joins records with the same key whose times are close enough. */
   join<VOther, VOut>(
     other: KStream<K, VOther>,
-    joiner: (left: V, right: NoInfer<VOther>, key: K) => VOut,
+    joiner: ((left: V, right: NoInfer<VOther>, key: K) => VOut) & NoPromise<VOut>,
     windows: JoinWindows,
     options?: StreamJoined<K, V, VOther>,
   ): KStream<K, VOut>;
   /** Adds the current value of a table to each record, if there is one. */
   join<VOther, VOut>(
     other: KTable<K, VOther>,
-    joiner: (left: V, right: NoInfer<VOther>, key: K) => VOut,
+    joiner: ((left: V, right: NoInfer<VOther>, key: K) => VOut) & NoPromise<VOut>,
     options?: Joined<K, V>,
   ): KStream<K, VOut>;
   /** Looks up the key that `selector` returns in a global table. The joiner also gets that key. */
   join<KOther, VOther, VOut>(
     other: GlobalKTable<KOther, VOther>,
-    selector: (key: K, value: V) => KOther | null,
-    joiner: (left: V, right: NoInfer<VOther>, key: K, otherKey: NoInfer<KOther>) => VOut,
+    selector: ((key: K, value: V) => KOther | null | undefined) & NoPromise<KOther>,
+    joiner: ((left: V, right: NoInfer<VOther>, key: K, otherKey: NoInfer<KOther>) => VOut) & NoPromise<VOut>,
     options?: Named,
   ): KStream<K, VOut>;
   join(other: KStream<K, unknown> | KTable<K, unknown> | GlobalKTable<unknown, unknown>, ...rest: unknown[]): KStream<K, unknown> {
@@ -267,19 +297,19 @@ export class KStream<K, V> {
   /** As `join`, and also returns records without a partner, with null in its place. */
   leftJoin<VOther, VOut>(
     other: KStream<K, VOther>,
-    joiner: (left: V, right: NoInfer<VOther> | null, key: K) => VOut,
+    joiner: ((left: V, right: NoInfer<VOther> | null, key: K) => VOut) & NoPromise<VOut>,
     windows: JoinWindows,
     options?: StreamJoined<K, V, VOther>,
   ): KStream<K, VOut>;
   leftJoin<VOther, VOut>(
     other: KTable<K, VOther>,
-    joiner: (left: V, right: NoInfer<VOther> | null, key: K) => VOut,
+    joiner: ((left: V, right: NoInfer<VOther> | null, key: K) => VOut) & NoPromise<VOut>,
     options?: Joined<K, V>,
   ): KStream<K, VOut>;
   leftJoin<KOther, VOther, VOut>(
     other: GlobalKTable<KOther, VOther>,
-    selector: (key: K, value: V) => KOther | null,
-    joiner: (left: V, right: NoInfer<VOther> | null, key: K, otherKey: NoInfer<KOther> | null) => VOut,
+    selector: ((key: K, value: V) => KOther | null | undefined) & NoPromise<KOther>,
+    joiner: ((left: V, right: NoInfer<VOther> | null, key: K, otherKey: NoInfer<KOther> | null) => VOut) & NoPromise<VOut>,
     options?: Named,
   ): KStream<K, VOut>;
   leftJoin(other: KStream<K, unknown> | KTable<K, unknown> | GlobalKTable<unknown, unknown>, ...rest: unknown[]): KStream<K, unknown> {
@@ -289,57 +319,85 @@ export class KStream<K, V> {
   /** As `join`, and also returns the records of both streams that have no partner. */
   outerJoin<VOther, VOut>(
     other: KStream<K, VOther>,
-    joiner: (left: V | null, right: NoInfer<VOther> | null, key: K) => VOut,
+    joiner: ((left: V | null, right: NoInfer<VOther> | null, key: K) => VOut) & NoPromise<VOut>,
     windows: JoinWindows,
     options: StreamJoined<K, V, VOther> = {},
   ): KStream<K, VOut> {
-    return this.#joinStream(other, joiner, windows, options, { left: true, right: true });
+    return this.#joinStream<VOther, VOut>(other, synchronous('outerJoin(): the joiner', joiner), windows, options, {
+      left: true,
+      right: true,
+    });
   }
 
   /** Processes the records with the Processor API. `stores` are the names of the state stores that the processor uses. */
   process<KOut, VOut>(
     supplier: ProcessorSupplier<K, V, KOut, VOut>,
-    options: Named & { stores?: readonly string[] } = {},
+    options: Concurrent & { stores?: readonly string[] } = {},
   ): KStream<KOut, VOut> {
     const { graph, sources } = this.flow;
+    checkConcurrent('process()', options, { stores: {} });
     const name = options.name ?? graph.processorName('KSTREAM-PROCESSOR-');
-    const node = addProcessor(this.flow, name, supplier, {}, options.stores);
+    const node = addProcessor(this.flow, name, supplier, { concurrency: options.concurrency }, options.stores);
     return new KStream<KOut, VOut>({ graph, name, node, key: undefined, value: undefined, sources }, true);
   }
 
   /** As `process`, but the processor must not change the key. Then no repartition is needed afterwards. */
-  processValues<VOut>(supplier: ProcessorSupplier<K, V, K, VOut>, options: Named & { stores?: readonly string[] } = {}): KStream<K, VOut> {
+  processValues<VOut>(
+    supplier: ProcessorSupplier<K, V, K, VOut>,
+    options: Concurrent & { stores?: readonly string[] } = {},
+  ): KStream<K, VOut> {
     const { graph, key, sources } = this.flow;
+    checkConcurrent('processValues()', options, { stores: {} });
     const name = options.name ?? graph.processorName('KSTREAM-PROCESSVALUES-');
-    const node = addProcessor(this.flow, name, supplier, {}, options.stores);
+    const node = addProcessor(this.flow, name, supplier, { concurrency: options.concurrency }, options.stores);
     return new KStream<K, VOut>({ graph, name, node, key, value: undefined, sources }, this.#needsRepartition);
   }
 
-  #filter(predicate: (key: K, value: V) => boolean, kept: boolean, name: string | undefined): KStream<K, V> {
-    return this.#same(this.flow.graph.nameOr(name, 'KSTREAM-FILTER-'), (context) => ({
-      process: (record) => {
-        if (Boolean(predicate(record.key, record.value)) === kept) context.forward(record);
+  #filter(
+    operator: string,
+    predicate: (key: K, value: V, options: CallOptions) => unknown,
+    kept: boolean,
+    options: Concurrent,
+  ): KStream<K, V> {
+    const added = this.#calling<unknown, K, V>(operator, 'KSTREAM-FILTER-', options, {
+      call: withCallOptions(predicate, options.concurrency),
+      emit: (context, record, result) => {
+        if (Boolean(result) === kept) context.forward(record);
       },
-    }));
+    });
+    return new KStream({ ...this.flow, ...added }, this.#needsRepartition);
   }
 
-  #same(name: string, supplier: ProcessorSupplier<K, V, K, V>): KStream<K, V> {
-    return new KStream({ ...this.flow, name, node: addProcessor(this.flow, name, supplier) }, this.#needsRepartition);
+  #thenValues<Result, VOut>(
+    operator: string,
+    prefix: string,
+    options: Concurrent,
+    parts: CallingOptions<K, V, Result, K, VOut>,
+  ): KStream<K, VOut> {
+    const added = this.#calling(operator, prefix, options, parts, { changesValue: true });
+    return new KStream<K, VOut>({ ...this.flow, ...added, value: undefined }, this.#needsRepartition);
   }
 
-  #thenValues<VOut>(name: string, supplier: ProcessorSupplier<K, V, K, VOut>): KStream<K, VOut> {
-    const { graph, key, sources } = this.flow;
-    const node = addProcessor(this.flow, name, supplier, { changesValue: true });
-    return new KStream<K, VOut>({ graph, name, node, key, value: undefined, sources }, this.#needsRepartition);
-  }
-
-  #then<KOut, VOut>(
-    { name, value }: { name: string; value?: Serde<VOut> | undefined },
-    supplier: ProcessorSupplier<K, V, KOut, VOut>,
+  #then<Result, KOut, VOut>(
+    operator: string,
+    prefix: string,
+    options: Concurrent,
+    parts: CallingOptions<K, V, Result, KOut, VOut>,
   ): KStream<KOut, VOut> {
-    const { graph, sources } = this.flow;
-    const node = addProcessor(this.flow, name, supplier, { changesKey: true });
-    return new KStream<KOut, VOut>({ graph, name, node, key: undefined, value, sources }, true);
+    const added = this.#calling(operator, prefix, options, parts, { changesKey: true });
+    return new KStream<KOut, VOut>({ ...this.flow, ...added, key: undefined, value: undefined }, true);
+  }
+
+  #calling<Result, KOut, VOut>(
+    operator: string,
+    prefix: string,
+    options: Concurrent,
+    parts: CallingOptions<K, V, Result, KOut, VOut>,
+    traits: NodeTraits = {},
+  ): { name: string; node: GraphNode } {
+    checkConcurrent(operator, options);
+    const name = this.flow.graph.nameOr(options.name, prefix);
+    return { name, node: addProcessor(this.flow, name, calling(parts), { ...traits, concurrency: options.concurrency }) };
   }
 
   #join(
@@ -348,22 +406,25 @@ export class KStream<K, V> {
     isOuter: { left: boolean; right: boolean },
   ): KStream<K, unknown> {
     type Joiner = (left: V | null, right: unknown, key: K, otherKey?: unknown) => unknown;
+    const operator = isOuter.left ? 'leftJoin()' : 'join()';
+    const checked = (joiner: Joiner): Joiner => synchronous(`${operator}: the joiner`, joiner);
     // The overloads have checked the arguments.
     if (other instanceof KStream) {
       const [joiner, windows, options] = rest as [Joiner, JoinWindows, StreamJoined<K, V, unknown>?];
-      return this.#joinStream(other, joiner, windows, options ?? {}, isOuter);
+      return this.#joinStream(other, checked(joiner), windows, options ?? {}, isOuter);
     }
     if (other instanceof KTable) {
       const [joiner, options] = rest as [Joiner, Joined<K, V>?];
-      return this.#joinTable(other, joiner, options ?? {}, isOuter.left);
+      return this.#joinTable(other, checked(joiner), options ?? {}, isOuter.left);
     }
     const [selector, joiner, options] = rest as [(key: K, value: V) => unknown, Joiner, Named?];
     const { graph, key, sources } = this.flow;
     const name = graph.nameOr(options?.name, 'KSTREAM-LEFTJOIN-');
-    const supplier = streamTableJoin(other.view, {
+    const join = checked(joiner);
+    const supplier = streamTableJoin<K, V, unknown, unknown, unknown>(other.view, {
       isLeft: isOuter.left,
-      keyOf: selector,
-      join: (own, left: V, right, otherKey) => joiner(left, right, own, otherKey),
+      keyOf: synchronous(`${operator}: the function that selects the key`, selector),
+      join: (own, left: V, right, otherKey) => join(left, right, own, otherKey),
     });
     const node = addProcessor(this.flow, name, supplier, { acceptsNullKeys: isOuter.left });
     return new KStream<K, unknown>({ graph, name, node, key, value: undefined, sources }, this.#needsRepartition);
@@ -385,8 +446,8 @@ export class KStream<K, V> {
     const view: TableView<K, VOther> = table.operator.view();
     const { gracePeriod } = options;
     const serdes = {
-      key: key ?? (defaultSerdes.key as Serde<K>),
-      value: options.value ?? this.flow.value ?? (defaultSerdes.value as Serde<V>),
+      key: key ?? (graph.topology.defaultSerdes.key as Serde<K>),
+      value: options.value ?? this.flow.value ?? (graph.topology.defaultSerdes.value as Serde<V>),
     };
     const buffer = gracePeriod === undefined ? null : joinBuffer(`${name}-Buffer`, { ...serdes, gracePeriod, historyMs: table.historyMs });
     const supplier = streamTableJoin(view, {
@@ -408,6 +469,10 @@ export class KStream<K, V> {
     isOuter: { left: boolean; right: boolean },
   ): KStream<K, VOut> {
     checkOperatorOptions('the options of a join', options);
+    refuseOptions('a join of two streams', options, {
+      gracePeriod: 'use withGrace() of the windows',
+      retention: 'the windows decide that',
+    });
     const { name, key, value, otherValue } = options;
     const left = this.#needsRepartition
       ? this.#repartitionForJoin(name === undefined ? this.flow.name : `${name}-left`, { key, value })
@@ -417,9 +482,9 @@ export class KStream<K, V> {
       : other;
     const sources = copartition(left.flow, right.flow);
     const { graph } = this.flow;
-    const keySerde = key ?? left.flow.key ?? right.flow.key ?? (defaultSerdes.key as Serde<K>);
-    const leftSerde = value ?? left.flow.value ?? (defaultSerdes.value as Serde<V>);
-    const rightSerde = otherValue ?? right.flow.value ?? (defaultSerdes.value as Serde<VOther>);
+    const keySerde = key ?? left.flow.key ?? right.flow.key ?? (graph.topology.defaultSerdes.key as Serde<K>);
+    const leftSerde = value ?? left.flow.value ?? (graph.topology.defaultSerdes.value as Serde<V>);
+    const rightSerde = otherValue ?? right.flow.value ?? (graph.topology.defaultSerdes.value as Serde<VOther>);
 
     const suffixes = { this: isOuter.right ? '-outer-this-join' : '-this-join', other: isOuter.left ? '-outer-other-join' : '-other-join' };
     const leftWindowed = graph.nameOr(name, 'KSTREAM-WINDOWED-', '-this-windowed');
@@ -500,8 +565,22 @@ export class KStream<K, V> {
 
 export const passOn: ProcessorSupplier = (context) => ({ process: (record) => context.forward(record) });
 
-function keySelector<K, V, KOut>(mapper: (key: K, value: V) => KOut): ProcessorSupplier<K, V, KOut, V> {
+function keySelector<K, V, KOut>(operator: string, mapper: (key: K, value: V) => KOut): ProcessorSupplier<K, V, KOut | null, V> {
+  const select = synchronous(`${operator}: the function that selects the key`, mapper);
   return (context) => ({
-    process: ({ key, value, timestamp, headers }) => context.forward({ key: mapper(key, value), value, timestamp, headers }),
+    process: ({ key, value, timestamp, headers }) => context.forward({ key: select(key, value) ?? null, value, timestamp, headers }),
   });
+}
+
+function withPair<K, V>(what: string, { timestamp, headers }: StreamRecord, pair: readonly [K, V]): StreamRecord<K, V> {
+  const [key, value] = awaited(what, pair);
+  // A missing key is null, as in Java.
+  return { key: awaited(what, key) ?? (null as K), value: awaited(what, value), timestamp, headers };
+}
+
+/** Only the whole result of a mapper is awaited. @throws UnexpectedPromise */
+function awaited<T>(what: string, part: T): T {
+  if (!isPromise(part)) return part;
+  part.then(undefined, () => {}); // the error below says what to do
+  throw new UnexpectedPromise(`${what} returned is a promise. Await it inside the mapper, or use Promise.all`);
 }

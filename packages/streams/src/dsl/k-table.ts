@@ -3,7 +3,7 @@ import { Suppressed, suppressBuffer, TableSuppress } from '../operators/suppress
 import { TableJoinMerge, TableJoinSide } from '../operators/table-joins.js';
 import { TableMap, tableRepartition, type Change, type TableFunction, type TableOperator } from '../operators/table.js';
 import type { ProcessorContext } from '../processor.js';
-import { defaultSerdes } from '../serdes.js';
+import { immediate, synchronous, type NoPromise } from '../promises.js';
 import { TopologyError } from '../streams-error.js';
 import { milliseconds } from '../windows.js';
 import { joinByForeignKey } from './foreign-key-join.js';
@@ -46,16 +46,31 @@ export class KTable<K, V> {
 
   /** Keeps the keys whose values fit. The others are deleted from the result. */
   filter(predicate: (key: K, value: V) => boolean, options: Materialized<K, V> = {}): KTable<K, V> {
-    return this.#map('KTABLE-FILTER-', (key, value) => (predicate(key, value) ? value : null), options, true);
+    return this.#map(
+      'KTABLE-FILTER-',
+      (key, value) => (immediate('filter() of a table: the predicate', predicate(key, value)) ? value : null),
+      options,
+      true,
+    );
   }
 
   filterNot(predicate: (key: K, value: V) => boolean, options: Materialized<K, V> = {}): KTable<K, V> {
-    return this.#map('KTABLE-FILTER-', (key, value) => (predicate(key, value) ? null : value), options, true);
+    return this.#map(
+      'KTABLE-FILTER-',
+      (key, value) => (immediate('filterNot() of a table: the predicate', predicate(key, value)) ? null : value),
+      options,
+      true,
+    );
   }
 
   /** `mapper` does not get deletions. If it returns null, the key is deleted from the result. */
-  mapValues<VOut>(mapper: (value: V, key: K) => VOut | null, options: Materialized<K, VOut> = {}): KTable<K, VOut> {
-    return this.#map('KTABLE-MAPVALUES-', (key, value) => mapper(value, key), options, false);
+  mapValues<VOut>(mapper: ((value: V, key: K) => VOut | null) & NoPromise<VOut>, options: Materialized<K, VOut> = {}): KTable<K, VOut> {
+    return this.#map<VOut>(
+      'KTABLE-MAPVALUES-',
+      (key, value) => immediate('mapValues() of a table: the mapper', mapper(value, key)),
+      options,
+      false,
+    );
   }
 
   /**
@@ -63,26 +78,32 @@ export class KTable<K, V> {
    * It is made for each task, and again for each join with this table, unless the table has a store.
    */
   transformValues<VOut>(
-    supplier: (context: Omit<ProcessorContext, 'forward'>) => (value: V | null, key: K) => VOut | null,
+    supplier: (context: Omit<ProcessorContext, 'forward'>) => ((value: V | null, key: K) => VOut | null) & NoPromise<VOut>,
     { stores = [], ...options }: Materialized<K, VOut> & { stores?: readonly string[] | undefined } = {},
   ): KTable<K, VOut> {
     const open: TableFunction<K, V, VOut> = (context) => {
-      const transform = supplier(context);
-      return (key, value) => transform(value, key);
+      const transform = immediate('transformValues(): the supplier', supplier(context));
+      return (key, value) => immediate('transformValues(): the function', transform(value, key));
     };
     return this.#compute('KTABLE-TRANSFORMVALUES-', open, options, { isFilter: false, stores });
   }
 
-  /** The changes of the table. A deletion is a record with the value null. */
-  toStream({ name }: Named = {}): KStream<K, V> {
+  /** The changes of the table. A deletion is a record with the value null, and the type says so. */
+  toStream(options: Named & { tombstones: 'keep' }): KStream<K, V | null>;
+  /** With `tombstones: 'drop'`, deletions are left out. Without the option, they are records with the value null, which the type does not show. */
+  toStream(options?: Named & { tombstones?: 'drop' }): KStream<K, V>;
+  toStream({ name, tombstones = 'keep' }: Named & { tombstones?: 'keep' | 'drop' } = {}): KStream<K, V> | KStream<K, V | null> {
+    if (tombstones !== 'keep' && tombstones !== 'drop')
+      throw new TypeError(`toStream(): tombstones=${String(tombstones)}: expected 'keep' or 'drop'`);
     const added = this.flow.graph.nameOr(name, 'KTABLE-TOSTREAM-');
     const node = addProcessor<K, Change<V>, K, V>(
       this.flow,
       added,
       (context) => ({
-        process: ({ key, value, timestamp, headers }) =>
+        process: ({ key, value, timestamp, headers }) => {
           // A stream has null where its type does not say so, as in Java.
-          context.forward({ key, value: value.newValue as V, timestamp, headers }),
+          if (value.newValue !== null || tombstones === 'keep') context.forward({ key, value: value.newValue as V, timestamp, headers });
+        },
       }),
       { changesValue: true },
     );
@@ -95,7 +116,8 @@ export class KTable<K, V> {
       throw new TopologyError(
         'suppress() is only supported for non-versioned KTables (note that version semantics might be inherited from upstream)',
       );
-    const { graph, node, key = defaultSerdes.key, value = defaultSerdes.value } = this.flow;
+    const { graph, node } = this.flow;
+    const { key = graph.topology.defaultSerdes.key, value = graph.topology.defaultSerdes.value } = this.flow;
     const { options, untilWindowCloses, waitMs } = suppressed;
     const name = options.name ?? graph.processorName('KTABLE-SUPPRESS-');
     const store = options.name === undefined ? graph.storeName('KTABLE-SUPPRESS-') : `${options.name}-store`;
@@ -110,7 +132,7 @@ export class KTable<K, V> {
     checkOperatorOptions('groupBy()', options);
     const { graph, sources } = this.flow;
     const name = graph.nameOr(options.name, 'KTABLE-SELECT-');
-    const node = addProcessor(this.flow, name, tableRepartition(selector));
+    const node = addProcessor(this.flow, name, tableRepartition(synchronous('groupBy() of a table: the selector', selector)));
     this.operator.sendOldValues(true);
     return new KGroupedTable({ graph, name, node, key: options.key, value: options.value, sources }, options.name);
   }
@@ -118,14 +140,14 @@ export class KTable<K, V> {
   /** The keys that both tables have. */
   join<VOther, VOut>(
     other: KTable<K, VOther>,
-    joiner: (left: V, right: NoInfer<VOther>) => VOut,
+    joiner: ((left: V, right: NoInfer<VOther>) => VOut) & NoPromise<VOut>,
     options?: Materialized<K, VOut>,
   ): KTable<K, VOut>;
   /** Looks up each row in a table with other keys. `foreignKeyOf` returns the key; rows with null are left out. */
   join<KOther, VOther, VOut>(
     other: KTable<KOther, VOther>,
-    foreignKeyOf: (value: V, key: K) => NoInfer<KOther> | null,
-    joiner: (left: V, right: NoInfer<VOther>) => VOut,
+    foreignKeyOf: (value: V, key: K) => NoInfer<KOther> | null | undefined,
+    joiner: ((left: V, right: NoInfer<VOther>) => VOut) & NoPromise<VOut>,
     options?: Materialized<K, VOut> & TableJoined<K, KOther>,
   ): KTable<K, VOut>;
   join(other: unknown, ...rest: unknown[]): KTable<K, unknown> {
@@ -135,13 +157,13 @@ export class KTable<K, V> {
   /** The keys of this table, with null if the other one does not have them. */
   leftJoin<VOther, VOut>(
     other: KTable<K, VOther>,
-    joiner: (left: V, right: NoInfer<VOther> | null) => VOut,
+    joiner: ((left: V, right: NoInfer<VOther> | null) => VOut) & NoPromise<VOut>,
     options?: Materialized<K, VOut>,
   ): KTable<K, VOut>;
   leftJoin<KOther, VOther, VOut>(
     other: KTable<KOther, VOther>,
-    foreignKeyOf: (value: V, key: K) => NoInfer<KOther> | null,
-    joiner: (left: V, right: NoInfer<VOther> | null) => VOut,
+    foreignKeyOf: (value: V, key: K) => NoInfer<KOther> | null | undefined,
+    joiner: ((left: V, right: NoInfer<VOther> | null) => VOut) & NoPromise<VOut>,
     options?: Materialized<K, VOut> & TableJoined<K, KOther>,
   ): KTable<K, VOut>;
   leftJoin(other: unknown, ...rest: unknown[]): KTable<K, unknown> {
@@ -151,21 +173,29 @@ export class KTable<K, V> {
   /** The keys of either table, with null where one does not have them. */
   outerJoin<VOther, VOut>(
     other: KTable<K, VOther>,
-    joiner: (left: V | null, right: NoInfer<VOther> | null) => VOut,
+    joiner: ((left: V | null, right: NoInfer<VOther> | null) => VOut) & NoPromise<VOut>,
     options: Materialized<K, VOut> = {},
   ): KTable<K, VOut> {
-    return this.#join(other, joiner, options, { left: true, right: true });
+    return this.#join<VOther, VOut>(other, synchronous('outerJoin(): the joiner', joiner), options, { left: true, right: true });
   }
 
   #joinEither(other: unknown, rest: unknown[], isLeft: boolean): KTable<K, unknown> {
     type Joiner = (left: V | null, right: unknown) => unknown;
+    const operator = isLeft ? 'leftJoin()' : 'join()';
     // The overloads have checked the arguments.
     if (typeof rest[1] === 'function') {
       const [foreignKeyOf, join, options] = rest as [(value: V, key: K) => unknown, Joiner, Materialized<K, unknown>?];
-      return joinByForeignKey(this, other as KTable<unknown, unknown>, { foreignKeyOf, join, isLeft }, options ?? {});
+      const functions = {
+        foreignKeyOf: synchronous(`${operator}: the function that selects the foreign key`, foreignKeyOf),
+        join: synchronous(`${operator}: the joiner`, join),
+      };
+      return joinByForeignKey(this, other as KTable<unknown, unknown>, { ...functions, isLeft }, options ?? {});
     }
     const [joiner, options] = rest as [Joiner, Materialized<K, unknown>?];
-    return this.#join(other as KTable<K, unknown>, joiner, options ?? {}, { left: isLeft, right: false });
+    return this.#join(other as KTable<K, unknown>, synchronous(`${operator}: the joiner`, joiner), options ?? {}, {
+      left: isLeft,
+      right: false,
+    });
   }
 
   #map<VOut>(

@@ -1,7 +1,6 @@
 /** The options of the operators. All are optional. */
 import { checkOptionNames } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
-import { defaultSerdes } from '../serdes.js';
 import { timestampedKeyValueStore } from '../state/key-value-store.js';
 import type { StoreBuilder, StoreOptions } from '../state/state-store.js';
 import { versionedKeyValueStore } from '../state/versioned-store.js';
@@ -12,6 +11,15 @@ import type { TopologyGraph } from './topology-graph.js';
 export interface Named {
   /** The name of the operator in the topology. Default: a generated one with a number, which changes when operators are added before it. */
   name?: string | undefined;
+}
+
+/** For operators whose function may return a promise. */
+export interface Concurrent extends Named {
+  /**
+   * How many records of a task the function may work on at once. Those with the same key come one after the other, and the results keep the
+   * order of the records. Default 1.
+   */
+  concurrency?: number | undefined;
 }
 
 export interface Consumed<K, V> extends SourceOptions<K, V>, Named {}
@@ -96,6 +104,23 @@ export function checkOperatorOptions(operator: string, options: unknown): void {
   checkOptionNames<typeof optionNames>(operator, options, optionNames, '{ key, value }');
 }
 
+/** @throws TypeError */
+export function checkConcurrent(operator: string, options: Concurrent, others: Record<string, object> = {}): void {
+  checkOptionNames<Concurrent>(operator, options, { name: {}, concurrency: {}, ...others }, '{ concurrency: 100 }');
+}
+
+/** An operator that would ignore one of these options refuses it. @throws TypeError */
+export function refuseOptions(operator: string, options: object, reasons: Readonly<Record<string, string>>): void {
+  for (const [name, value] of Object.entries(options))
+    if (value !== undefined && reasons[name] !== undefined)
+      throw new TypeError(`${operator}: ${name} has no effect here: ${reasons[name]}`);
+}
+
+/** Options that are undefined must not replace defaults. */
+export function defined<Options extends object>(options: Options): Options {
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Options;
+}
+
 /** Whether the caller wants a store. `name` alone only names the operator. */
 export function isMaterialized<K, V>({ name: _name, ...options }: Materialized<K, V>): boolean {
   return Object.values(options).some((option) => option !== undefined);
@@ -119,8 +144,8 @@ export function tableStoreOptions<K, V>(
   const { store, key, value, historyRetention, logging, logConfig, caching = true } = options;
   return {
     name: store ?? graph.storeName(prefix),
-    key: key ?? inherited.key ?? (defaultSerdes.key as Serde<K>),
-    value: value ?? inherited.value ?? (defaultSerdes.value as Serde<V>),
+    key: key ?? inherited.key ?? (graph.topology.defaultSerdes.key as Serde<K>),
+    value: value ?? inherited.value ?? (graph.topology.defaultSerdes.value as Serde<V>),
     historyRetention,
     logging,
     logConfig,

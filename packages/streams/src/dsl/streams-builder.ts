@@ -3,7 +3,7 @@ import { storeView, TableSource } from '../operators/table.js';
 import type { ProcessorSupplier } from '../processor.js';
 import type { StoreBuilder } from '../state/state-store.js';
 import { TopologyError } from '../streams-error.js';
-import type { TopicPattern, Topology } from '../topology/topology.js';
+import type { TopicPattern, Topology, TopologyOptions } from '../topology/topology.js';
 import { GlobalKTable } from './global-k-table.js';
 import { KStream } from './k-stream.js';
 import { KTable } from './k-table.js';
@@ -12,7 +12,11 @@ import { repartition } from './repartition.js';
 import { GraphNode, TopologyGraph, type BuildOptions } from './topology-graph.js';
 
 export class StreamsBuilder {
-  readonly #graph = new TopologyGraph();
+  readonly #graph: TopologyGraph;
+
+  constructor(options: TopologyOptions = {}) {
+    this.#graph = new TopologyGraph(options);
+  }
 
   /** Reads topics. Without serdes, keys are text and values JSON. */
   stream<K = string, V = unknown>(topics: string | readonly string[] | TopicPattern, options: Consumed<K, V> = {}): KStream<K, V> {

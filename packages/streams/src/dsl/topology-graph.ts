@@ -4,13 +4,14 @@
  */
 import type { Serde } from '@millrace/serialization';
 import { StreamsError, TopologyError } from '../streams-error.js';
-import { Topology } from '../topology/topology.js';
+import { Topology, type TopologyOptions } from '../topology/topology.js';
 
 /** What the optimizer and `suppress` need to know about a node. */
 export interface NodeTraits {
   readonly changesKey?: boolean;
   readonly changesValue?: boolean;
   readonly isMerge?: boolean;
+  readonly concurrency?: number | undefined;
   /** A stream of these topics, or of this pattern as text. Two of the same topics become one. */
   readonly streamOf?: readonly string[];
   readonly repartition?: Repartition;
@@ -74,13 +75,17 @@ export interface BuildOptions {
 
 export class TopologyGraph {
   readonly root: GraphNode = new GraphNode('root', () => {});
-  readonly topology: Topology = new Topology();
+  readonly topology: Topology;
   #index = 0;
   #priority = 0;
   /** Nodes that change the key, with the repartitions of their results. */
   readonly #repartitions = new Map<GraphNode, Set<GraphNode>>();
   readonly #merges = new Set<GraphNode>();
   readonly #tableSources: GraphNode[] = [];
+
+  constructor(options: TopologyOptions = {}) {
+    this.topology = new Topology(options);
+  }
 
   processorName(prefix: string): string {
     return `${prefix}${String(this.#index++).padStart(10, '0')}`;

@@ -26,7 +26,7 @@ export interface SuppressOptions extends StoreOptions {
 // oxlint-disable-next-line no-explicit-any -- without its parameter, the type fits every table
 export interface Suppressed<K = any> {
   /** Never set. It lets the compiler refuse `untilWindowCloses` for a table without windows. */
-  readonly needsKey?: (key: K) => void;
+  needsKey?(key: K): void;
   readonly untilWindowCloses: boolean;
   readonly waitMs: number;
   readonly whenFull: 'emit' | 'fail';
@@ -35,7 +35,7 @@ export interface Suppressed<K = any> {
 
 export const Suppressed: {
   /** One final result for each window. Fails if the limits do not suffice. */
-  untilWindowCloses(options?: SuppressOptions): Suppressed<Windowed<unknown>>;
+  untilWindowCloses(options?: SuppressOptions): Suppressed<Windowed<never>>;
   /** At most one result for each key in this time. The earliest ones are passed on early if the limits do not suffice. */
   untilTimeLimit(wait: Duration, options?: SuppressOptions & { whenFull?: 'emit' | 'fail' }): Suppressed;
 } = {

@@ -6,13 +6,13 @@ import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
 import { StreamTask } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
-import { readRecord } from './read-record.js';
 import { RecordFailures } from './record-failures.js';
 import type { StreamsSettings } from './streams-options.js';
+import { TURN_MS } from './task-turns.js';
 
 export class GlobalStores {
   readonly #task: StreamTask;
-  readonly #topology: Topology;
+  readonly #platform: Platform;
   readonly #topics: readonly string[];
   readonly #consumer: Consumer;
   readonly #failures: RecordFailures;
@@ -21,8 +21,8 @@ export class GlobalStores {
 
   constructor(topology: Topology, settings: StreamsSettings, options: ConsumerOptions, platform: Platform) {
     // Every instance reads these records at every start, so they do not go to the dead-letter topic.
-    this.#failures = new RecordFailures(settings, platform.logger, () => {});
-    this.#topology = topology;
+    this.#failures = new RecordFailures(settings, platform, () => null);
+    this.#platform = platform;
     const nodes = topology.subtopologies().flatMap((subtopology) => (subtopology.isGlobal ? subtopology.nodes : []));
     this.#topics = nodes.flatMap((node) => (node.kind === 'source' ? node.topics : []));
     this.#task = new StreamTask({
@@ -38,11 +38,12 @@ export class GlobalStores {
       openEntries: null,
       systemTimeMs: () => platform.clock.now(),
       emitIntervalMs: 0,
-      onFailed: null,
+      onFailed: this.#failures.canSkip ? (failed) => this.#failures.isSkipped(failed) : null,
+      backOff: (error, attempts, signal) => this.#failures.backOff(error, attempts, signal),
       warn: (message, fields) => platform.logger.warn(message, fields),
     });
     this.#task.start();
-    this.#consumer = new Consumer({ ...options, autoOffsetReset: 'earliest', enableAutoCommit: false, allowAutoCreateTopics: false });
+    this.#consumer = new Consumer({ ...options, ...settings.reader });
   }
 
   get stores(): ReadonlyMap<string, StateStore> {
@@ -64,15 +65,17 @@ export class GlobalStores {
       const reached = new Map(this.#consumer.consumedOffsets().map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
       return [...ends].some(([place, end]) => (reached.get(place) ?? 0) < end);
     };
-    while (isBehind()) await this.#readOnce();
+    while (!this.#isClosed && isBehind()) await this.#readOnce();
     this.#reading = this.#readOn().catch((error: Error) => onError(error));
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#task.abort();
     this.#consumer.wakeup();
     await this.#reading;
-    await this.#consumer.close();
+    // It has nothing to commit.
+    await this.#consumer.close({ timeoutMs: 0 });
   }
 
   async #readOn(): Promise<void> {
@@ -80,14 +83,14 @@ export class GlobalStores {
   }
 
   async #readOnce(): Promise<void> {
-    for (const record of await this.#consumer.poll()) {
-      const source = this.#topology.sources().find(({ topics }) => topics.includes(record.topic))!;
-      try {
-        this.#task.queues.add(await readRecord(source, record));
-      } catch (error) {
-        this.#failures.skipUnreadable('global', record, error as Error);
-      }
-      while (this.#task.process() !== null);
+    const task = this.#task;
+    const { clock, timers } = this.#platform;
+    for (const record of await this.#consumer.poll()) task.queues.add(record);
+    for (let endMs = clock.monotonic() + TURN_MS; !this.#isClosed && (task.queues.size > 0 || !task.isIdle);) {
+      if (!task.step() && !(task.canTake && task.process() !== null)) await task.progress();
+      if (clock.monotonic() < endMs) continue;
+      await new Promise<void>((resolve) => timers.soon(resolve));
+      endMs = clock.monotonic() + TURN_MS;
     }
   }
 }

@@ -1,32 +1,41 @@
 /** Runs a topology on a cluster. Several instances with the same `applicationId` share the work. */
 import { Admin } from '@millrace/admin';
-import type { ConsumerOptions } from '@millrace/consumer';
-import { clientSettings, ErrorCode, isRetriableFailure, KafkaError, pause, type ClientOptions } from '@millrace/network-client';
+import {
+  checkedNumber,
+  checkOptionNames,
+  clientSettings,
+  ErrorCode,
+  isRetriableFailure,
+  KafkaError,
+  pause,
+  type ClientOptions,
+} from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { TransactionError } from '@millrace/producer';
 import { partitionForKey } from '@millrace/protocol';
-import { SerdeError } from '@millrace/serialization';
-import { defaultSerdes, writeNow } from '../serdes.js';
+import { writeNow } from '../serdes.js';
 import { deleteState, StateDirectory } from '../state/disk-state.js';
 import type { ReadOnlyKeyValueStore } from '../state/key-value-store.js';
 import type { ReadOnlySessionStore } from '../state/session-store.js';
 import type { ReadOnlyVersionedKeyValueStore } from '../state/versioned-store.js';
 import type { ReadOnlyWindowStore } from '../state/window-store.js';
 import { StreamsError, TasksLost } from '../streams-error.js';
+import { errorOf } from '../task/failed-record.js';
 import { changelogName } from '../task/stream-task.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { GlobalStores } from './global-stores.js';
 import { findTopics, prepareTopics } from './internal-topics.js';
+import { LocalStore, type StorePartitions } from './local-store.js';
 import { prepareSerdes } from './prepare-serdes.js';
 import { recordCodes } from './record-failures.js';
 import { keyValueView, sessionView, storeKind, versionedView, windowView, type StoreKind, type ViewedStore } from './store-views.js';
 import { StreamsMetrics, type WorkerMetrics } from './streams-metrics.js';
-import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings } from './streams-options.js';
+import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings, type StreamsState } from './streams-options.js';
 import { StreamsWorker, type WorkerOptions } from './streams-worker.js';
-import type { InstanceMetadata } from './task-assignor.js';
+import { parseTaskId, type InstanceMetadata } from './task-assignor.js';
 import { nodeStatuses, type TopologyStatus } from './topology-status.js';
 
-export type StreamsState = 'CREATED' | 'REBALANCING' | 'RUNNING' | 'PENDING_SHUTDOWN' | 'NOT_RUNNING' | 'ERROR';
+export type { StreamsState };
 
 /** Where the state of a key is. */
 export interface KeyQueryMetadata {
@@ -42,6 +51,8 @@ export interface QueryOptions {
   /** Also reads standby tasks, which are some changes behind. Default false. */
   includesStandbys?: boolean;
 }
+
+const CLOSE_TIMEOUT_MS = 30_000;
 
 type PreparedTopology = Pick<WorkerOptions, 'topology' | 'partitionCounts'>;
 
@@ -64,10 +75,8 @@ function isTransient(error: unknown): boolean {
 /** Whether each new transaction would fail for the same reason. */
 function isPermanent(cause: unknown): boolean {
   if (cause instanceof KafkaError) return recordCodes.has(cause.code) || cause.name.endsWith('_AUTHORIZATION_FAILED');
-  if (!(cause instanceof SerdeError)) return false;
-  // The registry refuses an incompatible schema with 409, and an invalid one with 422.
-  const status = (cause.cause as { readonly status?: unknown } | undefined)?.status;
-  return !cause.retriable || status === 409 || status === 422;
+  // The producer refuses a wrong timestamp or partition with these.
+  return cause instanceof TypeError || cause instanceof RangeError;
 }
 
 export class KafkaStreams {
@@ -84,8 +93,12 @@ export class KafkaStreams {
   #global: GlobalStores | null = null;
   #stateDirectory: StateDirectory | null = null;
   #metrics: StreamsMetrics | null = null;
+  readonly #otherwisePartitioned = new Set<number>();
+  /** Ends when `start` and the last worker have. It never rejects. */
   #running: Promise<void> = Promise.resolve();
-  #closing: Promise<void> | null = null;
+  #closing: Promise<boolean> | null = null;
+  /** Why the last commit has failed. */
+  #lastFailure: Error | null = null;
 
   /** Connects on `start`. @throws TypeError or RangeError naming the option that is wrong */
   constructor(topology: Topology, options: StreamsOptions) {
@@ -110,45 +123,23 @@ export class KafkaStreams {
    */
   async start(): Promise<void> {
     if (this.#state !== 'CREATED') throw new StreamsError(`start: the application is ${this.#state}; create another one to start again`);
-    this.#state = 'REBALANCING';
-    const { applicationId, isExactlyOnce } = this.#settings;
-    let prepared: PreparedTopology;
-    try {
-      if (this.#statePath !== null) this.#stateDirectory = await StateDirectory.open(this.#statePath, this.#platform);
-      const admin = new Admin(this.#client);
-      try {
-        prepared = await this.#prepareTopics(admin);
-        await prepareSerdes(prepared.topology, applicationId);
-        const reading: ConsumerOptions = { ...this.#client, isolationLevel: isExactlyOnce ? 'read_committed' : 'read_uncommitted' };
-        this.#global = new GlobalStores(this.topology, this.#settings, reading, this.#platform);
-        await this.#global.start(admin, (error) => this.#fail(error));
-      } finally {
-        await admin.close();
-      }
-    } catch (error) {
-      this.#state = 'ERROR';
-      await this.#global?.close();
-      this.#stateDirectory?.close();
-      throw error;
-    }
-    this.#metrics = new StreamsMetrics(this.#platform, this.#options.clientId ?? `${applicationId}-${this.#processId}`, {
-      applicationId,
-      processId: this.#processId,
-      topology: this.topology.describe().toString(),
-      recordingLevel: this.#settings.recordingLevel,
-      state: () => this.#state,
-    });
     let hasStarted = false;
     await new Promise<void>((resolve, reject) => {
       const onRunning = (): void => {
         hasStarted = true;
         resolve();
       };
-      this.#running = this.#run(prepared, onRunning).catch((error: Error) => {
+      this.#running = this.#run(onRunning).then(onRunning, async (error: Error) => {
+        this.#lastFailure = error;
         if (hasStarted) return this.#fail(error);
-        this.#state = 'ERROR';
+        if (this.#stopping.signal.aborted) return;
+        this.#setState('ERROR');
+        await this.#releaseResources();
         reject(error);
       });
+      // `start` also ends if the application is closed before its tasks run.
+      this.#stopping.signal.addEventListener('abort', () => (this.#lastFailure === null ? resolve() : reject(this.#lastFailure)));
+      this.#setState('REBALANCING');
     });
   }
 
@@ -181,7 +172,7 @@ export class KafkaStreams {
   }
 
   /**
-   * Which instance has the state of a key. The key must be in the partition that Kafka gives it, so not with a partitioner of your own.
+   * Which instance has the state of a key, if the key is in the partition that Kafka gives it. That is not so with another partitioner.
    * @throws StreamsError while the tasks are being assigned, or if the topology has no such store
    */
   queryMetadataForKey(store: string, key: unknown): KeyQueryMetadata {
@@ -191,9 +182,7 @@ export class KafkaStreams {
     const plan = this.#worker?.plan;
     const taskCount = plan?.taskCounts[id];
     if (plan === undefined || taskCount === undefined) throw new StreamsError(`store ${store}: the application is ${this.#state}`);
-    const serde = this.topology.stores.get(store)!.key ?? defaultSerdes.key;
-    const bytes = writeNow(serde, changelogName(this.topology, this.#settings.applicationId, store), key);
-    const partition = partitionForKey(bytes!, taskCount);
+    const partition = partitionForKey(this.#keyBytes(store, key), taskCount);
     const task = `${id}_${partition}`;
     return {
       partition,
@@ -229,25 +218,80 @@ export class KafkaStreams {
     if (this.#statePath !== null) await deleteState(this.#statePath, this.#platform.files);
   }
 
-  /** Commits what was processed, leaves the group and disconnects. */
-  close(): Promise<void> {
-    this.#closing ??= this.#close();
-    return this.#closing;
+  /** Commits what was processed, leaves the group and disconnects, within 30 seconds. It logs an error if the last commit fails. */
+  close(): Promise<void>;
+  /** The same within this time. Resolves with false if records were processed but not committed: they will be processed again. */
+  close(options: { timeoutMs?: number }): Promise<boolean>;
+  close(options?: { timeoutMs?: number }): Promise<boolean | void> {
+    checkOptionNames<{ timeoutMs?: number }>('close', options ?? {}, { timeoutMs: {} }, '{ timeoutMs: 5000 }');
+    const timeoutMs = checkedNumber('close: timeoutMs', options?.timeoutMs ?? CLOSE_TIMEOUT_MS, 0);
+    const closed = this.#closeWithin(timeoutMs);
+    return options === undefined ? closed.then(() => {}) : closed;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
 
-  async #close(): Promise<void> {
-    if (this.#state !== 'ERROR') this.#state = 'PENDING_SHUTDOWN';
+  /** A later call can have less time than the first. */
+  #closeWithin(timeoutMs: number): Promise<boolean> {
+    const { clock, timers } = this.#platform;
+    this.#worker?.stop(clock.monotonic() + timeoutMs);
     this.#stopping.abort();
-    this.#worker?.stop();
+    const closing = (this.#closing ??= this.#close());
+    if (['CREATED', 'REBALANCING', 'RUNNING'].includes(this.#state)) this.#setState('PENDING_SHUTDOWN');
+    return new Promise((resolve, reject) => {
+      const timer = timers.schedule(timeoutMs, () => {
+        const reason = new StreamsError(`close: not finished within timeoutMs=${timeoutMs}`);
+        this.#lastFailure ??= reason;
+        this.#worker?.giveUp(reason);
+        resolve(this.#onClosed());
+      });
+      closing.finally(() => timer.cancel()).then(resolve, reject);
+    });
+  }
+
+  async #close(): Promise<boolean> {
+    // `start` may still be reading them. Otherwise the tasks need them until their last commit.
+    if (this.#worker === null) await this.#global?.close();
     await this.#running;
+    await this.#releaseResources();
+    return this.#onClosed();
+  }
+
+  async #releaseResources(): Promise<void> {
     await this.#global?.close();
     this.#stateDirectory?.close();
+    this.#stateDirectory = null;
     this.#metrics?.close();
-    if (this.#state === 'PENDING_SHUTDOWN') this.#state = 'NOT_RUNNING';
+  }
+
+  /** Returns whether all work is committed. */
+  #onClosed(): boolean {
+    const isCommitted = this.#worker?.isCommitted ?? true;
+    if (this.#state !== 'PENDING_SHUTDOWN') return isCommitted;
+    const fields = this.#lastFailure === null ? {} : { error: this.#lastFailure.message };
+    if (!isCommitted) this.#platform.logger.error('closed without a last commit: some records will be processed again', fields);
+    this.#setState('NOT_RUNNING');
+    return isCommitted;
+  }
+
+  #setState(state: StreamsState): void {
+    const previous = this.#state;
+    if (state === previous) return;
+    this.#state = state;
+    const report = (error: unknown): void => this.#platform.logger.error('onStateChange has failed', { error: errorOf(error).message });
+    try {
+      Promise.resolve(this.#options.onStateChange?.(state, previous)).catch(report);
+    } catch (error) {
+      report(error);
+    }
+  }
+
+  #keyBytes(store: string, key: unknown): Uint8Array {
+    if (key === null || key === undefined) throw new TypeError(`store ${store}: expected a key, got ${key}`);
+    const serde = this.topology.stores.get(store)!.key ?? this.topology.defaultSerdes.key;
+    return writeNow(serde, changelogName(this.topology, this.#settings.applicationId, store), key);
   }
 
   #subtopologyOf(store: string): Subtopology {
@@ -259,29 +303,50 @@ export class KafkaStreams {
   }
 
   #viewed<Store>(kind: StoreKind, name: string, { includesStandbys = false }: QueryOptions): ViewedStore<Store> {
-    const { isGlobal } = this.#subtopologyOf(name);
+    const subtopology = this.#subtopologyOf(name);
     const builder = this.topology.stores.get(name)!;
     if (storeKind(builder) !== kind) throw new StreamsError(`${kind}('${name}'): this store needs ${storeKind(builder)}('${name}')`);
-    // The caller names the type, as the store's builder has it.
-    const all = (): Map<number, Store> =>
-      (isGlobal ? new Map([[0, this.#global?.stores.get(name)]]) : (this.#worker?.stores(name, includesStandbys) ?? new Map())) as Map<
-        number,
-        Store
-      >;
-    const ofKey = (key: unknown): Store => {
-      const { partition, active } = this.queryMetadataForKey(name, key);
-      const store = all().get(partition);
-      if (store !== undefined) return store;
-      throw new StreamsError(
-        `store ${name}: partition ${partition} is not on this instance, but on ${active ?? 'one without applicationServer'}`,
-      );
+    return new LocalStore<Store>({
+      builder,
+      keyBytes: (key) => this.#keyBytes(name, key),
+      partitions: () => this.#partitionsOf(name, subtopology, includesStandbys),
+      ownerOf: (key) => this.queryMetadataForKey(name, key).active,
+    });
+  }
+
+  #partitionsOf(store: string, { id, isGlobal }: Subtopology, includesStandbys: boolean): StorePartitions {
+    // The first worker begins when the global tables are complete.
+    const worker = this.#state === 'RUNNING' || this.#state === 'REBALANCING' ? this.#worker : null;
+    if (worker !== null && isGlobal)
+      return { readable: new Map([[0, this.#global!.stores.get(store)!]]), restoring: [], count: 1, isOtherwisePartitioned: false };
+    const count = worker?.hasAssignment === true ? worker.plan.taskCounts[id] : undefined;
+    if (count === undefined) throw new StreamsError(`store ${store}: the application is ${this.#state}`);
+    return {
+      readable: worker!.stores(store, includesStandbys),
+      restoring: worker!.restoring(store),
+      count,
+      isOtherwisePartitioned: this.#otherwisePartitioned.has(id),
     };
-    return { name, hasTimestamps: builder.hasTimestamps ?? false, ofKey, all: () => [...all().values()] };
   }
 
   get #statePath(): string | null {
     const { stateDir, applicationId } = this.#settings;
     return stateDir === null ? null : `${stateDir}/${applicationId}`;
+  }
+
+  /** Runs `work` with an admin client that a stop closes, because a stop must not wait for a cluster that is away. */
+  async #withAdmin<Result>(work: (admin: Admin) => Promise<Result>): Promise<Result> {
+    const admin = new Admin(this.#client);
+    const { signal } = this.#stopping;
+    const close = (): void => void admin.close();
+    signal.addEventListener('abort', close);
+    try {
+      signal.throwIfAborted();
+      return await work(admin);
+    } finally {
+      signal.removeEventListener('abort', close);
+      await admin.close();
+    }
   }
 
   /** Returns the topology with the topics that its patterns match now. */
@@ -291,42 +356,53 @@ export class KafkaStreams {
     return { topology, partitionCounts: await prepareTopics(admin, topology, applicationId, replicationFactor) };
   }
 
-  /** Returns null if the application is closed meanwhile, which must not wait for a cluster that is away. */
-  async #prepareAgain(): Promise<PreparedTopology | null> {
-    const admin = new Admin(this.#client);
-    const { signal } = this.#stopping;
-    const close = (): void => void admin.close();
-    signal.addEventListener('abort', close);
-    try {
-      return await this.#prepareTopics(admin);
-    } catch (error) {
-      if (signal.aborted) return null;
-      throw error;
-    } finally {
-      signal.removeEventListener('abort', close);
-      await admin.close();
-    }
+  /** Gets ready what all workers share. */
+  async #prepare(admin: Admin): Promise<PreparedTopology> {
+    const { applicationId, recordingLevel } = this.#settings;
+    if (this.#statePath !== null)
+      this.#stateDirectory = await StateDirectory.open(this.#statePath, this.#platform, (task) => this.#isRestorable(task));
+    const prepared = await this.#prepareTopics(admin);
+    await prepareSerdes(prepared.topology, applicationId);
+    this.#stopping.signal.throwIfAborted();
+    this.#global = new GlobalStores(this.topology, this.#settings, this.#client, this.#platform);
+    await this.#global.start(admin, (error) => this.#fail(error));
+    this.#metrics = new StreamsMetrics(this.#platform, this.#options.clientId ?? `${applicationId}-${this.#processId}`, {
+      applicationId,
+      processId: this.#processId,
+      topology: this.topology.describe().toString(),
+      recordingLevel,
+      state: () => this.#state,
+    });
+    return prepared;
+  }
+
+  /** Whether all stores of a task have a changelog. Otherwise the disk has the only copy. */
+  #isRestorable(task: string): boolean {
+    const { topology } = this;
+    const { nodes = [] } = topology.subtopologies()[parseTaskId(task).subtopology] ?? {};
+    const stores = nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : []));
+    return stores.every((store) => topology.stores.get(store)!.logging || topology.sourceChangelogs.has(store));
   }
 
   /** Replaces the worker after errors of the cluster, and when other topics match a pattern. Its tasks begin again from what was committed. */
-  async #run(first: PreparedTopology, onRunning: () => void): Promise<void> {
+  async #run(onRunning: () => void): Promise<void> {
+    const { signal } = this.#stopping;
+    const first = await this.#withAdmin((admin) => this.#prepare(admin));
     const metrics = this.#metrics!.worker();
-    for (let isFirst = true; !this.#stopping.signal.aborted; isFirst = false) {
+    for (let isFirst = true; !signal.aborted; isFirst = false) {
       try {
-        const prepared = isFirst ? first : await this.#prepareAgain();
-        if (prepared === null || this.#stopping.signal.aborted) break;
+        const prepared = isFirst ? first : await this.#withAdmin((admin) => this.#prepareTopics(admin));
+        if (signal.aborted) break;
         this.#worker = this.#createWorker(prepared, metrics, onRunning);
         await this.#worker.run();
       } catch (error) {
-        if (!isTransient(error)) throw error;
-        if (this.#state === 'RUNNING') this.#state = 'REBALANCING';
+        if (signal.aborted || !isTransient(error)) throw error;
+        if (this.#state === 'RUNNING') this.#setState('REBALANCING');
         const { message } = error as Error;
         this.#platform.logger.warn('the tasks of this instance begin again after an error', { error: message });
         await pause(this.#platform.timers, 1_000);
       }
     }
-    // `start` also ends if the application is closed before its tasks run.
-    onRunning();
   }
 
   #createWorker(prepared: PreparedTopology, metrics: WorkerMetrics, onRunning: () => void): StreamsWorker {
@@ -334,8 +410,7 @@ export class KafkaStreams {
       ...prepared,
       settings: this.#settings,
       client: this.#client,
-      consumer: this.#options.consumer ?? {},
-      producer: this.#options.producer ?? {},
+      otherwisePartitioned: this.#otherwisePartitioned,
       platform: this.#platform,
       processId: this.#processId,
       globalStores: this.#global!.stores,
@@ -344,7 +419,7 @@ export class KafkaStreams {
       onRestore: (progress) => this.#options.onRestore?.(progress),
       isPaused: () => this.#isPaused,
       onState: (state) => {
-        if (this.#state === 'REBALANCING' || this.#state === 'RUNNING') this.#state = state;
+        if (this.#state === 'REBALANCING' || this.#state === 'RUNNING') this.#setState(state);
         if (state === 'RUNNING') onRunning();
       },
     });
@@ -352,9 +427,12 @@ export class KafkaStreams {
 
   #fail(error: Error): void {
     if (this.#closing !== null) return;
-    this.#state = 'ERROR';
-    if (this.#options.onError !== undefined) this.#options.onError(error);
-    else this.#platform.logger.error('the application has stopped because of an error', { error: error.message });
+    this.#lastFailure = error;
+    this.#setState('ERROR');
     void this.close();
+    if (this.#options.onError !== undefined) return this.#options.onError(error);
+    this.#platform.logger.error('the application has stopped because of an error', { error: error.message });
+    // Otherwise the process would end as if all were well, and a supervisor would not start it again.
+    if (this.#options.platform === undefined) process.exitCode ??= 1;
   }
 }

@@ -52,9 +52,7 @@ export class NodeMetrics implements NodeObserver {
   transferred({ topic, key, value, headers }: Transferred): void {
     const traffic = this.#topics.get(topic) ?? this.#addTopic(topic);
     traffic.records++;
-    traffic.bytes += RECORD_OVERHEAD + topic.length;
-    addBytes(traffic, key);
-    addBytes(traffic, value);
+    traffic.bytes += RECORD_OVERHEAD + topic.length + (key?.length ?? 0) + (value?.length ?? 0);
     for (const header of headers) traffic.bytes += Buffer.byteLength(header.key) + (header.value?.length ?? 0);
   }
 
@@ -85,10 +83,4 @@ export class NodeMetrics implements NodeObserver {
 
 function emptyTurn(): { records: number; timestampSum: number; earliest: number; latest: number } {
   return { records: 0, timestampSum: 0, earliest: Infinity, latest: -Infinity };
-}
-
-function addBytes(traffic: { bytes: number }, part: Transferred['key']): void {
-  if (!(part instanceof Promise)) traffic.bytes += part?.length ?? 0;
-  // The producer reports a serializer that fails.
-  else part.then((bytes) => addBytes(traffic, bytes)).catch(() => {});
 }

@@ -2,10 +2,12 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { serveHttp, type HttpServer } from '@millrace/platform';
-import { defaultSerdes, now } from '../serdes.js';
+import { json, SerdeError } from '@millrace/serialization';
+import { keyOfText, writeNow } from '../serdes.js';
 import type { StoreBuilder } from '../state/state-store.js';
 import { StreamsError } from '../streams-error.js';
 import type { KafkaStreams } from './kafka-streams.js';
+import { KeyElsewhere } from './local-store.js';
 
 export interface QueryServerOptions {
   /** Default '127.0.0.1'. */
@@ -23,6 +25,8 @@ export type QueryServer = HttpServer;
 
 /** Marks what another instance has sent on, so that it is not sent on again. */
 const FORWARDED = 'x-millrace-forwarded';
+/** Marks the response of an instance that has looked into all of its partitions, and does not have the key. */
+const MISS = 'x-millrace-miss';
 const FORWARD_TIMEOUT_MS = 10_000;
 
 /**
@@ -36,8 +40,14 @@ export function serveQueries(app: KafkaStreams, options: QueryServerOptions): Pr
     throw new TypeError('token: expected at least one ASCII character, and no spaces. Leave it out to let everybody query');
   const authorization = token === undefined ? null : `Bearer ${token}`;
   return serveHttp({ host, port }, (request, response) => {
-    void respond(app, request, authorization).then(({ status, body }) =>
-      response.writeHead(status, { 'content-type': 'application/json', ...(status === 401 && { 'www-authenticate': 'Bearer' }) }).end(body),
+    void respond(app, request, authorization).then(({ status, body, isMiss }) =>
+      response
+        .writeHead(status, {
+          'content-type': 'application/json',
+          ...(isMiss === true && { [MISS]: '1' }),
+          ...(status === 401 && { 'www-authenticate': 'Bearer' }),
+        })
+        .end(body),
     );
   });
 }
@@ -46,6 +56,7 @@ interface Result {
   readonly status: number;
   /** JSON. */
   readonly body: string;
+  readonly isMiss?: boolean;
 }
 
 function failure(status: number, error: string): Result {
@@ -70,21 +81,85 @@ async function respond(app: KafkaStreams, { method, url = '', headers }: Incomin
     const builder = app.topology.stores.get(decodeURIComponent(store));
     if (builder === undefined) return failure(404, `the topology has no store '${decodeURIComponent(store)}'`);
     const { name } = builder;
-    const parsed = now((builder.key ?? defaultSerdes.key).deserializer.deserialize(name, Buffer.from(decodeURIComponent(key))));
-    const { isLocal, active } = app.queryMetadataForKey(name, parsed);
-    if (!isLocal) {
-      if (active === null || headers[FORWARDED] !== undefined) return failure(503, `no instance has this key of store '${name}' now`);
-      const signal = AbortSignal.timeout(FORWARD_TIMEOUT_MS);
-      const own = { [FORWARDED]: '1', ...(authorization !== null && { authorization }) };
-      const response = await fetch(`http://${active}${url}`, { headers: own, signal });
-      return { status: response.status, body: await response.text() };
-    }
-    const value = read(app, builder, parsed, parameters);
-    return value === null ? failure(404, `store '${name}' does not have this key`) : { status: 200, body: JSON.stringify(value) };
+    const parsed = keyOfText(builder.key ?? app.topology.defaultSerdes.key, name, decodeURIComponent(key));
+    const own = readOwn(app, builder, parsed, parameters);
+    if (own.isFound) return own.result;
+    if (headers[FORWARDED] !== undefined) return { ...own.result, isMiss: true };
+    return await askOthers(app, { name, key: parsed, url, authorization }, own);
   } catch (error) {
-    if (error instanceof RangeError || error instanceof URIError) return failure(400, error.message);
+    const isOfKey = error instanceof SerdeError && !error.topic.endsWith('-changelog');
+    if (isOfKey || error instanceof RangeError || error instanceof URIError || error instanceof SyntaxError)
+      return failure(400, (error as Error).message);
     return failure(error instanceof StreamsError ? 503 : 500, (error as Error).message);
   }
+}
+
+/** What one instance knows about a key. */
+interface Answer {
+  readonly isFound: boolean;
+  /** Status 503 if the key can be on another instance. */
+  readonly result: Result;
+}
+
+/** @throws StreamsError while this instance cannot read all of its partitions */
+function readOwn(app: KafkaStreams, builder: StoreBuilder, key: unknown, parameters: URLSearchParams): Answer {
+  try {
+    const value = read(app, builder, key, parameters);
+    if (value === null) return { isFound: false, result: nothingIn(builder) };
+    const isFound = builder.retentionMs === null || (value as unknown[]).length > 0;
+    return { isFound, result: { status: 200, body: jsonText(builder.name, value) } };
+  } catch (error) {
+    if (!(error instanceof KeyElsewhere)) throw error;
+    return { isFound: false, result: failure(503, error.message) };
+  }
+}
+
+/** Refuses what JSON would change, such as NaN. */
+function jsonText(store: string, value: unknown): string {
+  return typeof value === 'bigint' ? String(value) : Buffer.from(writeNow(json(), `${store}-changelog`, value)).toString();
+}
+
+function nothingIn({ name, retentionMs }: StoreBuilder): Result {
+  return retentionMs === null ? failure(404, `store '${name}' does not have this key`) : { status: 200, body: '[]' };
+}
+
+/**
+ * Asks the instance that should have the key, and then the others, because producers can use any partitioner. The key is missing if the
+ * instance with its partition is sure of that, or if all instances say that they do not have it.
+ */
+async function askOthers(
+  app: KafkaStreams,
+  { name, key, url, authorization }: { name: string; key: unknown; url: string; authorization: string | null },
+  own: Answer,
+): Promise<Result> {
+  const { isLocal, active } = app.queryMetadataForKey(name, key);
+  const ask = async (server: string): Promise<Result> => {
+    const headers = { [FORWARDED]: '1', ...(authorization !== null && { authorization }) };
+    try {
+      const response = await fetch(`http://${server}${url}`, { headers, signal: AbortSignal.timeout(FORWARD_TIMEOUT_MS) });
+      return { status: response.status, body: await response.text(), isMiss: response.headers.has(MISS) };
+    } catch (error) {
+      return failure(503, `instance ${server} does not respond: ${(error as Error).message}`);
+    }
+  };
+  const isFound = ({ status, isMiss }: Result): boolean => status === 200 && isMiss !== true;
+  const unknown = failure(503, `no instance has this key of store '${name}' now`);
+  const owner = isLocal ? { ...own.result, isMiss: true } : active === null ? unknown : await ask(active);
+  if (isFound(owner)) return owner;
+  // Asking this instance again costs little, and it does not know its own name here.
+  const { id, isGlobal } = app.topology
+    .subtopologies()
+    .find(({ nodes }) => nodes.some((node) => node.kind === 'processor' && node.stores.has(name)))!;
+  const holders = app
+    .metadataForAllStreamsClients()
+    .filter((instance) => !isGlobal && instance.active.some((task) => task.startsWith(`${id}_`)));
+  const others = holders.flatMap(({ server }) => server ?? []);
+  const isComplete = others.length === holders.length;
+  const rest = await Promise.all(others.filter((server) => server !== active).map(ask));
+  const found = rest.find(isFound);
+  if (found !== undefined) return found;
+  if (owner.isMiss !== true || owner.status !== 503) return { status: owner.status, body: owner.body };
+  return isComplete && rest.every(({ isMiss }) => isMiss === true) ? nothingIn(app.topology.stores.get(name)!) : unknown;
 }
 
 /** The latest value, the one at the time `asOf`, or all windows in a time. */

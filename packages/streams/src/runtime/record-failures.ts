@@ -1,10 +1,10 @@
 /** Decides about records that cannot be read, processed or written, and keeps the skipped ones in the dead-letter topic. */
-import { ErrorCode, KafkaError, NetworkError, type ConsumerRecord } from '@millrace/consumer';
-import type { Logger } from '@millrace/platform';
-import type { FailedRecords } from '@millrace/producer';
-import { StreamsError } from '../streams-error.js';
-import { deadLetterRecord, type FailedRecord } from '../task/failed-record.js';
-import type { OutputRecord } from '../task/stream-task.js';
+import { ErrorCode } from '@millrace/consumer';
+import type { Platform } from '@millrace/platform';
+import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
+import { immediate } from '../promises.js';
+import { isPassing, type FailedRecord } from '../task/failed-record.js';
+import type { OutputRecord, RecordCollector } from '../task/stream-task.js';
 import type { StreamsSettings } from './streams-options.js';
 
 /** Errors that a record always gets. */
@@ -15,47 +15,97 @@ export const recordCodes: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TIMESTAMP,
 ]);
 
+/** A message can contain the whole record. */
+const MAX_ERROR_CHARACTERS = 4_000;
+const SHORT_ERROR_CHARACTERS = 200;
+const FIRST_BACKOFF_MS = 250;
+const MAX_BACKOFF_MS = 5_000;
+
 export class RecordFailures {
   /** Whether a record can be skipped. Otherwise the first failure ends the application. */
   readonly canSkip: boolean;
   readonly #settings: StreamsSettings;
-  readonly #logger: Logger;
-  readonly #send: (record: OutputRecord) => void;
+  readonly #platform: Platform;
+  readonly #send: RecordCollector['send'];
+  #warnedAtMs = -Infinity;
 
-  constructor(settings: StreamsSettings, logger: Logger, send: (record: OutputRecord) => void) {
+  constructor(settings: StreamsSettings, platform: Platform, send: RecordCollector['send']) {
     this.canSkip = settings.onFailedRecord !== null || settings.deadLetterTopic !== null;
     this.#settings = settings;
-    this.#logger = logger;
+    this.#platform = platform;
     this.#send = send;
   }
 
   isSkipped(failed: FailedRecord): boolean {
     const { onFailedRecord, deadLetterTopic } = this.#settings;
-    if (!this.canSkip || (onFailedRecord?.(failed) ?? 'continue') !== 'continue') return false;
+    if (!this.canSkip || (immediate('onFailedRecord', onFailedRecord?.(failed)) ?? 'continue') !== 'continue') return false;
     const { phase, taskId, processor, topic, partition, offset, error } = failed;
     const fields = { phase, taskId, processor, topic, partition, offset, error: error.message };
-    this.#logger.warn('skipped a record that cannot be processed', fields);
-    if (deadLetterTopic !== null) this.#send(deadLetterRecord(deadLetterTopic, failed));
+    this.#platform.logger.warn('skipped a record that cannot be processed', fields);
+    if (deadLetterTopic !== null) this.#sendDeadLetter(deadLetterTopic, failed);
     return true;
   }
 
-  /** @throws StreamsError if the record is not skipped */
-  skipUnreadable(taskId: string, record: ConsumerRecord, error: Error): void {
-    const { topic, partition, offset, timestamp, headers, key, value } = record;
-    const place = { taskId, processor: null, topic, partition, offset, timestamp };
-    if (this.isSkipped({ phase: 'deserialization', error, ...place, headers, key, value })) return;
-    throw new StreamsError(`task ${taskId}, topic ${topic}, partition ${partition}, offset ${offset}: ${error.message}`, { cause: error });
-  }
-
-  /** Without a transaction, results can be skipped that no broker accepts. Without a record of a changelog, the state would be wrong. */
-  areUnwrittenSkipped(error: Error, { topic, partition, records }: FailedRecords): boolean {
-    const isOfRecord = error instanceof KafkaError ? recordCodes.has(error.code) : !(error instanceof NetworkError);
-    if (!isOfRecord || topic.endsWith('-changelog') || topic === this.#settings.deadLetterTopic) return false;
-    const place = { taskId: '', processor: null, topic, partition: partition ?? -1, offset: -1, headers: [] };
-    return records.every(({ key = null, value, timestamp = -1 }) => {
-      // The sinks have serialized already.
-      const bytes = { key: key as Uint8Array | null, value: value as Uint8Array | null };
-      return this.isSkipped({ phase: 'production', error, ...place, timestamp, ...bytes });
+  /** Waits before a serde tries again, or until the abort. */
+  backOff(error: Error, attempts: number, signal: AbortSignal): Promise<void> {
+    const { clock, logger, timers } = this.#platform;
+    if (clock.monotonic() - this.#warnedAtMs >= MAX_BACKOFF_MS) {
+      this.#warnedAtMs = clock.monotonic();
+      logger.warn('a record waits, because a registry or a broker has failed', { error: error.message });
+    }
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        signal.removeEventListener('abort', end);
+        resolve();
+      };
+      const timer = timers.schedule(Math.min(FIRST_BACKOFF_MS * 2 ** attempts, MAX_BACKOFF_MS), end);
+      signal.addEventListener('abort', end);
     });
   }
+
+  /** Repeats `work` after passing failures, until the abort. */
+  async retrying(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    for (let attempts = 0; !signal.aborted; attempts++) {
+      try {
+        return await work();
+      } catch (error) {
+        if (!isPassing(error)) throw error;
+        await this.backOff(error as Error, attempts, signal);
+      }
+    }
+  }
+
+  /** A dead letter that is too large goes without its content. Its headers still say where the record is. */
+  #sendDeadLetter(topic: string, failed: FailedRecord): void {
+    // With the time of an old record, retention would delete it at once.
+    const place = { topic, partition: undefined, timestamp: this.#platform.clock.now() };
+    const { key, value } = failed;
+    const whole: OutputRecord = { ...place, key, value, headers: [...failed.headers, ...errorHeaders(failed, MAX_ERROR_CHARACTERS)] };
+    const sendShort = (): boolean => {
+      const headers = [...errorHeaders(failed, SHORT_ERROR_CHARACTERS), header('omitted', 'true')];
+      this.#send({ ...place, key: key !== null && key.length <= SHORT_ERROR_CHARACTERS ? key : null, value: null, headers });
+      return true;
+    };
+    if (recordBytes(whole) > this.#settings.maxRecordBytes) sendShort();
+    else this.#send(whole, sendShort);
+  }
+}
+
+/** The size of a batch with only this record. */
+export function recordBytes({ key, value, headers }: OutputRecord): number {
+  return BATCH_HEADER_BYTES + encodeRecordSize(key, value, headers);
+}
+
+/** Those of Kafka Streams (KIP-1034), and the time of the record. */
+function errorHeaders({ error, topic, partition, offset, timestamp }: FailedRecord, maxCharacters: number): RecordHeader[] {
+  const texts = { exception: error.name, message: error.message, stacktrace: error.stack ?? '' };
+  return [
+    ...Object.entries(texts).map(([name, text]) => header(name, String(text).slice(0, maxCharacters))),
+    ...Object.entries({ topic: topic ?? '', partition, offset, timestamp }).map(([name, part]) => header(name, String(part))),
+  ];
+}
+
+function header(name: string, text: string): RecordHeader {
+  return { key: `__streams.errors.${name}`, value: Buffer.from(text) };
 }

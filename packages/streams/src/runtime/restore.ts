@@ -77,7 +77,7 @@ export class Restoration {
   async #read(all: readonly Restoring[], signal: AbortSignal, onBatch: () => boolean): Promise<void> {
     if (all.length === 0 || signal.aborted) return;
     const { consumer: options, state } = this.#options;
-    const consumer = new Consumer({ ...options, autoOffsetReset: 'earliest', enableAutoCommit: false, allowAutoCreateTopics: false });
+    const consumer = new Consumer(options);
     const wake = (): void => consumer.wakeup();
     signal.addEventListener('abort', wake);
     try {

@@ -10,8 +10,9 @@ import type { Windowed } from '../windows.js';
 export interface ViewedStore<Store> {
   readonly name: string;
   readonly hasTimestamps: boolean;
-  /** @throws StreamsError if another instance has the partition of this key */
-  ofKey(key: unknown): Store;
+  /** Returns what `read` finds in the partition that has the key. @throws StreamsError if this instance cannot know that there is nothing */
+  find<Found>(key: unknown, read: (store: Store) => Found, isEmpty?: (found: Found) => boolean): Found;
+  /** @throws StreamsError while a part is missing */
   all(): readonly Store[];
 }
 
@@ -24,19 +25,28 @@ export function storeKind({ retentionMs, historyRetentionMs, isSession }: StoreB
   return isSession === true ? 'sessionStore' : 'windowStore';
 }
 
+const isEmpty = (found: readonly unknown[]): boolean => found.length === 0;
+
 function valueOf<V>({ hasTimestamps }: ViewedStore<unknown>, value: V | null): V | null {
   return hasTimestamps && value !== null ? (value as unknown as ValueAndTimestamp<V>).value : value;
 }
 
 export function keyValueView<K, V>(viewed: ViewedStore<ReadOnlyKeyValueStore<K, V>>): ReadOnlyKeyValueStore<K, V> {
-  function* entries(read: (store: ReadOnlyKeyValueStore<K, V>) => IterableIterator<[K, V]>): IterableIterator<[K, V]> {
-    for (const store of viewed.all()) for (const [key, value] of read(store)) yield [key, valueOf(viewed, value)!];
+  function* entries(
+    stores: readonly ReadOnlyKeyValueStore<K, V>[],
+    read: (store: ReadOnlyKeyValueStore<K, V>) => IterableIterator<[K, V]>,
+  ): IterableIterator<[K, V]> {
+    for (const store of stores) for (const [key, value] of read(store)) yield [key, valueOf(viewed, value)!];
   }
   return {
     name: viewed.name,
-    get: (key) => valueOf(viewed, viewed.ofKey(key).get(key)),
-    all: () => entries((store) => store.all()),
-    range: (from, to) => entries((store) => store.range(from, to)),
+    get: (key) =>
+      valueOf(
+        viewed,
+        viewed.find(key, (store) => store.get(key)),
+      ),
+    all: () => entries(viewed.all(), (store) => store.all()),
+    range: (from, to) => entries(viewed.all(), (store) => store.range(from, to)),
     get size() {
       return viewed.all().reduce((sum, { size }) => sum + size, 0);
     },
@@ -46,19 +56,22 @@ export function keyValueView<K, V>(viewed: ViewedStore<ReadOnlyKeyValueStore<K, 
 export function versionedView<K, V>(viewed: ViewedStore<ReadOnlyVersionedKeyValueStore<K, V>>): ReadOnlyVersionedKeyValueStore<K, V> {
   return {
     name: viewed.name,
-    get: (key, asOf) => viewed.ofKey(key).get(key, asOf),
-    history: (key, from, to) => viewed.ofKey(key).history(key, from, to),
+    get: (key, asOf) => viewed.find(key, (store) => store.get(key, asOf)),
+    history: (key, from, to) => viewed.find(key, (store) => store.history(key, from, to), isEmpty),
   };
 }
 
 export function windowView<K, V>(viewed: ViewedStore<ReadOnlyWindowStore<K, V>>): ReadOnlyWindowStore<K, V> {
   return {
     name: viewed.name,
-    fetch: (key, start) => valueOf(viewed, viewed.ofKey(key).fetch(key, start)),
+    fetch: (key, start) =>
+      valueOf(
+        viewed,
+        viewed.find(key, (store) => store.fetch(key, start)),
+      ),
     fetchRange: (key, from, to) =>
       viewed
-        .ofKey(key)
-        .fetchRange(key, from, to)
+        .find(key, (store) => store.fetchRange(key, from, to), isEmpty)
         .map(([start, value]): [number, V] => [start, valueOf(viewed, value)!]),
     all: (from, to) =>
       viewed.all().flatMap((store) => store.all(from, to).map(([key, value]): [Windowed<K>, V] => [key, valueOf(viewed, value)!])),
@@ -68,8 +81,9 @@ export function windowView<K, V>(viewed: ViewedStore<ReadOnlyWindowStore<K, V>>)
 export function sessionView<K, V>(viewed: ViewedStore<ReadOnlySessionStore<K, V>>): ReadOnlySessionStore<K, V> {
   return {
     name: viewed.name,
-    fetchSession: (key, window) => viewed.ofKey(key).fetchSession(key, window),
-    findSessions: (key, earliestEnd, latestStart) => viewed.ofKey(key).findSessions(key, earliestEnd, latestStart),
+    fetchSession: (key, window) => viewed.find(key, (store) => store.fetchSession(key, window)),
+    findSessions: (key, earliestEnd, latestStart) =>
+      viewed.find(key, (store) => store.findSessions(key, earliestEnd, latestStart), isEmpty),
     all: (earliestEnd, latestEnd) => viewed.all().flatMap((store) => store.all(earliestEnd, latestEnd)),
   };
 }

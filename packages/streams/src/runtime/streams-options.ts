@@ -3,8 +3,11 @@ import type { AutoOffsetReset, ConsumerOptions, TopicPartition } from '@millrace
 import { checkOptions, clientOptionTable, numberOption, valueText, type ClientOptions, type OptionTable } from '@millrace/network-client';
 import type { ProducerOptions } from '@millrace/producer';
 import { DEFAULT_CACHE_MAX_BYTES } from '../state/record-cache.js';
-import type { FailedRecordHandler } from '../task/failed-record.js';
+import type { FailedRecordHandler, LateRecordHandler } from '../task/failed-record.js';
 import { checkOffsetReset } from '../topology/topology.js';
+import { clientSettingsOf, type ClientSettings } from './client-options.js';
+
+export type StreamsState = 'CREATED' | 'REBALANCING' | 'RUNNING' | 'PENDING_SHUTDOWN' | 'NOT_RUNNING' | 'ERROR';
 
 export type ProcessingGuarantee = 'at_least_once' | 'exactly_once_v2';
 
@@ -38,6 +41,7 @@ export interface StreamsOptions extends ClientOptions {
   replicationFactor?: number;
   bufferedRecordsPerPartition?: number;
   maxTaskIdleMs?: number;
+  stopTimeoutMs?: number;
   consumer?: Partial<ConsumerOptions>;
   producer?: Partial<ProducerOptions>;
   numStandbyReplicas?: number;
@@ -45,6 +49,8 @@ export interface StreamsOptions extends ClientOptions {
   metricsRecordingLevel?: RecordingLevel;
   onFailedRecord?: FailedRecordHandler;
   deadLetterTopic?: string;
+  onLateRecord?: LateRecordHandler;
+  onStateChange?: (state: StreamsState, previous: StreamsState) => void;
   onRestore?: (progress: RestoreProgress) => void;
   onError?: (error: Error) => void;
 }
@@ -103,8 +109,24 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
     about:
       'How long a task with several input topics waits for producers when one topic is empty, to process records in the order of their timestamps. 0: it waits only for records that the brokers have. -1: it never waits.',
   },
-  consumer: { type: 'Partial<ConsumerOptions>', kafka: 'consumer.*', about: 'Further options of the consumer.' },
-  producer: { type: 'Partial<ProducerOptions>', kafka: 'producer.*', about: 'Further options of the producer.' },
+  stopTimeoutMs: {
+    type: 'number',
+    default: 5_000,
+    min: 0,
+    kafka: '–',
+    about:
+      'How long `close` or a rebalance waits for [async functions](#async-functions). Then their `signal` is aborted, and their records are processed again.',
+  },
+  consumer: {
+    type: 'Partial<ConsumerOptions>',
+    kafka: 'consumer.*',
+    about: 'Further options of the consumers. Those that Streams must set itself, such as `enableAutoCommit`, are refused.',
+  },
+  producer: {
+    type: 'Partial<ProducerOptions>',
+    kafka: 'producer.*',
+    about: 'Further options of the producer. The default of `transactionTimeoutMs` is 10000, plus `commitIntervalMs` if that is over 5000.',
+  },
   numStandbyReplicas: {
     type: 'number',
     default: 0,
@@ -132,6 +154,12 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
     kafka: 'errors.dead.letter.queue.topic.name',
     about: 'Gets the records that are skipped, with headers that say why.',
   },
+  onLateRecord: {
+    type: '(late: LateRecord) => unknown',
+    kafka: '–',
+    about: 'Gets each record whose window is closed, once for each such window. It may return a promise. Default: a warning is logged.',
+  },
+  onStateChange: { type: '(state, previous) => void', kafka: 'StateListener', about: 'Called after each change of `state`.' },
   onRestore: {
     type: '(progress: RestoreProgress) => void',
     kafka: 'StateRestoreListener',
@@ -140,11 +168,11 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
   onError: {
     type: '(error: Error) => void',
     kafka: '–',
-    about: 'Called when the application stops because of an error. Default: the error is logged.',
+    about: 'Called when the application stops because of an error. Default: the error is logged, and `process.exitCode` is 1.',
   },
 };
 
-export interface StreamsSettings {
+export interface StreamsSettings extends ClientSettings {
   readonly applicationId: string;
   readonly isExactlyOnce: boolean;
   readonly groupProtocol: StreamsGroupProtocol;
@@ -155,7 +183,8 @@ export interface StreamsSettings {
   readonly applicationServer: string | null;
   readonly onFailedRecord: FailedRecordHandler | null;
   readonly deadLetterTopic: string | null;
-  readonly autoOffsetReset: AutoOffsetReset;
+  readonly onLateRecord: LateRecordHandler | undefined;
+  readonly stopTimeoutMs: number;
   readonly replicationFactor: number | undefined;
   readonly bufferedRecordsPerPartition: number;
   readonly maxTaskIdleMs: number;
@@ -166,33 +195,40 @@ export interface StreamsSettings {
 /** Checks the options and fills in the defaults. @throws TypeError or RangeError naming the option */
 export function streamsSettings(options: StreamsOptions): StreamsSettings {
   checkOptions('new KafkaStreams()', options, streamsOptionTable);
-  const { applicationId, processingGuarantee = 'at_least_once', autoOffsetReset = 'earliest', replicationFactor, stateDir } = options;
+  const { applicationId, processingGuarantee = 'at_least_once', replicationFactor, stateDir } = options;
   if (typeof applicationId !== 'string' || !/^[a-zA-Z0-9._-]+$/.test(applicationId))
     throw new TypeError(
       `applicationId=${valueText(applicationId)}: expected letters, digits, '.', '_' and '-', because topics are named after it`,
     );
   if (processingGuarantee !== 'at_least_once' && processingGuarantee !== 'exactly_once_v2')
     throw new TypeError(`processingGuarantee=${valueText(processingGuarantee)}: expected 'at_least_once' or 'exactly_once_v2'`);
-  checkOffsetReset('autoOffsetReset', autoOffsetReset);
   if (stateDir !== undefined && (typeof stateDir !== 'string' || stateDir === ''))
     throw new TypeError(`stateDir=${valueText(stateDir)}: expected the path of a directory`);
   const { metricsRecordingLevel: recordingLevel = 'INFO' } = options;
   if (!recordingLevels.includes(recordingLevel))
     throw new TypeError(`metricsRecordingLevel=${valueText(recordingLevel)}: expected 'INFO', 'DEBUG' or 'TRACE'`);
   const isExactlyOnce = processingGuarantee === 'exactly_once_v2';
-  const commitIntervalMs = options.commitIntervalMs ?? (isExactlyOnce ? 100 : 30_000);
+  const given = { ...options, commitIntervalMs: options.commitIntervalMs ?? (isExactlyOnce ? 100 : 30_000) };
+  const commitIntervalMs = numberOption(streamsOptionTable, given, 'commitIntervalMs');
+  const clients = clientSettingsOf(options, isExactlyOnce, commitIntervalMs);
+  checkOffsetReset('autoOffsetReset', clients.autoOffsetReset);
+  for (const name of ['onFailedRecord', 'onLateRecord', 'onStateChange', 'onRestore', 'onError'] as const)
+    if (options[name] !== undefined && options[name] !== null && typeof options[name] !== 'function')
+      throw new TypeError(`${name}=${valueText(options[name])}: expected a function`);
   return {
+    ...clients,
     applicationId,
     isExactlyOnce,
     groupProtocol: checkedProtocol(options),
-    commitIntervalMs: numberOption(streamsOptionTable, { ...options, commitIntervalMs }, 'commitIntervalMs'),
+    commitIntervalMs,
     cacheMaxBytes: numberOption(streamsOptionTable, options, 'cacheMaxBytes'),
     stateDir: stateDir ?? null,
     numStandbyReplicas: numberOption(streamsOptionTable, options, 'numStandbyReplicas'),
     applicationServer: options.applicationServer ?? null,
     onFailedRecord: options.onFailedRecord ?? null,
     deadLetterTopic: options.deadLetterTopic ?? null,
-    autoOffsetReset,
+    onLateRecord: options.onLateRecord,
+    stopTimeoutMs: numberOption(streamsOptionTable, options, 'stopTimeoutMs'),
     replicationFactor: replicationFactor === undefined ? undefined : numberOption(streamsOptionTable, options, 'replicationFactor'),
     bufferedRecordsPerPartition: numberOption(streamsOptionTable, options, 'bufferedRecordsPerPartition'),
     maxTaskIdleMs: numberOption(streamsOptionTable, options, 'maxTaskIdleMs'),

@@ -1,22 +1,21 @@
 /**
  * One member of the application's group: its consumer, its producer and its tasks. One loop polls, processes and commits, so that nothing
- * is processed while a commit is under way. After an error the worker is over, and another one begins from what was committed.
+ * is processed while a commit is under way. Before a commit, the tasks take no records until all pending calls are done. After an error the worker is over, and another one begins from what was committed.
  */
 import { Admin } from '@millrace/admin';
-import { Consumer, ErrorCode, KafkaError, type ConsumerOptions, type TopicPartition } from '@millrace/consumer';
+import { Consumer, ErrorCode, KafkaError, type ConsumerOptions, type ConsumerRecords, type TopicPartition } from '@millrace/consumer';
 import { partitionKey, type ClientOptions, type OffsetToCommit } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import type { ProducerOptions } from '@millrace/producer';
+import { partitionForKey } from '@millrace/protocol';
 import type { StateDirectory } from '../state/disk-state.js';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
-import { StreamsError, TasksLost } from '../streams-error.js';
-import type { InputRecord } from '../task/record-queues.js';
+import { TasksLost } from '../streams-error.js';
 import { changelogName, topicName } from '../task/stream-task.js';
 import type { SourceNode, Subtopology, Topology } from '../topology/topology.js';
 import { sourceTopics } from './internal-topics.js';
 import { encodeOffsetMetadata } from './offset-metadata.js';
-import { readRecord } from './read-record.js';
+import { PartitionCounts } from './partition-counts.js';
 import { RecordFailures } from './record-failures.js';
 import { resetOffsets } from './reset-offsets.js';
 import type { ChangelogPosition } from './restore.js';
@@ -26,14 +25,13 @@ import type { RestoreProgress, StreamsSettings } from './streams-options.js';
 import { parseTaskId, taskAssignor, type InstanceData, type TaskGroup, type TaskPlan } from './task-assignor.js';
 import { TaskInstance, type TaskSurroundings } from './task-instance.js';
 import { TaskOutput } from './task-output.js';
+import { TaskTurns, type TurnMode } from './task-turns.js';
 import { watchTopics } from './topic-watch.js';
 
 export interface WorkerOptions {
   readonly topology: Topology;
   readonly settings: StreamsSettings;
   readonly client: ClientOptions;
-  readonly consumer: Partial<ConsumerOptions>;
-  readonly producer: Partial<ProducerOptions>;
   readonly platform: Platform;
   readonly processId: string;
   /** The number of partitions of each input topic and internal topic. */
@@ -44,12 +42,18 @@ export interface WorkerOptions {
   readonly metrics: WorkerMetrics;
   readonly onRestore: (progress: RestoreProgress) => void;
   readonly isPaused: () => boolean;
+  /** The subtopologies with a record that is not in the partition that Kafka gives its key. The worker adds those that it notices. */
+  readonly otherwisePartitioned: Set<number>;
   readonly onState: (state: 'REBALANCING' | 'RUNNING') => void;
 }
 
 const LONGEST_POLL_MS = 100;
-/** The most records that a task processes before the others have their turn. */
-const RECORDS_PER_TURN = 250;
+/** How long calls can clean up after their signal is aborted. */
+const ABORT_WAIT_MS = 1_000;
+const SLOW_COMMIT_MS = 30_000;
+const CLOSE_TIMEOUT_MS = 30_000;
+/** An eviction passes on this many other changes, so that it takes about the same time with any size of the cache. */
+const EVICTED_CHANGES = 16;
 const PURGE_INTERVAL_MS = 30_000;
 /** Changes of stores on disk wait in memory for a commit. With more than this, it comes early. */
 const MAX_UNCOMMITTED_BYTES = 64 * 1024 * 1024;
@@ -65,21 +69,31 @@ export class StreamsWorker {
   readonly #subtopologyOf = new Map<string, Subtopology>();
   readonly #tasks = new Map<string, TaskInstance>();
   readonly #standbys = new Map<string, TaskInstance>();
-  readonly #partitionCounts: Map<string, number>;
+  readonly #partitionCounts: PartitionCounts;
+  readonly #turns: TaskTurns;
   readonly #committed = new Map<string, number>();
+  /** Where the tasks began, for those that must begin again before their first commit. */
+  readonly #firstOffsets = new Map<string, number>();
   readonly #surroundings: TaskSurroundings;
   #plan: TaskPlan = { standby: [], instances: [], taskCounts: {} };
   #committedAtMs: number;
   #purgedAtMs: number;
   #hasProcessed = false;
+  /** Since when a commit waits for calls and caches; null if none is due. */
+  #commitDueMs: number | null = null;
+  #hasWarned = false;
+  #hasAssignment = false;
   #isStopping = false;
+  #stopDeadlineMs: number = Infinity;
+  #hasAbandoned = false;
+  #wake: (() => void) | null = null;
   #failure: Error | null = null;
 
   constructor(options: WorkerOptions) {
     this.#options = options;
-    this.#partitionCounts = new Map(options.partitionCounts);
+    this.#partitionCounts = new PartitionCounts(options.client, options.partitionCounts);
     const { topology, settings, client, platform } = options;
-    const { applicationId, isExactlyOnce, autoOffsetReset } = settings;
+    const { applicationId, isExactlyOnce } = settings;
     this.#subtopologies = topology.subtopologies().filter(({ isGlobal }) => !isGlobal);
     const groups = this.#subtopologies.map((subtopology): TaskGroup => {
       const topics = sourceTopics(topology, applicationId, subtopology);
@@ -88,34 +102,40 @@ export class StreamsWorker {
     });
     for (const source of topology.sources())
       for (const topic of source.topics) this.#sources.set(topicName(topology, applicationId, topic), source);
+    const listener = settings.consumer.rebalanceListener;
     this.#consumer = new Consumer({
       ...client,
-      ...options.consumer,
+      ...settings.consumer,
       groupId: applicationId,
-      enableAutoCommit: false,
-      // An input topic that is deleted must not come back empty.
-      allowAutoCreateTopics: false,
-      autoOffsetReset,
-      isolationLevel: isExactlyOnce ? 'read_committed' : 'read_uncommitted',
       ...this.#groupOptions(groups),
       rebalanceListener: {
-        onAssigned: (partitions) => this.#onAssigned(partitions),
-        onRevoked: (partitions) => this.#onRevoked(partitions),
-        onLost: () => {
+        onAssigned: async (partitions) => {
+          await this.#onAssigned(partitions);
+          await listener?.onAssigned?.(partitions);
+        },
+        onRevoked: async (partitions) => {
+          await this.#onRevoked(partitions);
+          await listener?.onRevoked?.(partitions);
+        },
+        onLost: async (partitions) => {
+          await (listener?.onLost === undefined ? listener?.onRevoked?.(partitions) : listener.onLost(partitions));
           throw new TasksLost('the group has gone on without this instance');
         },
       },
     });
     this.#admin = new Admin(client);
     const transactionalId = isExactlyOnce ? `${applicationId}-${options.processId}-1` : null;
-    this.#failures = new RecordFailures(settings, platform.logger, (record) => void this.#output.send(record));
-    const onFailed = this.#failures.areUnwrittenSkipped.bind(this.#failures);
-    this.#output = new TaskOutput({ client, producer: options.producer, transactionalId, platform, onFailed });
+    const onProgress = (): void => this.#onProgress();
+    this.#output = new TaskOutput({ client, settings, transactionalId, platform, onChange: onProgress });
+    const send = this.#output.send.bind(this.#output);
+    this.#failures = new RecordFailures(settings, platform, send);
+    this.#turns = new TaskTurns(platform.clock, this.#output, this.#consumer);
     this.#surroundings = {
       ...options,
-      cache: new RecordCache(settings.cacheMaxBytes),
-      collector: { send: (record) => this.#output.send(record), partitionCount: (topic) => this.#partitionCount(topic) },
+      cache: new RecordCache(settings.cacheMaxBytes, EVICTED_CHANGES),
+      collector: { send, partitionCount: (topic) => this.#partitionCounts.of(topic) },
       failures: this.#failures,
+      onProgress,
       admin: this.#admin,
       committed: (partitions) => this.#consumer.committed(partitions),
     };
@@ -134,17 +154,42 @@ export class StreamsWorker {
     return this.#plan;
   }
 
-  /** Ends `run` after a last commit. */
-  stop(): void {
+  /** Whether the group has given this worker its tasks, and they have not ended. */
+  get hasAssignment(): boolean {
+    return this.#hasAssignment && !this.#isStopping && this.#failure === null;
+  }
+
+  /** The partitions of this store that the instance has, but cannot read yet. */
+  restoring(name: string): number[] {
+    return [...this.#tasks.values()].flatMap(({ task, partition, isRunning }) => (!isRunning && task.stores.has(name) ? [partition] : []));
+  }
+
+  /** After `run`: whether all records that were taken are committed. */
+  get isCommitted(): boolean {
+    return !this.#hasProcessed && !this.#hasAbandoned;
+  }
+
+  /** Ends `run` after a last commit. `deadlineMs` is the monotonic time at which `giveUp` follows. */
+  stop(deadlineMs: number = Infinity): void {
     this.#isStopping = true;
-    this.#consumer.wakeup();
+    this.#stopDeadlineMs = Math.min(this.#stopDeadlineMs, deadlineMs);
+    this.#onProgress();
+  }
+
+  /** Ends `run` without waiting for brokers or calls. */
+  giveUp(reason: Error): void {
+    this.#fail(reason);
+    for (const { task } of this.#tasks.values()) task.abort();
+    void this.#output.close(0);
+    void this.#consumer.close({ timeoutMs: 0 });
+    void this.#admin.close();
+    void this.#partitionCounts.close();
   }
 
   /** Runs until `stop`. @throws what ends the worker */
   async run(): Promise<void> {
     const endWatch = watchTopics(this.#surroundings, { onOtherTopics: () => this.stop(), onFailure: (error) => this.#fail(error) });
     try {
-      await this.#countPartitions();
       const topics = [...this.#sources.keys()].filter((topic) => this.#subtopologyOf.has(topic));
       if (topics.length > 0) this.#consumer.subscribe(topics);
       else {
@@ -153,16 +198,18 @@ export class StreamsWorker {
         this.#reportState();
       }
       while (!this.#isStopping) await this.#turn();
+      await this.#release([...this.#tasks.values()]);
     } catch (error) {
       this.#failure ??= error as Error;
     }
     endWatch();
     try {
-      // Without a failure, the last commit happens when the consumer gives up its partitions.
-      if (this.#failure !== null) await this.#output.close();
-      await this.#consumer.close();
-      await this.#output.close();
+      await this.#abortCalls(this.#running());
+      // Others wait for an open transaction, so it ends before the partitions go to them.
+      await this.#output.close(this.#leftMs(CLOSE_TIMEOUT_MS));
+      await this.#consumer.close({ timeoutMs: this.#leftMs(CLOSE_TIMEOUT_MS) });
       await this.#admin.close();
+      await this.#partitionCounts.close();
     } finally {
       for (const standby of this.#standbys.values()) await standby.close(true);
       // After a failure, the tasks are still here.
@@ -175,9 +222,20 @@ export class StreamsWorker {
     const { metrics, platform } = this.#options;
     const startMs = platform.clock.monotonic();
     const records = await this.#consumer.poll({ timeoutMs: this.#waitMs() });
-    if (this.#failure !== null) throw this.#failure;
+    this.#throwFailure();
     metrics.pollMs.record(platform.clock.monotonic() - startMs);
     metrics.polled.record(records.count);
+    this.#enqueue(records);
+    if (!this.#isStopping) await this.#work(this.#running(), this.#mode);
+    this.#pauseFull();
+    const running = this.#running();
+    if (this.#commitDueMs === null && this.#isCommitDue(running)) this.#commitDueMs = platform.clock.monotonic();
+    if (this.#commitDueMs === null) return;
+    if (running.every(isSettled)) await this.#commit(running);
+    else await this.#watchSlowCommit(running, platform.clock.monotonic() - this.#commitDueMs);
+  }
+
+  #enqueue(records: ConsumerRecords): void {
     let [task, source, topic, partition] = [undefined as TaskInstance | undefined, undefined as SourceNode | undefined, '', -1];
     for (const record of records) {
       // The records of a partition follow each other.
@@ -185,74 +243,101 @@ export class StreamsWorker {
         ({ topic, partition } = record);
         task = this.#taskOf(record);
         source = this.#sources.get(topic);
+        const place = partitionKey(topic, partition);
+        if (!this.#firstOffsets.has(place)) this.#firstOffsets.set(place, record.offset);
+        const count = this.#options.partitionCounts.get(topic);
+        if (task !== undefined && count !== undefined && record.key !== null && partitionForKey(record.key, count) !== partition)
+          this.#options.otherwisePartitioned.add(this.#subtopologyOf.get(topic)!.id);
       }
       if (task === undefined || source === undefined) continue;
       task.metrics.nodes.get(source.name)?.transferred(record);
-      let input: InputRecord;
-      try {
-        const read = readRecord(source, record, this.#failures.canSkip);
-        input = read instanceof Promise ? await read : read;
-      } catch (error) {
-        await this.#output.begin();
-        this.#failures.skipUnreadable(task.id, record, error as Error);
-        task.metrics.dropped.record(1);
-        this.#hasProcessed = true;
-        continue;
-      }
-      task.task.queues.add(input);
+      task.task.queues.add(record);
     }
-    const running = this.#running();
-    if (!this.#options.isPaused() && running.some((task) => this.#isReady(task) || this.#isPunctuationDue(task))) {
-      await this.#output.begin();
-      for (const task of running) this.#process(task);
-      // Timers and the network have their turn, also while there is always something to process.
-      await new Promise<void>((resolve) => this.#options.platform.timers.soon(resolve));
-    }
-    this.#pauseFull();
-    const isFull = running.some(({ state }) => state !== null && state.unwrittenBytes > MAX_UNCOMMITTED_BYTES);
-    if (this.#toCommitMs() <= 0 || isFull || running.some(({ task }) => task.isCommitRequested)) await this.#commit();
   }
 
-  #process({ task, metrics, partitions, idling }: TaskInstance): void {
-    const processed = metrics.process(() => {
-      let count = 0;
-      for (; count < RECORDS_PER_TURN; count++) {
-        const readiness = idling.check(task.queues, partitions, this.#consumer);
-        if (readiness === 'waiting') break;
-        if (readiness === 'enforced') metrics.enforced?.record(1);
-        task.process();
-        task.punctuateStreamTime();
-      }
-      return count;
-    });
-    if (task.punctuateSystemTime() || processed > 0) this.#hasProcessed = true;
+  get #mode(): TurnMode {
+    return this.#commitDueMs !== null ? 'flush' : this.#options.isPaused() ? 'finish' : 'process';
+  }
+
+  /** Gives the tasks one turn. Returns false if they have nothing to do now. */
+  async #work(tasks: readonly TaskInstance[], mode: TurnMode): Promise<boolean> {
+    if (!this.#turns.hasWork(tasks, mode)) return false;
+    await this.#output.begin();
+    this.#throwFailure();
+    this.#hasProcessed = true;
+    this.#turns.run(tasks, mode);
+    // Timers and the network have their turn, also while there is always something to process.
+    await new Promise<void>((resolve) => this.#options.platform.timers.soon(resolve));
+    return true;
   }
 
   #running(): TaskInstance[] {
     return [...this.#tasks.values()].filter(({ isRunning }) => isRunning);
   }
 
-  #isReady({ task, partitions, idling }: TaskInstance): boolean {
-    return idling.check(task.queues, partitions, this.#consumer) !== 'waiting';
-  }
-
-  #isPunctuationDue({ task }: TaskInstance): boolean {
-    return task.nextSystemPunctuation !== null && task.nextSystemPunctuation <= this.#options.platform.clock.now();
-  }
-
   #waitMs(): number {
-    const running = this.#options.isPaused() ? [] : this.#running();
-    if (running.some((task) => this.#isReady(task) || this.#isPunctuationDue(task))) return 0;
+    const [running, mode] = [this.#running(), this.#mode];
+    if (this.#turns.hasWork(running, mode)) return 0;
+    // Whatever the tasks wait for ends the poll.
+    if (mode === 'flush') return LONGEST_POLL_MS;
     const { clock } = this.#options.platform;
     const toCommitMs = this.#hasProcessed ? this.#toCommitMs() : LONGEST_POLL_MS;
-    const punctuations = running.flatMap(({ task }) =>
-      task.nextSystemPunctuation === null ? [] : [task.nextSystemPunctuation - clock.now()],
-    );
+    const punctuating = mode === 'process' && !this.#output.isFull ? running.filter(({ task }) => task.isIdle) : [];
+    const punctuations = punctuating.map(({ task }) => (task.nextSystemPunctuation ?? Infinity) - clock.now());
     return Math.max(0, Math.min(LONGEST_POLL_MS, toCommitMs, ...punctuations));
   }
 
   #toCommitMs(): number {
     return this.#committedAtMs + this.#options.settings.commitIntervalMs - this.#options.platform.clock.monotonic();
+  }
+
+  #isCommitDue(running: readonly TaskInstance[]): boolean {
+    if (this.#toCommitMs() <= 0 || this.#turns.taken >= this.#turns.maxTaken) return true;
+    return running.some(({ task, state }) => task.isCommitRequested || (state !== null && state.unwrittenBytes > MAX_UNCOMMITTED_BYTES));
+  }
+
+  /** A transaction that cannot end in time would fail again with the same records. So the next one gets fewer. */
+  async #watchSlowCommit(running: readonly TaskInstance[], waitedMs: number): Promise<void> {
+    const { settings, platform } = this.#options;
+    const { transactionTimeoutMs, commitIntervalMs } = settings;
+    const operators = [...new Set(running.flatMap(({ task }) => task.awaitedNodes))].join();
+    if (operators === '' && !this.#output.isFull) return;
+    if (settings.isExactlyOnce && this.#output.transactionAgeMs > transactionTimeoutMs - (transactionTimeoutMs - commitIntervalMs) / 5) {
+      this.#turns.maxTaken = Math.max(1, Math.floor(this.#turns.taken / 8));
+      const fields = { operators, transactionTimeoutMs, records: this.#turns.maxTaken };
+      platform.logger.warn('a transaction cannot end within producer.transactionTimeoutMs, and is repeated with fewer records', fields);
+      await this.#abandon(running, []);
+    } else if (waitedMs >= SLOW_COMMIT_MS && !this.#hasWarned) {
+      this.#hasWarned = true;
+      platform.logger.warn('the commit waits for promises or for output', { operators, waitedMs: Math.round(waitedMs) });
+    }
+  }
+
+  #onProgress(): void {
+    this.#consumer.wakeup();
+    this.#wake?.();
+  }
+
+  /** Resolves when a task or the output may go on, or after this time. */
+  #progress(timeoutMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        timer.cancel();
+        resolve();
+      };
+      const timer = this.#options.platform.timers.schedule(Math.min(timeoutMs, LONGEST_POLL_MS), wake);
+      this.#wake = wake;
+    });
+  }
+
+  /** This time, or this share of what is left for a stop. */
+  #leftMs(timeoutMs: number, share = 1): number {
+    return Math.max(0, Math.floor(Math.min(timeoutMs, share * (this.#stopDeadlineMs - this.#options.platform.clock.monotonic()))));
+  }
+
+  #throwFailure(): void {
+    const failure = this.#failure ?? this.#output.failure;
+    if (failure !== null) throw failure;
   }
 
   /** Partitions with many waiting records are not read until the others have caught up. */
@@ -269,30 +354,41 @@ export class StreamsWorker {
     }
   }
 
-  async #commit(): Promise<void> {
-    const { clock } = this.#options.platform;
+  /** The tasks must have no pending calls and no changes in caches. With exactly-once they must be all. */
+  async #commit(tasks: readonly TaskInstance[]): Promise<void> {
+    const { settings, platform } = this.#options;
+    const { clock } = platform;
     const startMs = clock.monotonic();
-    this.#committedAtMs = startMs;
+    const isQuick = startMs - this.#committedAtMs < settings.transactionTimeoutMs / 4;
+    if (isQuick && this.#turns.taken >= this.#turns.maxTaken) this.#turns.maxTaken *= 2;
+    this.#beginInterval();
     if (!this.#hasProcessed) return;
-    for (const { task, metrics } of this.#running()) {
+    for (const { task, metrics } of tasks) {
       task.flush();
       metrics.countNodes();
       task.isCommitRequested = false;
     }
-    const offsets = this.#offsets();
+    const offsets = this.#offsets(tasks);
     try {
       await this.#output.commit(this.#consumer, offsets);
     } catch (error) {
       // The next commit takes these offsets along, unless the partitions go to another member.
-      if (!this.#options.settings.isExactlyOnce && error instanceof KafkaError && error.code === ErrorCode.REBALANCE_IN_PROGRESS) return;
+      if (!settings.isExactlyOnce && error instanceof KafkaError && error.code === ErrorCode.REBALANCE_IN_PROGRESS) return;
       throw error;
     }
-    this.#hasProcessed = false;
+    this.#hasProcessed = tasks.length < this.#running().length;
     this.#committedAtMs = clock.monotonic();
     for (const { topic, partition, offset } of offsets) this.#committed.set(partitionKey(topic, partition), offset);
-    for (const assigned of this.#running()) await this.#advanceState(assigned);
+    for (const assigned of tasks) await this.#advanceState(assigned);
     this.#options.metrics.commitMs.record(clock.monotonic() - startMs);
     if (this.#committedAtMs - this.#purgedAtMs >= PURGE_INTERVAL_MS) await this.#purge();
+  }
+
+  #beginInterval(): void {
+    this.#committedAtMs = this.#options.platform.clock.monotonic();
+    this.#commitDueMs = null;
+    this.#hasWarned = false;
+    this.#turns.taken = 0;
   }
 
   /** After a commit: the state has all changes up to the ends of its changelogs. */
@@ -309,11 +405,11 @@ export class StreamsWorker {
   }
 
   /** The offsets after the processed records that are not committed yet. */
-  #offsets(): OffsetToCommit[] {
+  #offsets(tasks: readonly TaskInstance[]): OffsetToCommit[] {
     const positions = new Map(
       this.#consumer.consumedOffsets().map((position) => [partitionKey(position.topic, position.partition), position]),
     );
-    return this.#running().flatMap(({ task, partitions }) => {
+    return tasks.flatMap(({ task, partitions }) => {
       return partitions.flatMap(({ topic, partition }): OffsetToCommit[] => {
         const key = partitionKey(topic, partition);
         const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), task.closedMs);
@@ -361,19 +457,25 @@ export class StreamsWorker {
         if (present.isRunning) this.#consumer.resume(places);
         continue;
       }
-      const { topic, partition } = places[0]!;
-      const assigned = this.#standbys.get(id) ?? new TaskInstance(this.#surroundings, this.#subtopologyOf.get(topic)!, partition);
-      this.#standbys.delete(id);
-      this.#tasks.set(id, assigned);
-      assigned.activate(places, (error) => {
-        if (error !== null) return this.#fail(error);
-        this.#consumer.resume(assigned.partitions);
-        this.#reportState();
-        this.#consumer.wakeup();
-      });
+      this.#activate(places);
     }
     await this.#changeStandbys();
     this.#reportState();
+  }
+
+  /** `places` are the paused partitions of one task. */
+  #activate(places: readonly TopicPartition[]): void {
+    const { topic, partition } = places[0]!;
+    const id = this.#taskId(places[0]!);
+    const assigned = this.#standbys.get(id) ?? new TaskInstance(this.#surroundings, this.#subtopologyOf.get(topic)!, partition);
+    this.#standbys.delete(id);
+    this.#tasks.set(id, assigned);
+    assigned.activate(places, (error) => {
+      if (error !== null) return this.#fail(error);
+      this.#consumer.resume(assigned.partitions);
+      this.#reportState();
+      this.#consumer.wakeup();
+    });
   }
 
   async #changeStandbys(): Promise<void> {
@@ -398,7 +500,7 @@ export class StreamsWorker {
 
   #fail(error: Error): void {
     this.#failure ??= error;
-    this.#consumer.wakeup();
+    this.#onProgress();
   }
 
   #groupOptions(groups: readonly TaskGroup[]): Partial<ConsumerOptions> {
@@ -423,15 +525,96 @@ export class StreamsWorker {
   }
 
   async #onRevoked(partitions: readonly TopicPartition[]): Promise<void> {
-    if (this.#failure === null) await this.#commit();
     const revoked = new Set(partitions.map(({ topic, partition }) => partitionKey(topic, partition)));
-    for (const assigned of new Set(partitions.map((place) => this.#taskOf(place)))) {
-      if (assigned === undefined) continue;
-      // A leader that has not found all topics of a pattern leaves a part of the task here: the next worker begins with that.
-      if (assigned.partitions.some(({ topic, partition }) => !revoked.has(partitionKey(topic, partition)))) this.#isStopping = true;
-      await assigned.close(this.#failure === null);
-      this.#tasks.delete(assigned.id);
-      for (const { topic, partition } of assigned.partitions) this.#committed.delete(partitionKey(topic, partition));
+    const tasks = [...new Set(partitions.flatMap((place) => this.#taskOf(place) ?? []))];
+    // A leader that has not found all topics of a pattern leaves a part of the task here: the next worker begins with that.
+    if (tasks.some((task) => task.partitions.some(({ topic, partition }) => !revoked.has(partitionKey(topic, partition)))))
+      this.#isStopping = true;
+    if (tasks.length > 0 && this.#failure === null) await this.#release(tasks);
+    else for (const task of tasks) await this.#remove(task, false);
+  }
+
+  /** Commits what these tasks can finish in time, and closes them. */
+  async #release(leaving: readonly TaskInstance[]): Promise<void> {
+    const { isExactlyOnce } = this.#options.settings;
+    try {
+      // One transaction has the output of all tasks.
+      const involved = (): TaskInstance[] => this.#running().filter((task) => isExactlyOnce || leaving.includes(task));
+      await this.#settle(involved, leaving);
+      const unfinished = involved().filter((task) => !isSettled(task));
+      if (unfinished.length > 0) {
+        const operators = [...new Set(unfinished.flatMap(({ task }) => task.awaitedNodes))].join();
+        this.#options.platform.logger.warn('promises have not settled in time, so their records will be processed again', { operators });
+        this.#hasAbandoned = this.#isStopping;
+        await this.#abandon(isExactlyOnce ? involved() : unfinished, leaving);
+      }
+      await this.#commit(this.#running().filter(isSettled));
+    } catch (error) {
+      this.#failure ??= error as Error;
+      throw error;
+    }
+    for (const task of leaving) await this.#remove(task, true);
+  }
+
+  /** Lets the tasks finish their calls, for at most `stopTimeoutMs`, and empty their caches. */
+  async #settle(involved: () => TaskInstance[], leaving: readonly TaskInstance[]): Promise<void> {
+    const { settings, platform } = this.#options;
+    const startMs = platform.clock.monotonic();
+    for (;;) {
+      this.#throwFailure();
+      const tasks = involved();
+      const deferring = tasks.find((one) => leaving.includes(one) && one.task.isIdle && one.task.hasDeferred);
+      if (deferring !== undefined) {
+        await this.#output.begin();
+        this.#hasProcessed = true;
+        deferring.task.runDeferred();
+        continue;
+      }
+      if (tasks.every(isSettled)) return;
+      // The other half of the time for a stop is for the commit.
+      const leftMs = startMs + Math.min(settings.stopTimeoutMs, (this.#stopDeadlineMs - startMs) / 2) - platform.clock.monotonic();
+      if (leftMs <= 0 && tasks.some(({ task }) => task.awaitedNodes.length > 0)) return;
+      if (!(await this.#work(tasks, 'flush'))) await this.#progress(leftMs > 0 ? leftMs : LONGEST_POLL_MS);
+    }
+  }
+
+  /**
+   * Drops what these tasks have done since their last commit. Those that stay begin again from there. Leaving the group for that would start
+   * another rebalance, in which other instances would give up their calls too.
+   */
+  async #abandon(tasks: readonly TaskInstance[], leaving: readonly TaskInstance[]): Promise<void> {
+    await this.#abortCalls(tasks);
+    await this.#output.abort();
+    if (this.#options.settings.isExactlyOnce) this.#hasProcessed = false;
+    this.#beginInterval();
+    for (const task of tasks) {
+      await task.close(false);
+      if (leaving.includes(task)) continue;
+      this.#consumer.pause(task.partitions);
+      for (const place of task.partitions) {
+        const key = partitionKey(place.topic, place.partition);
+        const offset = this.#committed.get(key) ?? this.#firstOffsets.get(key);
+        if (offset !== undefined) this.#consumer.seek(place, offset);
+      }
+      this.#activate(task.partitions);
+      this.#reportState();
+    }
+  }
+
+  async #abortCalls(tasks: readonly TaskInstance[]): Promise<void> {
+    const { clock } = this.#options.platform;
+    for (const { task } of tasks) task.abort();
+    const endMs = clock.monotonic() + this.#leftMs(ABORT_WAIT_MS, 0.5);
+    while (tasks.some(({ task }) => task.awaitedNodes.length > 0) && clock.monotonic() < endMs)
+      await this.#progress(endMs - clock.monotonic());
+  }
+
+  async #remove(task: TaskInstance, isCommitted: boolean): Promise<void> {
+    await task.close(isCommitted);
+    this.#tasks.delete(task.id);
+    for (const { topic, partition } of task.partitions) {
+      this.#committed.delete(partitionKey(topic, partition));
+      this.#firstOffsets.delete(partitionKey(topic, partition));
     }
   }
 
@@ -444,32 +627,11 @@ export class StreamsWorker {
   }
 
   #reportState(): void {
+    this.#hasAssignment = true;
     this.#options.onState([...this.#tasks.values()].every(({ isRunning }) => isRunning) ? 'RUNNING' : 'REBALANCING');
   }
+}
 
-  /** Partitioners need the number of partitions at once. */
-  async #countPartitions(): Promise<void> {
-    const { topology, settings, client } = this.#options;
-    for (const node of topology.nodes.values()) {
-      if (node.kind !== 'sink' || node.partitioner === undefined || typeof node.topic !== 'string') continue;
-      const topic = topicName(topology, settings.applicationId, node.topic);
-      if (this.#partitionCounts.has(topic)) continue;
-      // Unlike the consumer of the tasks, this one lets the broker create the topic, as the producer would.
-      const consumer = new Consumer({ ...client, clientId: `${client.clientId}-sinks` });
-      try {
-        this.#partitionCounts.set(topic, (await consumer.partitionsFor(topic)).length);
-      } finally {
-        await consumer.close();
-      }
-    }
-  }
-
-  #partitionCount(topic: string): number {
-    const count = this.#partitionCounts.get(topic);
-    if (count === undefined)
-      throw new StreamsError(
-        `topic '${topic}': a partitioner and windowed keys need a topic that to() names, not one that a function returns`,
-      );
-    return count;
-  }
+function isSettled({ task }: TaskInstance): boolean {
+  return task.isIdle && !task.hasCachedChanges;
 }

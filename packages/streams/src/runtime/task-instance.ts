@@ -32,6 +32,8 @@ export interface TaskSurroundings {
   readonly collector: RecordCollector;
   readonly failures: RecordFailures;
   readonly admin: Admin;
+  /** Called when a task that has waited for a promise may have work again. */
+  readonly onProgress: () => void;
   committed(partitions: readonly TopicPartition[]): Promise<CommittedOffset[]>;
 }
 
@@ -45,6 +47,7 @@ export class TaskInstance {
   readonly #surroundings: TaskSurroundings;
   readonly #restoration: Restoration;
   #work: { readonly stopping: AbortController; readonly done: Promise<void> } | null = null;
+  #closing: Promise<void> | null = null;
   /** What the active task reads. */
   partitions: readonly TopicPartition[] = [];
   /** Whether the task is active and has all of its state. */
@@ -78,6 +81,9 @@ export class TaskInstance {
       openEntries: state === null ? null : (store) => state.entries(store),
       systemTimeMs: () => platform.clock.now(),
       onFailed: failures.canSkip ? onFailed : null,
+      onLate: settings.onLateRecord,
+      onDropped: () => metrics.dropped.record(1),
+      backOff: (error, attempts, signal) => failures.backOff(error, attempts, signal),
       emitIntervalMs: 1_000,
       punctuate: (punctuator) => metrics.punctuate(punctuator),
       observe: (node, hasChildren) => metrics.addNode(node, hasChildren),
@@ -89,7 +95,7 @@ export class TaskInstance {
     });
     if (state === null) for (const store of this.task.stores.values()) metrics.addMemoryStore(store);
     const offsets = new Map<string, RestoreProgress>();
-    const consumer: ConsumerOptions = { ...client, isolationLevel: settings.isExactlyOnce ? 'read_committed' : 'read_uncommitted' };
+    const consumer: ConsumerOptions = { ...client, ...settings.reader };
     this.#restoration = new Restoration({
       admin,
       consumer,
@@ -117,7 +123,8 @@ export class TaskInstance {
       await this.#restoration.run(await this.#changelogs(), signal);
       await this.#restoreTimes();
       const { topology, settings } = this.#surroundings;
-      await prepareRestored(topology, settings.applicationId, [...this.task.stores.keys()]);
+      const stores = [...this.task.stores.keys()];
+      await this.#surroundings.failures.retrying(() => prepareRestored(topology, settings.applicationId, stores), signal);
       if (signal.aborted) return;
       this.task.start();
       this.isRunning = true;
@@ -137,7 +144,12 @@ export class TaskInstance {
   }
 
   /** `isCommitted`: the stores have nothing that was not committed, and can be kept on disk. */
-  async close(isCommitted: boolean): Promise<void> {
+  close(isCommitted: boolean): Promise<void> {
+    this.#closing ??= this.#close(isCommitted);
+    return this.#closing;
+  }
+
+  async #close(isCommitted: boolean): Promise<void> {
     const wasRunning = this.isRunning;
     this.isRunning = false;
     if (wasRunning) this.task.close();

@@ -1,82 +1,161 @@
 /** Writes the output of tasks, and commits it together with the offsets of their input. */
-import type { ClientOptions, OffsetToCommit } from '@millrace/network-client';
 import type { Consumer } from '@millrace/consumer';
-import { Producer, type FailedRecords, type ProducerOptions, type RecordMetadata, type Transaction } from '@millrace/producer';
+import { ErrorCode, KafkaError, type ClientOptions, type OffsetToCommit } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import type { Serializer } from '@millrace/serialization';
+import { Producer, type RecordMetadata, type Transaction } from '@millrace/producer';
 import type { OutputRecord } from '../task/stream-task.js';
+import { recordBytes, recordCodes } from './record-failures.js';
+import type { StreamsSettings } from './streams-options.js';
 
-type Bytes = Uint8Array | null | Promise<Uint8Array | null>;
-
-/** The sinks have serialized already. With promises, the producer keeps the order of the records. */
-const passOn = { serialize: (_topic: string, bytes: Bytes) => bytes } as unknown as Serializer<Bytes>;
+/** More unwritten output would only make a commit wait longer. */
+const MAX_UNWRITTEN_BYTES = 8 * 1024 * 1024;
+/** An estimate of what a waiting record takes apart from its key, value and headers. */
+const RECORD_OVERHEAD_BYTES = 64;
 
 export interface OutputOptions {
   readonly client: ClientOptions;
-  readonly producer: Partial<ProducerOptions>;
+  readonly settings: StreamsSettings;
   /** Null for at-least-once processing. */
   readonly transactionalId: string | null;
   readonly platform: Platform;
-  /** Returns true to go on without these records. */
-  readonly onFailed: (error: Error, records: FailedRecords) => boolean;
+  /** Called when there is room again, and after a failure. */
+  readonly onChange: () => void;
 }
 
 export class TaskOutput {
-  readonly #producer: Producer<Bytes, Bytes>;
-  readonly #isExactlyOnce: boolean;
-  readonly #platform: Platform;
-  #transaction: Transaction<Bytes, Bytes> | null = null;
+  readonly #producer: Producer;
+  readonly #options: OutputOptions;
+  readonly #maxUnwrittenBytes: number;
+  #transaction: Transaction | null = null;
+  /** When the transaction got its first record, from which on the broker counts its time. */
+  #firstSentMs: number | null = null;
   /** The first record that could not be written. Without a transaction, nothing else would stop the commit. */
   #failure: Error | null = null;
+  #refusals = 0;
+  /** Since the last flush began, and in flushes that have not ended. */
+  #unflushedBytes = 0;
+  #flushingBytes = 0;
 
-  constructor({ client, producer, transactionalId, platform, onFailed }: OutputOptions) {
-    this.#platform = platform;
-    this.#isExactlyOnce = transactionalId !== null;
-    this.#producer = new Producer<Bytes, Bytes>({
+  constructor(options: OutputOptions) {
+    const { client, settings, transactionalId } = options;
+    const { producer, transactionTimeoutMs, bufferMemory } = settings;
+    this.#options = options;
+    this.#maxUnwrittenBytes = Math.min(bufferMemory, MAX_UNWRITTEN_BYTES);
+    this.#producer = new Producer({
       lingerMs: 100,
       ...client,
-      ...(producer as Partial<ProducerOptions<Bytes, Bytes>>),
-      keySerializer: passOn,
-      valueSerializer: passOn,
+      ...producer,
       onError: (error, records) => {
-        if (!onFailed(error, records)) this.#failure ??= error;
+        this.#fail(error);
+        producer.onError?.(error, records);
       },
-      // Others wait for this transaction after a crash.
-      ...(transactionalId === null ? {} : { transactionalId, transactionTimeoutMs: 10_000 }),
+      ...(transactionalId === null ? {} : { transactionalId, transactionTimeoutMs }),
     });
+  }
+
+  /** While this is true, tasks must wait: the producer would keep any number of records in memory. */
+  get isFull(): boolean {
+    return this.#unflushedBytes + this.#flushingBytes >= this.#maxUnwrittenBytes;
+  }
+
+  get failure(): Error | null {
+    return this.#failure;
+  }
+
+  /** 0 while the broker has no open transaction. */
+  get transactionAgeMs(): number {
+    return this.#firstSentMs === null ? 0 : this.#options.platform.clock.monotonic() - this.#firstSentMs;
   }
 
   /** Must be awaited before tasks run. */
   async begin(): Promise<void> {
-    if (this.#isExactlyOnce) this.#transaction ??= await this.#producer.beginTransaction();
+    if (this.#options.transactionalId !== null) this.#transaction ??= await this.#producer.beginTransaction();
   }
 
-  /** A failure prevents the commit. */
-  send({ topic, partition, key, value, timestamp, headers }: OutputRecord): Promise<RecordMetadata> {
-    const record = { topic, partition, key, value, headers, timestamp: timestamp < 0 ? undefined : timestamp };
-    return (this.#transaction ?? this.#producer).send(record);
+  /** A failure prevents the commit, unless `onRefused` returns true. @throws KafkaError if the record has `onRefused` and is too large */
+  send(record: OutputRecord, onRefused?: (error: Error) => boolean): Promise<RecordMetadata> {
+    const { topic, partition, key, value, timestamp, headers } = record;
+    if (onRefused !== undefined) this.#checkSize(record);
+    if (this.#transaction !== null) this.#firstSentMs ??= this.#options.platform.clock.monotonic();
+    const written = { topic, partition, key, value, headers, timestamp: timestamp < 0 ? undefined : timestamp };
+    const sent = (this.#transaction ?? this.#producer).send(written);
+    // A transaction cannot go on without one of its records.
+    if (onRefused !== undefined && this.#transaction === null) sent.catch((error: Error) => this.#onFailed(error, onRefused));
+    this.#unflushedBytes += RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+    for (const header of headers) this.#unflushedBytes += header.key.length + (header.value?.length ?? 0);
+    if (2 * this.#unflushedBytes >= this.#maxUnwrittenBytes) void this.#flush();
+    return sent;
   }
 
   /** @throws the error of a record, of the transaction or of the commit */
   async commit(consumer: Consumer, offsets: readonly OffsetToCommit[]): Promise<void> {
     if (this.#transaction !== null) {
       // All changes of state must be in the changelogs before the offsets are: another instance that reads the offsets restores up to here.
-      await this.#producer.flush();
+      await this.#flush();
       await this.#transaction.sendOffsets(consumer, offsets);
       await this.#transaction.commit();
       this.#transaction = null;
+      this.#firstSentMs = null;
       return;
     }
-    await this.#producer.flush();
-    // Failures are reported at the end of the turn after a flush.
-    await new Promise<void>((resolve) => this.#platform.timers.soon(() => this.#platform.timers.soon(resolve)));
+    const { timers } = this.#options.platform;
+    // A record that is refused leads to a dead letter, which must be written before the offsets too.
+    for (let refusals = -1; refusals !== this.#refusals;) {
+      refusals = this.#refusals;
+      await this.#flush();
+      // Failures are reported at the end of the turn after a flush.
+      await new Promise<void>((resolve) => timers.soon(() => timers.soon(resolve)));
+    }
     if (this.#failure !== null) throw this.#failure;
     if (offsets.length > 0) await consumer.commit(offsets);
   }
 
+  /** Takes back the output since the last commit, if it is in a transaction. @throws TransactionError */
+  async abort(): Promise<void> {
+    await this.#transaction?.abort();
+    this.#transaction = null;
+    this.#firstSentMs = null;
+  }
+
   /** Aborts an open transaction. */
-  async close(): Promise<void> {
-    await this.#transaction?.[Symbol.asyncDispose]();
-    await this.#producer.close();
+  close(timeoutMs: number): Promise<void> {
+    return this.#producer.close({ timeoutMs });
+  }
+
+  async #flush(): Promise<void> {
+    const bytes = this.#unflushedBytes;
+    this.#unflushedBytes = 0;
+    this.#flushingBytes += bytes;
+    await this.#producer.flush();
+    const wasFull = this.isFull;
+    this.#flushingBytes -= bytes;
+    if (wasFull) this.#options.onChange();
+  }
+
+  /** The producer would refuse it too, but later, and only by failing the transaction. */
+  #checkSize(record: OutputRecord): void {
+    const { maxRecordBytes } = this.#options.settings;
+    const bytes = recordBytes(record);
+    if (bytes > maxRecordBytes)
+      throw new KafkaError(
+        ErrorCode.MESSAGE_TOO_LARGE,
+        `a record of ${bytes} bytes for topic '${record.topic}' exceeds producer.maxRequestSize=${maxRecordBytes}`,
+      );
+  }
+
+  #onFailed(error: Error, onRefused: (error: Error) => boolean): void {
+    const isOfRecord =
+      error instanceof KafkaError ? recordCodes.has(error.code) : error instanceof TypeError || error instanceof RangeError;
+    this.#refusals++;
+    try {
+      if (!isOfRecord || !onRefused(error)) this.#fail(error);
+    } catch (ofHandler) {
+      this.#fail(ofHandler as Error);
+    }
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error;
+    this.#options.onChange();
   }
 }

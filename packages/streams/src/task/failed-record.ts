@@ -1,6 +1,9 @@
 /** Records that cannot be processed, and what happens to them. */
+import { isRetriableFailure } from '@millrace/network-client';
 import type { RecordHeader } from '@millrace/protocol';
-import type { OutputRecord } from './stream-task.js';
+import { SerdeError } from '@millrace/serialization';
+import type { RecordMetadata, StreamRecord } from '../processor.js';
+import type { Window } from '../windows.js';
 
 export interface FailedRecord {
   /** Reading the record with the serdes of its source, a processor, or writing a result. */
@@ -24,23 +27,59 @@ export interface FailedRecord {
 export type FailedRecordResponse = 'continue' | 'fail';
 export type FailedRecordHandler = (failed: FailedRecord) => FailedRecordResponse;
 
-/** The record for a dead-letter topic, with the headers of Kafka Streams (KIP-1034) after its own. */
-export function deadLetterRecord(deadLetterTopic: string, failed: FailedRecord): OutputRecord {
-  const { error, topic, partition, offset, timestamp, headers, key, value } = failed;
-  const added = {
-    exception: error.name,
-    message: error.message,
-    stacktrace: error.stack ?? '',
-    topic: topic ?? '',
-    partition: String(partition),
-    offset: String(offset),
-  };
-  return {
-    topic: deadLetterTopic,
-    partition: undefined,
-    key,
-    value,
-    timestamp,
-    headers: [...headers, ...Object.entries(added).map(([name, text]) => ({ key: `__streams.errors.${name}`, value: Buffer.from(text) }))],
-  };
+/** A record that came after its window had closed. With overlapping windows, it can still be in others. */
+export interface LateRecord extends StreamRecord {
+  readonly window: Window;
+  readonly taskId: string;
+  /** The name of the aggregation. */
+  readonly processor: string;
+  /** Where the record was read. Null if it comes from a punctuator. */
+  readonly metadata: RecordMetadata | null;
+  readonly streamTimeMs: number;
+}
+
+/** It may return a promise. */
+export type LateRecordHandler = (late: LateRecord) => unknown;
+
+/** Resolves when it is time for another attempt. Returns null if there is none. */
+export type Retry = (error: Error, attempts: number) => Promise<void> | null;
+
+/** A request to the cluster has failed while a record was processed. That says nothing about the record. */
+export class ClusterFailure extends Error {
+  constructor(cause: Error) {
+    super(cause.message, { cause });
+  }
+}
+
+/** Anything can be thrown. */
+export function errorOf(thrown: unknown): Error {
+  const isError = typeof (thrown as Partial<Error> | null | undefined)?.message === 'string';
+  return isError ? (thrown as Error) : new Error(String(thrown), { cause: thrown });
+}
+
+const networkCodes = /^(ECONN|EHOST|ENET|ENOTFOUND|EAI_AGAIN|EPIPE|ETIMEDOUT|UND_ERR)/;
+
+/** The HTTP status behind a failure of a registry or a key service. 0: no response. Null: no request has failed. */
+function statusOf(error: unknown): number | null {
+  if (!(error instanceof SerdeError) || (error.reason !== 'REGISTRY' && error.reason !== 'RULE')) return null;
+  type Cause = { readonly status?: unknown; readonly code?: unknown; readonly name?: unknown; readonly cause?: unknown } | null | undefined;
+  for (let [cause, depth] = [error.cause as Cause, 0]; cause !== undefined && cause !== null && depth < 8; depth++) {
+    if (typeof cause.status === 'number') return cause.status;
+    if (cause.name === 'TimeoutError' || (typeof cause.code === 'string' && networkCodes.test(cause.code))) return 0;
+    cause = cause.cause as Cause;
+  }
+  return error.reason === 'REGISTRY' && error.retriable ? 0 : null;
+}
+
+/** Whether the cluster or a service behind a serde is away or overloaded, so that the same call can succeed later. */
+export function isPassing(error: unknown): boolean {
+  if (error instanceof ClusterFailure) return isRetriableFailure(error.cause);
+  const status = statusOf(error);
+  return status !== null && (status === 0 || status === 408 || status === 429 || status >= 500);
+}
+
+/** Whether such a service refuses this application. That says nothing about the record either. */
+export function isDenied(error: unknown): boolean {
+  const status = statusOf(error);
+  return error instanceof ClusterFailure || status === 401 || status === 403;
 }

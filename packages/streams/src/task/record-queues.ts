@@ -1,54 +1,84 @@
-/** The records of a task's partitions that wait for processing. The one with the smallest timestamp comes first. */
+/**
+ * The records of a task's partitions that wait for processing. The one with the smallest timestamp comes first. A record is read with the
+ * serdes of its source when it is the first of its partition, and one that cannot be read keeps its place, so that it fails in its turn.
+ */
+import { isDate, isPromise, valueText } from '@millrace/network-client/options';
 import type { RecordHeader } from '@millrace/protocol';
-import type { TimestampExtractor } from '../topology/topology.js';
+import { immediate } from '../promises.js';
+import type { SourceNode } from '../topology/topology.js';
+import { errorOf, type Retry } from './failed-record.js';
 import { JavaHeap } from './java-heap.js';
 
-/** A record of a topic, with its key and value read by the serdes of the source. */
-export interface InputRecord {
+/** A record as it is in its topic. */
+export interface RawRecord {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  readonly key: unknown;
-  readonly value: unknown;
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
   readonly timestamp: number;
   readonly headers: readonly RecordHeader[];
-  /** Key and value as they were read, if somebody needs them after a failure. */
-  readonly raw: { readonly key: Uint8Array | null; readonly value: Uint8Array | null } | null;
 }
+
+/** A record with its key and value read by the serdes of the source, and with its extracted timestamp. */
+export interface InputRecord {
+  readonly raw: RawRecord;
+  readonly key: unknown;
+  readonly value: unknown;
+  timestamp: number;
+  readonly headers: readonly RecordHeader[];
+  failure: { readonly phase: 'deserialization' | 'processing'; readonly error: Error } | null;
+}
+
+export interface QueueOptions {
+  /** Called for records whose extracted timestamp is negative or missing. */
+  readonly drop: (record: RawRecord, timestamp: number) => void;
+  readonly retry: Retry;
+  /** Called when a record that had to wait is read. */
+  readonly onProgress: () => void;
+}
+
+/** While a deserializer waits for one record, it gets this many. */
+const READ_AHEAD_RECORDS = 128;
 
 interface Queue {
   readonly topic: string;
-  readonly extractor: TimestampExtractor | undefined;
-  readonly records: InputRecord[];
+  readonly source: SourceNode;
+  readonly records: RawRecord[];
   /** The index of the first record that was not taken yet. */
   next: number;
-  headTimestamp: number;
+  head: InputRecord | null;
+  /** The next records, if a deserializer has returned a promise. `input` is null until that has settled. */
+  ahead: { input: InputRecord | null }[];
+  /** How often the first record has failed for a passing reason. */
+  attempts: number;
   /** The latest timestamp taken, -1 before the first. */
   time: number;
 }
 
 export class RecordQueues {
   readonly #queues = new Map<string, Queue>();
-  readonly #filled = new JavaHeap<Queue>((queue) => queue.headTimestamp);
-  readonly #drop: (record: InputRecord, timestamp: number) => void;
+  readonly #filled = new JavaHeap<Queue>((queue) => queue.head!.timestamp);
+  readonly #reading = new Set<Queue>();
+  readonly #options: QueueOptions;
   #size = 0;
   /** The largest timestamp of all records taken so far, -1 before the first. */
   streamTimeMs = -1;
 
-  /** `drop` is called for records whose extracted timestamp is negative. */
-  constructor(topics: ReadonlyMap<string, TimestampExtractor | undefined>, drop: (record: InputRecord, timestamp: number) => void) {
-    for (const [topic, extractor] of topics)
-      this.#queues.set(topic, { topic, extractor, records: [], next: 0, headTimestamp: -1, time: -1 });
-    this.#drop = drop;
+  /** `sources` are by topic. */
+  constructor(sources: ReadonlyMap<string, SourceNode>, options: QueueOptions) {
+    for (const [topic, source] of sources)
+      this.#queues.set(topic, { topic, source, records: [], next: 0, head: null, ahead: [], attempts: 0, time: -1 });
+    this.#options = options;
   }
 
   get size(): number {
     return this.#size;
   }
 
-  /** The topics of which no record waits. */
-  emptyTopics(): string[] {
-    return [...this.#queues.values()].filter((queue) => queue.next === queue.records.length).map(({ topic }) => topic);
+  /** Whether a deserializer waits. Nothing may be taken then, because its record can be the earliest. */
+  get isReading(): boolean {
+    return this.#reading.size > 0;
   }
 
   /** The offset of the next record of a topic; null if none waits. */
@@ -73,40 +103,122 @@ export class RecordQueues {
     return queue.records.length - queue.next;
   }
 
-  add(record: InputRecord): void {
+  add(record: RawRecord): void {
     const queue = this.#queues.get(record.topic)!;
     const wasEmpty = queue.next === queue.records.length;
     queue.records.push(record);
     this.#size++;
-    if (wasEmpty && this.#findHead(queue)) this.#filled.offer(queue);
+    if (wasEmpty) this.#findHead(queue);
   }
 
-  /** Returns the next record with its extracted timestamp. */
-  take(): { record: InputRecord; timestamp: number } | null {
+  take(): InputRecord | null {
     const queue = this.#filled.poll();
     if (queue === undefined) return null;
-    const record = queue.records[queue.next++]!;
-    const timestamp = queue.headTimestamp;
+    const input = queue.head!;
+    queue.head = null;
+    queue.next++;
     this.#size--;
-    queue.time = Math.max(queue.time, timestamp);
+    queue.time = Math.max(queue.time, input.timestamp);
     if (queue.next === queue.records.length || queue.next > 1_000) {
       queue.records.splice(0, queue.next);
       queue.next = 0;
     }
-    if (this.#findHead(queue)) this.#filled.offer(queue);
-    this.streamTimeMs = Math.max(this.streamTimeMs, timestamp);
-    return { record, timestamp };
+    this.#findHead(queue);
+    this.streamTimeMs = Math.max(this.streamTimeMs, input.timestamp);
+    return input;
   }
 
-  /** Extracts the timestamp of the first record that has one. Returns false if there is none. */
-  #findHead(queue: Queue): boolean {
+  /** Reads the first record that has a timestamp or a failure. */
+  #findHead(queue: Queue): void {
     for (; queue.next < queue.records.length; queue.next++, this.#size--) {
-      const record = queue.records[queue.next]!;
-      queue.headTimestamp = queue.extractor === undefined ? record.timestamp : queue.extractor(record, queue.time);
-      if (queue.headTimestamp >= 0) return true;
-      this.#drop(record, queue.headTimestamp);
+      const input = this.#readFirst(queue);
+      if (input === null) return void this.#reading.add(queue);
+      if (input.failure === null) extractTime(queue, input);
+      if (input.failure === null && !(input.timestamp >= 0)) {
+        this.#options.drop(input.raw, input.timestamp);
+        continue;
+      }
+      queue.head = input;
+      return this.#filled.offer(queue);
     }
-    queue.headTimestamp = -1;
-    return false;
   }
+
+  /** Returns null if the record must wait. */
+  #readFirst(queue: Queue): InputRecord | null {
+    const { source, records, next, ahead } = queue;
+    if (ahead.length > 0 && ahead[0]!.input === null) return null;
+    const input = ahead.length > 0 ? ahead.shift()!.input! : read(source, records[next]!);
+    if (input instanceof Promise) {
+      this.#readAhead(queue, input);
+      for (const record of records.slice(next + 1, next + READ_AHEAD_RECORDS)) this.#readAhead(queue, read(source, record));
+      return null;
+    }
+    const waited = input.failure === null ? null : this.#options.retry(input.failure.error, queue.attempts++);
+    if (waited === null) {
+      queue.attempts = 0;
+      return input;
+    }
+    queue.ahead = [];
+    this.#readAhead(
+      queue,
+      waited.then(() => read(source, input.raw)),
+    );
+    return null;
+  }
+
+  #readAhead(queue: Queue, input: InputRecord | Promise<InputRecord>): void {
+    const reading = { input: input instanceof Promise ? null : input };
+    queue.ahead.push(reading);
+    if (!(input instanceof Promise)) return;
+    void input.then((done) => {
+      reading.input = done;
+      if (queue.ahead[0] !== reading || !this.#reading.delete(queue)) return;
+      this.#findHead(queue);
+      this.#options.onProgress();
+    });
+  }
+}
+
+/** Returns a promise only if a serde does. It never fails. */
+function read(source: SourceNode, raw: RawRecord): InputRecord | Promise<InputRecord> {
+  const { topic, timestamp, headers } = raw;
+  let key: unknown;
+  try {
+    key = source.key.deserializer.deserialize(topic, raw.key, headers);
+    const value = source.value.deserializer.deserialize(topic, raw.value, headers);
+    if (!isPromise(key) && !isPromise(value)) return { raw, key, value, timestamp, headers, failure: null };
+    return Promise.all([key, value]).then(
+      (both) => ({ raw, key: both[0], value: both[1], timestamp, headers, failure: null }),
+      (error: unknown) => unreadable(raw, error),
+    );
+  } catch (error) {
+    if (isPromise(key)) key.then(undefined, () => {}); // one failure is enough
+    return unreadable(raw, error);
+  }
+}
+
+function unreadable(raw: RawRecord, error: unknown): InputRecord {
+  return { raw, key: null, value: null, timestamp: -1, headers: raw.headers, failure: { phase: 'deserialization', error: errorOf(error) } };
+}
+
+function extractTime({ source, time }: Queue, input: InputRecord): void {
+  if (source.timestampExtractor === undefined) return;
+  const { raw, key, value, timestamp, headers } = input;
+  const record = { topic: raw.topic, partition: raw.partition, offset: raw.offset, key, value, timestamp, headers };
+  try {
+    input.timestamp = wholeMs(source.name, source.timestampExtractor(record, time));
+  } catch (error) {
+    input.timestamp = -1;
+    input.failure = { phase: 'processing', error: errorOf(error) };
+  }
+}
+
+/** Returns NaN if there is no time. @throws TypeError */
+function wholeMs(source: string, given: unknown): number {
+  if (Number.isSafeInteger(given)) return given as number;
+  immediate(`the timestampExtractor of ${source}`, given);
+  if (given === null || given === undefined) return Number.NaN;
+  const time = isDate(given) ? given.getTime() : typeof given === 'bigint' ? Number(given) : given;
+  if (typeof time === 'number' && !(time > Number.MAX_SAFE_INTEGER)) return Math.floor(time);
+  throw new TypeError(`the timestampExtractor of ${source} returned ${valueText(given)}: expected milliseconds since the epoch, or a Date`);
 }

@@ -3,16 +3,22 @@
  * makes one from the DSL; with the Processor API, add the nodes here.
  */
 import type { AutoOffsetReset } from '@millrace/consumer';
-import { isRegExp, valueText } from '@millrace/network-client';
+import { checkedNumber, checkOptionNames, isRegExp, valueText } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';
-import { checkSerdes, defaultSerdes } from '../serdes.js';
+import { checkSerdes, defaultSerdes, type DefaultSerdes } from '../serdes.js';
 import type { StoreBuilder } from '../state/state-store.js';
 import { TopologyError } from '../streams-error.js';
 import { describeTopology, type TopologyDescription } from './topology-description.js';
 
-/** Returns the time of a record in milliseconds. Records with a negative one are dropped. `partitionTime` is the latest time so far, or -1. */
-export type TimestampExtractor = (record: StreamRecord, partitionTime: number) => number;
+/**
+ * Returns the time of a record. A fraction of a millisecond is cut off, and records with a negative time are dropped. `partitionTime` is the
+ * latest time so far, or -1.
+ */
+export type TimestampExtractor<K = unknown, V = unknown> = (record: StreamRecord<K, V>, partitionTime: number) => number;
+
+/** An extractor that may return a Date too. As a method, it also fits options whose values can be null. */
+type TimeOf<K, V> = { extract(record: StreamRecord<K, V>, partitionTime: number): number | Date }['extract'];
 
 /** Returns the partition for a record. Undefined: by the key. A list writes it to each of these partitions; an empty one to none. */
 export type StreamPartitioner<K = unknown, V = unknown> = (
@@ -28,7 +34,7 @@ export type TopicNameExtractor<K = unknown, V = unknown> = (record: StreamRecord
 export interface SourceOptions<K = unknown, V = unknown> {
   key?: Serde<K> | undefined;
   value?: Serde<V> | undefined;
-  timestampExtractor?: TimestampExtractor | undefined;
+  timestampExtractor?: TimeOf<NoInfer<K>, NoInfer<V>> | undefined;
   /** Where to begin without a committed offset. Default: the option `autoOffsetReset` of the application. */
   offsetReset?: AutoOffsetReset | undefined;
 }
@@ -62,6 +68,8 @@ export interface ProcessorNode {
   readonly parents: readonly string[];
   readonly stores: Set<string>;
   readonly supplier: ProcessorSupplier;
+  /** How many records of a task it may work on at once. Default 1. */
+  readonly concurrency?: number;
 }
 
 export interface SinkNode {
@@ -94,6 +102,13 @@ function matches(pattern: RegExp | null, topic: string): boolean {
   return pattern !== null && new RegExp(`^(?:${pattern.source})$`, pattern.flags.replace(/[gy]/g, '')).test(topic);
 }
 
+export interface TopologyOptions {
+  /** For keys without a serde. Default: `text()`. */
+  defaultKeySerde?: Serde<unknown> | undefined;
+  /** For values without a serde. Default: `json()`. */
+  defaultValueSerde?: Serde<unknown> | undefined;
+}
+
 export class Topology {
   readonly nodes: Map<string, TopologyNode> = new Map();
   readonly stores: Map<string, StoreBuilder> = new Map();
@@ -104,6 +119,15 @@ export class Topology {
   /** Tables that are restored from their input topic, and not from a changelog: store and topic. */
   readonly sourceChangelogs: Map<string, string> = new Map();
   readonly globalStores: Set<string> = new Set();
+  readonly defaultSerdes: DefaultSerdes;
+
+  constructor(options: TopologyOptions = {}) {
+    const names = { defaultKeySerde: { kafka: 'default.key.serde' }, defaultValueSerde: { kafka: 'default.value.serde' } };
+    checkOptionNames<TopologyOptions>('the options of a topology', options, names, '{ defaultValueSerde: text() }');
+    const { defaultKeySerde: key = defaultSerdes.key, defaultValueSerde: value = defaultSerdes.value } = options;
+    checkSerdes('the default serdes', { key, value });
+    this.defaultSerdes = { key, value };
+  }
 
   addSource<K, V>(name: string, topics: string | readonly string[] | TopicPattern, options: SourceOptions<K, V> = {}): this {
     const pattern = typeof topics === 'object' && 'pattern' in topics ? topics.pattern : null;
@@ -120,10 +144,17 @@ export class Topology {
       if (source.topics.some((topic) => matches(pattern, topic)))
         throw new TopologyError(`Pattern ${pattern?.source} will match a topic that has already been registered by another source.`);
     }
-    const { key = defaultSerdes.key, value = defaultSerdes.value, timestampExtractor, offsetReset } = options;
+    const { key = this.defaultSerdes.key, value = this.defaultSerdes.value, timestampExtractor, offsetReset } = options;
     checkSerdes(`source ${name} (${pattern?.source ?? names.join(', ')})`, options);
     if (offsetReset !== undefined) checkOffsetReset(`source ${name}: offsetReset`, offsetReset);
-    const node = { kind: 'source', name, topics: names, pattern, timestampExtractor, offsetReset } as const;
+    const node = {
+      kind: 'source',
+      name,
+      topics: names,
+      pattern,
+      timestampExtractor: timestampExtractor as TimestampExtractor | undefined,
+      offsetReset,
+    } as const;
     this.nodes.set(name, { ...node, key: key as Serde<unknown>, value: value as Serde<unknown> });
     return this;
   }
@@ -135,11 +166,19 @@ export class Topology {
     return this;
   }
 
+  /** Lets an async processor work on this many records of a task at once. Those with the same key still come one after the other. */
+  setConcurrency(processor: string, concurrency: number): this {
+    const node = this.nodes.get(processor);
+    if (node?.kind !== 'processor') throw new TopologyError(`Processor ${processor} is not added yet.`);
+    this.nodes.set(processor, { ...node, concurrency: checkedNumber(`${processor}: concurrency`, concurrency, 1) });
+    return this;
+  }
+
   addSink<K, V>(name: string, topic: string | TopicNameExtractor<K, V>, options: SinkOptions<K, V>, ...parents: string[]): this {
     this.#ensureNew(name);
     this.#ensureParents('Sink', name, parents);
     checkSerdes(typeof topic === 'string' ? `sink ${name} (${topic})` : `sink ${name}`, options);
-    const { key = defaultSerdes.key, value = defaultSerdes.value, partitioner } = options;
+    const { key = this.defaultSerdes.key, value = this.defaultSerdes.value, partitioner } = options;
     const node = { kind: 'sink', name, parents, topic: topic as string | TopicNameExtractor } as const;
     const serdes = { key: key as Serde<unknown>, value: value as Serde<unknown> };
     this.nodes.set(name, { ...node, ...serdes, partitioner: partitioner as StreamPartitioner | undefined });

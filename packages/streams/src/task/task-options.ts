@@ -1,0 +1,100 @@
+/** What a task gets from its runtime, and what its processors get from it. */
+import type { RecordHeader } from '@millrace/protocol';
+import type { Processor, ProcessorContext, RecordContext, StreamRecord } from '../processor.js';
+import type { Entries } from '../state/entries.js';
+import type { RecordCache, StoreCache } from '../state/record-cache.js';
+import type { StateStore, StoreBuilder, StoreContext } from '../state/state-store.js';
+import type { Topology, TopologyNode } from '../topology/topology.js';
+import type { Window } from '../windows.js';
+import type { FailedRecord, LateRecordHandler } from './failed-record.js';
+
+/** A record that a task writes. */
+export interface OutputRecord {
+  readonly topic: string;
+  /** Undefined: by the key. */
+  readonly partition: number | undefined;
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly timestamp: number;
+  readonly headers: readonly RecordHeader[];
+}
+
+export interface RecordCollector {
+  /**
+   * The result has the offset of the record; null if nobody writes it. `onRefused` is called if the broker does not accept this record, and
+   * returns true to go on without it.
+   * @throws KafkaError if the record has `onRefused` and is too large
+   */
+  send(record: OutputRecord, onRefused?: (error: Error) => boolean): PromiseLike<{ readonly offset: number }> | null;
+  /** For partitioners. */
+  partitionCount(topic: string): number | Promise<number>;
+}
+
+/** Measures a node. It is called for every record. */
+export interface NodeObserver {
+  received(timestamp: number): void;
+  /** A source has read the record, or a sink has written it. */
+  transferred(record: Pick<OutputRecord, 'topic' | 'key' | 'value' | 'headers'>): void;
+}
+
+/** Measures what costs time for each record. */
+export interface TaskDetails {
+  /** How far the timestamp of a record is behind the stream time. */
+  onLateness(ms: number): void;
+  buildStore(builder: StoreBuilder, context: StoreContext): StateStore;
+  onCache(store: string, cache: StoreCache): void;
+}
+
+export interface TaskOptions {
+  readonly applicationId: string;
+  readonly taskId: string;
+  readonly partition: number;
+  readonly topology: Topology;
+  readonly nodes: readonly TopologyNode[];
+  readonly globalStores: ReadonlyMap<string, StateStore>;
+  readonly collector: RecordCollector;
+  readonly cache: RecordCache;
+  /** Called for each node in `start`. Default: nothing is measured. */
+  readonly observe?: (node: TopologyNode, hasChildren: boolean) => NodeObserver;
+  /** Calls a punctuator, and can measure it. */
+  readonly punctuate?: (punctuator: () => void) => void;
+  readonly details?: TaskDetails | undefined;
+  /** Opens the entries of a store on disk. Null: all stores are in memory. */
+  readonly openEntries: ((store: string) => Entries) | null;
+  /** Milliseconds since the epoch. */
+  readonly systemTimeMs: () => number;
+  /** How often joins look for records that stay without a partner, and windows for final results. */
+  readonly emitIntervalMs: number;
+  /** Returns true to skip a record that cannot be processed. Null: the first failure ends the task. */
+  readonly onFailed: ((failed: FailedRecord) => boolean) | null;
+  readonly onLate?: LateRecordHandler | undefined;
+  /** Counts a record that went to `onLate`. */
+  readonly onDropped?: () => void;
+  /** Resolves when a serde should try again after a passing failure. Default: it does not. */
+  readonly backOff?: (error: Error, attempts: number, signal: AbortSignal) => Promise<void>;
+  /** Called when a promise has settled, so that the task may have work again. */
+  readonly onProgress?: () => void;
+  readonly warn: (message: string, fields: Readonly<Record<string, unknown>>) => void;
+}
+
+/** What the processors of the DSL use in addition. */
+export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<K, V> {
+  readonly signal: AbortSignal;
+  recordContext: RecordContext;
+  /** The time before which all windows have passed on their final results, by store. */
+  readonly closedMs: Map<string, number>;
+  readonly emitIntervalMs: number;
+  /** Reports a record that cannot be processed, such as one without a key. */
+  drop(reason: string): void;
+  /** Reports a record whose window is closed. */
+  late(record: StreamRecord, window: Window, reason: string): void;
+  /** Calls `work` once after `emitIntervalMs`, also if no more records come. Until then, further calls with it do nothing. */
+  defer(work: () => void): void;
+  /** The same object for all processors of a task. */
+  readonly task: object;
+}
+
+export interface TaskProcessor<K = unknown, V = unknown> extends Processor<K, V> {
+  /** It never uses its context after an `await`, so the task need not trace its calls. */
+  readonly usesContinuations?: boolean;
+}

@@ -1,0 +1,188 @@
+/** Options of the clients, dead letters, slow output, and queries that cannot know. */
+import { Producer } from '@millrace/producer';
+import { integer, json, serveQueries, text, TimeWindows, type StreamsBuilder, type StreamsOptions } from '@millrace/streams';
+import { expect, onTestFinished, test } from 'vitest';
+import { freePort } from '../processes/free-port.js';
+import { headerText, patiently, streamsSetup, upTo } from './streams-setup.js';
+
+const { bootstrapServers, admin, producer, scene, read, values } = await streamsSetup();
+
+test('read_committed is obeyed for streams and global tables', async () => {
+  const { input, output, dead: table, application } = await scene();
+  // oxlint-disable-next-line typescript/await-thenable -- the linter can miss Symbol.asyncDispose in tests
+  await using upstream = new Producer({ bootstrapServers, transactionalId: 'upstream' });
+  for (const end of ['commit', 'abort', 'commit'] as const) {
+    const transaction = await upstream.beginTransaction();
+    for (const topic of [input, table]) await transaction.send({ topic, key: end, value: `"${end}"` });
+    await transaction[end]();
+  }
+  const program = (b: StreamsBuilder) =>
+    b
+      .stream(input)
+      .leftJoin(
+        b.globalTable(table),
+        () => 'abort',
+        (value, other) => [value, other],
+      )
+      .to(output);
+  await application(program, { consumer: { isolationLevel: 'read_committed' } }).start();
+  await expect
+    .poll(() => values(output), patiently)
+    .toEqual([
+      ['commit', null],
+      ['commit', null],
+    ]);
+});
+
+test.each<[Partial<StreamsOptions>, string]>([
+  [{ consumer: { enableAutoCommit: true } }, 'consumer.enableAutoCommit=true'],
+  [{ consumer: { groupId: 'other' } }, 'consumer.groupId'],
+  [{ autoOffsetReset: 'latest', consumer: { autoOffsetReset: 'earliest' } }, 'consumer.autoOffsetReset'],
+  [{ processingGuarantee: 'exactly_once_v2', consumer: { isolationLevel: 'read_uncommitted' } }, 'consumer.isolationLevel'],
+  [
+    { processingGuarantee: 'exactly_once_v2', commitIntervalMs: 900, producer: { transactionTimeoutMs: 900 } },
+    'expected more than commitIntervalMs=900',
+  ],
+  [{ producer: { transactionalId: 'own' } }, 'producer.transactionalId'],
+])('refuses %j', async (options, message) => {
+  const { input, output, application } = await scene();
+  expect(() => application((b) => b.stream(input).to(output), options)).toThrow(message);
+});
+
+test.each([
+  ['at_least_once', 'the producer', 2_000_000],
+  ['exactly_once_v2', 'the producer', 2_000_000],
+  ['at_least_once', 'the broker', 50_000],
+] as const)(
+  'with %s, the input of a result that is too large for %s is a dead letter before its commit',
+  async (processingGuarantee, _who, size) => {
+    const { input, output, dead, send, application, untilCommitted } = await scene({ outputConfig: { 'max.message.bytes': '30000' } });
+    await send([1, size, 2]);
+    const program = (b: StreamsBuilder) =>
+      b
+        .stream<string, number>(input)
+        .mapValues((n) => 'x'.repeat(n))
+        .to(output);
+    await application(program, { processingGuarantee, deadLetterTopic: dead, producer: { batchSize: 1_000 } }).start();
+    await untilCommitted(3);
+    if (processingGuarantee === 'exactly_once_v2') await expect.poll(() => read(dead), patiently).toHaveLength(1);
+    expect((await read(dead)).map((record) => [record.valueText, headerText(record, 'topic'), headerText(record, 'offset')])).toEqual([
+      [String(size), input, '1'],
+    ]);
+    await expect.poll(() => values(output), patiently).toEqual(['x', 'xx']);
+  },
+);
+
+test('a dead letter that is too large arrives without its value', async () => {
+  const { input, output, dead, send, application, untilCommitted } = await scene();
+  await send([Buffer.alloc(1_048_000, '{')]);
+  await application((b) => b.stream(input).to(output), { deadLetterTopic: dead }).start();
+  await untilCommitted(1);
+  expect((await read(dead)).map((record) => [record.keyText, record.value, headerText(record, 'omitted')])).toEqual([['k0', null, 'true']]);
+});
+
+test('a damaged record and a failing extractor make their dead letters in their turn, and once', async () => {
+  const { input, output, dead, send, application, untilCommitted } = await scene();
+  await send([{ at: 1 }, Buffer.from('{'), null, { at: 2 }]);
+  const program = (b: StreamsBuilder) =>
+    b.stream(input, { value: json<{ at: number }>(), timestampExtractor: ({ value }) => value.at }).to(output);
+  const options = { processingGuarantee: 'exactly_once_v2', deadLetterTopic: dead } as const;
+  const paused = application(program, options);
+  paused.pause();
+  await paused.start();
+  await send([{ at: 3 }]);
+  await paused.close();
+  await application(program, options).start();
+  await untilCommitted(5);
+  await expect.poll(async () => (await read(dead)).map((record) => headerText(record, 'offset')), patiently).toEqual(['1', '2']);
+});
+
+test('a promise of an aggregator stops the application in spite of deadLetterTopic', async () => {
+  const { input, dead, send, application } = await scene();
+  await send([1]);
+  const errors: string[] = [];
+  const program = (b: StreamsBuilder) =>
+    b
+      .stream(input)
+      .groupByKey()
+      .aggregate<unknown>(
+        () => 0,
+        async () => 1,
+      );
+  await application(program, { deadLetterTopic: dead, onError: ({ message }) => errors.push(message) }).start();
+  await expect.poll(() => errors.join(), patiently).toContain('aggregate(): the aggregator returned a promise');
+  expect(await read(dead)).toEqual([]);
+});
+
+test('input stays only bufferMemory ahead of the output', async () => {
+  const { input, output, send, application } = await scene();
+  await send(upTo(400).map(() => 'x'.repeat(1_000)));
+  let seen = 0;
+  const program = (b: StreamsBuilder) =>
+    b
+      .stream(input)
+      .peek(() => seen++)
+      .to(output);
+  await application(program, { commitIntervalMs: 60_000, producer: { bufferMemory: 20_000, batchSize: 4_000 } }).start();
+  for (let written = 0; written < 380;) {
+    const before = seen;
+    written = (await admin.listOffsets([{ topic: output, partition: 0, at: 'latest' }]))[0]!.offset;
+    expect(before - written).toBeLessThanOrEqual(20);
+  }
+});
+
+test('windowed keys go to a topic that a function chooses', async () => {
+  const { input, output, send, application } = await scene();
+  await send([5]);
+  await application((b) =>
+    b
+      .stream<string, number>(input)
+      .groupByKey()
+      .windowedBy(TimeWindows.ofSize('1m'))
+      .sum((n) => n)
+      .toStream()
+      .to(() => output),
+  ).start();
+  await expect.poll(() => values(output), patiently).toEqual([5]);
+});
+
+test('queries find keys in any partition, and say so if they cannot know', async () => {
+  const { input, application, untilCommitted } = await scene({ partitions: 4 });
+  const keyOf = (n: number) => integer().serializer.serialize(input, n) as Uint8Array;
+  await producer.sendBatch(
+    input,
+    upTo(40).map((n) => ({ partition: n % 4, key: keyOf(n), value: 'x' })),
+  );
+  const refusals = new Set<string>();
+  const instance = async () => {
+    const port = await freePort();
+    const program = (b: StreamsBuilder) => b.stream(input, { key: integer(), value: text() }).groupByKey().count({ store: 'counts' });
+    const onRestore = (): void => {
+      for (const query of [() => store.size, () => store.get(99)]) {
+        try {
+          refusals.add(String(query()));
+        } catch (error) {
+          refusals.add(/being restored|not on this instance/.test((error as Error).message) ? 'refused' : (error as Error).message);
+        }
+      }
+    };
+    const app = application(program, { applicationServer: `127.0.0.1:${port}`, onRestore });
+    const store = app.keyValueStore<number, number>('counts');
+    expect(() => store.all()).toThrow('the application is CREATED');
+    const server = await serveQueries(app, { port });
+    onTestFinished(() => server.close());
+    await app.start();
+    const status = async (key: number | string) => (await fetch(`http://127.0.0.1:${port}/stores/counts/${key}`)).status;
+    return { store, status };
+  };
+  const first = await instance();
+  await untilCommitted(40);
+  expect([...upTo(40), 99].map((n) => first.store.get(n))).toEqual([...upTo(40).map(() => 1), null]);
+
+  const second = await instance();
+  await expect.poll(() => [first.store.size, second.store.size], patiently).toEqual([20, 20]);
+  expect([...refusals]).toEqual(['refused']);
+  for (const { store } of [first, second]) expect(() => store.get(99)).toThrow('not on this instance');
+  for (const { status } of [first, second])
+    await expect.poll(() => Promise.all([...upTo(40), 99, 'x'].map(status)), patiently).toEqual([...upTo(40).map(() => 200), 404, 400]);
+});
