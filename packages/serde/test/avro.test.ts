@@ -465,6 +465,9 @@ describe('damaged lengths', () => {
       await expect(read({ type: 'array', items }, [...varint(1e8), 0])).rejects.toThrow('at most 1000000 are read');
       await expect(read({ type: 'array', items }, [...varint(6e5), ...varint(6e5), 0])).rejects.toThrow('at most 1000000 are read');
     }
+    await expect(through('{"type":"array","items":"null"}', Array.from({ length: 1_000_001 }).fill(null))).rejects.toThrow(
+      'arrays have more than 1000000 items without content',
+    );
   });
 
   test('of decimals are refused beyond a limit, as is the scale of a schema', async () => {

@@ -1,7 +1,7 @@
 /** The bytes of one Avro value while it is read or written. */
 import { MAX_DATA_DEPTH } from '@millrace/schema';
 import { isWellFormed } from '@millrace/serialization/internal';
-import { illFormedString } from '../serde-error.js';
+import { illFormedString, ValueError } from '../serde-error.js';
 
 /** Items that take no bytes, such as nulls, that one value may have: a damaged count of them could otherwise fill the memory. */
 const MAX_EMPTY_ITEMS = 1_000_000;
@@ -144,6 +144,7 @@ export class AvroOutput {
   #bytes: Buffer;
   #position = 0;
   #depth = 0;
+  #emptyItems = 0;
 
   constructor(capacity: number) {
     this.#bytes = Buffer.allocUnsafeSlow(capacity);
@@ -152,6 +153,7 @@ export class AvroOutput {
   start(position: number): void {
     this.#position = position;
     this.#depth = 0;
+    this.#emptyItems = 0;
     this.#reserve(0);
   }
 
@@ -238,6 +240,12 @@ export class AvroOutput {
     }
     this.#position = start + 1 + length;
     return true;
+  }
+
+  /** A value with more of them could not be read. */
+  countEmptyItems(count: number): void {
+    this.#emptyItems += count;
+    if (this.#emptyItems > MAX_EMPTY_ITEMS) throw new ValueError([], `arrays have more than ${MAX_EMPTY_ITEMS} items without content`);
   }
 
   bytes(value: Uint8Array): void {

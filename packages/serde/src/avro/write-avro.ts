@@ -1,5 +1,5 @@
 /** Compiles an Avro type into a function that writes its values. */
-import type { AvroTypeNode } from '@millrace/schema';
+import { takesNoBytes, type AvroTypeNode } from '@millrace/schema';
 import { hasMembers } from '@millrace/serialization/internal';
 import { fitsFloat, mismatch, ValueError } from '../serde-error.js';
 import { defaultBytes } from './avro-default.js';
@@ -17,6 +17,7 @@ class WriterCompiler {
   readonly #options: AvroTypeOptions;
   /** By type, so that a record may contain itself. */
   readonly #records = new Map<AvroTypeNode, Write>();
+  readonly #empty = new Map<AvroTypeNode, boolean>();
 
   constructor(options: AvroTypeOptions) {
     this.#options = options;
@@ -77,7 +78,7 @@ class WriterCompiler {
       case 'enum':
         return enumWriter(type.name.full, type.symbols);
       case 'array':
-        return this.#array(this.writer(type.items));
+        return this.#array(this.writer(type.items), takesNoBytes(type.items, this.#empty));
       case 'map':
         return this.#map(this.writer(type.values));
       case 'union':
@@ -97,9 +98,10 @@ class WriterCompiler {
     };
   }
 
-  #array(write: Write): Write {
+  #array(write: Write, hasEmptyItems: boolean): Write {
     return (output, value) => {
       if (!Array.isArray(value)) throw mismatch('array', value);
+      if (hasEmptyItems) output.countEmptyItems(value.length);
       let index = 0;
       if (value.length > 0) output.long(value.length);
       try {
