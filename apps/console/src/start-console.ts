@@ -68,7 +68,7 @@ export interface ConsoleOptions {
   allowedHosts?: readonly string[] | undefined;
 }
 
-export interface RunningConsole {
+export interface RunningConsole extends AsyncDisposable {
   readonly url: string;
   stop(): Promise<void>;
 }
@@ -198,7 +198,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     await close();
     throw error;
   }
-  return { url, stop: close };
+  return { url, stop: close, [Symbol.asyncDispose]: close };
 }
 
 /** @throws TypeError if the text has no key or no certificate, or if they do not fit together */

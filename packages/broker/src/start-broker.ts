@@ -54,7 +54,7 @@ const optionTypes: OptionTypes<StartBrokerOptions> = {
   signal: 'object',
 };
 
-export interface RunningBroker {
+export interface RunningBroker extends AsyncDisposable {
   readonly host: string;
   readonly port: number;
   /** `host:port`, for the clients' `bootstrap.servers`. */
@@ -105,6 +105,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
     directories: isInMemory ? [] : config.logDirs,
     running,
     stop: () => running.stop(),
+    [Symbol.asyncDispose]: () => running.stop(),
   };
 }
 

@@ -38,7 +38,7 @@ const optionTypes: OptionTypes<StartClusterOptions> = {
   logLevel: 'string',
 };
 
-export interface ClusterNode {
+export interface ClusterNode extends AsyncDisposable {
   readonly id: number;
   readonly host: string;
   /** The port for clients, or that of the controller for a node that is only a controller. It stays the same after a restart. */
@@ -53,7 +53,7 @@ export interface ClusterNode {
   kill(): void;
 }
 
-export interface RunningCluster {
+export interface RunningCluster extends AsyncDisposable {
   /** The addresses of all brokers, for the clients' `bootstrap.servers`. */
   readonly bootstrapServers: string;
   readonly clusterId: string;
@@ -104,6 +104,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<R
       nodes: brokers,
       controllers: nodes.slice(brokerCount),
       stop: () => stopAll(nodes),
+      [Symbol.asyncDispose]: () => stopAll(nodes),
     };
   } catch (error) {
     await Promise.all(held.map((port) => port.release()));
@@ -188,6 +189,10 @@ class MemoryNode implements ClusterNode {
       this.#starting = null;
       throw error;
     }));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
   }
 
   async stop({ handsOver = true } = {}): Promise<void> {

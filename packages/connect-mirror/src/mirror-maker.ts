@@ -15,7 +15,7 @@ export interface MirrorMakerOptions {
   readonly platform?: Platform;
 }
 
-export interface RunningMirrorMaker {
+export interface RunningMirrorMaker extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
@@ -55,7 +55,7 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
     await stop();
     throw error;
   }
-  return { stop };
+  return { stop, [Symbol.asyncDispose]: stop };
 }
 
 /** Heartbeats are written also where no topic is copied: the opposite direction carries them. */

@@ -63,7 +63,7 @@ const optionNames: OptionNames<StartWorkerOptions> = {
   platform: {},
 };
 
-export interface RunningWorker {
+export interface RunningWorker extends AsyncDisposable {
   /** The REST API. */
   readonly url: string;
   /** Ends the tasks and stores their offsets. A second call waits for the first. */
@@ -87,7 +87,7 @@ export function startWorker(options: StartWorkerOptions): Promise<RunningWorker>
 }
 
 /** For a simulated platform, which has no HTTP. Other workers cannot call this one, so only their leader can start new connectors. */
-export function startWorkerWithoutApi(options: StartWorkerOptions): Promise<Pick<RunningWorker, 'stop'>> {
+export function startWorkerWithoutApi(options: StartWorkerOptions): Promise<Omit<RunningWorker, 'url'>> {
   return runWorker(options, false);
 }
 
@@ -173,6 +173,7 @@ async function runWorker(options: StartWorkerOptions, hasApi: boolean): Promise<
   return {
     url: urlOf({ ...listener, host: listener.host === ALL_ADDRESSES ? '127.0.0.1' : listener.host, port: portOf(listener, servers) }),
     stop: () => (stopping ??= stopAll()),
+    [Symbol.asyncDispose]: () => (stopping ??= stopAll()),
   };
 }
 

@@ -257,6 +257,10 @@ export class BrokerConnection {
     }
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Ends the connection. All requests without a response fail. */
   close(reason: Error = new NetworkError('ECONNABORTED', 'the connection was closed by this client')): void {
     if (this.#closed !== null) return;

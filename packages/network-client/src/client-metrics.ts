@@ -77,6 +77,10 @@ export class ClientMetrics {
     await this.#telemetry?.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   close(): void {
     void this.#telemetry?.close();
     for (const name of this.#beans.keys()) this.#metrics.remove(name);

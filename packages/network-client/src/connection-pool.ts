@@ -93,6 +93,10 @@ export class ConnectionPool {
     return this.#newest?.finalizedFeatures.get(feature)?.max ?? 0;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Ends every connection; requests that wait on them fail. */
   close(): void {
     this.#closed = true;

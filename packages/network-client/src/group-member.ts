@@ -186,6 +186,10 @@ export class GroupMember {
     await this.#sendLeave(memberId, reason, timeoutMs);
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.leave('the member was disposed of');
+  }
+
   /** Ends the heartbeats without leaving. */
   stop(): void {
     this.#stopHeartbeats();

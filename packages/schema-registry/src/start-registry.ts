@@ -49,7 +49,7 @@ const optionNames: OptionNames<StartRegistryOptions> = {
   signal: {},
 };
 
-export interface RunningRegistry {
+export interface RunningRegistry extends AsyncDisposable {
   /** The URL of the first listener, for example `http://127.0.0.1:8081`. */
   readonly url: string;
   readonly node: RegistryNode;
@@ -147,7 +147,8 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
     throw error instanceof RegistryStartError ? error : new RegistryStartError((error as Error).message, { cause: error });
   }
   let stopping: Promise<void> | null = null;
-  return { url: shownUrl(first, opened.port), node, stop: () => (stopping ??= stopAll(node, servers)) };
+  const stop = (): Promise<void> => (stopping ??= stopAll(node, servers));
+  return { url: shownUrl(first, opened.port), node, stop, [Symbol.asyncDispose]: stop };
 }
 
 function shownUrl({ scheme, host }: HttpListener, port: number): string {

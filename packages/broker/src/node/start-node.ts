@@ -77,7 +77,7 @@ import { StartCancelledError, StartError } from './start-error.js';
 
 const NO_EPOCH = -1;
 
-export interface RunningNode {
+export interface RunningNode extends AsyncDisposable {
   readonly nodeId: number;
   readonly clusterId: string;
   /** The addresses for clients, with the actual ports. Empty if the node is only a controller. */
@@ -317,6 +317,7 @@ class NodeAssembly {
         return reason;
       }),
       stop,
+      [Symbol.asyncDispose]: stop,
       abandon,
     };
   }

@@ -1,7 +1,7 @@
 /** An HTTP server for metrics and queries, beside the Kafka protocol. It does not keep the process alive. */
 import type { RequestListener } from 'node:http';
 
-export interface HttpServer {
+export interface HttpServer extends AsyncDisposable {
   readonly port: number;
   /** Also closes the open connections. */
   close(): Promise<void>;
@@ -30,12 +30,10 @@ export async function serveHttp(
     server.listen({ host, port }, resolve);
   });
   server.unref();
-  return {
-    port: (server.address() as { port: number }).port,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
-  };
+  const close = (): Promise<void> =>
+    new Promise((resolve) => {
+      server.close(() => resolve());
+      server.closeAllConnections();
+    });
+  return { port: (server.address() as { port: number }).port, close, [Symbol.asyncDispose]: close };
 }

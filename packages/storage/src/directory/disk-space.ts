@@ -75,6 +75,10 @@ export class DiskSpace {
     if (!this.isClosed) this.#retries.push(retry);
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Tries the waiting writes for the last time. If they find no room, their logs fail. */
   close(): void {
     this.isClosed = true;
