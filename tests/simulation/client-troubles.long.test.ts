@@ -1,0 +1,24 @@
+import { SupportedVersions } from '@millrace/network-client';
+import { expect, test } from 'vitest';
+import { runTrouble, troubles } from './client-troubles.js';
+import { replaced } from './planted-bugs.js';
+
+const OFFSET_FOR_LEADER_EPOCH = 23;
+const seeds = Array.from({ length: Number(process.env['MILLRACE_CLIENT_SEEDS'] ?? 3) }, (_, index) => 10 + index);
+
+test.each(troubles.flatMap((trouble) => seeds.map((seed) => [trouble, seed] as const)))(
+  'the group processes the whole log despite %s: seed %i',
+  (trouble, seed) => runTrouble(seed, trouble),
+);
+
+test('the simulation finds a consumer that trusts its position across leader epochs', async () => {
+  const { remove } = replaced(
+    SupportedVersions.prototype,
+    'range',
+    (range) =>
+      function (this: SupportedVersions, apiKey) {
+        return apiKey === OFFSET_FOR_LEADER_EPOCH ? undefined : range.call(this, apiKey);
+      },
+  );
+  await expect(runTrouble(12, 'unclean election').finally(remove)).rejects.toThrow('the group skipped');
+});
