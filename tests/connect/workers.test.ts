@@ -1,4 +1,5 @@
 /** Workers on a broker, as users see them: through the REST API, files and topics. */
+/// <reference lib="esnext.disposable" />
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -226,4 +227,52 @@ test('refuses a connector that a page of another site sends through a browser', 
   const { status } = await fetch(`${worker.url}/connectors`, { method: 'POST', headers: { origin: 'https://other.example' }, body });
   expect([status, await call(worker, 'GET', '/connectors')]).toEqual([415, '[]']);
   await worker.stop();
+});
+
+test('a task lets the event loop turn between records and batches that need no I/O', async () => {
+  const turns = new Set<number>();
+  let [turn, calls] = [0, 0];
+  const tick = (): void => void (calls < 10 && (turn++, setImmediate(tick)));
+  const block = (): string => {
+    if (calls++ === 0) tick();
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 6);
+    turns.add(turn);
+    return 'x';
+  };
+  const record = () => Object.defineProperty({ topic: 'busy' }, 'value', { get: block, enumerable: true });
+  const source = defineSource({
+    name: 'test.Busy',
+    version: '1',
+    options: {},
+    async *read() {
+      for (let count = 0; count < 5; count++) {
+        block();
+        yield [];
+      }
+      yield Array.from({ length: 5 }, record) as never;
+    },
+  });
+  await using worker = await start('busy', {}, [source]);
+  await call(worker, 'PUT', '/connectors/busy/config', { 'connector.class': 'test.Busy' });
+  await read('busy', 5);
+  expect(turns.size).toBe(10);
+});
+
+test('the dead letter of an old record of the largest size is written whole, with the present time', async () => {
+  const sink = defineSink({ name: 'test.Nothing', version: '1', options: {}, open: () => ({ put() {} }) });
+  await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
+  await producer.send({ topic: 'large', value: 'x'.repeat(1_048_400), timestamp: 7 });
+  const startMs = Date.now();
+  await using worker = await start('large', {}, [sink]);
+  await call(worker, 'PUT', '/connectors/large/config', {
+    'connector.class': 'test.Nothing',
+    topics: 'large',
+    'value.converter': 'JsonConverter',
+    'errors.tolerance': 'all',
+    'errors.deadletterqueue.topic.name': 'large.dead',
+    'errors.deadletterqueue.topic.replication.factor': '1',
+    'errors.deadletterqueue.context.headers.enable': 'true',
+  });
+  const [dead] = await read('large.dead', 1);
+  expect([dead!.value!.length, dead!.timestamp >= startMs]).toEqual([1_048_400, true]);
 });

@@ -1,4 +1,5 @@
 /** Servers stop at the end of the block that declares them with `await using`. */
+/// <reference lib="esnext.disposable" />
 import { connect } from 'node:net';
 import { startBroker, startCluster } from '@millrace/broker';
 import { startRegistry } from '@millrace/schema-registry';

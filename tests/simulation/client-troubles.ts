@@ -4,6 +4,7 @@
  *
  * In the end, the group must have processed every record of the log, under the value that the log has at its offset.
  */
+/// <reference lib="esnext.disposable" />
 import { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import type { ClientOptions } from '@millrace/network-client';

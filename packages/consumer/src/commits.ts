@@ -73,7 +73,8 @@ export class Commits {
   async #commit(offsets: readonly OffsetToCommit[], timeoutMs: number, isAutomatic: boolean, client: NetworkClient): Promise<void> {
     const { groupId } = this.#settings;
     if (groupId === null) throw new TypeError('commit: the option groupId is required');
-    if (offsets.length === 0) return;
+    // `close` must not disconnect before an earlier commit has ended. Its caller gets its failure.
+    if (offsets.length === 0) return this.#last.catch(() => {});
     const committer = this.committer;
     const attempt = (): Promise<void> =>
       this.#commitOnce(client, groupId, committer, offsets).catch((error: unknown) => {

@@ -69,7 +69,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   #subscription: Subscription = { kind: 'none' };
   /** The member that the positions belong to; null before the consumer has joined its group. */
   #lastMember: Committer | null = null;
-  #isPolling = false;
+  /** The poll under way. */
+  #polling: { readonly signal: AbortSignal | undefined; readonly records: Promise<unknown> } | null = null;
   #isWoken = false;
   #closing: Promise<void> | null = null;
   #runner: RecordRunner | null = null;
@@ -231,7 +232,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   async poll(options: PollOptions = {}): Promise<ConsumerRecords> {
     this.#ensureFree('poll');
     const settings = pollSettings(options, this.#settings.maxPollRecords);
-    if (!this.#isPolling) this.#readOn();
+    if (this.#polling === null || this.#polling.signal?.aborted === true) this.#readOn();
     let progress: PollProgress | undefined;
     const records = await this.#pollOnce(settings, (polled) => {
       progress = this.#handed.polled(polled);
@@ -241,14 +242,18 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   /** `onRecords` is called in the same turn in which the positions move: a commit in between must not include the records. */
   async #pollOnce(settings: PollSettings, onRecords: (records: PolledRecords) => void): Promise<PolledRecords> {
-    if (this.#isPolling) throw new TypeError('poll: the previous poll has not ended; await it first');
+    // An aborted poll returns nothing more, but may need a moment to end.
+    while (this.#polling?.signal?.aborted === true) await this.#polling.records.catch(() => {});
+    if (this.#polling !== null) throw new TypeError('poll: the previous poll has not ended; await it first');
     if (this.#subscription.kind === 'none') throw new TypeError('poll: subscribe to topics or assign partitions first');
-    this.#isPolling = true;
     this.#polls.begin();
+    // Set first, because a rebalance listener can be called before `#poll` returns.
+    const polling = { signal: settings.signal, records: Promise.resolve(new PolledRecords()) };
+    this.#polling = polling;
     try {
-      return await this.#poll(settings, onRecords);
+      return await (polling.records = this.#poll(settings, onRecords));
     } finally {
-      this.#isPolling = false;
+      this.#polling = null;
       this.#polls.end();
       this.#isWoken = false;
     }
@@ -581,7 +586,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       closing: () => this.#closing,
       take: () => (handed.hasAhead && !this.#slice.isOver ? handed.next() : undefined),
       advance: (wantsRecords, signal) => this.#advance(wantsRecords, signal),
-      wake: () => (this.#isPolling ? this.wakeup() : this.#changed.raise()),
+      wake: () => (this.#polling === null ? this.#changed.raise() : this.wakeup()),
     };
   }
 
@@ -595,7 +600,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     }
     const intervalMs = Math.min(LONGEST_SLEEP_MS, maxPollIntervalMs / 4);
     const dueInMs = (): number => this.#lastPollMs + intervalMs - this.#client.platform.clock.monotonic();
-    await (wantsRecords ? this.#slice.next() : this.#changed.wait(dueInMs()));
+    await (wantsRecords ? this.#slice.next() : this.#changed.wait(dueInMs(), signal));
+    signal?.throwIfAborted();
     if (dueInMs() < 1 && this.#closing === null) await this.#pollOnce({ timeoutMs: 0, maxRecords: 0, signal }, () => {});
   }
 

@@ -29,7 +29,9 @@ export class ConsumerStream extends Readable {
   readonly #isExplicit: boolean;
   #isWanted = false;
   #isStopping = false;
-  #pumping: Promise<void> | null = null;
+  #isPumping = false;
+  /** Aborted when the stream gives the consumer back. */
+  readonly #released = new AbortController();
   /** When to warn that no record was marked; null before the first record. */
   #warningMs: number | null = null;
   #sink: { readonly destination: Writable; detach(): void } | null = null;
@@ -62,8 +64,7 @@ export class ConsumerStream extends Readable {
   /** Ends the stream in order: the pipeline finishes the records that it has. Close the consumer afterwards, which commits them. */
   stop(): void {
     this.#isStopping = true;
-    this._read();
-    this.#feed.wake();
+    if (!this.#released.signal.aborted) this._read();
   }
 
   /** The callbacks of a writable tell which records are processed. Those of a transform only tell that the records have moved on. */
@@ -82,15 +83,22 @@ export class ConsumerStream extends Readable {
 
   override _read(): void {
     this.#isWanted = true;
-    if (this.#pumping !== null) return this.#feed.wake();
-    this.#pumping = this.#pump();
+    if (this.#isPumping) return this.#feed.wake();
+    this.#isPumping = true;
+    void this.#pump();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    if (this.#pumping === null) this.#feed.handed.isStreaming = false;
-    else this.#feed.wake();
-    // After 'close' the consumer can be read in another way.
-    void Promise.resolve(this.#pumping).then(() => done(error));
+    this.#release();
+    done(error);
+  }
+
+  /** In the same turn, because `pipeline` rejects without waiting for this stream, and the application may read again at once. */
+  #release(): void {
+    if (this.#released.signal.aborted) return;
+    this.#released.abort();
+    this.#feed.handed.putBackAhead();
+    this.#feed.handed.isStreaming = false;
   }
 
   #writeTo(destination: Writable, ends: boolean): void {
@@ -116,12 +124,10 @@ export class ConsumerStream extends Readable {
   async #pump(): Promise<void> {
     const feed = this.#feed;
     try {
-      // `_read` must have stored this promise before a record leads to the next call.
-      await Promise.resolve();
       while (!this.destroyed && !this.#isStopping && feed.closing() === null) {
         const record = this.#isWanted ? feed.take() : undefined;
         if (record === undefined) {
-          await feed.advance(this.#isWanted);
+          await feed.advance(this.#isWanted, this.#released.signal);
           this.#warnOfUnmarked();
           continue;
         }
@@ -130,12 +136,10 @@ export class ConsumerStream extends Readable {
         this.#isWanted = false;
         if (this.push(record)) this.#isWanted = true;
       }
+      this.#release();
       if (!this.destroyed) this.push(null);
     } catch (error) {
       this.destroy(error as Error);
-    } finally {
-      feed.handed.putBackAhead();
-      feed.handed.isStreaming = false;
     }
   }
 

@@ -105,7 +105,7 @@ export class Positions {
   /** Uses each response when it comes, so that a partition without one does not delay the others. */
   async #reset(states: PartitionState[]): Promise<void> {
     const nowMs = this.#client.platform.clock.now();
-    const resets = new Map(states.map((state) => [state.key, { state, reset: state.reset! }]));
+    const resets = new Map(states.map((state) => [state.key, { state, reset: state.reset!, askedEpoch: this.#leaderEpochOf(state) }]));
     const questions = states.map((state) => ({
       topic: state.topic,
       partition: state.partition,
@@ -116,15 +116,21 @@ export class Positions {
       timeoutMs,
       readCommitted,
       onResponse: (found) => {
-        const { state, reset } = resets.get(partitionKey(found.topic, found.partition))!;
+        const { state, reset, askedEpoch } = resets.get(partitionKey(found.topic, found.partition))!;
         // A seek may have changed the position meanwhile.
         if (this.#isStillMissing(state) && state.reset === reset) {
           if (found.offset >= 0) state.seek(found.offset, found.leaderEpoch);
           else state.resetTo('latest'); // no record is that recent: begin with the next one
+          // The offset comes from the leader itself. Checking it there could only reset it again and again.
+          state.validatedEpoch = askedEpoch ?? this.#leaderEpochOf(state) ?? -1;
         }
         this.#endLookup([state]);
       },
     });
+  }
+
+  #leaderEpochOf({ topic, partition }: PartitionState): number | undefined {
+    return this.#client.metadata.view.partition(topic, partition)?.leaderEpoch;
   }
 
   #endLookup(states: readonly PartitionState[]): void {

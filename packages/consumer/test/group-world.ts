@@ -19,6 +19,8 @@ const trace = [{ key: 'trace', value: new TextEncoder().encode('abc') }];
 export class GroupWorld {
   readonly simulation: Simulation;
   readonly broker: FakeBroker;
+  /** The usual handlers by API key, for tests that wrap them. */
+  readonly handlers: Map<number, (request: unknown) => unknown> = new Map();
   /** The assignment of the next rebalance. */
   assignment: TopicPartition[];
   generation = 0;
@@ -47,6 +49,11 @@ export class GroupWorld {
     this.assignment = Array.from({ length: partitions }, (_, partition) => ({ topic: 't', partition }));
     const broker = new FakeBroker(this.simulation.node('broker').platform, 'broker');
     this.broker = broker;
+    const handle = broker.handle.bind(broker);
+    broker.handle = (request, handler) => {
+      if (!this.handlers.has(request.key)) this.handlers.set(request.key, handler as never);
+      handle(request, handler);
+    };
     broker.topics.set('t', { topicId: TOPIC_ID, leaderEpochs: this.assignment.map(() => 0) });
     broker.handle(findCoordinator, ({ coordinatorKeys }) => ({
       throttleTimeMs: 0,

@@ -95,7 +95,8 @@ export function optionsMarkdown<Options>(table: OptionTable<Options>, withKafkaN
 }
 
 function checkIsObject(caller: string, options: unknown, example: string): asserts options is object {
-  if (typeof options !== 'object' || options === null || Array.isArray(options))
+  // A signal in place of { signal } has no names of its own, and would be ignored.
+  if (typeof options !== 'object' || options === null || Array.isArray(options) || 'throwIfAborted' in options)
     throw new TypeError(`${caller}: expected an object of options such as ${example}, got ${valueText(options)}`);
 }
 

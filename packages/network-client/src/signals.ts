@@ -20,7 +20,6 @@ export function checkSignal(caller: string, signal: unknown): AbortSignal | unde
 export function signalOf(caller: string, options: SignalOptions | undefined): AbortSignal | undefined {
   // Methods are passed to `map`, `then` and `process.on`, which call them with an index or a name.
   if (typeof options !== 'object' || options === null) return undefined;
-  if ('throwIfAborted' in options) throw new TypeError(`${caller}: expected { signal }, but got the signal itself`);
   checkOptionNames<SignalOptions>(caller, options, { signal: {} }, '{ signal }');
   checkSignal(caller, options.signal)?.throwIfAborted();
   return options.signal;

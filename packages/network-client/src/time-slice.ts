@@ -2,7 +2,7 @@
  * Shares the event loop between a loop over users' code and everything else. Awaiting a resolved promise lets no timer and no socket run,
  * so handlers without I/O would hold up heartbeats until the group removes the member.
  *
- *     while (slice.isOver) await slice.next();
+ *     if (slice.isOver) await slice.next();
  */
 import type { Platform } from '@millrace/platform';
 
@@ -10,7 +10,7 @@ const SLICE_MS = 5;
 
 export class TimeSlice {
   readonly #platform: Pick<Platform, 'clock' | 'timers'>;
-  /** Null until the first look at a new slice, so that each slice allows at least one call. */
+  /** Null until the first look. */
   #untilMs: number | null = null;
   #next: Promise<void> | null = null;
 
@@ -27,7 +27,8 @@ export class TimeSlice {
   next(): Promise<void> {
     this.#next ??= new Promise((resolve) => {
       this.#platform.timers.soon(() => {
-        this.#untilMs = this.#next = null;
+        this.#untilMs = this.#platform.clock.monotonic() + SLICE_MS;
+        this.#next = null;
         resolve();
       });
     });

@@ -1,4 +1,6 @@
+import { Simulation } from '@millrace/platform/simulated';
 import { expect, test } from 'vitest';
+import { StickyPartition } from '../src/partitioner.js';
 import { ProducerWorld } from './producer-world.js';
 
 test('refuses a partition that does not exist', async () => {
@@ -10,4 +12,27 @@ test('refuses a partition that does not exist', async () => {
     );
     await producer.close();
   });
+});
+
+test('a partition whose batches pile up gets fewer records without a key', () => {
+  const sticky = new StickyPartition(new Simulation(1).random, 1);
+  const queues = [{ waiting: [] }, { waiting: Array.from({ length: 9 }) }, { waiting: [] }, { waiting: [] }];
+  const counts = [0, 0, 0, 0];
+  for (let count = 0; count < 3_000; count++) {
+    sticky.switch(4, [0, 1, 2], queues);
+    counts[sticky.add(1)]!++;
+  }
+  // Partition 3 has no leader.
+  expect(counts.map((count) => Math.round(count / 300))).toEqual([5, 1, 5, 0]);
+});
+
+test.each([
+  [false, 1],
+  [true, 3],
+])('with partitionerIgnoreKeys %s, records with one key go to %i partitions, a batch at a time', async (partitionerIgnoreKeys, count) => {
+  const world = new ProducerWorld(39, 3);
+  const producer = world.producer({ partitionerIgnoreKeys, batchSize: 1_000 });
+  const records = Array.from({ length: 200 }, () => ({ key: 'k', value: 'x'.repeat(99) }));
+  const partitions = (await world.run(() => producer.sendBatch('t', records))).map(({ partition }) => partition);
+  expect([new Set(partitions).size, new Set(partitions.slice(0, 10)).size]).toEqual([count, 1]);
 });
