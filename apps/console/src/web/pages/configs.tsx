@@ -130,9 +130,13 @@ function ConfigDialog({ owner, config, mayChange, onClose }: { owner: Owner; con
                     <option>true</option>
                     <option>false</option>
                   </select>
+                ) : config.value?.includes('\n') === true ? (
+                  <textarea rows={4} value={value} disabled={isRemoving && isSetHere} onChange={(event) => setValue(event.target.value)} />
                 ) : (
                   <input
                     className="mono"
+                    // The field of a secret begins empty, which must not replace the secret.
+                    required={config.isSensitive}
                     type={config.isSensitive ? 'password' : 'text'}
                     autoComplete="off"
                     value={value}

@@ -4,6 +4,7 @@ import { useId, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { ConnectorPlugin, ConnectorSetting } from '../../api.js';
 import { putConnector } from '../../commands.js';
+import { settingLines, settingsOf } from '../../setting-lines.js';
 import { useAddressState } from '../address.js';
 import { call, path, useApi, useChange, usePaused, useSettings, type RequestError } from '../api-client.js';
 import { plural } from '../format.js';
@@ -64,6 +65,7 @@ export function ConnectorForm({
   const [, navigate] = useLocation();
   const { isReadOnly, connectUrl } = useSettings();
   const [values, setValues] = useState<Config>(Object.fromEntries(Object.entries(initial).filter(([key]) => !known.has(key))));
+  const [wrongLine, setWrongLine] = useState<string | null>(null);
   const [showsAll, setShowsAll] = useState(false);
   const [isSubmitted, setSubmitted] = useState(false);
   const config: Config = { ...values, name, 'connector.class': className };
@@ -108,7 +110,7 @@ export function ConnectorForm({
         setSubmitted(true);
         // Errors of older values must not block the form. The worker checks the settings again when it saves them.
         const isChecked = checked === current && !check.isPlaceholderData;
-        if ((isChecked && wrong.length > 0) || name === '') return;
+        if ((isChecked && wrong.length > 0) || name === '' || wrongLine !== null) return;
         save.start(undefined, () => navigate(path('connectors', name)));
       }}
     >
@@ -128,10 +130,13 @@ export function ConnectorForm({
             ))}
         </fieldset>
       ))}
-      {(showsAll || others.length > 0) && (
+      {(showsAll || others.length > 0 || wrongLine !== null) && (
         <OtherSettings
           others={others}
-          onChange={(next) => setValues({ ...Object.fromEntries(Object.entries(values).filter(([key]) => listed.has(key))), ...next })}
+          onChange={(next, line) => {
+            setWrongLine(line);
+            setValues({ ...Object.fromEntries(Object.entries(values).filter(([key]) => listed.has(key))), ...next });
+          }}
         />
       )}
       {(hidden > 0 || showsAll) && (
@@ -141,10 +146,11 @@ export function ConnectorForm({
           </button>
         </div>
       )}
-      {isSubmitted && (wrong.length > 0 || name === '') && (
+      {isSubmitted && (wrong.length > 0 || name === '' || wrongLine !== null) && (
         <div className="notice error" role="alert">
           <ul>
             {name === '' && <li>The connector needs a name.</li>}
+            {wrongLine !== null && <li>The line “{wrongLine}” is not name=value.</li>}
             {[...new Set(wrong.flatMap(({ errors }) => errors))].map((error) => (
               <li key={error}>{error}</li>
             ))}
@@ -173,6 +179,8 @@ function SettingField({
   onChange: (value: string) => void;
 }) {
   const id = useId();
+  // A field of one line would drop the line breaks at the first edit.
+  const [hasLines] = useState(type !== 'PASSWORD' && value.includes('\n'));
   const placeholder = defaultValue === null || defaultValue === '' ? (isRequired ? 'required' : 'none') : defaultValue;
   const isWrong = showsErrors && errors.length > 0;
   const options = type === 'BOOLEAN' ? ['true', 'false'] : choices;
@@ -190,6 +198,15 @@ function SettingField({
               <option key={choice}>{choice}</option>
             ))}
           </select>
+        ) : hasLines ? (
+          <textarea
+            rows={4}
+            spellCheck={false}
+            aria-invalid={isWrong}
+            aria-describedby={id}
+            value={value}
+            onChange={(event) => onChange(event.target.value)}
+          />
         ) : (
           <input
             className="mono"
@@ -213,20 +230,24 @@ function SettingField({
 }
 
 /** Settings that the worker does not list, such as those of converters. */
-function OtherSettings({ others, onChange }: { others: readonly (readonly [string, string])[]; onChange: (values: Config) => void }) {
-  const [text, setText] = useState(others.map((entry) => entry.join('=')).join('\n'));
+function OtherSettings({
+  others,
+  onChange,
+}: {
+  others: readonly (readonly [string, string])[];
+  onChange: (values: Config, wrong: string | null) => void;
+}) {
+  const [text, setText] = useState(() => settingLines(others));
   return (
-    <Field label="Other settings, one a line" hint="Such as value.converter.schemas.enable=false">
+    <Field label="Other settings, one a line" hint={'Such as value.converter.schemas.enable=false, or with a line break: query="a\\nb"'}>
       <textarea
         rows={3}
         spellCheck={false}
         value={text}
         onChange={(event) => {
           setText(event.target.value);
-          const lines = event.target.value.split('\n').filter((line) => line.includes('='));
-          onChange(
-            Object.fromEntries(lines.map((line) => [line.slice(0, line.indexOf('=')).trim(), line.slice(line.indexOf('=') + 1).trim()])),
-          );
+          const { settings, wrong } = settingsOf(event.target.value);
+          onChange(settings, wrong);
         }}
       />
     </Field>
