@@ -8,7 +8,8 @@ import { Measurements } from './measurements.js';
 import { fetchFailure, loginHeaders, serviceUrl, shownUrl } from './service-address.js';
 import { SharedRead } from './shared-read.js';
 
-const TIMEOUT_MS = 3_000;
+/** As in Prometheus. A broker with many partitions needs seconds. */
+const TIMEOUT_MS = 10_000;
 
 type Chart = Exclude<keyof BrokerCharts, 'problems'>;
 

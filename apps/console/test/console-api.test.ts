@@ -258,6 +258,23 @@ describe('groups', () => {
   });
 });
 
+test('the overview lists a group with a member that is far behind', async () => {
+  await write('backlog', 11_000);
+  const consumer = kafka.consumer({ groupId: 'slow', autoOffsetReset: 'earliest', enableAutoCommit: false });
+  consumer.subscribe('backlog');
+  await expect.poll(async () => (await consumer.poll()).count).toBeGreaterThan(0);
+  await consumer.commit([{ topic: 'backlog', partition: 0, offset: 1 }]);
+  await expect
+    .poll(async () => (await call<Overview>('GET', '/api/overview')).body.problems)
+    .toContainEqual({
+      severity: 'warning',
+      title: 'slow',
+      detail: expect.stringContaining('behind: 10,999 records wait'),
+      link: '/groups/slow',
+    });
+  await consumer.close();
+});
+
 test('the overview has the broker, the quorum and the busiest topics', async () => {
   const { body } = await call<Overview>('GET', '/api/overview');
   expect(body).toMatchObject({

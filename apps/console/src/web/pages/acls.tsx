@@ -71,7 +71,7 @@ const columns = (remove: ((acl: AclRow) => void) | null): readonly Column<AclRow
     : [
         {
           title: '',
-          width: '54px',
+          width: '58px',
           isNumber: true,
           show: (acl: AclRow) => (
             <button type="button" className="text-button danger" aria-label={`Remove: ${sentence(acl)}`} onClick={() => remove(acl)}>

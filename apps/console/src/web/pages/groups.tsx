@@ -23,7 +23,7 @@ export const groupColumns: readonly Column<GroupRow>[] = [
       </Link>
     ),
   },
-  { title: 'State', width: '110px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
+  { title: 'State', width: '140px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
   { title: 'Lag', width: '64px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => shortCount(lag) },
   { title: 'Type', width: '70px', isSecondary: true, by: ({ type }) => type, show: ({ type }) => type },
   {

@@ -16,7 +16,7 @@ const columns: readonly Column<StreamsRow>[] = [
     by: ({ applicationId }) => applicationId,
     show: ({ applicationId }) => <Link href={path('streams', applicationId)}>{applicationId}</Link>,
   },
-  { title: 'State', width: '110px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
+  { title: 'State', width: '140px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
   { title: 'Lag', width: '64px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => shortCount(lag) },
   {
     title: 'Instances',

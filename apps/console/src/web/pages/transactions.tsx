@@ -21,7 +21,7 @@ const columns = (end: ((row: TransactionRow) => void) | null): readonly Column<T
   },
   {
     title: 'State',
-    width: '120px',
+    width: '130px',
     by: ({ state }) => state,
     show: (row) => <span className={`badge ${isLate(row) ? 'warning' : isOpen(row) ? 'good' : ''}`}>{row.state}</span>,
   },
