@@ -1,6 +1,6 @@
 /** What leaders and followers return to the fetches of replicas and consumers. */
 import { Simulation } from '@millrace/platform/simulated';
-import { ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
 import { alterPartitionReassignments, deleteRecords, electLeaders, fetch, listOffsets, offsetForLeaderEpoch } from '../apis.js';
 import { ClusterStory, tellCluster } from '../cluster-story.js';
@@ -165,3 +165,39 @@ describe('replica.selector.class', () => {
       expect(host.logger.lines.join('\n')).toMatch(/WARN.*replica.selector.class=com.example.Nearest has no effect/);
     }));
 });
+
+test('a read_committed fetch that waits for the end of a transaction learns that it was aborted', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    const producer = { producerId: 7, producerEpoch: 0 };
+    const write = (bytes: Uint8Array) => story.partition('t', 0)!.append(bytes, 'coordinator', story.nowMs);
+    write(batch(['a'], { ...producer, baseSequence: 0, transactional: true }));
+    story.simulation.after(100, () => write(buildEndTransactionMarker({ ...producer, type: 'ABORT', coordinatorEpoch: 0, timestamp: 0 })));
+    const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
+    const { responses } = await story.request(fetch, { maxWaitMs: 10_000, minBytes: 1, maxBytes: 1000, isolationLevel: 1, topics }, 12);
+    expect(responses[0]!.partitions[0]).toMatchObject({ lastStableOffset: 2, abortedTransactions: [{ producerId: 7, firstOffset: 0 }] });
+  }));
+
+test('DeleteRecords works with an empty cleanup.policy', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t', { 'cleanup.policy': '' });
+    await story.produceTo('t', 0, batch(['a', 'b']));
+    const { topics } = await story.request(deleteRecords, {
+      topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 1 }] }],
+      timeoutMs: 1_000,
+    });
+    expect(topics[0]!.partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: 1 });
+  }));
+
+test('a leader that stopped cleanly serves the committed records again before any follower has fetched', () =>
+  tellCluster(5, { 'replica.high.watermark.checkpoint.interval.ms': '3600000' }, async (story) => {
+    await story.createTopic('t', 1, 2);
+    const [leader = -1, follower = -1] = stateOf(story).replicas;
+    await story.produceTo(leader, 't', batch(['a']));
+    await story.stop(follower);
+    await story.produceTo(leader, 't', batch(['uncommitted']), 1);
+    await story.stop(leader);
+    await story.restart(leader);
+    await story.until(() => story.replica(leader, 't').isLeader);
+    expect(valuesIn((await read(story, leader)).records)).toEqual(['0:a']);
+  }));

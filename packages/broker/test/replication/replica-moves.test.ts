@@ -194,3 +194,29 @@ describe('a crash during a move', () => {
     expect(crashes).toBeGreaterThan(10);
   });
 });
+
+test('a move goes on in a new leader epoch and while the log is compacted, and compaction goes on after it', () =>
+  withBroker({ ...directories, 'log.cleaner.backoff.ms': '100', 'replica.fetch.max.bytes': '1000' }, async (story) => {
+    const compacted = { 'cleanup.policy': 'compact', 'internal.segment.bytes': '2000', 'min.cleanable.dirty.ratio': '0' };
+    const topicId = await story.createTopic('t', compacted);
+    const write = async (from: number): Promise<void> => {
+      for (let count = from; count < from + 20; count++)
+        await story.produceTo('t', 0, batch([{ key: `k${count % 2}`, value: String(count).padEnd(900) }]));
+    };
+    await write(0);
+    await limitMoves(story, '100');
+    const to = otherPath(story);
+    expect(await move(story, to)).toBe(ErrorCode.NONE);
+    await story.wait(10);
+    story.partition('t', 0)!.update({ ...story.node.node.image.partition(topicId, 0)!, leaderEpoch: 1 });
+    await write(20);
+    await story.wait(1_000);
+    expect(pathOf(story)).not.toBe(to);
+    await limitMoves(story, '100000000');
+    await until(story, () => pathOf(story) === to);
+    await write(40);
+    await until(story, () => story.partition('t', 0)!.log.sizeInBytes < 5_000);
+    const { log } = story.partition('t', 0)!;
+    expect([log.logEndOffset, log.latestEpoch]).toEqual([60, 1]);
+    expect(valuesIn((await story.fetchFrom('t', 0, 58)).records).map((value) => value.trim())).toEqual(['58:58', '59:59']);
+  }));

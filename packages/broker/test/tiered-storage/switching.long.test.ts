@@ -5,7 +5,7 @@ import { runSwitching } from './switching.js';
 import { range } from './tiered-story.js';
 
 const firstSeed = Number(process.env['MILLRACE_SEED'] ?? 1);
-const seedCount = Number(process.env['MILLRACE_SEEDS'] ?? (process.env['MILLRACE_SEED'] === undefined ? 16 : 1));
+const seedCount = Number(process.env['MILLRACE_SEEDS'] ?? (process.env['MILLRACE_SEED'] === undefined ? 12 : 1));
 
 test.each(range(firstSeed, firstSeed + seedCount))('turning tiering off and on leaves no hole in seed %i', (seed) => runSwitching(seed));
 

@@ -1,7 +1,7 @@
 /** Tiered storage over the network: reads from remote segments, retention, and changes of the leader. */
 import { ErrorCode } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { alterReplicaLogDirs, deleteRecords, deleteTopics, electLeaders } from '../apis.js';
+import { alterReplicaLogDirs, deleteRecords, deleteTopics, electLeaders, fetch } from '../apis.js';
 import { batch } from '../story.js';
 import { range, tellTiered } from './tiered-story.js';
 
@@ -393,3 +393,56 @@ describe('replicas', () => {
       expect(await story.values()).toEqual(range(0, 16));
     }));
 });
+
+test('remote.log.manager.fetch.max.bytes.per.second delays remote reads only', () =>
+  tellTiered(1, { 'remote.log.manager.fetch.max.bytes.per.second': '1' }, async (story) => {
+    await story.create();
+    await story.produce(10);
+    await story.untilTiered();
+    const bytesAt = async (offset: number) => {
+      const { errorCode, records } = await story.fetch(1, offset);
+      return [errorCode, (records?.length ?? 0) > 0];
+    };
+    expect([await bytesAt(0), await bytesAt(6), await bytesAt(9)]).toEqual([
+      [0, true],
+      [0, false],
+      [0, true],
+    ]);
+  }));
+
+test('one fetch reads several partitions from remote storage, within its limit of bytes', () =>
+  tellTiered(1, {}, async (story) => {
+    const { cluster } = story;
+    await story.create();
+    await cluster.createTopic('u', 1, 1, {
+      'remote.storage.enable': 'true',
+      'internal.segment.bytes': '250',
+      'local.retention.bytes': '1',
+    });
+    for (let count = 0; count < 4; count++) for (const topic of ['t', 'u']) await cluster.produceTo(1, topic, batch(['0']));
+    await cluster.until(() => ['t', 'u'].every((topic) => cluster.replica(1, topic).log.localLogStartOffset === 3));
+    const topics = ['t', 'u'].map((topic) => ({ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }));
+    const { length } = batch(['0']);
+    const batchesWithin = async (maxBytes: number) => {
+      const { responses } = await cluster.ask(1, fetch, { maxWaitMs: 5_000, minBytes: maxBytes, maxBytes, topics }, 12);
+      return responses.map(({ partitions }) => Math.floor((partitions[0]!.records?.length ?? 0) / length));
+    };
+    expect([await batchesWithin(6 * length), await batchesWithin(3 * length)]).toEqual([
+      [3, 3],
+      [3, 0],
+    ]);
+  }));
+
+test('a new replica counts its failures to take its state from remote storage', () =>
+  tellTiered(2, { 'min.insync.replicas': '1', 'rlmm.config.remote.log.metadata.topic.replication.factor': '1' }, async (story) => {
+    await story.create({}, 1);
+    await story.produce(7);
+    await story.untilTiered();
+    const { leader } = story;
+    story.remote.isDown = true;
+    const moved = story.reassign([leader, 3 - leader]);
+    await story.cluster.until(() => Number(story.metric('BuildRemoteLogAuxStateErrorsPerSec', 3 - leader)) > 0);
+    story.remote.isDown = false;
+    await moved;
+    await story.cluster.until(() => story.registration.isr.length === 2);
+  }));
