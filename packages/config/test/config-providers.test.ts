@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { configProviders } from '../src/config-providers.js';
 import { loadBrokerConfig, problemText } from '../src/index.js';
 
 const node = [
@@ -22,6 +23,20 @@ const load = (secret: string) =>
     text: [`delegation.token.secret.key=${secret}`, ...node].join('\n'),
     providers: { readText, environment: { NODE: '7' } },
   });
+
+test('reads allowlist.pattern as a pattern of Java', () => {
+  const replace = (pattern: string) =>
+    configProviders(
+      {
+        'config.providers': 'env',
+        'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+        'config.providers.env.param.allowlist.pattern': pattern,
+      },
+      { readText: () => '', environment: { A: 'a', X: 'x' } },
+    )('${env:A} ${env:X}');
+  expect(replace('[\\p{Upper}&&[^X]]+')).toBe('a ${env:X}');
+  expect(() => replace('A++')).toThrow('allowlist.pattern=A++: the possessive quantifier ++ is not supported');
+});
 
 test('a node takes values from files and from the environment', () => {
   const { config, errors, warnings } = load('${file:/secrets:tokens}');

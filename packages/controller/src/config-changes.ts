@@ -109,7 +109,7 @@ export function repeatedResources<T extends { resourceType: number; resourceName
   const byKey = new Map<string, T[]>();
   for (const resource of resources) {
     const key = `${resource.resourceType}:${resource.resourceName}`;
-    byKey.set(key, [...(byKey.get(key) ?? []), resource]);
+    if (byKey.get(key)?.push(resource) === undefined) byKey.set(key, [resource]);
   }
   return new Set([...byKey.values()].filter((same) => same.length > 1).flat());
 }

@@ -70,7 +70,8 @@ function newValue(
     return refused(ErrorCode.INVALID_CONFIG, `Can't ${operation} to key ${name} because its type is not LIST.`);
   }
   const parts = (current ?? configs.defaultValue(resourceType, name) ?? '').split(',').filter((part) => part !== '');
-  const operands = value.split(',');
-  if (configOperation === SUBTRACT) return parts.filter((part) => !operands.includes(part)).join(',');
-  return [...parts, ...operands.filter((part, index) => !parts.includes(part) && operands.indexOf(part) === index)].join(',');
+  const operands = new Set(value.split(','));
+  if (configOperation === SUBTRACT) return parts.filter((part) => !operands.has(part)).join(',');
+  for (const part of parts) operands.delete(part);
+  return [...parts, ...operands].join(',');
 }

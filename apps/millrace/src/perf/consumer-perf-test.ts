@@ -1,4 +1,5 @@
 /** `kafka-consumer-perf-test`. The columns that begin with `fetch` leave out the time of rebalances. */
+import { wholeJavaPattern } from '@millrace/config/internal';
 import type { ToolIo } from '../io.js';
 import { progressPace, shareText } from '../progress.js';
 import { ToolError } from '../tool.js';
@@ -72,9 +73,9 @@ function figures(from: Totals, to: Totals): string {
 
 function wholeName(pattern: string): RegExp {
   try {
-    return new RegExp(`^(?:${pattern})$`);
-  } catch {
-    throw new ToolError(`--include ${pattern}: expected a regular expression`);
+    return wholeJavaPattern(pattern);
+  } catch (error) {
+    throw new ToolError(`--include ${pattern}: expected a regular expression: ${(error as Error).message}`);
   }
 }
 

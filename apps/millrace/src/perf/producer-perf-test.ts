@@ -1,4 +1,5 @@
 /** `kafka-producer-perf-test`. The latency of a record is the time from sending it to the acknowledgement of its group. */
+import { translateJavaPattern } from '@millrace/config/internal';
 import { resolve } from 'node:path';
 import type { Random } from '@millrace/platform';
 import type { Transaction } from '@millrace/producer';
@@ -90,9 +91,8 @@ function payloads(flags: ProducerPerfFlags, random: Random, io: ToolIo): (index:
   }
   if (payloadFile === undefined) return (index) => Buffer.from(String(index));
   io.out(`Reading payloads from: ${resolve(payloadFile)}`);
-  const texts = io
-    .readText(payloadFile, payloadDelimiter.includes('\r') || payloadDelimiter.includes('\\r') ? 'verbatim' : 'text')
-    .split(delimiterOf(payloadDelimiter));
+  const text = io.readText(payloadFile, payloadDelimiter.includes('\r') || payloadDelimiter.includes('\\r') ? 'verbatim' : 'text');
+  const texts = splitAt(payloadDelimiter, text);
   if (texts.at(-1) === '') texts.pop();
   if (texts.length === 0) throw new ToolError(`--payload-file ${payloadFile} is empty.`);
   io.out(`Number of records read: ${texts.length}`);
@@ -100,11 +100,13 @@ function payloads(flags: ProducerPerfFlags, random: Random, io: ToolIo): (index:
   return () => values[random.below(values.length)]!;
 }
 
-function delimiterOf(pattern: string): RegExp {
+function splitAt(pattern: string, text: string): string[] {
   try {
-    return new RegExp(pattern);
-  } catch {
-    throw new ToolError(`--payload-delimiter ${pattern}: expected a regular expression`);
+    const { source, groupCount } = translateJavaPattern(pattern, 'javascript', { readsGroups: true });
+    // JavaScript puts the groups of each delimiter between the parts.
+    return text.split(new RegExp(source, 'u')).filter((_, index) => index % (groupCount + 1) === 0);
+  } catch (error) {
+    throw new ToolError(`--payload-delimiter ${pattern}: expected a regular expression: ${(error as Error).message}`);
   }
 }
 

@@ -178,7 +178,7 @@ function merged(topics: Transaction['topics']): Transaction['topics'] {
   for (const topic of topics) {
     const known = byName.get(topic.name);
     if (known === undefined) byName.set(topic.name, topic);
-    else known.partitions.push(...topic.partitions);
+    else for (const partition of topic.partitions) known.partitions.push(partition);
   }
   return [...byName.values()];
 }

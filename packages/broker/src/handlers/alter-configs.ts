@@ -114,7 +114,8 @@ function valueAfter({ name, value, configOperation = 0 }: Change, broker: Broker
   const operation = operations[configOperation];
   if (operation !== 'APPEND' && operation !== 'SUBTRACT') return operation === 'SET' ? value : null;
   const named = parseList(value ?? '');
-  const others = parseList(broker.layers.dynamicBroker.get(name) ?? broker.text(name) ?? '').filter((entry) => !named.includes(entry));
+  const isNamed = new Set(named);
+  const others = parseList(broker.layers.dynamicBroker.get(name) ?? broker.text(name) ?? '').filter((entry) => !isNamed.has(entry));
   return (operation === 'APPEND' ? [...others, ...named] : others).join(',');
 }
 

@@ -57,7 +57,7 @@ export const describeTopicPartitions: AnyHandler = handler({
     }
     for (const topic of response.topics)
       topic.topicAuthorizedOperations = access.operationsOn(AclResourceType.TOPIC, topic.name ?? '', true);
-    if (isNamed && cursor === null) response.topics.push(...denied.map((name) => failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED)));
+    if (isNamed && cursor === null) for (const name of denied) response.topics.push(failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     return response;
   },
 });

@@ -5,6 +5,7 @@ import {
   describeUserScramCredentialsResponse,
   type DescribeUserScramCredentialsResponse,
 } from '@millrace/protocol/messages/describe-user-scram-credentials';
+import { occurrences } from '../access/guard.js';
 import { type AnyHandler, handler } from './handler.js';
 
 export const describeUserScramCredentials: AnyHandler = handler({
@@ -17,9 +18,10 @@ export const describeUserScramCredentials: AnyHandler = handler({
       byUser.set(name, [...(byUser.get(name) ?? []), { mechanism, iterations }]);
     }
     const wanted = users === null || users.length === 0 ? [...byUser.keys()] : users.map(({ name }) => name);
+    const countOf = occurrences(wanted, (user) => user);
     const results = [...new Set(wanted)].map((user) => {
       const credentialInfos = byUser.get(user)?.toSorted((a, b) => a.mechanism - b.mechanism) ?? [];
-      if (wanted.indexOf(user) !== wanted.lastIndexOf(user)) {
+      if (countOf(user) > 1) {
         const errorMessage = `Cannot describe SCRAM credentials for the same user twice in a single request: ${user}`;
         return { user, errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage, credentialInfos: [] };
       }

@@ -40,7 +40,8 @@ function refuse({ name, partitions }: Decoded<OffsetDeleteRequest>['topics'][num
 function together(entries: NonNullable<OffsetDeleteResponse['topics']>): NonNullable<OffsetDeleteResponse['topics']> {
   const topics = new Map<string, (typeof entries)[number]>();
   for (const { name, partitions } of entries) {
-    if (partitions.length > 0) topics.set(name, { name, partitions: [...(topics.get(name)?.partitions ?? []), ...partitions] });
+    if (partitions.length > 0 && !topics.has(name)) topics.set(name, { name, partitions: [] });
+    for (const partition of partitions) topics.get(name)!.partitions.push(partition);
   }
   return [...topics.values()];
 }

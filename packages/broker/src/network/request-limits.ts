@@ -10,8 +10,10 @@ const MAX_TRANSACTIONAL_ID_LENGTH = 16_000;
 const MAX_TEXT_LENGTH = 1_048_576;
 /** The longest name times the elements of all lists. It allows the most elements with the longest names of topics. */
 const MAX_NAMED_BYTES = 64_000_000;
-/** Each of these is compared with all ACLs of the cluster. */
+/** Each of these is compared with all ACLs, all tokens or the protocols of all members. */
 const MAX_ACL_FILTERS = 10_000;
+const MAX_TOKEN_OWNERS = 1000;
+const MAX_PROTOCOLS = 100;
 /** Any name of a group or a subscription has settings, so their response is a thousand times as large as the request. */
 const MAX_DESCRIBED_RESOURCES = 10_000;
 /** How often DescribeConfigs may name one resource with different keys. */
@@ -20,7 +22,16 @@ const MAX_RESOURCE_REPEATS = 100;
 const MAX_RESULTS_PER_ITEM = 3;
 const TOPIC_RESOURCE = 2;
 
-const transactionalIds: ReadonlySet<string> = new Set(['transactionalId', 'transactionalIds', 'v3AndBelowTransactionalId']);
+/** The fields that can hold a transactional ID. */
+const transactionalIds: ReadonlySet<string> = new Set([
+  'transactionalId',
+  'transactionalIds',
+  'v3AndBelowTransactionalId',
+  'key',
+  'coordinatorKeys',
+  'resourceName',
+  'resourceNameFilter',
+]);
 /** The fields that are not names. */
 const texts: ReadonlySet<string> = new Set([
   'value',
@@ -107,8 +118,9 @@ interface Resource {
 
 /** By API key. */
 const listProblems: Readonly<Record<number, (request: never) => string | null>> = {
-  31: ({ filters }: { filters: unknown[] }) =>
-    filters.length > MAX_ACL_FILTERS ? `the request has ${filters.length} filters, but the limit is ${MAX_ACL_FILTERS}` : null,
+  11: atMost('protocols', MAX_PROTOCOLS),
+  31: atMost('filters', MAX_ACL_FILTERS),
+  41: atMost('owners', MAX_TOKEN_OWNERS),
   32: ({ resources }: { resources: Resource[] }) => {
     if (resources.filter(({ resourceType }) => resourceType !== TOPIC_RESOURCE).length > MAX_DESCRIBED_RESOURCES)
       return `the request names more than ${MAX_DESCRIBED_RESOURCES} resources that are not topics`;
@@ -117,6 +129,13 @@ const listProblems: Readonly<Record<number, (request: never) => string | null>> 
     return isFine ? null : `the request names one resource more than ${MAX_RESOURCE_REPEATS} times`;
   },
 };
+
+function atMost<Field extends string>(field: Field, limit: number): (request: Record<Field, unknown[] | null>) => string | null {
+  return (request) => {
+    const length = request[field]?.length ?? 0;
+    return length > limit ? `the request has ${length} ${field}, but the limit is ${limit}` : null;
+  };
+}
 
 type IsKept = (item: string) => boolean;
 

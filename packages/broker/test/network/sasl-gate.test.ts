@@ -68,6 +68,15 @@ test('names the mechanisms to a client that wants another', () =>
     expect(response).toMatchObject({ errorCode: 33, mechanisms: ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] });
   }));
 
+test('counts the software of a client only after its login', () =>
+  withBroker(withLogins, async (story) => {
+    const counted = () => story.host.platform.metrics.snapshot().filter(({ name }) => name.includes('clientSoftwareName'));
+    await story.logIn(null);
+    expect(counted()).toEqual([]);
+    await story.logIn(admin);
+    expect(counted()).toMatchObject([{ value: 1 }]);
+  }));
+
 test('runs no request before the login, except ApiVersions', () =>
   withBroker(withLogins, async (story) => {
     const anonymous = await story.logIn(null);

@@ -4,6 +4,8 @@ import type { SignedTokenRules } from '@millrace/config';
 import { openConnection, type SaslOptions } from '@millrace/network-client';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
+import { TokenRefused } from '@millrace/protocol/sasl';
+import fc from 'fast-check';
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT, UnsecuredJWT } from 'jose';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startBroker } from '../../src/index.js';
@@ -196,4 +198,24 @@ describe('with a provider', () => {
     await expect(logIn({ mechanism: 'OAUTHBEARER', unsecuredClaims: { sub: 'alice' } })).rejects.toThrow('invalid_token');
     await broker.stop();
   });
+});
+
+test('any header and claims of a token are accepted with a name and a time, or refused', async () => {
+  const unsecured = { kind: 'unsecured', clockSkewMs: 0, principalClaimName: 'sub', scopeClaimName: 'scope', requiredScope: [] } as const;
+  const validators = [tokenValidator(platform, unsecured), tokenValidator(platform, rules)];
+  const members = (valid: object, names: string[]) =>
+    fc.dictionary(fc.constantFrom(...names), fc.jsonValue({ maxDepth: 1 }), { maxKeys: 2 }).map((changes) => ({ ...valid, ...changes }));
+  const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
+  const parts = fc.tuple(members({ alg: 'none' }, ['alg', 'kid', 'crit']), members(claims, ['sub', 'exp', 'iat', 'nbf', 'aud', 'scope']));
+  const tokens = fc.oneof(
+    fc.string(),
+    parts.map(([header, payload]) => `${part(header)}.${part(payload)}.`),
+  );
+  const property = fc.asyncProperty(fc.constantFrom(...validators), tokens, (validate, token) =>
+    validate(token).then(
+      ({ principal, expiresAtMs }) => void expect([typeof principal, Number.isNaN(expiresAtMs)]).toEqual(['string', false]),
+      (error: unknown) => void expect(error).toBeInstanceOf(TokenRefused),
+    ),
+  );
+  await fc.assert(property, { numRuns: 400 });
 });

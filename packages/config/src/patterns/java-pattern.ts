@@ -41,7 +41,7 @@ export function translateJavaPattern(pattern: string, engine: PatternEngine, opt
   if (engine === 're2') {
     passesLineEnd(tree, false);
     refuseLarge(source, Infinity);
-  }
+  } else refuseUncompilable(source);
   return { source, groupCount, groupNames };
 }
 
@@ -53,6 +53,16 @@ export function wholeJavaPattern(pattern: string): RegExp {
 function refuseLarge(pattern: string, maxLength?: number): void {
   const problem = patternSizeProblem(pattern, maxLength);
   if (problem !== null) throw new TypeError(problem);
+}
+
+/** V8 compiles a pattern at its first use for each width of characters, and only then finds it too large. */
+function refuseUncompilable(source: string): void {
+  try {
+    const compiled = new RegExp(source, 'u');
+    for (const text of ['', '\u0100']) compiled.test(text);
+  } catch (error) {
+    throw new TypeError('the pattern is too large', { cause: error });
+  }
 }
 
 class PatternWriter {

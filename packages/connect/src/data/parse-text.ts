@@ -16,6 +16,8 @@ import {
   type SchemaType,
 } from './schema.js';
 
+/** A text that is nested more deeply stays a string, like any other that cannot be parsed. */
+const MAX_DEPTH = 500;
 const strings = schemaOf('string');
 const booleans = schemaOf('boolean');
 
@@ -31,6 +33,7 @@ type Parsed = SchemaAndValue | null;
 class Parser {
   readonly #text: string;
   #at = 0;
+  #depth = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -56,8 +59,8 @@ class Parser {
   #element(): Parsed {
     this.#blanks();
     if (this.#take('"')) return { schema: strings, value: this.#quoted() };
-    if (this.#take('[')) return this.#array();
-    if (this.#take('{')) return this.#map();
+    if (this.#take('[')) return this.#nested(() => this.#array());
+    if (this.#take('{')) return this.#nested(() => this.#map());
     const token = /^(?:\\.|[^:,{}[\]"\\]|:(?=\d\d))+/.exec(this.#text.slice(this.#at))?.[0] ?? '';
     if (token.trim() === '') throw new DataError(`Unable to parse an empty element: ${this.#text}`);
     this.#at += token.length;
@@ -66,6 +69,13 @@ class Parser {
     const known = literalOf(value) ?? scalarOf(value);
     if (known === null) throw new DataError(`Failed to parse embedded value: ${value}`);
     return known;
+  }
+
+  #nested(read: () => SchemaAndValue): SchemaAndValue {
+    if (++this.#depth > MAX_DEPTH) throw new DataError(`The text is nested more than ${MAX_DEPTH} levels deep`);
+    const collection = read();
+    this.#depth--;
+    return collection;
   }
 
   #array(): SchemaAndValue {

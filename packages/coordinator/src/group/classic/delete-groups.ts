@@ -17,7 +17,7 @@ export function deleteGroups(groups: Groups, request: Decoded<DeleteGroupsReques
     const errorCode = validate(groups, groupId);
     results.push({ groupId, errorCode, errorMessage: errorCode === ErrorCode.GROUP_ID_NOT_FOUND ? `Group ${groupId} not found.` : null });
     if (errorCode !== ErrorCode.NONE) continue;
-    records.push(...offsetTombstones(groups.offsets, groupId), ...groupTombstones(groups, groupId));
+    for (const record of [...offsetTombstones(groups.offsets, groupId), ...groupTombstones(groups, groupId)]) records.push(record);
     events.push({ type: 'classic-group-removed', groupId });
   }
   const body: DeleteGroupsResponse = { throttleTimeMs: 0, results };

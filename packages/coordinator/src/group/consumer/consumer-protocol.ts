@@ -51,7 +51,10 @@ export function byTopicId(
   const byId = new Map<string, Set<number>>();
   for (const { topic, partitions: indexes } of partitions) {
     const id = topics.byName(topic)?.id;
-    if (id !== undefined) byId.set(id, new Set([...(byId.get(id) ?? []), ...indexes]));
+    if (id === undefined) continue;
+    const known = byId.get(id) ?? new Set();
+    for (const index of indexes) known.add(index);
+    byId.set(id, known);
   }
   return byId;
 }

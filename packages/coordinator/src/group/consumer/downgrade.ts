@@ -15,7 +15,8 @@ import { removeMembers } from './members.js';
 /** Removes members. If those that stay use the classic protocol, so does the group from now on. */
 export function dismiss(turn: ConsumerTurn, memberIds: readonly string[]): void {
   if (memberIds.length === 0) return;
-  const staying = [...turn.group.members.values()].filter(({ memberId }) => !memberIds.includes(memberId));
+  const leaving = new Set(memberIds);
+  const staying = [...turn.group.members.values()].filter(({ memberId }) => !leaving.has(memberId));
   if (canDowngrade(turn, staying)) downgrade(turn, staying, true);
   else removeMembers(turn, memberIds);
 }

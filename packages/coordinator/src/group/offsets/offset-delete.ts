@@ -17,7 +17,7 @@ export function offsetDelete(groups: Groups, request: Request, context: GroupCon
   const records: OffsetCommitRecord[] = [];
   const topics = request.topics.map(({ name, partitions }) => {
     const isInUse = group === null ? groups.logged(groupId)?.isSubscribed(name) === true : isSubscribed(group, name);
-    if (!isInUse) records.push(...tombstones(groups, groupId, name, partitions));
+    if (!isInUse) for (const record of tombstones(groups, groupId, name, partitions)) records.push(record);
     const errorCode = isInUse ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
     return { name, partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) };
   });
