@@ -13,7 +13,7 @@ import { KnownGuids } from './known-guids.js';
 import { qualifiedWithin } from './qualified-subject.js';
 import { invalidSchema, RegistryError } from './registry-error.js';
 import type { RegistryState } from './registry-state.js';
-import { SchemaCache } from './schema-cache.js';
+import { partsOf, SchemaCache } from './schema-cache.js';
 import { LATEST_VERSION, type SchemaDraft } from './schema-request.js';
 import type { StoredVersion } from './stored-version.js';
 
@@ -24,6 +24,8 @@ export interface ParseOptions {
   readonly isNew: boolean;
 }
 
+/** A real schema of 1 MiB has 80,000. With only the limit on its length, one schema could take 2 GB while it is parsed. */
+const MAX_PARTS = 400_000;
 const schemaTypes: ReadonlySet<string> = new Set(allSchemaTypes);
 
 export class ParsedSchemas {
@@ -47,6 +49,12 @@ export class ParsedSchemas {
 
   /** Parses a schema from a request. @throws RegistryError 42201 */
   ofDraft(draft: SchemaDraft, options: ParseOptions): AnySchema {
+    if (draft.schema.length > MAX_PARTS && partsOf(draft.schema) > MAX_PARTS)
+      throw invalidSchema(`The schema has more than ${MAX_PARTS} brackets and separators. Split it with references`);
+    return this.#ofAnySize(draft, options);
+  }
+
+  #ofAnySize(draft: SchemaDraft, options: ParseOptions): AnySchema {
     if (!schemaTypes.has(draft.schemaType)) throw invalidSchema(`Invalid schema type ${draft.schemaType}`);
     try {
       return this.#parse(draft, options, options.isNew ? 'new' : 'old');
@@ -61,7 +69,7 @@ export class ParsedSchemas {
 
   /** Parses a stored schema. @throws RegistryError 42201 */
   ofStored({ subject, content }: StoredVersion): AnySchema {
-    return this.ofDraft(content, { subject, isNew: false });
+    return this.#ofAnySize(content, { subject, isNew: false });
   }
 
   #parse(draft: SchemaDraft, { subject, isNew }: ParseOptions, kind: string): AnySchema {

@@ -2,16 +2,19 @@
 import type { AnySchema } from '@millrace/schema';
 import type { RegistryState } from './registry-state.js';
 
-/** A parsed schema takes up to 40 bytes for each character of its text. */
-const MAX_CHARACTERS = 3 * 1_048_576;
+const MAX_BYTES = 64 * 1_048_576;
+/** The text is kept as it came, as the key, and in its canonical form. */
+const BYTES_PER_CHARACTER = 4;
+/** Measured with JSON Schemas of empty objects, which take the most. */
+const BYTES_PER_PART = 300;
 /** V8 hashes a longer text by its length alone, so a map would compare it with all others of that length. */
 const MAX_KEY_LENGTH = 16_383;
 
 export class SchemaCache {
   readonly #state: Pick<RegistryState, 'guidOf'>;
   readonly #maxCount: number;
-  readonly #entries = new Map<string, { readonly text: string; readonly parsed: AnySchema }>();
-  #characters = 0;
+  readonly #entries = new Map<string, { readonly text: string; readonly parsed: AnySchema; readonly bytes: number }>();
+  #bytes = 0;
 
   constructor(state: Pick<RegistryState, 'guidOf'>, maxCount: number) {
     this.#state = state;
@@ -19,23 +22,35 @@ export class SchemaCache {
   }
 
   get(text: string, parse: () => AnySchema): AnySchema {
-    if (text.length > MAX_CHARACTERS / 2) return parse();
     const key = text.length > MAX_KEY_LENGTH ? this.#state.guidOf({ schema: text }) : text;
     const known = this.#entries.get(key);
     // Two texts with the same MD5 can be constructed.
-    const entry = known?.text === text ? known : { text, parsed: parse() };
+    const entry = known?.text === text ? known : { text, parsed: parse(), bytes: bytesOf(text) };
+    if (entry.bytes > MAX_BYTES / 2) return entry.parsed;
     this.#remove(key);
     this.#entries.set(key, entry);
-    this.#characters += text.length;
+    this.#bytes += entry.bytes;
     for (const oldest of this.#entries.keys()) {
-      if (this.#entries.size <= this.#maxCount && this.#characters <= MAX_CHARACTERS) break;
+      if (this.#entries.size <= this.#maxCount && this.#bytes <= MAX_BYTES) break;
       this.#remove(oldest);
     }
     return entry.parsed;
   }
 
   #remove(key: string): void {
-    this.#characters -= this.#entries.get(key)?.text.length ?? 0;
+    this.#bytes -= this.#entries.get(key)?.bytes ?? 0;
     this.#entries.delete(key);
   }
+}
+
+function bytesOf(text: string): number {
+  return BYTES_PER_CHARACTER * text.length + BYTES_PER_PART * partsOf(text);
+}
+
+/** About the number of objects that a schema of any type becomes. */
+export function partsOf(text: string): number {
+  const separator = /[{[,;=]/g;
+  let count = 0;
+  while (separator.test(text)) count++;
+  return count;
 }
