@@ -45,7 +45,7 @@ export function translatedResults({ pattern, texts }: PatternCase, engine: 're2'
   try {
     source = translateJavaPattern(pattern, engine, { readsGroups }).source;
   } catch (error) {
-    if (error instanceof TypeError && !error.message.startsWith('Cannot ')) return null;
+    if (error instanceof TypeError && !/^Cannot |too large$/.test(error.message)) return null;
     throw error;
   }
   const compile = (text: string) => (engine === 're2' ? RE2JS.compile(text) : new RegExp(text, 'u'));
