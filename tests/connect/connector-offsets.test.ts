@@ -44,3 +44,18 @@ test.each(['disabled', 'enabled'])('offsets move to the topic of a source and ba
   await request(worker, 'DELETE', '/connectors/counter/offsets');
   expect(await offsets()).toBe('{"offsets":[]}');
 });
+
+test('the REST API keeps all digits of a 64-bit offset', async () => {
+  const broker = await startBroker();
+  onTestFinished(() => broker.stop());
+  const properties = { ...workerProperties(broker.bootstrapServers), 'offset.storage.partitions': 1, 'session.timeout.ms': 120_000 };
+  const worker = await startWorker({ properties, connectors: [counter] });
+  onTestFinished(() => worker.stop());
+  const config = { 'connector.class': 'test.Counter', last: 0 };
+  await request(worker, 'POST', '/connectors', { name: 'counter', config, initial_state: 'STOPPED' });
+  const body = '{"offsets":[{"partition":{},"offset":{"n":1541815603606036481}}]}';
+  const patch = () =>
+    fetch(`${worker.url}/connectors/counter/offsets`, { method: 'PATCH', headers: { 'content-type': 'application/json' }, body });
+  await expect.poll(async () => (await patch()).status).toBe(200);
+  expect(await request(worker, 'GET', '/connectors/counter/offsets')).toBe(body);
+});

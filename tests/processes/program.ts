@@ -5,9 +5,11 @@ import { join } from 'node:path';
 
 const repository = join(import.meta.dirname, '..', '..');
 
-/** The standard error of a tool without the lines about waiting, which a busy machine can cause at any time. */
+/** The standard error of a tool without the lines about waiting and progress, which a busy machine can cause at any time. */
 export function withoutProgress(stderr: string): string {
-  return stderr.replaceAll(/^Waiting for (the cluster to respond|\S+, which has accepted).*\n/gm, '');
+  return stderr
+    .replaceAll(/^Waiting for (the cluster to respond|\S+, which has accepted|\d+ of \d+ replicas).*\n/gm, '')
+    .replaceAll(/^(\w+ \d+ records so far\.|.* \d+ of \d+ \w+ \(\d+ %\)|Looking for a moment between .*)\n/gm, '');
 }
 
 export interface Program {

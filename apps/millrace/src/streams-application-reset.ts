@@ -127,9 +127,8 @@ async function inputOffsets(options: ResetOptions, topics: readonly string[], ad
 
 function plannedOffsets(file: string, applicationId: string, io: ToolIo): NewOffset[] {
   const plan = readResetPlan(file, io, [applicationId]);
-  if (plan.size > 0 && !plan.has(applicationId))
-    throw new ToolError(`${file} has no line for ${applicationId}: expected topic,partition,offset`);
-  return plan.get(applicationId) ?? [];
+  if (!plan.has(applicationId)) throw new ToolError(`${file} has no line for ${applicationId}: expected topic,partition,offset`);
+  return plan.get(applicationId)!;
 }
 
 function internalTopics({ applicationId, internalTopics: wanted }: ResetOptions, topics: readonly string[]): readonly string[] {

@@ -3,6 +3,7 @@ import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { lineDiff } from '../src/schema/compare-schemas.js';
+import { schemaText } from '../src/schema/subject-actions.js';
 import { runSchema } from '../src/schema/schema.js';
 import { fakeIo } from './fake-io.js';
 
@@ -170,7 +171,7 @@ describe('millrace schema', () => {
     [['register', 's'], "missing required argument 'file'"],
     [['register', 's', 'x.txt'], 'give --type AVRO, JSON or PROTOBUF'],
     [['register', 's', 'nowhere.avsc'], 'nowhere.avsc: no such file'],
-    [['register', 's', 'bad.avsc'], 'Invalid schema'],
+    [['register', 's', 'bad.avsc'], 'bad.avsc: Invalid schema'],
     [['register', 's', 'one.avsc', '--reference', 'x'], '--reference x: expected name=subject:version'],
     [['register', 's', 'one.avsc', '--type', 'XML'], 'Allowed choices are AVRO, JSON, PROTOBUF'],
     [['import', 'one.avsc'], 'one.avsc:1: expected a line of `millrace schema export`'],
@@ -198,4 +199,10 @@ describe('lineDiff', () => {
       ['-a', ' b', '+a'],
     ],
   ])('%j and %j', (before, after, expected) => expect(lineDiff(before, after)).toEqual(expected));
+});
+
+test('prints a schema with all digits of its numbers', () => {
+  expect(schemaText({ id: 1, schemaType: 'JSON', schema: '{"maximum":9223372036854775807,"1":1.10}' })).toBe(
+    '{\n  "maximum": 9223372036854775807,\n  "1": 1.10\n}',
+  );
 });

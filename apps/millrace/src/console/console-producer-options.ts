@@ -48,6 +48,8 @@ export interface SchemaFlags {
   /** Null: as the registered schema says, or Avro for a new one. */
   format: SchemaFormat | null;
   text: string | undefined;
+  /** Where the text comes from. */
+  file: string | undefined;
   id: number | undefined;
   /** As JSON. */
   references: string | undefined;
@@ -184,6 +186,7 @@ function registryFlags(
     return {
       format: (format as SchemaFormat | undefined) ?? ofReader ?? evident ?? null,
       text,
+      file,
       id: id === undefined ? undefined : Number(id),
       references: properties[`${part}.refs`],
       autoRegister: properties['auto.register'] !== 'false',

@@ -3,6 +3,7 @@ import { RegistryError, SchemaRegistryClient, type Part, type RegisteredSchema, 
 import { JsonTextDecoder, jsonTextEncoder, schemaIdOf, type DecodedText, type JsonTextEncoder } from '@millrace/serde/internal';
 import type { SchemaType } from '@millrace/schema';
 import { oneLine } from '../run-tool.js';
+import { naming } from '../schema/schema-call.js';
 import { ToolError } from '../tool.js';
 import type { SchemaFlags, SchemaFormat } from './console-producer-options.js';
 import type { Deserializer } from './deserializers.js';
@@ -49,7 +50,8 @@ async function chosenSchema(client: SchemaRegistryClient, subject: string, flags
   if (text !== undefined && id === undefined) {
     const parsed = references === undefined ? [] : (JSON.parse(references) as NonNullable<SchemaToRegister['references']>);
     const own = { schema: text, schemaType: wanted ?? 'AVRO', references: parsed };
-    return client.schemaById((await (flags.autoRegister ? client.register(subject, own) : client.lookup(subject, own))).id, subject);
+    const registered = await (flags.autoRegister ? client.register(subject, own) : client.lookup(subject, own)).catch(naming(flags.file));
+    return client.schemaById(registered.id, subject);
   }
   const found = await (id === undefined ? client.latestVersion(subject) : client.schemaById(id)).catch((error: unknown) => {
     if (!(error instanceof RegistryError) || !error.isNotFound) throw error;

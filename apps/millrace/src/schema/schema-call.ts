@@ -5,6 +5,8 @@ import type { ToolIo } from '../io.js';
 import { ToolError } from '../tool.js';
 import { evidentSchemaType } from './schema-type.js';
 
+const INVALID_SCHEMA = 42_201;
+
 export interface SchemaFlags {
   url?: string;
   user?: string;
@@ -50,6 +52,14 @@ export function schemaOfFile({ flags, io }: SchemaCall, path: string): SchemaToR
     throw new ToolError(`${path}: the file name does not show the type of the schema; give --type AVRO, JSON or PROTOBUF`);
   const references = (flags.reference ?? []).map(referenceOf);
   return { schema, schemaType, ...(references.length > 0 && { references }) };
+}
+
+/** The registry does not know from which file a schema comes that it cannot parse. */
+export function naming(file: string | undefined): (error: unknown) => never {
+  return (error) => {
+    const isInvalid = file !== undefined && (error as { errorCode?: unknown }).errorCode === INVALID_SCHEMA;
+    throw isInvalid ? new ToolError(`${file}: ${(error as Error).message}`) : error;
+  };
 }
 
 function typeByName(path: string, schema: string): SchemaType | undefined {

@@ -1,14 +1,15 @@
 /** `millrace schema register`, `get`, `list`, `check` and `delete`. */
 import type { RegisteredSchema } from '@millrace/serde/registry';
+import { formatJson } from '@millrace/text';
 import { cell, columnWidth, printHeading, printJson } from '../output.js';
 import { ToolError } from '../tool.js';
-import { argument, schemaOfFile, versionOf, type SchemaCall } from './schema-call.js';
+import { argument, naming, schemaOfFile, versionOf, type SchemaCall } from './schema-call.js';
 
 export async function registerSchema(call: SchemaCall): Promise<number> {
   const subject = argument(call, 0, 'subject');
   const schema = schemaOfFile(call, argument(call, 1, 'file'));
   const normalize = call.flags.normalize === true;
-  const { id, version: returned } = await call.client.register(subject, schema, { normalize });
+  const { id, version: returned } = await call.client.register(subject, schema, { normalize }).catch(naming(argument(call, 1, 'file')));
   // Registries before 8.0 return only the ID.
   const version = returned ?? (await call.client.lookup(subject, schema, { normalize })).version;
   if (call.flags.json) printJson(call.io, { subject, version, id });
@@ -39,7 +40,7 @@ export function versionNamed({ client }: SchemaCall, subject: string, text: stri
 export function schemaText({ schemaType, schema }: RegisteredSchema): string {
   if (schemaType === 'PROTOBUF') return schema.trimEnd();
   try {
-    return JSON.stringify(JSON.parse(schema), null, 2);
+    return formatJson(schema);
   } catch {
     return schema;
   }
@@ -73,14 +74,11 @@ export async function checkSchema(call: SchemaCall): Promise<number> {
   const subject = argument(call, 0, 'subject');
   const schema = schemaOfFile(call, argument(call, 1, 'file'));
   const { version = 'all', normalize } = call.flags;
-  const { is_compatible: isCompatible, messages = [] } = await call.client.checkCompatibility(
-    subject,
-    schema,
-    version === 'all' ? version : versionOf(version),
-    {
+  const { is_compatible: isCompatible, messages = [] } = await call.client
+    .checkCompatibility(subject, schema, version === 'all' ? version : versionOf(version), {
       normalize: normalize === true,
-    },
-  );
+    })
+    .catch(naming(argument(call, 1, 'file')));
   if (call.flags.json) printJson(call.io, { subject, isCompatible, messages });
   else {
     call.io.out(`${subject}: ${isCompatible ? 'compatible' : 'not compatible'}`);

@@ -1,4 +1,5 @@
 /** Creating, changing, running and describing connectors. */
+import { jsonText } from '@millrace/text';
 import { RequestError } from '../errors.js';
 import {
   connectorRecord,
@@ -76,9 +77,9 @@ async function createConnector({ body }: Call, context: ApiContext): Promise<Rep
   const { name: givenName, config, initial_state: initialState } = objectOf(body);
   const name = typeof givenName === 'string' ? givenName.trim() : '';
   const targetState =
-    initialState === undefined || initialState === null ? null : initialStates[JSON.stringify(initialState).slice(1, -1).toUpperCase()];
+    initialState === undefined || initialState === null ? null : initialStates[jsonText(initialState).slice(1, -1).toUpperCase()];
   if (targetState === undefined)
-    throw new RequestError(500, `Cannot construct instance of InitialState, problem: no enum constant for ${JSON.stringify(initialState)}`);
+    throw new RequestError(500, `Cannot construct instance of InitialState, problem: no enum constant for ${jsonText(initialState)}`);
   const checked = withName(name, configOf(config));
   validate(checked, context);
   if (context.herder.configs.find(name) !== null) throw new RequestError(409, `Connector ${name} already exists`);

@@ -1,5 +1,6 @@
 /** Requests that only the leader can handle go there, at most two times, because the leader may change on the way. */
 import type { FastifyRequest } from 'fastify';
+import { parseJson } from '@millrace/text';
 import { RequestError } from '../errors.js';
 import type { Runnable } from '../herder/status-state.js';
 import { sleep } from '../worker/record-errors.js';
@@ -54,5 +55,5 @@ export async function forward(
     throw new RequestError(500, `IO Error trying to forward REST request: ${error.message}`);
   });
   const { text, location } = response;
-  return { status: response.status, ...(text !== '' && { body: JSON.parse(text) as unknown }), ...(location !== null && { location }) };
+  return { status: response.status, ...(text !== '' && { body: parseJson(text) }), ...(location !== null && { location }) };
 }

@@ -3,6 +3,7 @@ import type { TlsOptions } from 'node:tls';
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest, type HTTPMethods } from 'fastify';
 import type { Admin } from '@millrace/admin';
 import type { Logger, Platform } from '@millrace/platform';
+import { jsonText, parseJson } from '@millrace/text';
 import { RequestError } from '../errors.js';
 import type { Herder } from '../herder/herder.js';
 import type { Runnable } from '../herder/status-state.js';
@@ -126,13 +127,13 @@ async function answer(route: Route, request: FastifyRequest, reply: FastifyReply
   if (location !== undefined)
     reply.header('location', location.startsWith('/') ? `${request.protocol}://${request.host}${location}` : location);
   if (body === undefined) return reply.send();
-  return reply.header('content-type', 'application/json').send(JSON.stringify(body));
+  return reply.header('content-type', 'application/json').send(jsonText(body));
 }
 
 /** @throws RequestError */
 function parseBody(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch (error) {
     throw new RequestError(500, (error as Error).message);
   }
