@@ -114,7 +114,12 @@ export class PolledRecords implements Iterable<ConsumerRecord> {
   }
 
   [Symbol.iterator](): Iterator<ConsumerRecord> {
-    return new RecordIterator(this.#runs);
+    return this.iterator({ finished: 0 });
+  }
+
+  /** Notes the progress itself: a `ProgressIterator` around it would cost an object for each record. */
+  iterator(progress: PollProgress): Iterator<ConsumerRecord> {
+    return new RecordIterator(this.#runs, progress);
   }
 
   /** A list for each partition. The runs of a partition follow each other. */
@@ -139,12 +144,16 @@ class RecordIterator implements Iterator<ConsumerRecord> {
   #left = 0;
   /** The position of the next record. */
   #at = 0;
+  readonly #progress: PollProgress;
+  #calls = 0;
 
-  constructor(runs: readonly FetchedRun[]) {
+  constructor(runs: readonly FetchedRun[], progress: PollProgress) {
     this.#runs = runs;
+    this.#progress = progress;
   }
 
   next(): IteratorResult<ConsumerRecord> {
+    this.#progress.finished = this.#calls++;
     if (this.#left === 0) {
       this.#current = this.#runs[this.#next++];
       if (this.#current === undefined) return { done: true, value: undefined };
@@ -217,6 +226,7 @@ export class ConsumerRecords implements Iterable<ConsumerRecord> {
   }
 
   [Symbol.iterator](): Iterator<ConsumerRecord> {
+    if (this.#records === null && this.#source instanceof PolledRecords) return this.#source.iterator(this.#progress);
     return new ProgressIterator((this.#records ?? this.#source)[Symbol.iterator](), this.#progress);
   }
 }

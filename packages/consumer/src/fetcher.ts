@@ -28,6 +28,8 @@ type PartitionResponse = Decoded<FetchResponse>['responses'][number]['partitions
 /** The broker may hold a fetch for `fetchMaxWaitMs`, so fetches have a connection of their own. */
 const CHANNEL = 'fetch';
 const BACKLOG_WAIT_MS = 25;
+/** How long partitions wait for others to run out of records too. A request for each would cost a third more processor time. */
+const GATHER_MS = 100;
 
 export class Fetcher {
   readonly memory: FetchMemory;
@@ -84,7 +86,9 @@ export class Fetcher {
     const byNode = new Map<BrokerNode, PartitionState[]>();
     const unvalidated: PartitionState[] = [];
     let isLeaderUnknown = false;
+    let withRecords = 0;
     for (const state of this.#assigned.values()) {
+      if (state.fetched !== null && !state.isPaused && !state.isProcessing) withRecords++;
       if (!this.#needsRecords(state) || state.fetchingFrom !== null || state.isValidating || state.notBeforeMs > nowMs) continue;
       const node = this.#nodeToRead(state, nowMs);
       if (node === undefined) {
@@ -100,6 +104,8 @@ export class Fetcher {
     if (isLeaderUnknown) this.#refresh();
     this.#metrics.follow();
     if (unvalidated.length > 0) this.#validator.validate(unvalidated);
+    for (const [node, states] of byNode)
+      if (states.length < withRecords && nowMs - (this.#sentAtMs.get(node.nodeId) ?? -Infinity) < GATHER_MS) byNode.delete(node);
     if (byNode.size === 0) return;
     const nodes = [...byNode.keys()].sort((one, other) => (this.#sentAtMs.get(one.nodeId) ?? 0) - (this.#sentAtMs.get(other.nodeId) ?? 0));
     for (const [index, maxBytes] of this.memory.reserve(nodes.map(({ nodeId }) => nodeId)).entries()) {

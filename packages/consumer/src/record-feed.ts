@@ -25,7 +25,19 @@ export const feeds: WeakMap<object, RecordFeed> = new WeakMap();
 export function recordLoop(feed: RecordFeed, signal: AbortSignal | undefined): AsyncGenerator<ConsumerRecord, void, void> {
   const state = { isOver: false, isActive: false };
   const loop = generate(feed, state, signal);
-  const { return: finish, throw: fail } = loop;
+  const { next, return: finish, throw: fail } = loop;
+  let waiting = 0;
+  // Resuming a generator takes three promises for each record, so records that are here pass it by.
+  loop.next = () => {
+    const isBetweenRecords = waiting === 0 && state.isActive && !state.isOver && signal?.aborted !== true && feed.closing() === null;
+    const record = isBetweenRecords ? feed.take() : undefined;
+    if (record === undefined) {
+      waiting++;
+      return next.call(loop).finally(() => waiting--);
+    }
+    feed.handed.current = record;
+    return Promise.resolve({ done: false, value: record });
+  };
   const end = (): void => {
     state.isOver = true;
     if (state.isActive) feed.wake();

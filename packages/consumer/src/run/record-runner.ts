@@ -207,9 +207,13 @@ export class RecordRunner {
     };
     const { eachMessage, eachBatch } = this.#settings;
     if (eachMessage !== undefined) {
+      // A spread followed by more fields takes several microseconds.
+      const { topic, partition, signal, pause } = processing;
       const history = batch.stage < 0 ? null : historyOf(message);
       const attempt = (history?.attempts ?? 0) + failures + 1;
-      await this.#traced([message], () => eachMessage({ ...processing, message, attempt, origin: history?.origin ?? message }));
+      await this.#traced([message], () =>
+        eachMessage({ topic, partition, signal, pause, message, attempt, origin: history?.origin ?? message }),
+      );
       batch.next++;
       return;
     }
