@@ -24,7 +24,8 @@ export interface RecordSender {
  * Sends each chunk as a record. A write succeeds when the broker has acknowledged it, so `pipeline` resolves after all records are
  * written, and rejects with the first failure. The stream does not close the producer.
  */
-export function producerStream<Chunk = unknown>(producer: RecordSender, options: ProducerStreamOptions<Chunk> = {}): Writable {
+// oxlint-disable-next-line typescript/no-explicit-any -- the chunks of Node.js have no type, so none can be inferred
+export function producerStream<Chunk = any>(producer: RecordSender, options: ProducerStreamOptions<Chunk> = {}): Writable {
   if (typeof (producer as Partial<RecordSender> | null)?.send !== 'function')
     throw new TypeError(`producerStream: expected a Producer or a transaction, but got ${valueText(producer)}`);
   const names = { topic: {}, onWritten: {}, highWaterMark: {}, signal: {} };

@@ -96,6 +96,10 @@ export class RegistryNode {
     return this.store.write(operation, decide);
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+  }
+
   async stop(): Promise<void> {
     this.store.follow();
     for (const settle of this.#waiting) settle();

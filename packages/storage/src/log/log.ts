@@ -495,6 +495,10 @@ export class Log {
     this.producerState.snapshots.moveTo(directory);
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
   /** Syncs everything and writes a producer snapshot, so that the next start has nothing to recover. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
