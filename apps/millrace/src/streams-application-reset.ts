@@ -4,7 +4,6 @@ import type { AdminPort } from './admin-port.js';
 import { withAdmin } from './cluster.js';
 import { newerOf, olderName, parseFlags, toolCommand, wholeNumber, withBootstrap, type CommonOptions } from './command.js';
 import { newOffsets, type NewOffset } from './consumer-groups/new-offsets.js';
-import { readResetPlan } from './consumer-groups/reset-plan.js';
 import type { ToolIo } from './io.js';
 import { isInternalTopic } from './streams-groups/internal-topics.js';
 import { ToolError, type Tool } from './tool.js';
@@ -119,13 +118,16 @@ async function inputOffsets(options: ResetOptions, topics: readonly string[], ad
   const { applicationId, fromFile, toOffset, toDatetime, byDuration, toLatest, shiftBy } = options;
   const described = await admin.describeTopics(topics);
   const partitions = described.flatMap(({ name, partitions: all }) => all.map(({ partition }) => ({ topic: name, partition })));
-  const planned = fromFile === undefined ? null : plannedOffsets(fromFile, applicationId, io).filter(({ topic }) => topics.includes(topic));
+  const planned =
+    fromFile === undefined ? null : (await plannedOffsets(fromFile, applicationId, io)).filter(({ topic }) => topics.includes(topic));
   const isEarliest = [toOffset, toDatetime, byDuration, toLatest, shiftBy].every((scenario) => scenario === undefined);
   const scenario = { ...options, timeout: 0, ...(isEarliest && { toEarliest: true as const }) };
   return (await newOffsets(applicationId, partitions, scenario, planned, admin, io)).toSorted(byTopicAndPartition);
 }
 
-function plannedOffsets(file: string, applicationId: string, io: ToolIo): NewOffset[] {
+async function plannedOffsets(file: string, applicationId: string, io: ToolIo): Promise<NewOffset[]> {
+  // The reader of CSV would delay --help.
+  const { readResetPlan } = await import('./consumer-groups/reset-plan.js');
   const plan = readResetPlan(file, io, [applicationId]);
   if (!plan.has(applicationId)) throw new ToolError(`${file} has no line for ${applicationId}: expected topic,partition,offset`);
   return plan.get(applicationId)!;

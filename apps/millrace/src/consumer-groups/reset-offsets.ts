@@ -5,7 +5,6 @@ import { cell, columnWidth, printHeading, printJson } from '../output.js';
 import { printable } from '../printable.js';
 import type { GroupsOptions } from './groups-options.js';
 import { newOffsets, type NewOffset } from './new-offsets.js';
-import { readResetPlan, resetPlanLine } from './reset-plan.js';
 import { partitionsOfTopics, requirePartitions } from './topic-scope.js';
 
 export async function resetOffsets(groupIds: readonly string[], options: GroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
@@ -26,6 +25,8 @@ export async function resetInactiveGroups(
   io: ToolIo,
 ): Promise<string[]> {
   const groupIds = groups.map(({ groupId }) => groupId);
+  // The reader of CSV would delay --help.
+  const { readResetPlan, resetPlanLine } = await import('./reset-plan.js');
   const plan = options.fromFile === undefined ? null : readResetPlan(options.fromFile, io, groupIds);
   const results = new Map<string, NewOffset[]>();
   for (const group of groups) {

@@ -1,7 +1,6 @@
 /** `kafka-share-groups --reset-offsets`. */
 import type { AdminPort, TopicPartition } from '../admin-port.js';
 import { newOffsets } from '../consumer-groups/new-offsets.js';
-import { readResetPlan } from '../consumer-groups/reset-plan.js';
 import { printOffsets } from '../consumer-groups/reset-offsets.js';
 import { partitionsOfTopics, requirePartitions } from '../consumer-groups/topic-scope.js';
 import type { ToolIo } from '../io.js';
@@ -9,6 +8,8 @@ import { ToolError } from '../tool.js';
 import type { ShareGroupsOptions } from './share-groups-options.js';
 
 export async function resetShareOffsets(groupId: string, options: ShareGroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+  // The reader of CSV would delay --help.
+  const { readResetPlan } = await import('../consumer-groups/reset-plan.js');
   const plan = options.fromFile === undefined ? null : (readResetPlan(options.fromFile, io, [groupId]).get(groupId) ?? []);
   const [group] = await admin.describeShareGroups([groupId]);
   // A group that does not exist begins with these offsets.
