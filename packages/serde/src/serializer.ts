@@ -36,6 +36,9 @@ interface Target<T> {
   readonly goodUntilMs: number;
 }
 
+/** Stands for a place without headers. There the ID is a prefix, whatever `idIn` is. */
+const noHeaders: HeadersToWrite = Object.freeze({});
+
 export class RegistrySerializer<T> implements Serializer<T> {
   readonly part: 'key' | 'value' | undefined;
   readonly #options: SerializerOptions;
@@ -74,10 +77,17 @@ export class RegistrySerializer<T> implements Serializer<T> {
     }
   }
 
+  serializeWithoutHeaders(topic: string, value: T | null): Uint8Array | null | Promise<Uint8Array | null> {
+    return this.serialize(topic, value, noHeaders);
+  }
+
   async prepare(topic: string): Promise<void> {
     try {
       // Only Protobuf looks at the value, and takes a plain object for its default message.
-      await this.#target(topic, {} as T);
+      const { codec } = await this.#target(topic, {} as T);
+      // A message that a deserializer has returned names its type, and so is of another kind.
+      if (this.#format.schemaType === 'PROTOBUF' && codec.recordName !== undefined)
+        await this.#target(topic, { $typeName: codec.recordName } as T);
     } catch (error) {
       throw this.#failure(topic, error);
     }
@@ -121,7 +131,7 @@ export class RegistrySerializer<T> implements Serializer<T> {
   }
 
   #withId({ schema }: Target<T>, indexes: Uint8Array, payload: Uint8Array, headers: HeadersToWrite | undefined): Uint8Array {
-    if (this.#isInHeader) {
+    if (this.#isInHeader && headers !== noHeaders) {
       if (headers === undefined) throw new TypeError("idIn: 'header' needs the record's headers: call serialize(topic, value, headers)");
       if (schema.guid === undefined)
         throw new TypeError(
