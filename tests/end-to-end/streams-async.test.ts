@@ -134,7 +134,7 @@ test.each(['at_least_once', 'exactly_once_v2'] as const)(
     const broker = await startBroker({ properties: { 'group.initial.rebalance.delay.ms': 0 } });
     const { bootstrapServers } = broker;
     const producer = new Producer({ bootstrapServers });
-    await producer.send({ topic: 'in', value: '1' });
+    for (const topic of ['in', 'out']) await producer.send({ topic, value: '1' });
     await producer.close();
     let seen = 0;
     const builder = new StreamsBuilder();

@@ -82,7 +82,9 @@ test('TRACE measures the operations of a store, and the age of its records', () 
 test.each(['INFO', 'DEBUG'] as const)('only DEBUG measures windows, caches, buffers and the order of records: %s', async (level) => {
   const { bootstrapServers } = broker;
   const [topic, empty] = [`clicks-${level}`, `empty-${level}`];
+  // oxlint-disable-next-line typescript/await-thenable -- the linter can miss Symbol.asyncDispose in tests
   await using producer = new Producer({ bootstrapServers });
+  // oxlint-disable-next-line typescript/await-thenable -- the linter can miss Symbol.asyncDispose in tests
   await using admin = new Admin({ bootstrapServers });
   await admin.createTopics([{ topic: empty }]);
   const start = Math.floor(Date.now() / HOUR_MS) * HOUR_MS;
@@ -95,8 +97,11 @@ test.each(['INFO', 'DEBUG'] as const)('only DEBUG measures windows, caches, buff
   counts.suppress(Suppressed.untilWindowCloses());
   const platform = nodePlatform();
   const options = { bootstrapServers, applicationId: topic, commitIntervalMs: 20, metricsRecordingLevel: level, platform };
+  // oxlint-disable-next-line typescript/await-thenable -- the linter can miss Symbol.asyncDispose in tests
   await using app = new KafkaStreams(builder.build(), options);
   await app.start();
+  // A commit can come between the two records.
+  await expect.poll(() => app.topologyStatus().nodes[0]?.records).toBe(2);
   await expect.poll(() => app.topologyStatus().nodes.at(-1)?.records).toBeGreaterThan(0);
   const samples = new Map(platform.metrics.snapshot().map(({ attribute, value }) => [attribute, value]));
   expect(app.windowStore('clicks').fetch('ann', start)).toBe(2);

@@ -13,6 +13,8 @@ import {
   type KTable,
   type Windowed,
 } from '../src/index.js';
+import { MemoryEntries } from '../src/state/entries.js';
+import { textLong } from '../src/state/time-segments.js';
 import { runTask } from './run-task.js';
 
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
@@ -127,4 +129,12 @@ test.each<[string, (builder: StreamsBuilder) => unknown]>([
     [1, 0],
     [1, 10],
   ]);
+});
+
+test('a store of sessions has the segments that its retention gives, because they are in the keys on disk', () => {
+  const builder = new StreamsBuilder();
+  builder.stream('in').groupByKey().windowedBy(SessionWindows.ofInactivityGap(200_001)).count();
+  const entries = new MemoryEntries();
+  runTask(builder.build(), { openEntries: () => entries }).pipe('in', 'a', 1, 700_000);
+  expect([...entries.scan(undefined, undefined)].map(([key]) => textLong(key, 0))).toEqual([7]);
 });

@@ -72,6 +72,7 @@ test('returns the latest value, the one at a time, or the windows in a time', as
   const local = {
     topology,
     queryMetadataForKey: () => ({ isLocal: true, active: null }),
+    metadataForAllStreamsClients: () => [],
     keyValueStore: (name: string) => ({ get: (key: string) => driver.getTimestampedKeyValueStore(name).get(key)?.value ?? null }),
     versionedKeyValueStore: (name: string) => driver.getVersionedKeyValueStore(name),
     windowStore: (name: string) => driver.getWindowStore(name),

@@ -1,6 +1,7 @@
 /** Keeps the stores of global tables up to date. Every instance reads their topics as a whole. */
 import type { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerOptions } from '@millrace/consumer';
+import { TimeSlice } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
@@ -8,11 +9,10 @@ import { StreamTask } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
 import { RecordFailures } from './record-failures.js';
 import type { StreamsSettings } from './streams-options.js';
-import { TURN_MS } from './task-turns.js';
 
 export class GlobalStores {
   readonly #task: StreamTask;
-  readonly #platform: Platform;
+  readonly #slice: TimeSlice;
   readonly #topics: readonly string[];
   readonly #consumer: Consumer;
   readonly #failures: RecordFailures;
@@ -22,7 +22,7 @@ export class GlobalStores {
   constructor(topology: Topology, settings: StreamsSettings, options: ConsumerOptions, platform: Platform) {
     // Every instance reads these records at every start, so they do not go to the dead-letter topic.
     this.#failures = new RecordFailures(settings, platform, () => null);
-    this.#platform = platform;
+    this.#slice = new TimeSlice(platform);
     const nodes = topology.subtopologies().flatMap((subtopology) => (subtopology.isGlobal ? subtopology.nodes : []));
     this.#topics = nodes.flatMap((node) => (node.kind === 'source' ? node.topics : []));
     this.#task = new StreamTask({
@@ -84,13 +84,10 @@ export class GlobalStores {
 
   async #readOnce(): Promise<void> {
     const task = this.#task;
-    const { clock, timers } = this.#platform;
     for (const record of await this.#consumer.poll()) task.queues.add(record);
-    for (let endMs = clock.monotonic() + TURN_MS; !this.#isClosed && (task.queues.size > 0 || !task.isIdle);) {
-      if (!task.step() && !(task.canTake && task.process() !== null)) await task.progress();
-      if (clock.monotonic() < endMs) continue;
-      await new Promise<void>((resolve) => timers.soon(resolve));
-      endMs = clock.monotonic() + TURN_MS;
+    while (!this.#isClosed && (task.queues.size > 0 || !task.isIdle)) {
+      if (this.#slice.isOver) await this.#slice.next();
+      else if (!task.step() && !(task.canTake && task.process() !== null)) await task.progress();
     }
   }
 }

@@ -1,6 +1,7 @@
 /** Fills the state stores of a task from their changelogs, after what they have on disk. */
 import type { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerOptions, type TopicPartition } from '@millrace/consumer';
+import type { TimeSlice } from '@millrace/network-client/internal';
 import type { TaskState } from '../state/disk-state.js';
 import type { StateStore } from '../state/state-store.js';
 import type { RestoreProgress } from './streams-options.js';
@@ -23,6 +24,7 @@ export interface RestorationOptions {
   readonly consumer: ConsumerOptions;
   /** Null if the stores are in memory. */
   readonly state: TaskState | null;
+  readonly slice: TimeSlice;
   readonly onProgress: (progress: RestoreProgress) => void;
 }
 
@@ -76,7 +78,7 @@ export class Restoration {
   /** `onBatch` returns false at the end. */
   async #read(all: readonly Restoring[], signal: AbortSignal, onBatch: () => boolean): Promise<void> {
     if (all.length === 0 || signal.aborted) return;
-    const { consumer: options, state } = this.#options;
+    const { consumer: options, state, slice } = this.#options;
     const consumer = new Consumer(options);
     const wake = (): void => consumer.wakeup();
     signal.addEventListener('abort', wake);
@@ -85,6 +87,7 @@ export class Restoration {
       for (const restoring of all) if (restoring.offset > 0) consumer.seek(restoring, restoring.offset);
       for (let goesOn = true; goesOn && !signal.aborted;) {
         for (const { topic, offset, key, value, timestamp, headers } of await consumer.poll({ maxRecords: 10_000 })) {
+          if (slice.isOver) await slice.next();
           const { store, endOffset } = this.#restoring.get(topic)!;
           // Copies, because the store would hold on to the whole response.
           if (key !== null && offset < endOffset)

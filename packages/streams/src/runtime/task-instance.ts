@@ -2,6 +2,7 @@
 import type { Admin } from '@millrace/admin';
 import type { CommittedOffset, ConsumerOptions, TopicPartition } from '@millrace/consumer';
 import type { ClientOptions } from '@millrace/network-client';
+import { TimeSlice } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
 import type { StateDirectory, TaskState } from '../state/disk-state.js';
 import type { RecordCache } from '../state/record-cache.js';
@@ -100,6 +101,7 @@ export class TaskInstance {
       admin,
       consumer,
       state,
+      slice: new TimeSlice(platform),
       onProgress: (progress) => {
         metrics.restored.record(progress.offset - (offsets.get(progress.store)?.offset ?? progress.startOffset));
         offsets.set(progress.store, progress);

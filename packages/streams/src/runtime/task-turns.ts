@@ -4,7 +4,7 @@ import type { TaskInstance } from './task-instance.js';
 import type { TaskOutput } from './task-output.js';
 
 /** After this time, no further call of the application's functions begins before the event loop had its turn. */
-export const TURN_MS = 4;
+const TURN_MS = 4;
 /** The most steps that a task takes before the others have their turn. */
 const STEPS_PER_TURN = 500;
 

@@ -51,7 +51,12 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
 
   constructor(options: SessionStoreOptions<K, V>, context: StoreContext, readers?: WindowReaders) {
     const { value, retentionMs, caching = false } = options;
-    const segments = new TimeSegments(context, retentionMs, { caching, valueBytes: 0, logsHeaders: false }, readers);
+    const segments = new TimeSegments(
+      context,
+      retentionMs,
+      { caching, valueBytes: 0, logsHeaders: false, includesEnd: readers !== undefined },
+      readers,
+    );
     super(options, context, plain(value, context), segments.stored);
     this.#segments = segments;
   }
@@ -124,6 +129,5 @@ export function sessionStore<K, V>(options: SessionStoreOptions<K, V>): StoreBui
 
 /** A session includes its end, so a record can still join it at the end of the retention. The store keeps it for one millisecond more. */
 export function sessionTableStore<K, V>(options: SessionStoreOptions<K, V>, readers: WindowReaders): StoreBuilder<SessionStore<K, V>> {
-  const longer = { ...options, retentionMs: options.retentionMs + 1 };
-  return { ...sessionStore(options), build: (context) => new SegmentedSessionStore(longer, context, readers) };
+  return { ...sessionStore(options), build: (context) => new SegmentedSessionStore(options, context, readers) };
 }

@@ -22,6 +22,11 @@ export interface WindowReaders {
   readsClosed: boolean;
 }
 
+interface SegmentOptions extends Omit<StoredEntriesOptions, 'prefixLength'> {
+  /** Keeps entries for one millisecond more. Segments keep their length, because their numbers are in the keys on disk. */
+  readonly includesEnd?: boolean;
+}
+
 export class TimeSegments {
   readonly stored: StoredEntries;
   readonly #retentionMs: number;
@@ -30,10 +35,10 @@ export class TimeSegments {
   /** The start of the first segment that is still there, if it is before those that are kept. */
   #closedFromMs = Infinity;
 
-  constructor(context: StoreContext, retentionMs: number, options: Omit<StoredEntriesOptions, 'prefixLength'>, readers?: WindowReaders) {
+  constructor(context: StoreContext, retentionMs: number, options: SegmentOptions, readers?: WindowReaders) {
     this.#readsClosed = readers?.readsClosed ?? false;
     this.stored = new StoredEntries(context, { ...options, prefixLength: PREFIX_LENGTH });
-    this.#retentionMs = retentionMs;
+    this.#retentionMs = options.includesEnd === true ? retentionMs + 1 : retentionMs;
     this.#segmentMs = segmentLengthMs(retentionMs);
   }
 
