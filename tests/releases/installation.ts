@@ -1,0 +1,145 @@
+/** Runs nodes, Streams and Connect of any release on one directory, with settings under which nothing expires. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { BrokerProcess } from '../processes/broker-program.js';
+import { freePort } from '../processes/free-port.js';
+import type { Program } from '../processes/program.js';
+
+export interface Packages {
+  admin: typeof import('@millrace/admin');
+  consumer: typeof import('@millrace/consumer');
+  producer: typeof import('@millrace/producer');
+  registry: typeof import('@millrace/schema-registry');
+  /** The first release has neither. */
+  streams?: typeof import('@millrace/streams');
+  connect?: typeof import('@millrace/connect');
+}
+
+export interface Shape {
+  readonly nodes: 1 | 3;
+  /** Whether the release has transactions, ACLs, users, quotas, tiered storage, backups, Streams and Connect. */
+  readonly isComplete: boolean;
+}
+
+export async function startNodes(program: Program, directory: string, { nodes, isComplete }: Shape): Promise<BrokerProcess[]> {
+  const ids = Array.from({ length: nodes }, (_, index) => index + 1);
+  const ports = new Map<number, [client: number, controller: number]>();
+  for (const id of ids) ports.set(id, [await freePort(), await freePort()]);
+  mkdirSync(join(directory, 'remote'), { recursive: true });
+  const propertiesOf = (id: number): Record<string, string> => ({
+    'node.id': `${id}`,
+    'log.retention.ms': '-1',
+    'log.flush.start.offset.checkpoint.interval.ms': '200',
+    'log.initial.task.delay.ms': '0',
+    'offsets.retention.minutes': '2000000000',
+    'offsets.topic.num.partitions': '2',
+    'offsets.topic.replication.factor': `${nodes}`,
+    'group.min.session.timeout.ms': '1000',
+    ...(isComplete && {
+      'transaction.state.log.num.partitions': '2',
+      'transaction.state.log.replication.factor': `${nodes}`,
+      'transaction.state.log.min.isr': '1',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ANONYMOUS',
+    }),
+    ...(nodes > 1 && {
+      listeners: `PLAINTEXT://127.0.0.1:${ports.get(id)![0]},CONTROLLER://127.0.0.1:${ports.get(id)![1]}`,
+      'controller.quorum.bootstrap.servers': '',
+      'controller.quorum.voters': ids.map((one) => `${one}@127.0.0.1:${ports.get(one)![1]}`).join(','),
+      'advertised.listeners': `PLAINTEXT://127.0.0.1:${ports.get(id)![0]}`,
+      'log.retention.check.interval.ms': '500',
+      'log.segment.delete.delay.ms': '0',
+      'remote.log.storage.system.enable': 'true',
+      'remote.log.storage.manager.class.name': 'file-system',
+      'remote.log.manager.task.interval.ms': '200',
+      'rsm.config.storage.root': join(directory, 'remote'),
+      'rlmm.config.remote.log.metadata.topic.num.partitions': '1',
+    }),
+  });
+  const started = await Promise.all(
+    ids.map((id) =>
+      BrokerProcess.start(program, {
+        directory: join(directory, `node-${id}`),
+        clusterId: 'wS7tsekdRz6spVMvYF6uTg',
+        properties: propertiesOf(id),
+      }),
+    ),
+  );
+  return started.map((node, index) => (nodes > 1 ? Object.assign(node, { port: ports.get(index + 1)![0] }) : node));
+}
+
+export const addressesOf = (nodes: readonly BrokerProcess[]): string => nodes.map(({ port }) => `127.0.0.1:${port}`).join(',');
+
+export const startRegistry = ({ registry }: Packages, bootstrapServers: string) =>
+  registry.startRegistry({
+    properties: {
+      'kafkastore.bootstrap.servers': bootstrapServers,
+      'kafkastore.timeout.ms': '60000',
+      'kafkagroup.session.timeout.ms': '4000',
+      'kafkagroup.heartbeat.interval.ms': '500',
+      listeners: 'http://127.0.0.1:0',
+      'millrace.log.level': 'silent',
+    },
+  });
+
+/** Adds up the topic `amounts` by key, in all and in windows. `restoredFrom` gets the offset at which each restoration starts. */
+export async function startStreams(packages: Packages, bootstrapServers: string, directory: string, restoredFrom: number[] = []) {
+  const { KafkaStreams, StreamsBuilder, TimeWindows } = packages.streams!;
+  const builder = new StreamsBuilder();
+  const amounts = builder.stream<string, number>('amounts').groupByKey();
+  amounts.reduce((sum, amount) => sum + amount, { store: 'sums' });
+  amounts.windowedBy(TimeWindows.ofSize('1m').withGrace('1h')).count({ store: 'counts' });
+  const app = new KafkaStreams(builder.build(), {
+    applicationId: 'sums',
+    bootstrapServers,
+    stateDir: join(directory, 'state'),
+    commitIntervalMs: 200,
+    consumer: { sessionTimeoutMs: 4_000, heartbeatIntervalMs: 500 },
+    logLevel: 'silent',
+    onRestore: ({ state, startOffset }) => void (state === 'started' && restoredFrom.push(startOffset)),
+  });
+  await app.start();
+  const contents = () => ({
+    sums: [...app.keyValueStore('sums').all()],
+    counts: app.windowStore('counts').all(),
+  });
+  return { app, contents };
+}
+
+/** Its source writes the numbers up to `last`, and continues after the stored offset. */
+export function startConnect(packages: Packages, bootstrapServers: string, last: number) {
+  const { defineSource, startWorker } = packages.connect!;
+  const ticks = defineSource({
+    name: 'example.Ticks',
+    version: '1.0.0',
+    options: {},
+    async *read({ signal, sleep, offsetOf }) {
+      const sourcePartition = { clock: 'ticks' };
+      for (let tick = Number(offsetOf(sourcePartition)?.['tick'] ?? 0) + 1; tick <= last; tick++)
+        yield [{ topic: 'ticks', value: `${tick}`, sourcePartition, sourceOffset: { tick } }];
+      while (!signal.aborted) await sleep(100);
+    },
+  });
+  const topics = ['config', 'offset', 'status'].flatMap((name) => [
+    [`${name}.storage.topic`, `connect-${name}`],
+    [`${name}.storage.replication.factor`, '1'],
+  ]);
+  return startWorker({
+    connectors: [ticks],
+    properties: {
+      ...Object.fromEntries(topics),
+      'bootstrap.servers': bootstrapServers,
+      'group.id': 'connect',
+      listeners: 'http://127.0.0.1:0',
+      'key.converter': 'StringConverter',
+      'value.converter': 'StringConverter',
+      'offset.storage.partitions': '2',
+      'status.storage.partitions': '1',
+      'offset.flush.interval.ms': '200',
+      'session.timeout.ms': '4000',
+      'heartbeat.interval.ms': '500',
+      'scheduled.rebalance.max.delay.ms': '0',
+      'millrace.log.level': 'silent',
+    },
+  });
+}

@@ -1,0 +1,206 @@
+/**
+ * Lets a release write the files of data/. Build that commit in a clone of its own, then:
+ *
+ *     node --import tsx tests/releases/write-data.ts <clone> <node|cluster> <stopped|killed>
+ */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
+import { clusterContents, connectContents, registryContents } from './contents.js';
+import { addressesOf, type Packages, type Shape, startConnect, startNodes, startRegistry, startStreams } from './installation.js';
+
+const [clone = '', kind, end] = process.argv.slice(2);
+const entryOf = (name: string): string => join(clone, `packages/${name}/dist/index.js`);
+const load = async (name: string) => (existsSync(entryOf(name)) ? import(pathToFileURL(entryOf(name)).href) : undefined);
+const [admin, consumer, producer, registry, streams, connect] = await Promise.all(
+  ['admin', 'consumer', 'producer', 'schema-registry', 'streams', 'connect'].map(load),
+);
+const packages: Packages = { admin, consumer, producer, registry, streams, connect };
+const shape: Shape = { nodes: kind === 'cluster' ? 3 : 1, isComplete: streams !== undefined };
+const isKilled = end === 'killed';
+const START_MS = Date.UTC(2026, 11, 1);
+
+const directory = mkdtempSync(join(tmpdir(), 'millrace-release-'));
+const program = { path: join(clone, 'apps/millrace-broker/dist/millrace-broker.js'), remove: () => {} };
+const nodes = await startNodes(program, directory, shape);
+process.on('exit', () => nodes.forEach((node) => void node.kill()));
+const bootstrapServers = addressesOf(nodes);
+const client = new packages.admin.Admin({ bootstrapServers });
+const filesNow = (): string[] => readdirSync(directory, { recursive: true, encoding: 'utf8' });
+
+await writeTopics();
+if (shape.isComplete) await Promise.all([writeAccess(), writeTransactions()]);
+if (shape.nodes > 1) await writeTieredAndMarked();
+const services = shape.nodes === 1 ? await writeServices() : {};
+const cluster = await clusterContents(packages, bootstrapServers, shape.isComplete);
+if (shape.nodes === 1 && shape.isComplete) await writeBackup();
+await Promise.all(nodes.map((node) => (isKilled ? node.kill() : node.stop())));
+
+// Services that were not stopped have not closed their files, so this copy is what a kill leaves of them.
+const files = Object.fromEntries(
+  filesNow().map((path) => [path, statSync(join(directory, path)).isFile() ? readFileSync(join(directory, path), 'base64') : null]),
+);
+const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: clone, encoding: 'utf8' }).trim();
+writeFileSync(
+  join(import.meta.dirname, `data/${commit}-${kind}-${end}.json.gz`),
+  gzipSync(JSON.stringify({ shape, cluster, ...services, files }), { level: 9 }),
+);
+rmSync(directory, { recursive: true });
+process.exit(0);
+
+async function until(isDone: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await isDone())) await setTimeout(50);
+}
+
+async function create(
+  topic: string,
+  partitions: number,
+  configs: Record<string, string> = {},
+  replicationFactor: number = shape.nodes,
+): Promise<void> {
+  const [created] = await client.createTopics([{ topic, partitions, replicationFactor, configs }]);
+  if (created!.error !== null) throw created!.error;
+}
+
+/** Every codec, binary and missing keys, headers and tombstones, in several segments of which the first is deleted in part. */
+async function writeTopics(): Promise<void> {
+  await create('orders', 2, { 'segment.ms': '60000', 'max.message.bytes': '2000000' });
+  await create('empty', 1, { 'cleanup.policy': 'compact' });
+  await create('deleted', 1);
+  await client.deleteTopics(['deleted']);
+  for (const [round, compression] of (['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const).entries()) {
+    const writer = new packages.producer.Producer({ bootstrapServers, compression });
+    const record = (index: number) => ({
+      partition: index % 2,
+      timestamp: START_MS + round * 100_000 + index,
+      key: index % 3 === 0 ? null : Uint8Array.of(0, 255, index),
+      value: index === 7 ? null : `${compression} größe ${index} `.repeat(index),
+      headers:
+        index % 4 === 0
+          ? [
+              ['binary', Uint8Array.of(0, 200)],
+              ['none', null],
+            ]
+          : [],
+    });
+    await writer.sendBatch(
+      'orders',
+      Array.from({ length: 10 }, (_, index) => record(index)),
+    );
+    await writer.close();
+  }
+  await client.deleteRecords([{ topic: 'orders', partition: 1, beforeOffset: 7 }]);
+  await client.alterConsumerGroupOffsets(
+    'billing',
+    [0, 1].map((partition) => ({ topic: 'orders', partition, offset: 11 + partition, metadata: 'für später' })),
+  );
+  // As in Kafka, a kill forgets a deletion until the next checkpoint.
+  await until(() => ['1', '2', '3'].slice(0, shape.nodes).every((id) => startOffsetsOf(id).includes('orders 1 7')));
+}
+
+function startOffsetsOf(nodeId: string): string {
+  const path = join(directory, `node-${nodeId}/log-start-offset-checkpoint`);
+  return existsSync(path) ? readFileSync(path, 'utf8') : '';
+}
+
+async function writeAccess(): Promise<void> {
+  await client.alterClientQuotas([{ entity: { user: 'alice' }, quotas: { producer_byte_rate: 1_000_000 } }]);
+  await client.alterUserScramCredentials([{ user: 'alice', mechanism: 'SCRAM-SHA-512', password: 'secret', iterations: 5000 }]);
+  const acl = { resourceType: 'topic', resourceName: 'ord', patternType: 'prefixed', principal: 'User:alice', host: '*' } as const;
+  await client.createAcls([{ ...acl, operation: 'read', permission: 'allow' }]);
+}
+
+async function writeTransactions(): Promise<void> {
+  await create('payments', 2);
+  const writer = new packages.producer.Producer({ bootstrapServers, transactionalId: 'payments' });
+  for (const value of ['committed', 'aborted', 'committed again']) {
+    const transaction = await writer.beginTransaction();
+    for (const partition of [0, 1]) await transaction.send({ topic: 'payments', partition, value });
+    await (value === 'aborted' ? transaction.abort() : transaction.commit());
+  }
+  await writer.close();
+}
+
+async function writeTieredAndMarked(): Promise<void> {
+  await create('tiered', 1, { 'remote.storage.enable': 'true', 'segment.ms': '60000', 'local.retention.bytes': '1' });
+  await create('marked', 1, {}, 1);
+  const writer = new packages.producer.Producer({ bootstrapServers });
+  for (let index = 0; index < 5; index++)
+    await writer.send({ topic: 'tiered', value: `old ${index}`, timestamp: START_MS + index * 100_000 });
+  // A segment gets its mark at 32 MiB.
+  for (let index = 0; index < 35; index++) await writer.send({ topic: 'marked', value: new Uint8Array(1_000_000).fill(index) });
+  await writer.close();
+  await until(
+    () =>
+      !filesNow().some((path) => /^node.*tiered-0\/0{19}[012]\.log$/.test(path)) && filesNow().some((path) => path.includes('.unsynced')),
+  );
+}
+
+async function writeServices(): Promise<object> {
+  const running = await startRegistry(packages, bootstrapServers);
+  const call = async (url: string, method: string, body?: object): Promise<void> => {
+    const response = await fetch(url, {
+      method,
+      ...(body && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
+    });
+    if (!response.ok) throw new Error(`${method} ${url}: ${await response.text()}`);
+  };
+  const register = (subject: string, body: object) => call(`${running.url}/subjects/${subject}/versions`, 'POST', body);
+  const order = (fields: object[]) => ({
+    schema: JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }, ...fields] }),
+  });
+  await register('orders-value', order([]));
+  await register('orders-value', order([{ name: 'note', type: 'string', default: 'ü' }]));
+  await register('settings-value', { schemaType: 'JSON', schema: '{"type":"object","properties":{"on":{"type":"boolean"}}}' });
+  await register('money', { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message Money { int64 cents = 1; }' });
+  await register('bills-value', {
+    schemaType: 'PROTOBUF',
+    schema: 'syntax = "proto3"; import "money.proto"; message Bill { Money total = 1; }',
+    references: [{ name: 'money.proto', subject: 'money', version: 1 }],
+  });
+  await call(`${running.url}/config/orders-value`, 'PUT', { compatibility: 'FULL' });
+  await call(`${running.url}/subjects/orders-value/versions/1`, 'DELETE');
+  const contents = { registry: await registryContents(running.url) };
+  if (!isKilled) await running.stop();
+  if (!shape.isComplete) return contents;
+
+  await create('amounts', 1);
+  const writer = new packages.producer.Producer({ bootstrapServers });
+  const sums = await startStreams(packages, bootstrapServers, directory);
+  for (let index = 1; index <= 12; index++) {
+    // A store writes to its disk at a commit that comes some seconds after its first change.
+    if (index === 12) await setTimeout(10_000);
+    await writer.send({ topic: 'amounts', key: `customer ${index % 3}`, value: `${index}`, timestamp: Date.now() - 250_000 + index * 20_000 });
+  }
+  await writer.close();
+  const worker = await startConnect(packages, bootstrapServers, 5);
+  await call(`${worker.url}/connectors`, 'POST', { name: 'ticks', config: { 'connector.class': 'example.Ticks' } });
+  await until(async () => JSON.stringify(await connectContents(worker.url)).includes('"tick":5'));
+  await until(async () => (await client.listConsumerGroupOffsets('sums'))[0]?.offset === 12);
+  const all = { ...contents, streams: sums.contents(), connect: await connectContents(worker.url) };
+  if (!isKilled) await Promise.all([sums.app.close(), worker.stop()]);
+  return all;
+}
+
+/** A backup that is killed has written some records, but not all. */
+async function writeBackup(): Promise<void> {
+  const tool = [join(clone, 'apps/millrace/dist/millrace.js'), 'backup', '--bootstrap-server', bootstrapServers];
+  const backup = spawn(process.execPath, [...tool, '--directory', join(directory, 'backup'), '--include', 'orders|payments'], {
+    stdio: 'inherit',
+  });
+  const ended = once(backup, 'exit');
+  while (
+    isKilled &&
+    !filesNow().some(
+      (path) => /^backup.*orders.*\d/.test(path) && (statSync(join(directory, path), { throwIfNoEntry: false })?.size ?? 0) > 0,
+    )
+  );
+  if (isKilled) backup.kill('SIGKILL');
+  const [code] = await ended;
+  if (code !== (isKilled ? null : 0)) throw new Error(`the backup ended with ${code}`);
+}
