@@ -64,3 +64,4 @@ export { overTaggedFields } from './rules/tagged-fields.js';
 export { fieldEncryption } from './encryption/field-encryption.js';
 export type { DekStoreOptions } from './encryption/dek-store.js';
 export { localKms, type Kms, type LocalKmsOptions } from './encryption/kms.js';
+export * from './deprecated.js';

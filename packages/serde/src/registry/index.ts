@@ -5,3 +5,4 @@ export type { Fetch, FetchResponse, FetchInit, RegistryAuth, SchemaRegistryOptio
 export type * from './registry-api.js';
 export { DekRegistry, type Dek, type DekAlgorithm, type DekName, type Kek } from './dek-registry.js';
 export { fetchReferences } from '../references.js';
+export type { CompatibilityAnswer, FetchAnswer } from '../deprecated.js';
