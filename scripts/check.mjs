@@ -14,6 +14,7 @@ const checks = [
   ['names of constants', `! git grep -nE "${wrongNames}" -- '*.ts' '*.tsx'`, 'name them as CONTRIBUTING.md says'],
   ['imports between packages', 'npx turbo boundaries', 'correct the imports or the package.json, then npx turbo boundaries'],
   ['generated files', 'npm run -s generate -- --check', 'npm run generate'],
+  ['public interface', 'npm run -s interface -- --check', 'keep what is gone as an alias; record what is new with npm run interface'],
 ];
 
 await installPackages();

@@ -175,7 +175,12 @@ async function writeServices(): Promise<object> {
   for (let index = 1; index <= 12; index++) {
     // A store writes to its disk at a commit that comes some seconds after its first change.
     if (index === 12) await setTimeout(10_000);
-    await writer.send({ topic: 'amounts', key: `customer ${index % 3}`, value: `${index}`, timestamp: Date.now() - 250_000 + index * 20_000 });
+    await writer.send({
+      topic: 'amounts',
+      key: `customer ${index % 3}`,
+      value: `${index}`,
+      timestamp: Date.now() - 250_000 + index * 20_000,
+    });
   }
   await writer.close();
   const worker = await startConnect(packages, bootstrapServers, 5);

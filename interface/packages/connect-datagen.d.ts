@@ -1,0 +1,3 @@
+import { SourceConnector } from '@millrace/connect';
+declare const datagenSource: SourceConnector;
+export { datagenSource };

@@ -1,0 +1,11 @@
+import { Dialect } from '@millrace/connect-sql';
+import { SinkConnector } from '@millrace/connect';
+import { SourceConnector } from '@millrace/connect';
+declare const postgresCdcSource: SourceConnector;
+declare const postgresDialect: Dialect;
+declare const postgresSink: SinkConnector;
+declare const postgresSource: SourceConnector;
+export { postgresCdcSource };
+export { postgresDialect };
+export { postgresSink };
+export { postgresSource };

@@ -1,0 +1,108 @@
+import { Data } from '@millrace/connect';
+import { Schema } from '@millrace/connect';
+import { SchemaAndValue } from '@millrace/connect';
+import { SinkConnector } from '@millrace/connect';
+import { SourceConnector } from '@millrace/connect';
+type Cell = SchemaAndValue;
+interface Column {
+  readonly name: string;
+  readonly schema: Schema;
+  readonly precision?: number;
+  read(value: NonNullable<Row[number]>): Data;
+  write(cell: Cell): unknown;
+}
+interface Connection {
+  readonly tableOptions?: string;
+  query(sql: string, parameters?: readonly unknown[]): Promise<Result>;
+  stream(sql: string, parameters: readonly unknown[], maxRows: number): AsyncIterable<Result>;
+  close(): Promise<void>;
+}
+interface Dialect {
+  locate(url: string): string;
+  connect(login: Login): Promise<Connection>;
+  isTemporary(error: unknown): boolean;
+  isMissingTable(error: unknown): boolean;
+  quoted(...names: readonly string[]): string;
+  folded(name: string): string;
+  placeholder(position: number): string;
+  readonly hasSchemas: boolean;
+  readonly now: string;
+  readonly tables: string;
+  readonly primaryKey: string;
+  columnType(cell: Cell, isKey: boolean): string;
+  onConflict(keys: readonly string[], others: readonly string[]): string;
+}
+declare const JSON_SCHEMA = "io.debezium.data.Json";
+interface Login {
+  readonly url: string;
+  readonly user: string | null;
+  readonly password: string | null;
+  readonly isReadOnly: boolean;
+}
+interface Result {
+  readonly columns: readonly Column[];
+  readonly rows: readonly Row[];
+}
+type Row = readonly (null | string | number | bigint | Uint8Array)[];
+type Scalar = null | boolean | number | bigint | string | Uint8Array;
+interface Server {
+  readonly host: string;
+  readonly port: number;
+  readonly database: string;
+  readonly user: string;
+  readonly password: string;
+  readonly sslMode: string;
+  readonly sslRootCert: string | null;
+  readonly place: string;
+}
+type StandardType = 'smallint' | 'integer' | 'bigint' | 'real' | 'double precision' | 'numeric' | 'boolean' | 'text' | 'blob' | 'json' | 'uuid' | 'xml' | 'date' | 'time' | 'timetz' | 'timestamp' | 'timestamptz';
+type TableFilter = (name: TableName) => boolean;
+interface TableName {
+  readonly schema: string;
+  readonly table: string;
+}
+declare const UNAVAILABLE = "__debezium_unavailable_value";
+interface ValueType {
+  readonly schema: Schema;
+  read(text: string): Data;
+}
+declare function defineSqlSink(name: string, dialect: Dialect): SinkConnector;
+declare function defineSqlSource(name: string, dialect: Dialect): SourceConnector;
+declare function documentOf({ schema, value }: Cell): string;
+declare function inBatches(rows: AsyncIterable<Row> | Iterable<Row>, maxRows: number): AsyncGenerator<Row[]>;
+declare function isNetworkError(error: unknown): boolean;
+declare function onConflict(keys: readonly string[], others: readonly string[]): string;
+declare function parseServerUrl(text: string, schemes: readonly string[], defaultPort: number): Server;
+declare function quoted(...names: readonly string[]): string;
+declare function scalarOf(cell: Cell): Scalar;
+declare function standardType({ schema, value }: Cell): StandardType;
+declare function tableFilter(include: readonly string[], exclude: readonly string[]): TableFilter;
+declare function timeType(kind: 'date' | 'time' | 'timestamp' | 'timestamptz', precision: number, isOptional: boolean): ValueType;
+declare function wholeNumber(value: string | bigint): number | bigint;
+export type { Cell };
+export type { Column };
+export type { Connection };
+export type { Dialect };
+export { JSON_SCHEMA };
+export type { Login };
+export type { Result };
+export type { Row };
+export type { Server };
+export type { StandardType };
+export type { TableFilter };
+export type { TableName };
+export { UNAVAILABLE };
+export type { ValueType };
+export { defineSqlSink };
+export { defineSqlSource };
+export { documentOf };
+export { inBatches };
+export { isNetworkError };
+export { onConflict };
+export { parseServerUrl };
+export { quoted };
+export { scalarOf };
+export { standardType };
+export { tableFilter };
+export { timeType };
+export { wholeNumber };

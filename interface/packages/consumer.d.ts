@@ -1,0 +1,379 @@
+import { ClientEvent } from '@millrace/network-client';
+import { ClientEvents } from '@millrace/network-client';
+import { ClientLogger } from '@millrace/network-client';
+import { ClientOptions } from '@millrace/network-client';
+import { CommittedOffset } from '@millrace/network-client';
+import { Committer } from '@millrace/network-client';
+import { Decoded } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol';
+import { Health } from '@millrace/network-client';
+import { HealthOptions } from '@millrace/network-client';
+import { KafkaError } from '@millrace/protocol';
+import { NetworkError } from '@millrace/platform';
+import { OffsetAnswer } from '@millrace/network-client';
+import { OffsetResponse } from '@millrace/network-client';
+import { OffsetToCommit } from '@millrace/network-client';
+import { OptionTable } from '@millrace/network-client';
+import { Readable } from 'node:stream';
+import { RecordHeader } from '@millrace/protocol';
+import { RecordRun } from '@millrace/protocol';
+import { RecordView } from '@millrace/protocol';
+import { SignalOptions } from '@millrace/network-client';
+import { StreamsGroupHeartbeatRequest } from '@millrace/protocol/messages/streams-group-heartbeat';
+import { StreamsGroupHeartbeatResponse } from '@millrace/protocol/messages/streams-group-heartbeat';
+import { TimestampType } from '@millrace/protocol';
+import { TopicPartition } from '@millrace/network-client';
+type AcknowledgeType = keyof typeof acknowledgeTypes;
+interface AcknowledgementResult extends TopicPartition {
+  readonly offsets: readonly {
+    readonly firstOffset: number;
+    readonly lastOffset: number;
+  }[];
+  readonly error: KafkaError | null;
+}
+interface Assignor {
+  readonly name: string;
+  readonly isCooperative: boolean;
+  assign(members: readonly GroupMember[], partitionCounts: ReadonlyMap<string, number>): Map<string, TopicPartition[]>;
+  userData?(owned: readonly TopicPartition[], generation: number): Uint8Array;
+  assignmentData?(members: readonly GroupMember[], assignment: ReadonlyMap<string, readonly TopicPartition[]>, partitionCounts: ReadonlyMap<string, number>): ReadonlyMap<string, Uint8Array>;
+  onAssignment?(data: Uint8Array): void;
+  ownedFromUserData?(userData: Uint8Array): {
+    partitions: TopicPartition[];
+    generation: number;
+  };
+}
+type AssignorName = 'range' | 'roundrobin' | 'sticky' | 'cooperative-sticky';
+type AutoOffsetReset = 'earliest' | 'latest' | 'none' | {
+  byDurationMs: number;
+};
+interface BatchProcessing extends Processing {
+  readonly messages: readonly ConsumerRecord[];
+  resolveOffset(offset: number): void;
+}
+interface CloseOptions {
+  timeoutMs?: number;
+  signal?: AbortSignal | undefined;
+}
+declare class Consumer implements AsyncIterable<ConsumerRecord> {
+  constructor(options: ConsumerOptions);
+  on<Name extends keyof ClientEvents>(name: Name, listener: (event: ClientEvent<ClientEvents, Name>) => void): () => void;
+  subscribe(topics: string | readonly string[] | TopicPattern): void;
+  assign(partitions: readonly TopicPartition[]): void;
+  unsubscribe(options?: SignalOptions): Promise<void>;
+  assignment(): TopicPartition[];
+  groupMetadata(): Committer & {
+    readonly groupId: string | null;
+  };
+  consumedOffsets(): OffsetToCommit[];
+  rewind(records: Iterable<ConsumerRecord>): void;
+  poll(options?: PollOptions): Promise<ConsumerRecords>;
+  [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void>;
+  records(options?: SignalOptions): AsyncGenerator<ConsumerRecord, void, void>;
+  run(options: RunOptions): Promise<void>;
+  stop(options?: SignalOptions): Promise<void>;
+  wakeup(): void;
+  commit(options?: SignalOptions): Promise<void>;
+  commit(offsets?: readonly OffsetToCommit[], options?: SignalOptions): Promise<void>;
+  committed(partitions: readonly TopicPartition[], options?: SignalOptions): Promise<CommittedOffset[]>;
+  position(partition: TopicPartition, options?: SignalOptions): Promise<number>;
+  seek(partition: TopicPartition, offset: number): void;
+  seekToBeginning(partitions?: readonly TopicPartition[]): void;
+  seekToEnd(partitions?: readonly TopicPartition[]): void;
+  offsetsForTimes(questions: readonly (TopicPartition & {
+    readonly timestamp: number;
+  })[], options?: SignalOptions): Promise<OffsetResponse[]>;
+  beginningOffsets(partitions: readonly TopicPartition[], options?: SignalOptions): Promise<OffsetResponse[]>;
+  endOffsets(partitions: readonly TopicPartition[], options?: SignalOptions): Promise<OffsetResponse[]>;
+  partitionsFor(topic: string, options?: SignalOptions): Promise<TopicPartition[]>;
+  lag(partition: TopicPartition): number | null;
+  pause(partitions: readonly TopicPartition[]): void;
+  resume(partitions: readonly TopicPartition[]): void;
+  paused(): TopicPartition[];
+  close(options?: CloseOptions): Promise<void>;
+  health(options?: HealthOptions): Promise<Health>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+interface ConsumerOptions extends ClientOptions {
+  groupId?: string;
+  groupInstanceId?: string;
+  groupProtocol?: GroupProtocol;
+  groupRemoteAssignor?: string;
+  autoOffsetReset?: AutoOffsetReset;
+  enableAutoCommit?: boolean;
+  autoCommitIntervalMs?: number;
+  sessionTimeoutMs?: number;
+  heartbeatIntervalMs?: number;
+  maxPollIntervalMs?: number;
+  fetchMinBytes?: number;
+  fetchMaxWaitMs?: number;
+  fetchMaxBytes?: number;
+  maxPartitionFetchBytes?: number;
+  maxPollRecords?: number;
+  isolationLevel?: IsolationLevel;
+  partitionAssignors?: readonly (AssignorName | Assignor)[];
+  allowAutoCreateTopics?: boolean;
+  excludeInternalTopics?: boolean;
+  clientRack?: string;
+  checkCrcs?: boolean;
+  defaultApiTimeoutMs?: number;
+  rebalanceListener?: RebalanceListener;
+  streamsGroup?: StreamsGroupMember;
+}
+declare class ConsumerRecord {
+  readonly topic: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  readonly deliveryCount: number | null;
+  constructor(fetched: FetchedRun, at: number, deliveryCount?: number | null);
+  constructor(topic: string, partition: number, leaderEpoch: number, view: RecordView);
+  get offset(): number;
+  get timestamp(): number;
+  get timestampType(): TimestampType;
+  get key(): Uint8Array | null;
+  get value(): Uint8Array | null;
+  get headers(): RecordHeader[];
+  get keyText(): string | null;
+  get valueText(): string | null;
+  toJSON(): Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers'>;
+}
+declare class ConsumerRecords implements Iterable<ConsumerRecord> {
+  readonly count: number;
+  constructor(records: Iterable<ConsumerRecord> & {
+    readonly length: number;
+  }, progress?: PollProgress);
+  get records(): readonly ConsumerRecord[];
+  get isEmpty(): boolean;
+  of(topic: string, partition: number): ConsumerRecord[];
+  [Symbol.iterator](): Iterator<ConsumerRecord>;
+}
+declare class ConsumerStream extends Readable {
+  constructor(consumer: Consumer, options: ConsumerStreamOptions);
+  processed(record: ConsumerRecord): void;
+  stop(): void;
+  pipe<T extends NodeJS.WritableStream>(destination: T, options?: {
+    end?: boolean | undefined;
+  }): T;
+  unpipe(destination?: NodeJS.WritableStream): this;
+  _read(): void;
+  _destroy(error: Error | null, done: (error: Error | null) => void): void;
+}
+interface ConsumerStreamOptions {
+  readonly explicit?: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+interface DeadLetterOptions {
+  readonly topic: string;
+  readonly producer: {
+    send(record: DeadLetterRecord): Promise<unknown>;
+  } | ((record: DeadLetterRecord) => Promise<unknown>);
+}
+interface DeadLetterRecord {
+  readonly topic: string;
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers: RecordHeader[];
+  readonly timestamp: number;
+}
+interface FetchedRun {
+  readonly topic: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  readonly run: RecordRun;
+}
+interface GroupMember {
+  readonly memberId: string;
+  readonly groupInstanceId: string | null;
+  readonly topics: readonly string[];
+  readonly ownedPartitions: readonly TopicPartition[];
+  readonly generation: number;
+  readonly userData?: Uint8Array;
+}
+type GroupProtocol = 'classic' | 'consumer';
+type IsolationLevel = 'read_uncommitted' | 'read_committed';
+interface MessageProcessing extends Processing {
+  readonly message: ConsumerRecord;
+  readonly attempt: number;
+  readonly origin: RecordOrigin;
+}
+declare const PROTOCOL_TYPE = "consumer";
+interface PartitionName {
+  readonly topic: string;
+  readonly partition: number;
+}
+interface PollOptions extends SignalOptions {
+  timeoutMs?: number;
+  maxRecords?: number;
+}
+interface PollProgress {
+  finished: number;
+}
+interface Processing {
+  readonly topic: string;
+  readonly partition: number;
+  readonly signal: AbortSignal;
+  pause(): () => void;
+}
+interface RebalanceListener {
+  onAssigned?(partitions: readonly PartitionName[]): void | Promise<void>;
+  onRevoked?(partitions: readonly PartitionName[]): void | Promise<void>;
+  onLost?(partitions: readonly PartitionName[]): void | Promise<void>;
+}
+interface RecordOrigin {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly timestamp: number;
+}
+type Request = StreamsGroupHeartbeatRequest;
+type Response = Decoded<StreamsGroupHeartbeatResponse>;
+interface RetryTopic {
+  readonly topic: string;
+  readonly delayMs: number;
+}
+interface RunOptions {
+  eachMessage?: (processing: MessageProcessing) => unknown;
+  eachBatch?: (processing: BatchProcessing) => unknown;
+  partitionsConcurrentlyProcessed?: number;
+  retries?: number;
+  retryBackoffMs?: number;
+  retryBackoffMaxMs?: number;
+  stopTimeoutMs?: number;
+  retryTopics?: readonly RetryTopic[];
+  deadLetter?: DeadLetterOptions;
+  signal?: AbortSignal | undefined;
+}
+type ShareAcknowledgementMode = 'implicit' | 'explicit';
+type ShareAcquireMode = 'batch_optimized' | 'record_limit';
+declare class ShareConsumer implements AsyncIterable<ConsumerRecord> {
+  constructor(options: ShareConsumerOptions);
+  on<Name extends keyof ClientEvents>(name: Name, listener: (event: ClientEvent<ClientEvents, Name>) => void): () => void;
+  subscribe(topics: string | readonly string[]): void;
+  subscription(): string[];
+  assignment(): TopicPartition[];
+  unsubscribe(options?: SignalOptions): Promise<void>;
+  poll(options?: PollOptions): Promise<ConsumerRecords>;
+  acknowledge(record: TopicPartition & {
+    readonly offset: number;
+  }, type?: AcknowledgeType): void;
+  commit(options?: SignalOptions): Promise<AcknowledgementResult[]>;
+  get acquisitionLockTimeoutMs(): number | null;
+  [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void>;
+  records(options?: SignalOptions): AsyncGenerator<ConsumerRecord, void, void>;
+  run(options: ShareRunOptions): Promise<void>;
+  stop(options?: SignalOptions): Promise<void>;
+  wakeup(): void;
+  close(options?: CloseOptions): Promise<void>;
+  health(options?: HealthOptions): Promise<Health>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+interface ShareConsumerOptions extends ClientOptions {
+  groupId: string;
+  shareAcknowledgementMode?: ShareAcknowledgementMode;
+  shareAcquireMode?: ShareAcquireMode;
+  acknowledgementCommitCallback?: (results: readonly AcknowledgementResult[]) => void;
+  maxPollRecords?: number;
+  maxPollIntervalMs?: number;
+  fetchMinBytes?: number;
+  fetchMaxWaitMs?: number;
+  fetchMaxBytes?: number;
+  allowAutoCreateTopics?: boolean;
+  clientRack?: string;
+  checkCrcs?: boolean;
+}
+interface ShareProcessing {
+  readonly message: ConsumerRecord;
+  readonly signal: AbortSignal;
+}
+interface ShareRunOptions {
+  eachMessage: (processing: ShareProcessing) => unknown;
+  recordsConcurrentlyProcessed?: number;
+  stopTimeoutMs?: number;
+  signal?: AbortSignal | undefined;
+}
+interface StreamsGroupMember {
+  readonly description: Pick<Request, 'topology' | 'processId' | 'userEndpoint'>;
+  readonly isGroupReady: boolean;
+  onTasks(tasks: StreamsGroupTasks): TopicPartition[];
+  onResponse(response: Pick<Response, 'status' | 'partitionsByUserEndpoint'>): void;
+  offsets(): Pick<Request, 'taskOffsets' | 'taskEndOffsets'>;
+}
+interface StreamsGroupTasks {
+  readonly active: readonly string[];
+  readonly standby: readonly string[];
+  readonly warmup: readonly string[];
+}
+interface TopicPattern {
+  readonly pattern: RegExp | string;
+}
+declare const acknowledgeTypes: {
+  readonly accept: 1;
+  readonly release: 2;
+  readonly reject: 3;
+  readonly renew: 4;
+};
+declare const assignors: Record<AssignorName, Assignor>;
+declare const consumerOptionTable: OptionTable<ConsumerOptions>;
+declare function consumerStream(consumer: Consumer, options?: ConsumerStreamOptions): ConsumerStream;
+declare function decodeAssignment(bytes: Uint8Array): TopicPartition[];
+declare function decodeMember(memberId: string, groupInstanceId: string | null, metadata: Uint8Array, assignor: Assignor): GroupMember;
+declare const runOptionTable: OptionTable<RunOptions>;
+declare const shareConsumerOptionTable: OptionTable<ShareConsumerOptions>;
+declare const shareRunOptionTable: OptionTable<ShareRunOptions>;
+export type { AcknowledgeType };
+export type { AcknowledgementResult };
+export type { Assignor };
+export type { AssignorName };
+export type { AutoOffsetReset };
+export type { BatchProcessing };
+export type { ClientEvent };
+export type { ClientEvents };
+export type { ClientLogger };
+export type { ClientOptions };
+export type { CloseOptions };
+export type { CommittedOffset };
+export { Consumer };
+export type { ConsumerOptions };
+export { ConsumerRecord };
+export { ConsumerRecords };
+export type { DeadLetterOptions };
+export type { DeadLetterRecord };
+export { ErrorCode };
+export type { GroupMember };
+export type { GroupProtocol };
+export type { Health };
+export type { HealthOptions };
+export type { IsolationLevel };
+export { KafkaError };
+export type { MessageProcessing };
+export { NetworkError };
+export type { OffsetAnswer };
+export type { OffsetResponse };
+export type { OffsetToCommit };
+export type { PollOptions };
+export type { RebalanceListener };
+export type { RecordOrigin };
+export type { RetryTopic };
+export type { RunOptions };
+export type { ShareAcknowledgementMode };
+export type { ShareAcquireMode };
+export { ShareConsumer };
+export type { ShareConsumerOptions };
+export type { ShareProcessing };
+export type { ShareRunOptions };
+export type { SignalOptions };
+export type { StreamsGroupMember };
+export type { StreamsGroupTasks };
+export type { TopicPartition };
+export type { TopicPattern };
+export { assignors };
+export { consumerOptionTable };
+export { PROTOCOL_TYPE as consumerProtocolType };
+export { decodeAssignment };
+export { decodeMember };
+export { runOptionTable };
+export { shareConsumerOptionTable };
+export { shareRunOptionTable };
+export { ConsumerStream as './node-streams ConsumerStream' };
+export type { ConsumerStreamOptions as './node-streams ConsumerStreamOptions' };
+export { consumerStream as './node-streams consumerStream' };

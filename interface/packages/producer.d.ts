@@ -1,0 +1,295 @@
+import { ClientEvent } from '@millrace/network-client';
+import { ClientEvents } from '@millrace/network-client';
+import { ClientLogger } from '@millrace/network-client';
+import { ClientOptions } from '@millrace/network-client';
+import { CodecName } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol';
+import { Health } from '@millrace/network-client';
+import { HealthOptions } from '@millrace/network-client';
+import { KafkaError } from '@millrace/protocol';
+import { LogLevel } from '@millrace/platform';
+import { NetworkClient } from '@millrace/network-client';
+import { NetworkError } from '@millrace/platform';
+import { OffsetToCommit } from '@millrace/network-client';
+import { OptionTable } from '@millrace/network-client';
+import { RecordHeader } from '@millrace/protocol';
+import { Serde } from '@millrace/serialization';
+import { SerdeError } from '@millrace/serialization';
+import { Serializer } from '@millrace/serialization';
+import { SignalOptions } from '@millrace/network-client';
+import { TopicPartition } from '@millrace/network-client';
+import { Writable } from 'node:stream';
+import { bytes } from '@millrace/serialization';
+import { json } from '@millrace/serialization';
+import { text } from '@millrace/serialization';
+interface BatchFormat {
+  readonly topic: string;
+  readonly partition: number;
+  readonly codec: number;
+  readonly compressionLevel: number | undefined;
+  readonly isTransactional: boolean;
+  readonly maxBytes: number;
+}
+interface BatchPart {
+  readonly firstIndex: number;
+  readonly batch: ProducerBatch;
+}
+interface ConsumerGroupMetadata {
+  readonly groupId: string;
+  readonly memberId?: string | undefined;
+  readonly generation?: number | undefined;
+  readonly groupInstanceId?: string | null | undefined;
+}
+type Data = Uint8Array | string | null;
+interface FailedRecords {
+  readonly topic: string;
+  readonly partition: number | null;
+  readonly records: readonly (ProducerRecord & {
+    value: Data;
+  })[];
+}
+interface OffsetSource {
+  groupMetadata(): Omit<ConsumerGroupMetadata, 'groupId'> & {
+    readonly groupId: string | null;
+  };
+  consumedOffsets(): readonly OffsetToCommit[];
+}
+type OnError = (error: Error, failed: FailedRecords) => void;
+declare class OpenTransaction {
+  constructor(requests: TransactionRequests, records: TransactionRecords);
+  get transactionalId(): string;
+  get usesVersion2(): boolean;
+  get hasEnded(): boolean;
+  get isAborting(): boolean;
+  get isFatal(): boolean;
+  get refusal(): Error | null;
+  get obstacle(): Error;
+  admits(queue: PartitionQueue): boolean;
+  fail(cause: Error): void;
+  sendOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void>;
+  commit(): Promise<void>;
+  abort(): Promise<void>;
+  abandon(): Promise<void>;
+}
+declare class PartitionQueue {
+  readonly topic: string;
+  readonly partition: number;
+  readonly waiting: ProducerBatch[];
+  readonly inFlight: ProducerBatch[];
+  notBeforeMs: number;
+  seeksLeader: boolean;
+  constructor(topic: string, partition: number, identity: ProducerIdentity | null);
+  get isIdle(): boolean;
+  get isBroken(): boolean;
+  get open(): ProducerBatch | undefined;
+  next(): ProducerBatch | undefined;
+  take(): ProducerBatch;
+  acknowledge(batch: ProducerBatch): void;
+  remove(batch: ProducerBatch): void;
+  abandon(batch: ProducerBatch): void;
+  putBack(batch: ProducerBatch): void;
+  replace(batch: ProducerBatch, parts: readonly ProducerBatch[]): void;
+  isFirst(batch: ProducerBatch): boolean;
+  startNewEpoch(): void;
+}
+type Partitioner = (topic: string, key: Uint8Array | null, value: Uint8Array | null, partitionCount: number) => number;
+declare class Producer<K = Data, V = Data> {
+  constructor(options: ProducerOptions<K, V>);
+  send(record: ProducerRecord<K, V>, options?: SignalOptions): Promise<RecordMetadata>;
+  sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]>;
+  transaction<Result>(work: (transaction: Transaction<K, V>) => Promise<Result> | Result, options?: SignalOptions): Promise<Result>;
+  beginTransaction(options?: SignalOptions): Promise<Transaction<K, V>>;
+  get bufferedBytes(): number;
+  on<Name extends keyof ClientEvents>(name: Name, listener: (event: ClientEvent<ClientEvents, Name>) => void): () => void;
+  flush(options?: SignalOptions): Promise<void>;
+  close(options?: {
+    timeoutMs?: number;
+    signal?: AbortSignal | undefined;
+  }): Promise<void>;
+  health(options?: HealthOptions): Promise<Health>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+declare class ProducerBatch {
+  readonly format: BatchFormat;
+  readonly order: number;
+  readonly createdMs: number;
+  readonly reservedBytes: number;
+  readonly done: Promise<void>;
+  attempts: number;
+  failures: number;
+  sentLeaderEpoch: number;
+  lastFailure: Error | null;
+  baseSequence: number;
+  isExpired: boolean;
+  largestRecordBytes: number;
+  constructor(format: BatchFormat, order: number, createdMs: number, buffer: Uint8Array);
+  get recordCount(): number;
+  get sizeInBytes(): number;
+  get encodedBytes(): number;
+  get isClosed(): boolean;
+  get buffer(): Uint8Array;
+  append(timestamp: number, key: Uint8Array | null, value: Uint8Array | null, headers: readonly RecordHeader[]): number;
+  setSequence(producerId: number, epoch: number, baseSequence: number): void;
+  clearSequence(): void;
+  encode(): Uint8Array;
+  succeed(baseOffset: number, logAppendTimeMs: number): void;
+  fail(failure: Error, records?: ReadonlyMap<number, Error> | null): void;
+  failureOf(index: number): Error | null;
+  metadataOf(index: number, timestamp: number): RecordMetadata;
+  markAwaited(index: number): void;
+  isAwaited(index: number): boolean;
+  unawaitedRecords(): ProducerRecord<Uint8Array, Uint8Array>[];
+  split(): BatchPart[];
+}
+declare class ProducerIdentity {
+  readonly isTransactional: boolean;
+  producerId: number;
+  epoch: number;
+  needsNewEpoch: boolean;
+  lastFailure: Error | null;
+  constructor(client: NetworkClient, isTransactional?: boolean);
+  get isKnown(): boolean;
+  obtain(timeoutMs: number): Promise<void>;
+  raiseEpoch(): void;
+  assign(producerId: number, epoch: number): void;
+}
+interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
+  acks?: 'all' | -1 | 0 | 1;
+  enableIdempotence?: boolean;
+  lingerMs?: number;
+  batchSize?: number;
+  maxRequestSize?: number;
+  compression?: CodecName;
+  compressionLevel?: number;
+  deliveryTimeoutMs?: number;
+  retries?: number;
+  maxInFlightRequestsPerConnection?: number;
+  bufferMemory?: number;
+  maxBlockMs?: number;
+  metadataMaxIdleMs?: number;
+  partitioner?: Partitioner;
+  partitionerIgnoreKeys?: boolean;
+  partitionerAdaptivePartitioningEnable?: boolean;
+  keySerializer?: Serializer<K> | Serde<K>;
+  valueSerializer?: Serializer<V> | Serde<V>;
+  onError?: OnError;
+  transactionalId?: string;
+  transactionTimeoutMs?: number;
+}
+interface ProducerRecord<K = Data, V = Data> extends TopicRecord<K, V> {
+  topic: string;
+}
+interface ProducerStreamOptions<Chunk> {
+  readonly topic?: string;
+  readonly onWritten?: (chunk: Chunk, metadata: RecordMetadata) => void;
+  readonly highWaterMark?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+type RecordHeaders = readonly (readonly [
+  string,
+  Data
+])[] | readonly RecordHeader[] | Readonly<Record<string, Data | readonly Data[]>>;
+interface RecordMetadata {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly timestamp: number;
+}
+interface RecordPort<K, V> {
+  send(record: ProducerRecord<K, V>, options?: SignalOptions): Promise<RecordMetadata>;
+  sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]>;
+}
+interface RecordSender {
+  send(record: never): Promise<RecordMetadata>;
+}
+interface TopicRecord<K = Data, V = Data> {
+  partition?: number | undefined;
+  key?: K | null | undefined;
+  value?: V | null;
+  headers?: RecordHeaders | undefined;
+  timestamp?: number | undefined;
+}
+declare class Transaction<K = Data, V = Data> {
+  constructor(open: OpenTransaction, records: RecordPort<K, V>);
+  get isOpen(): boolean;
+  send(record: ProducerRecord<K, V>, options?: SignalOptions): Promise<RecordMetadata>;
+  sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]>;
+  sendOffsets(consumer: OffsetSource | ConsumerGroupMetadata, offsets?: readonly OffsetToCommit[], options?: SignalOptions): Promise<void>;
+  commit(options?: SignalOptions): Promise<void>;
+  abort(options?: SignalOptions): Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+declare class TransactionError extends KafkaError {
+  readonly isFatal: boolean;
+  readonly retriable: boolean;
+  constructor(code: number, message: string, isFatal: boolean, cause?: unknown);
+}
+interface TransactionRecords {
+  flush(): Promise<void>;
+  drop(reason: Error): void;
+  wake(): void;
+  onEnd(): void;
+  onAbortFailed(error: Error): void;
+}
+declare class TransactionRequests {
+  readonly spentMs: Record<TransactionStep, number>;
+  readonly settings: TransactionSettings;
+  constructor(client: NetworkClient, settings: TransactionSettings, identity: ProducerIdentity);
+  get usesVersion2(): boolean;
+  prepare(): Promise<void>;
+  addPartitions(partitions: readonly TopicPartition[]): Promise<void>;
+  addGroup(groupId: string): Promise<void>;
+  commitOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void>;
+  end(committed: boolean): Promise<void>;
+}
+interface TransactionSettings {
+  readonly transactionalId: string;
+  readonly transactionTimeoutMs: number;
+  readonly maxBlockMs: number;
+}
+type TransactionStep = (typeof transactionSteps)[number];
+declare const producerOptionTable: OptionTable<ProducerOptions>;
+declare function producerStream<Chunk = unknown>(producer: RecordSender, options?: ProducerStreamOptions<Chunk>): Writable;
+declare const transactionSteps: readonly [
+  'begin',
+  'init',
+  'send-offsets',
+  'commit',
+  'abort'
+];
+export type { ClientEvent };
+export type { ClientEvents };
+export type { ClientLogger };
+export type { ClientOptions };
+export type { ConsumerGroupMetadata };
+export type { Data };
+export { ErrorCode };
+export type { FailedRecords };
+export type { Health };
+export type { HealthOptions };
+export { KafkaError };
+export type { LogLevel };
+export { NetworkError };
+export type { OffsetSource };
+export type { OffsetToCommit };
+export type { OnError };
+export type { Partitioner };
+export { Producer };
+export type { ProducerOptions };
+export type { ProducerRecord };
+export type { RecordHeaders };
+export type { RecordMetadata };
+export type { Serde };
+export { SerdeError };
+export type { Serializer };
+export type { SignalOptions };
+export type { TopicRecord };
+export { Transaction };
+export { TransactionError };
+export { bytes };
+export { json };
+export { producerOptionTable };
+export { text };
+export type { ProducerStreamOptions as './node-streams ProducerStreamOptions' };
+export type { RecordSender as './node-streams RecordSender' };
+export { producerStream as './node-streams producerStream' };

@@ -1,0 +1,409 @@
+import { AnySchema } from '@millrace/schema';
+import { CompatibilityLevel } from '@millrace/schema';
+import { ConfigProblem } from '@millrace/config';
+import { Files } from '@millrace/platform';
+import { Logger } from '@millrace/platform';
+import { Md5 } from '@millrace/schema';
+import { Metadata } from '@millrace/schema';
+import { Platform } from '@millrace/platform';
+import { RuleSet } from '@millrace/schema';
+import { SchemaContent } from '@millrace/schema';
+import { SchemaReference } from '@millrace/schema';
+import { SchemaType } from '@millrace/schema';
+import { SettingValues } from '@millrace/config';
+import { Settings } from '@millrace/config';
+interface Association extends AssociationKey {
+  readonly guid: string;
+  readonly resourceId: string;
+  readonly lifecycle: Lifecycle;
+  readonly frozen: boolean;
+  readonly createdAtMs?: number;
+  readonly updatedAtMs?: number;
+}
+interface AssociationKey {
+  readonly tenant: string;
+  readonly resourceName: string;
+  readonly resourceNamespace: string;
+  readonly resourceType: string;
+  readonly associationType: string;
+  readonly subject: string;
+}
+interface AssociationRecord extends AssociationKey {
+  readonly keytype: 'ASSOC';
+  readonly value: Association | null;
+}
+interface ClearSubjectRecord {
+  readonly keytype: 'CLEAR_SUBJECT';
+  readonly subject: string;
+  readonly value: Record<never, never> | null;
+}
+type CompatibilityPolicyName = 'STRICT' | 'LENIENT' | 'LOGICAL';
+interface ConfigRecord {
+  readonly keytype: 'CONFIG';
+  readonly subject: string;
+  readonly value: SubjectConfig | null;
+}
+declare class ContextIndex {
+  readonly name: string;
+  isDeclared: boolean;
+  constructor(name: string);
+  get maxId(): number;
+  get isEmpty(): boolean;
+  add(stored: StoredVersion): void;
+  remove(stored: StoredVersion): void;
+  withId(id: number): StoredVersion | undefined;
+  withGuid(guid: string): StoredVersion | undefined;
+  versionsOfId(id: number): StoredVersion[];
+  versionsOf({ guid }: SchemaContent_2): StoredVersion[];
+}
+interface ContextRecord {
+  readonly keytype: 'CONTEXT';
+  readonly tenant: string;
+  readonly context: string;
+  readonly value: Record<never, never> | null;
+}
+type ContextType = 'AUTO' | 'CUSTOM' | 'NONE' | 'DEFAULT';
+interface Decision<Response> {
+  readonly records: readonly RegistryRecord[];
+  readonly response: Response;
+}
+interface Dek extends DekKey {
+  readonly encryptedKeyMaterial: string;
+  readonly deleted: boolean;
+  readonly writtenAtMs?: number;
+}
+type DekAlgorithm = (typeof dekAlgorithms)[number];
+interface DekKey {
+  readonly kekName: string;
+  readonly subject: string;
+  readonly algorithm: DekAlgorithm;
+  readonly version: number;
+}
+interface DekRecord extends DekKey {
+  readonly keytype: 'MILLRACE_DEK';
+  readonly value: Dek | null;
+}
+interface DeleteSubjectRecord {
+  readonly keytype: 'DELETE_SUBJECT';
+  readonly subject: string;
+  readonly value: {
+    readonly version: number;
+  } | null;
+}
+interface Election {
+  start(listener: ElectionListener): void;
+  stop(): Promise<void>;
+}
+interface ElectionListener {
+  onElected(): void;
+  onFollowing(leader: Identity | null): void;
+}
+interface EncodedRecord {
+  readonly key: string;
+  readonly value: string | null;
+  readonly writer: string;
+}
+interface Exporter {
+  readonly contextType: ContextType;
+  readonly context?: string;
+  readonly subjects: readonly string[];
+  readonly subjectRenameFormat?: string;
+  readonly kekRenameFormat?: string;
+  readonly config: Readonly<Record<string, string>>;
+}
+interface ExporterRecord {
+  readonly keytype: 'MILLRACE_EXPORTER';
+  readonly name: string;
+  readonly value: Exporter | null;
+}
+type ExporterState = 'STARTING' | 'RUNNING' | 'PAUSED';
+interface ExporterStatus {
+  readonly state: ExporterState;
+  readonly offset: number;
+  readonly tsMs: number;
+  readonly trace?: string;
+}
+interface ExporterStatusRecord {
+  readonly keytype: 'MILLRACE_EXPORTER_STATUS';
+  readonly name: string;
+  readonly value: ExporterStatus | null;
+}
+interface ForgottenVersion {
+  readonly subject: string;
+  readonly version: number;
+  readonly id: number;
+}
+interface Identity {
+  readonly host: string;
+  readonly port: number;
+  readonly scheme: 'http' | 'https';
+  readonly isEligible: boolean;
+  readonly isLeader: boolean;
+}
+interface Kek {
+  readonly name: string;
+  readonly kmsType: string;
+  readonly kmsKeyId: string;
+  readonly kmsProps?: Readonly<Record<string, string>>;
+  readonly doc?: string;
+  readonly shared: boolean;
+  readonly deleted: boolean;
+  readonly writtenAtMs?: number;
+}
+interface KekRecord {
+  readonly keytype: 'MILLRACE_KEK';
+  readonly name: string;
+  readonly value: Kek | null;
+}
+declare class KnownGuids {
+  constructor(state: RegistryState);
+  get(draft: SchemaDraft, isNormalized: boolean): string | undefined;
+  set(draft: SchemaDraft, isNormalized: boolean, guid: string): void;
+}
+interface LeaderTask {
+  start(): void;
+  stop(): Promise<void>;
+}
+type Leadership = {
+  readonly kind: 'self';
+} | {
+  readonly kind: 'other';
+  readonly identity: Identity;
+} | {
+  readonly kind: 'unknown';
+};
+type Lifecycle = 'STRONG' | 'WEAK';
+interface LoadedSettings {
+  readonly settings: Settings;
+  readonly topicConfigs: Readonly<Record<string, string>>;
+  readonly warnings: readonly string[];
+  readonly errors: readonly ConfigProblem[];
+}
+interface LogEntry {
+  readonly offset: number;
+  readonly timestampMs: number;
+  readonly key: string | null;
+  readonly value: string | null;
+  readonly writer: string | null;
+}
+interface LogReader {
+  onEntries(entries: readonly LogEntry[], nextOffset: number): void;
+  onRestart(): void;
+}
+type MayRead = (subject: string) => boolean;
+type Mode = 'READWRITE' | 'READONLY' | 'READONLY_OVERRIDE' | 'IMPORT' | 'FORWARD';
+interface ModeRecord {
+  readonly keytype: 'MODE';
+  readonly subject: string;
+  readonly value: Mode | null;
+}
+interface NoopRecord {
+  readonly keytype: 'NOOP';
+}
+interface Operation {
+  readonly timesOut: string;
+  readonly fails: string;
+  readonly forwards: string;
+  readonly hasNoLeader?: string;
+}
+interface ParseOptions {
+  readonly subject: string;
+  readonly isNew: boolean;
+}
+declare class ParsedSchemas {
+  readonly guids: KnownGuids;
+  constructor(state: RegistryState, source: number | ParsedSchemas, mayRead?: MayRead);
+  restrictedTo(mayRead: MayRead): ParsedSchemas;
+  ofDraft(draft: SchemaDraft, options: ParseOptions): AnySchema;
+  ofStored({ subject, content }: StoredVersion): AnySchema;
+}
+interface Registry {
+  readonly state: RegistryState;
+  readonly parsed: ParsedSchemas;
+  readonly rules: RegistryRules;
+}
+declare class RegistryNode {
+  readonly store: RegistryStore;
+  readonly changes: SerialQueue;
+  constructor(store: RegistryStore, election: Election, platform: Pick<Platform, 'logger' | 'timers'> | Logger);
+  get registry(): Registry;
+  get leadership(): Leadership;
+  get isReady(): boolean;
+  addLeaderTask(task: LeaderTask): void;
+  load(timeoutMs: number): Promise<void>;
+  elect(): Promise<void>;
+  leaderKnown(timeoutMs: number): Promise<void>;
+  write<Response>(operation: Operation, decide: (registry: Registry) => Decision<Response>): Promise<Response>;
+  stop(): Promise<void>;
+}
+type RegistryRecord = SchemaRecord | ConfigRecord | ModeRecord | DeleteSubjectRecord | ClearSubjectRecord | ContextRecord | NoopRecord | AssociationRecord | ExporterRecord | ExporterStatusRecord | KekRecord | DekRecord;
+interface RegistryRules {
+  readonly compatibilityLevel: CompatibilityLevel;
+  readonly validateFields: boolean;
+  readonly validateNewSchemas: boolean;
+  readonly rejectsEmptySubject: boolean;
+  readonly allowsModeChanges: boolean;
+  readonly incompatibleCode: 409 | 40901;
+}
+declare class RegistryStartError extends Error {
+  readonly name = "RegistryStartError";
+}
+declare class RegistryState {
+  readonly configs: Map<string, SubjectConfig>;
+  readonly modes: Map<string, Mode>;
+  readonly associations: Map<string, Association>;
+  readonly exporters: Map<string, Exporter>;
+  readonly exporterStatuses: Map<string, ExporterStatus>;
+  readonly keks: Map<string, Kek>;
+  readonly deks: Map<string, Dek>;
+  readonly forgotten: Map<string, ForgottenVersion>;
+  constructor(hash?: Md5);
+  versions(subject: string): readonly StoredVersion[];
+  version(subject: string, version: number): StoredVersion | undefined;
+  latest(subject: string): StoredVersion | undefined;
+  get subjects(): readonly string[];
+  get contexts(): readonly string[];
+  context(name: string): ContextIndex | undefined;
+  referrersOf(subject: string, version: number): readonly StoredVersion[];
+  get counts(): {
+    subjects: number;
+    versions: number;
+    contents: number;
+  };
+  get revision(): number;
+  guidOf(content: SchemaContent): string;
+  replay(record: RegistryRecord, writtenAtMs: number): void;
+}
+declare class RegistryStore {
+  constructor(options: RegistryStoreOptions);
+  get registry(): Registry;
+  get position(): number;
+  get startMs(): number;
+  get mayLead(): boolean;
+  watch(listener: () => void): void;
+  start(timeoutMs: number): Promise<void>;
+  reachEnd(timeoutMs: number): Promise<void>;
+  lead(): void;
+  follow(): void;
+  write<Response>(operation: Operation, decide: (registry: Registry) => Decision<Response>): Promise<Response>;
+  close(): Promise<void>;
+}
+interface RegistryStoreOptions {
+  readonly log: SchemaLog;
+  readonly platform: Pick<Platform, 'timers' | 'random' | 'logger' | 'clock'>;
+  readonly rules: RegistryRules;
+  readonly parsedSchemas: number;
+  readonly timeoutMs: number;
+  readonly hash?: Md5;
+}
+interface RunningRegistry extends AsyncDisposable {
+  readonly url: string;
+  readonly node: RegistryNode;
+  stop(): Promise<void>;
+}
+interface SchemaContent_2 {
+  readonly guid: string;
+  readonly schemaType: SchemaType;
+  readonly schema: string;
+  readonly references: readonly SchemaReference[];
+  readonly metadata?: Metadata;
+  readonly ruleSet?: RuleSet;
+}
+interface SchemaDraft {
+  readonly schema: string;
+  readonly schemaType: string;
+  readonly references: readonly SchemaReference[];
+  readonly metadata?: Metadata;
+  readonly ruleSet?: RuleSet;
+}
+interface SchemaLog {
+  read(reader: LogReader): void;
+  endOffset(): Promise<number>;
+  append(records: readonly EncodedRecord[], timeoutMs: number): Promise<WrittenRecord[]>;
+  close(): Promise<void>;
+}
+interface SchemaRecord {
+  readonly keytype: 'SCHEMA';
+  readonly subject: string;
+  readonly version: number;
+  readonly value: SchemaValue | null;
+}
+interface SchemaValue {
+  readonly subject: string;
+  readonly version: number;
+  readonly id: number;
+  readonly schemaType: SchemaType;
+  readonly references: readonly SchemaReference[];
+  readonly metadata?: Metadata;
+  readonly ruleSet?: RuleSet;
+  readonly schema: string;
+  readonly deleted: boolean;
+}
+declare class SerialQueue {
+  constructor(maxWaiting: number);
+  run<Result>(task: () => Promise<Result>): Promise<Result>;
+}
+interface SettingsSources {
+  readonly text?: string;
+  readonly file?: string;
+  readonly properties?: SettingValues;
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+  readonly overrides?: readonly string[];
+}
+interface StartRegistryOptions extends SettingsSources {
+  readonly bootstrapServers?: string | readonly string[];
+  readonly platform?: Platform;
+  readonly signal?: AbortSignal;
+}
+interface StoredVersion {
+  readonly subject: string;
+  readonly version: number;
+  readonly id: number;
+  readonly content: SchemaContent_2;
+  readonly deleted: boolean;
+  readonly writtenAtMs: number;
+}
+interface SubjectConfig {
+  readonly alias?: string;
+  readonly aliasForDeks?: string;
+  readonly normalize?: boolean;
+  readonly validateFields?: boolean;
+  readonly validateNewSchemas?: boolean;
+  readonly validateRules?: boolean;
+  readonly compatibilityLevel?: CompatibilityLevel;
+  readonly compatibilityPolicy?: CompatibilityPolicyName;
+  readonly compatibilityGroup?: string;
+  readonly defaultMetadata?: Metadata;
+  readonly overrideMetadata?: Metadata;
+  readonly defaultRuleSet?: RuleSet;
+  readonly overrideRuleSet?: RuleSet;
+}
+declare class Users {
+  private constructor();
+  static parse(text: string): Users;
+  login(authorization: string | undefined): Promise<ReadonlySet<string> | null>;
+  rolesOf(name: string): ReadonlySet<string>;
+}
+interface WrittenRecord {
+  readonly offset: number;
+  readonly timestampMs: number;
+}
+declare const dekAlgorithms: readonly [
+  'AES128_GCM',
+  'AES256_GCM',
+  'AES256_SIV'
+];
+declare function hashPassword(password: string, salt: Uint8Array): Promise<string>;
+declare function loadSettings(sources: SettingsSources, files?: Files): LoadedSettings;
+declare function startRegistry(options: StartRegistryOptions): Promise<RunningRegistry>;
+export type { Leadership };
+export type { LoadedSettings };
+export { RegistryNode };
+export { RegistryStartError };
+export type { RunningRegistry };
+export type { SettingsSources };
+export type { StartRegistryOptions };
+export { loadSettings };
+export { startRegistry };
+export { Users as './users Users' };
+export { hashPassword as './users hashPassword' };
