@@ -1,4 +1,5 @@
 /** The address of the cluster, and an admin client for it. The client is loaded on first use, so that `--help` stays fast. */
+import type { ConnectOptions, Platform } from '@millrace/platform';
 import type { AdminPort } from './admin-port.js';
 import { propertiesFile, type CommonOptions } from './command.js';
 import type { ToolIo } from './io.js';
@@ -32,6 +33,8 @@ export interface AdminSettings {
   /** These win over `--command-config`. */
   overrides?: Readonly<Record<string, string>>;
   connectLimitMs?: number;
+  /** Sends all requests to the first broker that accepts a connection, whatever addresses it advertises. */
+  staysOnFirstBroker?: boolean;
 }
 
 /** Runs `use` with an admin client, and closes it. @throws ToolError after seconds if no broker responds */
@@ -39,7 +42,7 @@ export async function withAdmin<T>(
   flags: CommonOptions,
   io: ToolIo,
   use: (admin: AdminPort) => Promise<T>,
-  { defaults = {}, overrides = {}, connectLimitMs = CONNECT_LIMIT_MS }: AdminSettings = {},
+  { defaults = {}, overrides = {}, connectLimitMs = CONNECT_LIMIT_MS, staysOnFirstBroker = false }: AdminSettings = {},
 ): Promise<T> {
   const properties: Record<string, string> = { ...defaults, ...propertiesFile(io, flags.commandConfig), ...overrides };
   const { bootstrapController } = flags;
@@ -52,7 +55,7 @@ export async function withAdmin<T>(
   delete properties['bootstrap.controllers'];
   const watch = watchConnections({ origin: address?.origin ?? null, limitMs: connectLimitMs, io });
   const where = address === null ? { 'bootstrap.controllers': bootstrapController ?? '' } : { 'bootstrap.servers': address.servers };
-  const admin = connectAdmin({ ...properties, ...where }, watch.platform);
+  const admin = connectAdmin({ ...properties, ...where }, staysOnFirstBroker ? onFirstBroker(watch.platform) : watch.platform);
   try {
     return await Promise.race([use(watch.reportingSlowCalls(admin)), watch.unreachable]);
   } catch (error) {
@@ -60,4 +63,20 @@ export async function withAdmin<T>(
   } finally {
     await admin.close();
   }
+}
+
+function onFirstBroker(platform: Platform): Platform {
+  const { network } = platform;
+  let first: Pick<ConnectOptions, 'host' | 'port'> | null = null;
+  return {
+    ...platform,
+    network: {
+      listen: (options, accept) => network.listen(options, accept),
+      connect: async (options) => {
+        const connection = await network.connect({ ...options, ...first });
+        first ??= { host: options.host, port: options.port };
+        return connection;
+      },
+    },
+  };
 }

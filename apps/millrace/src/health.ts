@@ -1,4 +1,4 @@
-/** `millrace health`: exit code 0 if a broker responds, else 1. For health checks of containers. */
+/** `millrace health`: exit code 0 if a broker responds and reaches the quorum, else 1. For health checks of containers, and rolling restarts. */
 import type { Command } from 'commander';
 import type { AdminPort } from './admin-port.js';
 import { clusterAddress, withAdmin } from './cluster.js';
@@ -10,21 +10,36 @@ import { ToolError, type Tool } from './tool.js';
 
 interface HealthOptions extends CommonOptions {
   timeout: number;
+  /** True without an ID. */
+  canStop?: number | true;
+  skipUnavoidable?: true;
 }
+
+const NO_QUORUM = 'the broker reaches no leader of the quorum';
 
 export const healthTool: Tool = {
   async run(args, io) {
     const options = parseFlags<HealthOptions>(healthCommand(io), args);
     const { servers } = clusterAddress(options.bootstrapServer, propertiesFile(io, options.commandConfig), io);
     const timeout = String(options.timeout);
+    const { canStop, skipUnavoidable = false, json } = options;
+    if (skipUnavoidable && canStop === undefined) throw new ToolError('--skip-unavoidable needs --can-stop');
+    const check = async (admin: AdminPort): Promise<void> => {
+      if (canStop === undefined) return checkHealth(admin, io, json === true);
+      const { checkCanStop } = await import('./can-stop.js');
+      const nodeId = await checkCanStop(admin, canStop === true ? servers : canStop, skipUnavoidable);
+      if (json === true) printJson(io, { nodeId, canStop: true });
+      else io.out(`node ${nodeId} can stop`);
+    };
     try {
-      await withAdmin(options, io, (admin) => checkHealth(admin, io, options.json === true), {
+      await withAdmin(options, io, check, {
         overrides: { 'default.api.timeout.ms': timeout, 'request.timeout.ms': timeout },
         connectLimitMs: options.timeout,
+        staysOnFirstBroker: true,
       });
       return 0;
     } catch (error) {
-      io.err(`unhealthy: ${servers}: ${oneLine(error)}`);
+      io.err(`${canStop === undefined ? 'unhealthy' : 'do not stop'}: ${servers}: ${oneLine(error)}`);
       return 1;
     }
   },
@@ -32,19 +47,22 @@ export const healthTool: Tool = {
 };
 
 function healthCommand(io: ToolIo): Command {
-  return withJson(withBootstrap(toolCommand('Check that a broker responds: exit code 0 or 1.', io))).option(
-    '--timeout <ms>',
-    'how long to wait',
-    wholeNumber,
-    5000,
-  );
+  return withJson(withBootstrap(toolCommand('Check that a broker responds and has a quorum: exit code 0 or 1.', io)))
+    .option('--timeout <ms>', 'how long to wait', wholeNumber, 5000)
+    .option('--can-stop [node-id]', 'check instead that the quorum and min.insync.replicas hold without this node', wholeNumber)
+    .option('--skip-unavoidable', 'with --can-stop: leave out partitions and quorums that never have a replica to spare');
 }
 
-/** @throws ToolError if no broker is live */
+/** @throws ToolError if no broker is live, or the quorum has no leader */
 export async function checkHealth(admin: AdminPort, io: ToolIo, isJson: boolean = false): Promise<void> {
   const { clusterId, controllerId, nodes } = await admin.describeCluster();
   const live = nodes.filter((node) => !node.isFenced);
   if (live.length === 0) throw new ToolError('the cluster has no live broker');
+  if (controllerId === -1) throw new ToolError(NO_QUORUM);
+  await admin.describeMetadataQuorum().catch((error: unknown) => {
+    // Without this permission the controller ID above tells, ten seconds later.
+    if ((error as Error).name !== 'CLUSTER_AUTHORIZATION_FAILED') throw new ToolError(`${NO_QUORUM}: ${oneLine(error)}`);
+  });
   if (isJson) printJson(io, { clusterId, controllerId, brokers: nodes });
   else io.out(`healthy: cluster ${clusterId}, controller ${controllerId}, ${live.length === 1 ? 'one broker' : `${live.length} brokers`}`);
 }

@@ -28,6 +28,8 @@ export interface Decision<R> {
   readonly events: readonly ControllerEvent[];
   /** To be sent when the high watermark has passed the records, or without records the state that the response was made from. */
   readonly response: R;
+  /** Reasons that the records do not show, for the log of the node. */
+  readonly logEvents?: readonly { readonly message: string; readonly fields: Record<string, unknown> }[];
 }
 
 /** The elections that the controller holds by itself, without a request. */

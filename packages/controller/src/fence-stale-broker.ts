@@ -26,5 +26,11 @@ export function fenceStaleBroker(state: ControllerState, { now }: DecisionContex
     records: fenceBroker(state, stale.id, stale.epoch),
     events: [{ type: 'sessionEnded', brokerId: stale.id }],
     response: stale.id,
+    logEvents: [
+      {
+        message: 'fencing a broker',
+        fields: { brokerId: stale.id, brokerEpoch: stale.epoch, reason: 'no heartbeat within broker.session.timeout.ms' },
+      },
+    ],
   };
 }

@@ -29,6 +29,12 @@ export interface Deadline {
   readonly onlyIfAbsent?: true;
 }
 
+/** For the log of the node. The message is the same for all events of a kind. */
+export interface CoordinatorLogEvent {
+  readonly message: string;
+  readonly fields: Record<string, unknown>;
+}
+
 export interface CoordinatorDecision<Record, Event, Effect = never> {
   /** Appended as one batch, unless the decision says otherwise. */
   readonly records: readonly Record[];
@@ -39,6 +45,8 @@ export interface CoordinatorDecision<Record, Event, Effect = never> {
   readonly producer?: { readonly producerId: number; readonly producerEpoch: number };
   /** What the driver must do elsewhere, such as a request to another broker. Like the responses, it waits for the high watermark. */
   readonly effects?: readonly Effect[];
+  /** Logged unless the records are refused. */
+  readonly logEvents?: readonly CoordinatorLogEvent[];
 }
 
 /** Where a record is in the log, and whose it is; -1 outside of transactions. */

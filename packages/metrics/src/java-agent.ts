@@ -49,7 +49,7 @@ export async function startJavaAgent(
   return listen('KAFKA_OPTS', { ...agent, metrics: () => metricsText(source.latest(), platform, source) });
 }
 
-export interface MetricsOptions extends Pick<MetricsServerOptions, 'host' | 'port' | 'isReady'> {
+export interface MetricsOptions extends Pick<MetricsServerOptions, 'host' | 'port' | 'isReady' | 'checks'> {
   /** The setting with the port, for error messages. */
   readonly setting: string;
 }

@@ -13,6 +13,8 @@ export interface MetricsServerOptions {
   readonly metrics: () => Promise<string>;
   /** Whether /ready responds with 200. Default: always. */
   readonly isReady?: () => boolean;
+  /** Pages by their path, which can replace /ready. Each returns its text, and whether its status is 200 or 503. */
+  readonly checks?: ReadonlyMap<string, () => Promise<{ readonly passes: boolean; readonly text: string }>>;
 }
 
 export type MetricsServer = HttpServer;
@@ -58,6 +60,12 @@ class Pages {
     if (path === '/' || path === '/metrics') return (this.#scrape ??= this.#metrics().finally(() => (this.#scrape = null)));
     // The second one is the path of the Java agent.
     if (path === '/health' || path === '/-/healthy') return page(200, 'healthy');
+    const check = this.#options.checks?.get(path);
+    if (check !== undefined)
+      return check().then(
+        ({ passes, text }) => page(passes ? 200 : 503, text),
+        (error: unknown) => page(500, String(error)),
+      );
     if (path === '/ready') return this.#options.isReady?.() === false ? page(503, 'not ready') : page(200, 'ready');
     return page(404, 'Not found. The metrics are at /metrics');
   }

@@ -18,6 +18,8 @@ export interface FileStat {
 
 export interface Files {
   open(path: string, mode: OpenMode): File;
+  /** How many files can keep a descriptor at once. More can be open, but they are slower. Infinity if the system does not tell. */
+  maxOpenFiles?(): number;
   exists(path: string): boolean;
   /** null if the path does not exist. */
   stat(path: string): FileStat | null;

@@ -1,4 +1,5 @@
 import type { File } from './files.js';
+import type { Logger } from './logger.js';
 
 /** TCP connections. Every failure is a `NetworkError`. */
 export interface Network {
@@ -14,6 +15,10 @@ export interface ListenOptions {
   backlog?: number;
   /** Accepts only TLS. Simulated networks ignore it. */
   tls?: ListenerTls;
+  /** Whether it still accepts connections when file descriptors are too short for other listeners. */
+  isPreferred?: boolean;
+  /** Gets refusals and errors of accepting a connection, which close only that connection. */
+  logger?: Logger;
 }
 
 export interface ListenerTls {

@@ -255,9 +255,10 @@ describe('errors of accepting a connection', () => {
 
   test.each([['TLS'], ['TCP']])('an error of the callback is logged, and closes only that connection of %s', async (kind) => {
     const lines: string[] = [];
-    const network = nodeNetwork(nodeTimers(), { logger: nodeLogger(nodeClock(), { write: (text) => lines.push(text) }) });
+    const network = nodeNetwork(nodeTimers());
+    const logger = nodeLogger(nodeClock(), { write: (text) => lines.push(text) });
     const tls = kind === 'TLS' && { tls: new World(server).listenerTls };
-    const listener = await network.listen({ host: HOST, port: 0, ...tls }, () => {
+    const listener = await network.listen({ host: HOST, port: 0, logger, ...tls }, () => {
       throw new Error('a bug');
     });
     for (let round = 0; round < 2; round++)

@@ -175,4 +175,6 @@ export interface StepResult {
   readonly effects: readonly RaftEffect[];
   /** When to send `tick`, on the clock of `now`; Infinity for never. */
   readonly deadline: number;
+  /** Changes of the role, the vote and the voters, for the log of the node. */
+  readonly logEvents?: readonly { readonly message: string; readonly fields: Record<string, unknown> }[];
 }

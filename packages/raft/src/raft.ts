@@ -11,6 +11,7 @@ import type { RaftEvent, RaftOptions, StepResult } from './raft-api.js';
 import { RaftCore } from './raft-core.js';
 import type { RaftResponse, RaftRequest } from './raft-messages.js';
 import type { QuorumState } from './quorum-state.js';
+import { roleEvents, standingOf } from './role-events.js';
 import type { Role } from './roles.js';
 import { nextDeadline, runTimers } from './timers.js';
 import type { VotersEntry } from './voter-history.js';
@@ -88,9 +89,13 @@ export class Raft {
   step(event: RaftEvent, now: number): StepResult {
     const core = this.#core;
     core.effects = [];
-    apply(core, presentEvent(event, core.voterHistory.latest), now);
+    const [before, present] = [standingOf(core), presentEvent(event, core.voterHistory.latest)];
+    apply(core, present, now);
+    const between = standingOf(core);
     runTimers(core, now);
-    return { effects: this.#needsAnswers ? core.effects.map(withAnswer) : core.effects, deadline: nextDeadline(core) };
+    const logEvents = [...roleEvents(before, between, core.node.id, present), ...roleEvents(between, standingOf(core), core.node.id, null)];
+    const effects = this.#needsAnswers ? core.effects.map(withAnswer) : core.effects;
+    return { effects, deadline: nextDeadline(core), ...(logEvents.length > 0 && { logEvents }) };
   }
 }
 

@@ -32,6 +32,8 @@ export interface TieringContext {
   tieringOf?(partition: TopicIdPartition): TieringSwitch;
   /** Runs a copy or a deletion within the limits of the broker, and counts it. */
   run(work: 'copy' | 'delete', topic: string, job: () => Promise<void>): Promise<void>;
+  /** Called when a segment is gone from the store. */
+  deleted?(segment: RemoteSegment): void;
   /** Resolves when the quota allows to copy these bytes. */
   copying(topic: string, bytes: number): Promise<void>;
 }
@@ -291,6 +293,7 @@ export async function deleteSegment(context: TieringContext, segment: RemoteSegm
   if (segment.state !== SegmentState.DELETE_STARTED) await context.record({ kind: 'updated', segment, state: SegmentState.DELETE_STARTED });
   await deleteObjects(context.store, segment);
   await context.record({ kind: 'updated', segment, state: SegmentState.DELETE_FINISHED });
+  context.deleted?.(segment);
 }
 
 async function deleteObjects(store: RemoteStore, segment: RemoteSegment): Promise<void> {

@@ -8,7 +8,7 @@ import {
   parseSuperUsers,
   StandardAuthorizer,
 } from '@millrace/metadata/authorizer';
-import type { Logger } from '@millrace/platform';
+import type { LogFields, Logger } from '@millrace/platform';
 import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol';
 import { AUTHORIZER_LOGGER } from '../dynamic-config/log-levels.js';
 import { ANONYMOUS } from '../network/client-connection.js';
@@ -95,6 +95,8 @@ export class Access {
 }
 
 export class NodeAuthorizer {
+  /** Gets each denial that is logged. */
+  onDenied: ((fields: LogFields) => void) | null = null;
   readonly #acls: StandardAuthorizer;
   readonly #superUsers: ReadonlySet<string>;
   readonly #logger: Logger;
@@ -132,6 +134,13 @@ export class NodeAuthorizer {
     const decision = this.#acls.authorize(this.#aclClient(client), operation, resourceType, resourceName);
     if (!decision.isAllowed && references !== null) {
       this.#logger.info(auditMessage(client, operation, resourceType, resourceName, references(), decision), auditLog);
+      this.onDenied?.({
+        principal: `User:${client.user}`,
+        address: client.host,
+        api: client.api,
+        operation: aclName(AclOperation, operation),
+        resource: `${aclName(AclResourceType, resourceType)}:${resourceName}`,
+      });
     }
     return decision.isAllowed;
   }

@@ -12,6 +12,7 @@ import {
 } from '@millrace/coordinator';
 import type { Platform, Timer } from '@millrace/platform';
 import { ErrorCode, ProtocolError, RecordBatchBuilder } from '@millrace/protocol';
+import { logEvents } from '../events/log-event.js';
 import type { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import type { Partition } from '../replication/partition.js';
 import { readBatches } from './log-records.js';
@@ -169,6 +170,7 @@ export class CoordinatorRuntime<Core extends CoordinatorCore<Record, Event, Effe
         return false;
       }
     }
+    if (decision.logEvents !== undefined) logEvents(this.#platform.logger, decision.logEvents);
     const now = clock.now();
     for (const event of decision.events) this.#core.advance(event, now);
     for (const { id, atMs, onlyIfAbsent } of decision.deadlines)

@@ -6,6 +6,7 @@ import { NetworkError } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { AlterConfigsResponse } from '@millrace/protocol/messages/alter-configs';
 import { type ControllerRequest, controllerRequest } from '../metadata/controller-requests.js';
+import { withinRoom } from '../node/partition-room.js';
 import { ALTER_CONFIGS, alterConfigs, type ConfigsRequest, INCREMENTAL_ALTER_CONFIGS } from './alter-configs.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
 
@@ -25,7 +26,7 @@ export function controllerHandler(apiKey: number): AnyHandler {
             : node.controller.forward(known.api, message as never, context);
         return settled(known, message, context, response);
       };
-      if (!isConfigs) return toController(request);
+      if (!isConfigs) return withinRoom(node, apiKey, request, toController);
       const isIncremental = apiKey === INCREMENTAL_ALTER_CONFIGS;
       return alterConfigs(
         node,

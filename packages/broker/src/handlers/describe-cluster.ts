@@ -13,6 +13,7 @@ import { type AnyHandler, handler, type RequestContext } from './handler.js';
 
 const BROKERS = 1;
 const CONTROLLERS = 2;
+const MAX_ELECTION_MS = 10_000;
 
 export const describeCluster: AnyHandler = handler({
   request: describeClusterRequest,
@@ -29,12 +30,18 @@ export const describeCluster: AnyHandler = handler({
       errorMessage: null,
       endpointType,
       clusterId: node.clusterId,
-      controllerId: onController ? node.quorum.leaderId : (brokers[node.platform.random.below(brokers.length)]?.brokerId ?? -1),
+      controllerId: onController ? node.quorum.leaderId : anyBroker(node, brokers),
       brokers,
       clusterAuthorizedOperations: context.access.operationsOnCluster(request.includeClusterAuthorizedOperations),
     };
   },
 });
+
+/** Every broker forwards requests to the controller. After a long time without one it names none, which health checks without ACLs can see. */
+function anyBroker({ quorum, platform }: BrokerServices, brokers: readonly DescribeClusterResponseDescribeClusterBroker[]): number {
+  const brokerId = brokers[platform.random.below(brokers.length)]?.brokerId ?? -1;
+  return quorum.msWithoutLeader > MAX_ELECTION_MS ? -1 : brokerId;
+}
 
 function requestedBrokers(
   node: BrokerServices,

@@ -13,7 +13,7 @@ export const envelope: AnyHandler = handler({
   request: envelopeRequest,
   response: envelopeResponse,
   next: 'after-response',
-  async handle(node, request): Promise<EnvelopeResponse> {
+  async handle(node, request, { clientHost: forwardedBy }): Promise<EnvelopeResponse> {
     const user = decodePrincipal(request.requestPrincipal);
     if (user === null) return { responseData: null, errorCode: ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE };
     const reader = new Reader(request.requestData, 0, request.requestData.length, MAX_REQUEST_ELEMENTS);
@@ -24,15 +24,19 @@ export const envelope: AnyHandler = handler({
     if (requestApiVersion < codec.minVersion || requestApiVersion > codec.maxVersion)
       return { responseData: null, errorCode: ErrorCode.UNSUPPORTED_VERSION };
     try {
-      const client = { user, clientId: clientId ?? '' };
+      const client = { user, clientId: clientId ?? '', clientHost: addressText(request.clientHostAddress) };
       // The ACLs are those for the client, not for the broker that forwards the request.
-      const access = new Access(node.authorizer, { user, host: addressText(request.clientHostAddress), api: api.name });
+      const access = new Access(node.authorizer, { user, host: client.clientHost, api: api.name });
       const run = (allowed: unknown): unknown =>
         requestApiKey === describeQuorum.key
           ? describeAsLeader(node, allowed, requestApiVersion)
           : node.controller.decide(api, allowed, requestApiVersion, client);
       const context = { node, apiVersion: requestApiVersion };
-      const response = await runAllowed(access, 'controller', requestApiKey, codec.decode(reader, requestApiVersion), context, run);
+      const forwarded = codec.decode(reader, requestApiVersion);
+      const response = await runAllowed(access, 'controller', requestApiKey, forwarded, context, run);
+      // The broker may end before it can log the change.
+      if (node.changes.wants(requestApiKey, forwarded, client))
+        node.changes.record(requestApiKey, forwarded, response, client, { forwardedBy });
       const frame = encodeResponseFrame(correlationId, responseCodec, response, requestApiVersion) as Uint8Array[];
       // The size that begins a frame is not part of the forwarded response.
       return { responseData: Buffer.concat(frame).subarray(4), errorCode: ErrorCode.NONE };

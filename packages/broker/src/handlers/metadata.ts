@@ -69,7 +69,7 @@ async function requestedTopics(
     [...new Set(absent)],
     (name) => mayCreateAll || access.allows(AclOperation.CREATE, AclResourceType.TOPIC, name),
   );
-  const errors = allowed.length === 0 ? new Map<string, number>() : new Map(await autoCreateTopics(node, allowed, mayCreate));
+  const errors = allowed.length === 0 ? new Map<string, number>() : new Map(await autoCreateTopics(node, allowed, mayCreate, context));
   for (const name of denied) errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   return distinct(request.topics).map(({ name, topicId }) => {
     const topic = topicId === ZERO_UUID ? (name === null ? undefined : node.image.topicByName(name)) : node.image.topicById(topicId);

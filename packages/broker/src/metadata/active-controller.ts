@@ -6,6 +6,7 @@ import { Controller, type ControllerOptions, type Decision, type DecisionContext
 import { type MetadataRecord, metadataRecord } from '@millrace/metadata';
 import type { Histogram, Platform, Timer } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { logEvents } from '../events/log-event.js';
 import { CommitWaiters, type WaitUntil } from './commit-waiters.js';
 import type { MetadataQuorum } from './metadata-quorum.js';
 
@@ -126,6 +127,7 @@ export class ActiveController {
 
   #carryOut<R>(controller: Controller, decision: Decision<R>, until: WaitUntil): Promise<R> {
     if (decision.records.length > 0) this.#append(controller, decision.records);
+    logEvents(this.#platform.logger, decision.logEvents);
     const now = this.#platform.clock.monotonic();
     for (const event of decision.events) controller.advance(event, now);
     this.#watchDeadline();

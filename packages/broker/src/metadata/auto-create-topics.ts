@@ -3,7 +3,9 @@ import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
 import type { CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import { checkTopicName } from '@millrace/controller';
+import type { ChangingClient } from '../events/change-log.js';
 import type { BrokerServices } from '../node/broker-services.js';
+import { withinRoom } from '../node/partition-room.js';
 import { createTopics } from './controller-requests.js';
 import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from './internal-topics.js';
 
@@ -13,7 +15,12 @@ const BROKER_DEFAULT = -1;
  * Creates missing topics. Returns an error code for each topic that does not exist afterwards. With `mayCreate` false, that is
  * every one.
  */
-export async function autoCreateTopics(node: BrokerServices, names: readonly string[], mayCreate: boolean): Promise<Map<string, number>> {
+export async function autoCreateTopics(
+  node: BrokerServices,
+  names: readonly string[],
+  mayCreate: boolean,
+  client?: ChangingClient,
+): Promise<Map<string, number>> {
   const errors = new Map<string, number>();
   const wanted: CreateTopicsRequestCreatableTopic[] = [];
   for (const name of names) {
@@ -24,10 +31,13 @@ export async function autoCreateTopics(node: BrokerServices, names: readonly str
   if (wanted.length === 0) return errors;
   const timeoutMs = node.controller.clientTimeoutMs;
   const request = { topics: wanted, timeoutMs, validateOnly: false };
-  const response = await node.controller.send(createTopics, request, timeoutMs).catch((error: unknown) => {
+  const send = (part: typeof request) => node.controller.send(createTopics, part, timeoutMs);
+  const response = await withinRoom(node, createTopics.key, request, send).catch((error: unknown) => {
     if (isRetriableFailure(error)) return null;
     throw error;
   });
+  if (response !== null && client !== undefined && node.changes.wants(createTopics.key, request, client))
+    node.changes.record(createTopics.key, request, response, client, { isAutomatic: true });
   // The cluster has no controller at the moment. The client will try again.
   if (response === null) for (const { name } of wanted) errors.set(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   for (const topic of response?.topics ?? []) {

@@ -238,6 +238,8 @@ export class MetadataPublisher {
     const { logs, platform, replicas } = this.#options;
     this.#coordinatorsOf(partition.topic)?.closePartition(partition.index);
     replicas.remove(partition);
+    const { logStartOffset, logEndOffset, sizeInBytes: bytes } = partition.log;
+    platform.logger.info('replica deleted', { topic: partition.topic, partition: partition.index, logStartOffset, logEndOffset, bytes });
     logs.delete(partition.log).catch((error: unknown) => {
       platform.logger.error(`cannot delete the log of ${partition.name}`, { error: String(error) });
     });

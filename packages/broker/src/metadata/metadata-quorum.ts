@@ -36,6 +36,7 @@ import {
 } from '@millrace/raft';
 import type { Log } from '@millrace/storage';
 import { readBatches } from '../coordinators/log-records.js';
+import { logEvents } from '../events/log-event.js';
 import { QuorumMetrics } from '../metrics/quorum-metrics.js';
 import { continueAt } from './metadata-log.js';
 import { type ControlChange, MetadataReplay, withControlRecord } from './metadata-replay.js';
@@ -121,6 +122,8 @@ export class MetadataQuorum {
   #isBroken = false;
   #timer: Timer | null = null;
   #formerLeader: FormerLeader | null = null;
+  /** When this node last fetched from a leader, or led. */
+  #leaderSeenMs = -Infinity;
   #onLeft: (() => void) | null = null;
   readonly #caughtUp: CatchUpWaiter[] = [];
 
@@ -170,6 +173,14 @@ export class MetadataQuorum {
   /** The latest leader that this node has followed since it last led itself; null without one. */
   get formerLeader(): FormerLeader | null {
     return this.#formerLeader;
+  }
+
+  /** 0 while this node leads or its fetches succeed. A leader that most voters do not fetch from resigns by itself. */
+  get msWithoutLeader(): number {
+    if (this.#isReady && !this.#isBroken) return 0;
+    const silentMs = this.#platform.clock.monotonic() - this.#leaderSeenMs;
+    const hasLeader = this.#raft?.role.name === 'follower' && silentMs <= this.#options.timeouts.fetchTimeoutMs;
+    return hasLeader ? 0 : Math.max(1, silentMs);
   }
 
   get epoch(): number {
@@ -461,7 +472,8 @@ export class MetadataQuorum {
     this.#stepping = true;
     try {
       for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-        const { effects, deadline } = this.#raft.step(next, this.#platform.clock.monotonic());
+        const { effects, deadline, logEvents: events } = this.#raft.step(next, this.#platform.clock.monotonic());
+        if (events !== undefined) logEvents(this.#platform.logger, events);
         this.#setDeadline(deadline);
         for (const effect of effects) this.#carryOut(effect);
       }
@@ -519,6 +531,7 @@ export class MetadataQuorum {
         this.#ledEpoch = effect.epoch;
         return;
       case 'resigned':
+        this.#leaderSeenMs = this.#platform.clock.monotonic();
         this.#isLeader = false;
         this.#isReady = false;
         this.#formerLeader = null;
@@ -537,6 +550,7 @@ export class MetadataQuorum {
         this.#warnings.checkAccess(response, this.#peers.endpoint(to));
         this.#checkOwnVote(response);
         if (to === this.leaderId) this.#formerLeader = { nodeId: to, lastContactMs: this.#platform.clock.monotonic() };
+        if (response.type === 'fetch' && response.errorCode === ErrorCode.NONE) this.#leaderSeenMs = this.#platform.clock.monotonic();
         this.#step({ type: 'response', from: to, request, response });
       },
       (error: unknown) => {

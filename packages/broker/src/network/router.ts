@@ -140,7 +140,8 @@ export class Router implements RequestRunner {
     if (apiKey === FETCH && this.#kind === 'broker') node.requestMetrics.fetch(times, apiVersion, exchange.requestBytes, isOfBroker);
     const hasQuotas = this.#kind === 'broker' && node.image.clientQuotas.size > 0 && !isOfBroker && !connection.awaitsLogin;
     const begunMs = hasQuotas ? node.platform.clock.monotonic() : 0;
-    const response = access.isUnlimited ? handler.handle(node, request, exchange) : this.#handleAllowed(handler, request, exchange);
+    let response = access.isUnlimited ? handler.handle(node, request, exchange) : this.#handleAllowed(handler, request, exchange);
+    if (node.changes.wants(apiKey, request, exchange)) response = node.changes.whenReady(apiKey, request, response, exchange);
     times.handled();
     const busyMs = hasQuotas ? node.platform.clock.monotonic() - begunMs : null;
     if (response instanceof Promise) {

@@ -99,14 +99,14 @@ type RespondToLogin = (
 
 export class SaslGate implements RequestRunner {
   readonly #next: RequestRunner;
-  readonly #node: Pick<BrokerServices, 'platform' | 'image'>;
+  readonly #node: Pick<BrokerServices, 'platform' | 'image' | 'changes'>;
   readonly #options: SaslGateOptions;
   readonly #states = new WeakMap<ClientConnection, State>();
   readonly #pending: PendingLogins;
   /** Deriving the keys takes milliseconds, so each is derived once. */
   readonly #tokenKeys = new WeakMap<DelegationToken, Map<ScramMechanism, Promise<ScramCredentialKeys>>>();
 
-  constructor(next: RequestRunner, node: Pick<BrokerServices, 'platform' | 'image'>, options: SaslGateOptions) {
+  constructor(next: RequestRunner, node: Pick<BrokerServices, 'platform' | 'image' | 'changes'>, options: SaslGateOptions) {
     this.#next = next;
     this.#node = node;
     this.#options = options;
@@ -251,6 +251,7 @@ export class SaslGate implements RequestRunner {
   #logFailure({ socket }: ClientConnection, reason: string): void {
     const shown = reason.length > MAX_REASON_LENGTH ? `${reason.slice(0, MAX_REASON_LENGTH)}…` : reason;
     this.#node.platform.logger.info(`login from ${socket.remoteHost} failed: ${shown}`, { listener: this.#options.listenerName });
+    this.#node.changes.refused('login', { address: socket.remoteHost, listener: this.#options.listenerName, reason: shown });
   }
 
   /** Logs a refusal at once, because some clients, such as kafkajs, never send the message that makes the login fail. */

@@ -5,6 +5,7 @@ import type { LogManager } from '@millrace/storage';
 import type { NodeAuthorizer } from '../access/node-authorizer.js';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { LogLevels } from '../dynamic-config/log-levels.js';
+import type { ChangeLog } from '../events/change-log.js';
 import type { FetchSessionCache } from '../replication/fetch-session-cache.js';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
 import type { MetadataQuorum } from '../metadata/metadata-quorum.js';
@@ -59,6 +60,7 @@ export interface BrokerServices {
   readonly fetchSessions: FetchSessionCache;
   readonly dynamicConfig: DynamicConfig;
   readonly logLevels: LogLevels;
+  readonly changes: ChangeLog;
   /** Null without a schema registry. Topics that require validation then refuse records. */
   readonly recordValidator: RecordValidator | null;
   readonly trafficMetrics: TrafficMetrics;

@@ -188,9 +188,14 @@ export class NodeListeners {
     const { listenerName, host, port } = endpoint;
     const kind = this.#node.settings.listenerKind(listenerName);
     const router = this.#routers[kind];
-    const tls = security?.listener(listenerName);
+    const secure = security?.listener(listenerName);
+    const onRefused = (address: string, reason: string): void => {
+      secure?.onRefused(address, reason);
+      this.#node.changes.refused('connection', { address, listener: listenerName, reason });
+    };
+    const tls = secure === undefined ? undefined : { ...secure, onRefused };
     const sasl = await this.#saslGate(listenerName, router, config);
-    const acceptor = new Acceptor(this.#platform, sasl ?? router, this.#admissions[kind], this.#node.clientQuotas, {
+    const acceptor = new Acceptor(this.#listeningAs(listenerName), sasl ?? router, this.#admissions[kind], this.#node.clientQuotas, {
       ...this.#shared,
       maxRequestBytes: sasl === null ? this.#shared.maxRequestBytes : config.int('sasl.server.max.receive.size'),
       listenerName,
@@ -204,6 +209,20 @@ export class NodeListeners {
     this.#node.settings.securityProtocols.set(listenerName, endpoint.securityProtocol);
     this.#open.set(listenerName, { endpoint, acceptor, ownSecurity: security === this.#security ? null : security });
     return acceptor;
+  }
+
+  #listeningAs(listenerName: string): Platform {
+    const { network, logger } = this.#platform;
+    const isBetweenBrokers = listenerName === this.#config.interBrokerListenerName && this.#config.brokerListeners.length > 1;
+    const isPreferred = isBetweenBrokers || this.#node.settings.listenerKind(listenerName) === 'controller';
+    const more = { isPreferred, logger: logger.child({ listener: listenerName }) };
+    return {
+      ...this.#platform,
+      network: {
+        connect: (options) => network.connect(options),
+        listen: (options, accept) => network.listen({ ...options, ...more }, accept),
+      },
+    };
   }
 
   /** Null for a listener without logins. */

@@ -25,6 +25,11 @@ import { configKnowledge } from '../dynamic-config/config-knowledge.js';
 import { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import { loadedLogConfig } from '../dynamic-config/log-config.js';
 import { AUTHORIZER_LOGGER, LogLevels, ROOT_LOGGER } from '../dynamic-config/log-levels.js';
+import { AuditFile } from '../events/audit-file.js';
+import { ChangeLog } from '../events/change-log.js';
+import { logEvents } from '../events/log-event.js';
+import { metadataEvents } from '../events/metadata-events.js';
+import { RepeatedLines } from '../events/repeated-lines.js';
 import { ActiveController } from '../metadata/active-controller.js';
 import { BrokerPeers } from '../metadata/broker-peers.js';
 import { ControllerChannel } from '../metadata/controller-channel.js';
@@ -58,6 +63,7 @@ import { type AdvertisedListener, BrokerLifecycle, type BrokerStatus } from './b
 import { type BrokerServices, brokerServices } from './broker-services.js';
 import { ControllerRegistration } from './controller-registration.js';
 import { formattedClusterId } from './format.js';
+import { nodeChecks } from './node-checks.js';
 import { NodeHealth } from './node-health.js';
 import { NodeListeners } from './node-listeners.js';
 import type { NodeSecurity } from './node-security.js';
@@ -182,6 +188,11 @@ class NodeAssembly {
   readonly #health: NodeHealth;
   readonly #dynamicConfig: DynamicConfig;
   readonly #logLevels: LogLevels;
+  readonly #repeats: RepeatedLines;
+  readonly #audit: AuditFile | null;
+  readonly #changes: ChangeLog;
+  /** False while the start replays what happened earlier. */
+  #isCaughtUp = false;
   #logs: LogManager | null = null;
   #metadataLog: Log | null = null;
   #quorum: MetadataQuorum | null = null;
@@ -202,14 +213,20 @@ class NodeAssembly {
 
   constructor(platform: Platform, config: BrokerConfig, clusterId: string, options: StartNodeOptions) {
     this.#logLevels = new LogLevels(platform.logger);
-    const logger = this.#logLevels.logger(ROOT_LOGGER);
+    this.#repeats = new RepeatedLines(platform.timers);
+    const logger = this.#repeats.logger(this.#logLevels.logger(ROOT_LOGGER));
     this.#platform = { ...platform, logger };
     this.#config = config;
     this.#clusterId = clusterId;
     this.#options = options;
     this.#health = new NodeHealth(logger, config.metadataLogDir);
     this.#dynamicConfig = new DynamicConfig(config, logger);
-    this.#authorizer = nodeAuthorizer(config, this.#logLevels.logger(AUTHORIZER_LOGGER));
+    this.#authorizer = nodeAuthorizer(config, this.#repeats.logger(this.#logLevels.logger(AUTHORIZER_LOGGER)));
+    const auditPath = config.stringOrNull('millrace.audit.log.file');
+    this.#audit = auditPath ? new AuditFile(this.#platform, config, auditPath) : null;
+    const nowMs = (): number => platform.clock.monotonic();
+    this.#changes = new ChangeLog(this.#logLevels.logger(ROOT_LOGGER), this.#audit?.logger ?? null, this.#repeats, nowMs);
+    if (this.#authorizer !== null && this.#audit !== null) this.#authorizer.onDenied = (fields) => this.#changes.refused('access', fields);
   }
 
   /** @throws also if the node's disk fails during the start. Otherwise the start would wait for the metadata log for ever. */
@@ -273,7 +290,7 @@ class NodeAssembly {
     registerNodeGauges(services, { isBroker, isController, state: () => this.#state });
     const listeners = (this.#listeners = new NodeListeners(this.#platform, config, services, this.#security));
     await listeners.open();
-    await this.#serveMetrics();
+    await this.#serveMetrics(services);
     if (this.#options.preloadHandlers === true) await listeners.preload();
     const controllers = config.isController ? listeners.advertisedControllers() : [];
     peers.setOwnEndpoints(controllers);
@@ -289,6 +306,10 @@ class NodeAssembly {
     };
     // It fails only if the node stops first.
     if (this.#authorizer !== null) quorum.caughtUp().then(authorize, () => {});
+    quorum.caughtUp().then(
+      () => (this.#isCaughtUp = true),
+      () => {},
+    );
     if (config.isController) {
       this.#registration = new ControllerRegistration(this.#platform, channel, config.nodeId, controllers, quorum.image);
       // Elections in the log before this start do not count.
@@ -359,6 +380,8 @@ class NodeAssembly {
    * @param isOrderly false after a failed start. The clean-shutdown marker then has the broker epoch of the previous one.
    */
   async stop(isOrderly: boolean): Promise<void> {
+    const wasRunning = this.#isReady;
+    if (wasRunning) this.#platform.logger.info('shutting down', { nodeId: this.#config.nodeId });
     this.#stopping = true;
     this.#security?.close();
     this.#isReady = false;
@@ -390,6 +413,9 @@ class NodeAssembly {
     // The marker also covers the metadata log, which may not have been recovered yet.
     await this.#logs?.shutdown(epoch, isOrderly || isClosed === true);
     await this.#metrics?.close();
+    this.#repeats.close();
+    this.#audit?.close();
+    if (wasRunning) this.#platform.logger.info('stopped', { nodeId: this.#config.nodeId });
   }
 
   get #state(): number {
@@ -397,11 +423,12 @@ class NodeAssembly {
     return this.#isReady ? BrokerState.RUNNING : BrokerState.STARTING;
   }
 
-  async #serveMetrics(): Promise<void> {
+  async #serveMetrics(services: BrokerServices): Promise<void> {
     const port = this.#config.intOrNull('metrics.port');
     if (port === null) return;
     const { serveMetrics } = await import('@millrace/metrics');
-    const options = { setting: 'metrics.port', host: this.#config.string('metrics.host'), port, isReady: () => this.#isReady };
+    const checks = nodeChecks(services, () => this.#isReady);
+    const options = { setting: 'metrics.port', host: this.#config.string('metrics.host'), port, checks };
     this.#metrics = await serveMetrics(this.#platform, options);
     this.#platform.logger.info('serving metrics', { host: options.host, port: this.#metrics.port });
   }
@@ -461,6 +488,7 @@ class NodeAssembly {
   }
 
   #publish(update: MetadataUpdate): Promise<void> | null {
+    if (this.#isCaughtUp) logEvents(this.#platform.logger, metadataEvents(update));
     this.#authorizer?.publish(update);
     this.#registration?.update(update.image);
     this.#controllerMetrics?.update(update);
@@ -550,6 +578,7 @@ class NodeAssembly {
       fetchSessions: new FetchSessionCache(config.int('max.incremental.fetch.session.cache.slots'), platform.random),
       dynamicConfig: this.#dynamicConfig,
       logLevels: this.#logLevels,
+      changes: this.#changes,
       recordValidator: this.#options.recordValidator ?? null,
       trafficMetrics: new TrafficMetrics(platform.metrics),
       replicationMetrics: replication.metrics,

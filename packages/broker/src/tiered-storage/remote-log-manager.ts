@@ -220,6 +220,8 @@ export class RemoteLogManager {
       store,
       currentSegments: (partition) => this.#metadata.current(partition),
       record: (event) => this.#metadata.record(event),
+      deleted: ({ topic, partition, startOffset: fromOffset, endOffset, sizeInBytes: bytes }) =>
+        this.#platform.logger.info('remote segment deleted', { topic, partition, fromOffset, beforeOffset: endOffset + 1, bytes }),
       confirmLeader: ({ topicId, partition }) => this.#confirmLeader(topicId, partition),
       tieringOf: ({ topic, topicId }) => {
         const { image } = this.#node;

@@ -21,7 +21,7 @@ import {
   type Transaction,
   withProducer,
 } from './transaction.js';
-import { fenceProducer } from './time-outs.js';
+import { abortEvent, fenceProducer } from './time-outs.js';
 import type { Transactions } from './transactions.js';
 
 type Request = Decoded<InitProducerIdRequest>;
@@ -37,7 +37,12 @@ export function initProducerId(
   const next = decide(environment, transactions, request, context);
   if (typeof next === 'number') return respondOnly(context, failure(fencedErrorCode(next, context, FIRST_VERSION_WITH_FENCED)));
   // The producer retries until its open transaction is aborted. Only then it gets an epoch.
-  if (isPrepared(next)) return respondWith(end(environment, next, context.now), context, failure(ErrorCode.CONCURRENT_TRANSACTIONS));
+  if (isPrepared(next)) {
+    const logEvents = [
+      abortEvent(transactions.get(next.transactionalId)!, 'a producer initialized its transactional ID again', context.now),
+    ];
+    return { ...respondWith(end(environment, next, context.now), context, failure(ErrorCode.CONCURRENT_TRANSACTIONS)), logEvents };
+  }
   const { producerId, producerEpoch } = next;
   const body: InitProducerIdResponse = { throttleTimeMs: 0, errorCode: ErrorCode.NONE, producerId, producerEpoch };
   return respondWith(write(environment, next), context, body);

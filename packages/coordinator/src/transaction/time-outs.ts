@@ -1,4 +1,5 @@
 /** What happens without a request: open transactions time out, and unused transactional IDs expire. */
+import type { CoordinatorLogEvent } from '../coordinator-core.js';
 import { end, noDecision, type TransactionDecision, type TransactionEnvironment } from './decision.js';
 import { bumpsEpoch, fence, isExhausted, isPrepared, NO_PRODUCER_ID, type Transaction } from './transaction.js';
 import type { Transactions } from './transactions.js';
@@ -30,7 +31,16 @@ export function abortTimedOut(
   const transaction = transactions.get(transactionalId);
   if (transaction === undefined || !isTimedOut(transaction, now)) return noDecision();
   const fenced = fenceProducer(environment, transaction, now);
-  return fenced === null ? noDecision() : end(environment, fenced, now);
+  if (fenced === null) return noDecision();
+  return { ...end(environment, fenced, now), logEvents: [abortEvent(transaction, 'it timed out', now)] };
+}
+
+export function abortEvent(transaction: Transaction, reason: string, now: number): CoordinatorLogEvent {
+  const { transactionalId, producerId, producerEpoch, timeoutMs, startMs } = transaction;
+  return {
+    message: 'transaction aborted',
+    fields: { transactionalId, producerId, producerEpoch, reason, ageMs: now - startMs, timeoutMs },
+  };
 }
 
 function isTimedOut({ state, startMs, timeoutMs }: Transaction, now: number): boolean {

@@ -1,5 +1,9 @@
 /** An HTTP server for metrics and queries, beside the Kafka protocol. It does not keep the process alive. */
 import type { RequestListener } from 'node:http';
+import { descriptors } from './descriptors.js';
+
+/** Health checks must get through also when clients have taken all connections. */
+const MAX_UNCOUNTED_CONNECTIONS = 16;
 
 export interface HttpServer extends AsyncDisposable {
   readonly port: number;
@@ -23,7 +27,15 @@ export async function serveHttp(
       else response.writeHead(500, { 'content-type': 'text/plain; charset=utf-8' }).end(`${String(error)}\n`);
     }
   });
-  server.on('connection', (socket) => socket.unref());
+  let uncounted = 0;
+  server.on('connection', (socket) => {
+    socket.unref();
+    if (descriptors.admitConnection(false)) socket.once('close', () => descriptors.connectionClosed());
+    else {
+      socket.once('close', () => uncounted--);
+      if (++uncounted > MAX_UNCOUNTED_CONNECTIONS) socket.destroy();
+    }
+  });
   await new Promise<void>((resolve, reject) => {
     // It stays, because a later error, such as too many open files, must not end the process.
     server.on('error', reject);

@@ -5,9 +5,11 @@
 import fs from 'node:fs';
 import { FileError } from '../file-error.js';
 import type { File } from '../files.js';
+import { descriptors, type Parkable } from './descriptors.js';
 import { fileFailure } from './failures.js';
 import { callInTurn, type Done } from './thread-pool.js';
 
+const PARKED = -1;
 const SLOW_CLOSE_BYTES = 1_048_576;
 
 /** The last close of a removed file frees its blocks, which is as slow as a removal. */
@@ -39,18 +41,66 @@ export function writeNow(descriptor: number, sources: readonly Uint8Array[], pos
   return writeSync(descriptor, joined, 0, length, position);
 }
 
-export class NodeFile implements File {
+export class NodeFile implements File, Parkable {
   readonly path: string;
-  readonly #descriptor: number;
+  readonly #flags: number;
+  /** PARKED while other files need the descriptor. */
+  #descriptor: number;
+  /** Identifies the file while it is parked. */
+  #inode = 0n;
+  #isUsed = true;
+  /** The calls that wait for their turn or run, and those of them that use the descriptor. */
   #inFlight = 0;
+  #running = 0;
   #closed = false;
 
-  constructor(path: string, descriptor: number) {
+  constructor(path: string, flags: number, mode?: number) {
     this.path = path;
-    this.#descriptor = descriptor;
+    this.#flags = flags;
+    this.#descriptor = descriptors.take(() => fs.openSync(path, flags, mode));
+    descriptors.opened(this);
   }
 
-  /** Valid until the next `await`. @throws FileError EBADF if the file is closed */
+  takeUse(): boolean {
+    const isUsed = this.#isUsed;
+    this.#isUsed = false;
+    return isUsed;
+  }
+
+  park(mayPark: (realPath: string) => boolean): string | null {
+    if (this.#running > 0) return null;
+    const descriptor = this.#descriptor;
+    let realPath: string;
+    try {
+      const { nlink, ino } = fs.fstatSync(descriptor, { bigint: true });
+      realPath = fs.readlinkSync(`/proc/self/fd/${descriptor}`);
+      if (nlink === 0n || realPath.endsWith(' (deleted)') || !mayPark(realPath)) return null;
+      this.#inode = ino;
+    } catch {
+      // The next use of a file on a failed disk reports the error.
+      return null;
+    }
+    this.#descriptor = PARKED;
+    try {
+      fs.closeSync(descriptor);
+    } catch {
+      // Written bytes may be lost, so the next use must fail.
+      this.#inode = -1n;
+    }
+    return realPath;
+  }
+
+  unpark(): void {
+    const descriptor = descriptors.take(() => fs.openSync(descriptors.pathOf(this), this.#flags & fs.constants.O_RDWR));
+    if (fs.fstatSync(descriptor, { bigint: true }).ino !== this.#inode) {
+      fs.closeSync(descriptor);
+      throw new FileError('EIO', 'open', this.path);
+    }
+    this.#descriptor = descriptor;
+    descriptors.opened(this);
+  }
+
+  /** Valid until the next `await` or use of another file. @throws FileError EBADF if the file is closed */
   get descriptor(): number {
     this.#check('read');
     return this.#descriptor;
@@ -118,8 +168,9 @@ export class NodeFile implements File {
     }
   }
 
-  async sync(): Promise<void> {
-    await this.#pool('sync', (descriptor, callback) => void callInTurn(fs.fdatasync, descriptor).then(() => callback(null), callback));
+  /** @param call `fs.fsync` for a directory */
+  async sync(call: typeof fs.fsync = fs.fdatasync): Promise<void> {
+    await this.#pool('sync', call, (start) => void callInTurn((_, done) => start(() => done(null)), null));
   }
 
   syncSync(): void {
@@ -137,6 +188,8 @@ export class NodeFile implements File {
   }
 
   #release(): void {
+    descriptors.closed(this);
+    if (this.#descriptor === PARKED) return;
     try {
       // A removed file has nothing to lose if its close fails.
       if (closesSlowly(this.#descriptor)) callInTurn(fs.close, this.#descriptor).catch(() => {});
@@ -148,6 +201,17 @@ export class NodeFile implements File {
 
   #check(operation: string): void {
     if (this.#closed) throw new FileError('EBADF', operation, this.path);
+    this.#use(operation);
+  }
+
+  #use(operation: string): void {
+    this.#isUsed = true;
+    if (this.#descriptor !== PARKED) return;
+    try {
+      this.unpark();
+    } catch (error) {
+      throw fileFailure(operation, this.path, error);
+    }
   }
 
   #now<T>(operation: string, call: (descriptor: number) => T): T {
@@ -159,16 +223,33 @@ export class NodeFile implements File {
     }
   }
 
-  #pool(operation: string, call: (descriptor: number, callback: Done) => void): Promise<number> {
+  /** A call that waits for its turn needs no descriptor, so any number of files can wait. */
+  #pool(operation: string, call: (descriptor: number, callback: Done) => void, inTurn: InTurn = withDescriptor): Promise<number> {
     return new Promise((resolve, reject) => {
-      this.#check(operation);
+      if (this.#closed) throw new FileError('EBADF', operation, this.path);
       this.#inFlight++;
-      call(this.#descriptor, (error, count) => {
-        this.#inFlight--;
-        if (this.#closed && this.#inFlight === 0) this.#release();
-        if (error !== null) reject(fileFailure(operation, this.path, error));
-        else resolve(count ?? 0);
+      inTurn((endTurn) => {
+        const done: Done = (error, count) => {
+          this.#running--;
+          endTurn();
+          if (--this.#inFlight === 0 && this.#closed) this.#release();
+          if (error !== null) reject(fileFailure(operation, this.path, error));
+          else resolve(count ?? 0);
+        };
+        this.#running++;
+        try {
+          this.#use(operation);
+          call(this.#descriptor, done);
+        } catch (error) {
+          done(error as Error);
+        }
       });
     });
   }
 }
+
+/** Calls `start` when a call may begin. The call reports its end. */
+type InTurn = (start: (endTurn: () => void) => void) => void;
+
+const endCall = (): void => descriptors.callEnded();
+const withDescriptor: InTurn = (start) => descriptors.startCall(() => start(endCall));

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { File, Files, FileStat, OpenMode } from '../files.js';
+import { descriptors } from './descriptors.js';
 import { fileFailure } from './failures.js';
 import { NodeFile } from './node-file.js';
 import { lockFile } from './node-locks.js';
@@ -77,12 +78,37 @@ function syncDirectory(directory: string): void {
 async function syncDirectoryAsync(directory: string): Promise<void> {
   if (process.platform === 'win32') return;
   // Opened at once, because the directory may have another name in the next turn.
-  const descriptor = fs.openSync(directory, O_RDONLY);
+  const opened = new NodeFile(directory, O_RDONLY);
   try {
-    await callInTurn(fs.fsync, descriptor);
+    await opened.sync(fs.fsync);
   } finally {
-    fs.closeSync(descriptor);
+    opened.close();
   }
+}
+
+/** Runs a step that removes or replaces names. */
+function changing<T>(names: readonly string[], step: () => T): T {
+  const ends: (() => void)[] = [];
+  const end = (): void => ends.forEach((one) => one());
+  try {
+    for (const name of names) ends.push(descriptors.changing(name));
+    const result = step();
+    if (result instanceof Promise) result.then(end, end);
+    else end();
+    return result;
+  } catch (error) {
+    end();
+    throw error;
+  }
+}
+
+function rename(from: string, to: string): void {
+  changing([to], () => fs.renameSync(from, to));
+  descriptors.renamed(from, to);
+}
+
+function renameAsync(from: string, to: string): Promise<void> {
+  return changing([from, to], () => fs.promises.rename(from, to));
 }
 
 function writeWhole(file: string, content: Uint8Array, mode: number): void {
@@ -97,44 +123,44 @@ function writeWhole(file: string, content: Uint8Array, mode: number): void {
 }
 
 async function writeWholeAsync(file: string, content: Uint8Array, mode: number): Promise<void> {
-  const handle = await fs.promises.open(file, openFlags.truncate, mode);
+  const opened = new NodeFile(file, openFlags.truncate, mode);
   try {
     let done = 0;
-    while (done < content.length) done += (await handle.write(content, done, content.length - done, done)).bytesWritten;
-    await callInTurn(fs.fsync, handle.fd);
+    while (done < content.length) done += await opened.write(content, done, content.length - done, done);
+    await opened.sync(fs.fsync);
   } finally {
-    await handle.close();
+    opened.close();
   }
 }
 
-/** With `isPrivate`, only their owner may use new files and directories. */
 export function nodeFiles({ isPrivate = false }: { readonly isPrivate?: boolean } = {}): Files {
   const fileMode = isPrivate ? 0o600 : 0o644;
   return {
-    open: (file, mode): File => call('open', file, () => new NodeFile(file, fs.openSync(file, openFlags[mode], fileMode))),
+    open: (file, mode): File => call('open', file, () => new NodeFile(file, openFlags[mode], fileMode)),
+    maxOpenFiles: () => descriptors.budget,
     exists: (file) => fs.existsSync(file),
     stat: (file) => call('stat', file, () => statOf(file)),
     list: (directory) => call('list', directory, () => fs.readdirSync(directory).toSorted()),
     makeDirectory: (directory) => call('makeDirectory', directory, () => makeDirectory(directory, isPrivate ? 0o700 : 0o777)),
-    rename: (from, to) => call('rename', from, () => fs.renameSync(from, to)),
-    renameAsync: (from, to) => callAsync('rename', from, () => fs.promises.rename(from, to)),
+    rename: (from, to) => call('rename', from, () => rename(from, to)),
+    renameAsync: (from, to) => callAsync('rename', from, () => renameAsync(from, to)),
     remove: (file) => callAsync('remove', file, () => removeFile(file)),
     removeSync: (file) =>
       call('remove', file, () => {
-        if (fs.lstatSync(file, { throwIfNoEntry: false }) !== undefined) fs.unlinkSync(file);
+        if (fs.lstatSync(file, { throwIfNoEntry: false }) !== undefined) changing([file], () => fs.unlinkSync(file));
       }),
-    removeDirectory: (directory) => callAsync('removeDirectory', directory, () => removeDirectory(directory)),
+    removeDirectory: (directory) => callAsync('removeDirectory', directory, () => changing([directory], () => removeDirectory(directory))),
     readAll: (file) => call('read', file, () => fs.readFileSync(file)),
     replace: (file, content) =>
       call('replace', file, () => {
         writeWhole(`${file}.tmp`, content, fileMode);
-        fs.renameSync(`${file}.tmp`, file);
+        rename(`${file}.tmp`, file);
         syncDirectory(path.dirname(file));
       }),
     replaceAsync: (file, content) =>
       callAsync('replace', file, async () => {
         await writeWholeAsync(`${file}.tmp`, content, fileMode);
-        await fs.promises.rename(`${file}.tmp`, file);
+        await renameAsync(`${file}.tmp`, file);
         await syncDirectoryAsync(path.dirname(file));
       }),
     syncDirectory: (directory) => call('syncDirectory', directory, () => syncDirectory(directory)),
@@ -165,7 +191,7 @@ async function removeDirectory(directory: string): Promise<void> {
 let lastRemoval: Promise<unknown> = Promise.resolve();
 
 async function removeFile(file: string): Promise<void> {
-  const removal = lastRemoval.then(() => callInTurn(fs.unlink, file));
+  const removal = lastRemoval.then(() => changing([file], () => callInTurn(fs.unlink, file)));
   lastRemoval = removal.catch(() => {});
   try {
     await removal;

@@ -6,7 +6,6 @@
 import net from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers';
-import type { Logger } from '../logger.js';
 import {
   NetworkError,
   WRITE_HIGH_WATER_BYTES,
@@ -18,6 +17,7 @@ import {
 } from '../network.js';
 import type { Timers } from '../timers.js';
 import { BusyPoll, type PollEnvironment } from './busy-poll.js';
+import { descriptors } from './descriptors.js';
 import { networkFailure } from './failures.js';
 import { sharedLookup } from './name-lookups.js';
 import { NodeConnection, type Wire } from './node-connection.js';
@@ -38,8 +38,6 @@ const eventLoop: PollEnvironment = { now: () => performance.now(), soon: (run) =
 export interface NodeNetworkOptions {
   /** Whether to read into a reused buffer. Default: if the runtime supports it. */
   reuseBuffer?: boolean;
-  /** Gets the errors of accepting a connection, which close only that connection. */
-  logger?: Logger;
 }
 
 function socketOptions(wire: Omit<Wire, 'socket'>, isClient: boolean): net.SocketConstructorOpts {
@@ -98,6 +96,31 @@ function listen(options: ListenOptions, accept: (socket: net.Socket) => void, se
   });
 }
 
+/** Closes the connection if its descriptor is needed for files. */
+function admit({ isPreferred = false, logger }: ListenOptions, socket: net.Socket): boolean {
+  if (descriptors.admitConnection(isPreferred)) {
+    socket.once('close', () => descriptors.connectionClosed());
+    return true;
+  }
+  logger?.warn(
+    `refusing a connection: the process may have ${descriptors.limit} open files, and needs the rest. Raise the limit (ulimit -n)`,
+  );
+  socket.on('error', () => {}).destroy();
+  return false;
+}
+
+/** An error in a callback of a server would end the process, and with it all other connections. */
+function guarded({ logger }: ListenOptions, socket: net.Socket, step: () => void): void {
+  try {
+    step();
+  } catch (error) {
+    logger?.error('cannot accept a connection', { address: socket.remoteAddress, error });
+    // Node.js crashes if a socket is destroyed while TLS reads from it.
+    socket.on('error', () => {});
+    setImmediate(() => socket.destroy());
+  }
+}
+
 function closeServer(server: net.Server): Promise<void> {
   return new Promise((resolve) => {
     // Do not wait for the callback of close: it waits for all connections that were not moved to a new socket.
@@ -145,17 +168,6 @@ function connected(
 
 export function nodeNetwork(timers: Timers, options: NodeNetworkOptions = {}): Network {
   const reuseBuffer = options.reuseBuffer ?? isBareNode;
-  /** An error in a callback of a server would end the process, and with it all other connections. */
-  const guarded = (socket: net.Socket, step: () => void): void => {
-    try {
-      step();
-    } catch (error) {
-      options.logger?.error('cannot accept a connection', { address: socket.remoteAddress, error });
-      // Node.js crashes if a socket is destroyed while TLS reads from it.
-      socket.on('error', () => {});
-      setImmediate(() => socket.destroy());
-    }
-  };
   // TLS is loaded on first use, because most processes do without it.
   return {
     async listen(where, accept) {
@@ -163,14 +175,17 @@ export function nodeNetwork(timers: Timers, options: NodeNetworkOptions = {}): N
         const wire = rewrap(accepted, reuseBuffer);
         // Without an address, the client disconnected before it was accepted.
         if (wire.socket.remoteAddress === undefined) wire.socket.on('error', () => {}).destroy();
-        else guarded(wire.socket, () => accept(new NodeConnection(wire)));
+        else if (admit(where, wire.socket)) guarded(where, wire.socket, () => accept(new NodeConnection(wire)));
       };
-      if (where.tls === undefined) return listen(where, (socket) => guarded(socket, () => acceptPlain(socket)), null);
+      if (where.tls === undefined) return listen(where, (socket) => guarded(where, socket, () => acceptPlain(socket)), null);
       const { SecureAcceptor, wireOf } = await import('./node-tls.js');
       const secure = new SecureAcceptor(where.tls, timers, (socket) =>
-        guarded(socket, () => accept(new NodeConnection(wireOf(socket, reuseBuffer)))),
+        guarded(where, socket, () => accept(new NodeConnection(wireOf(socket, reuseBuffer)))),
       );
-      return listen(where, (socket) => guarded(socket, () => secure.handshake(socket)), secure);
+      const acceptSecure = (socket: net.Socket): void => {
+        if (admit(where, socket)) guarded(where, socket, () => secure.handshake(socket));
+      };
+      return listen(where, acceptSecure, secure);
     },
     async connect(where) {
       if (where.tls === undefined) return connect(timers, reuseBuffer, where);

@@ -37,7 +37,7 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
     timers,
     random: nodeRandom(),
     files: nodeFiles(),
-    network: nodeNetwork(timers, { logger }),
+    network: nodeNetwork(timers),
     compute: nodeCompute(logger),
     logger,
     metrics: registry[shared] ?? metricsRegistry(clock),

@@ -10,21 +10,27 @@ type MayDelete = (segment: LogSegment, endOffset: number) => boolean;
 export function deleteOldSegments(log: Log, now: number, maxSegments: number): number {
   if (log.failure !== null) return 0;
   const { retentionMs, cleanupDelete, tiering } = log.config;
-  let deleted = deleteWhile(log, maxSegments, (_segment, endOffset) => endOffset <= log.logStartOffset);
+  let deleted = deleteWhile(log, 'before the log start offset', maxSegments, (_segment, endOffset) => endOffset <= log.logStartOffset);
   if (tiering !== null) {
     deleted += deleteCopied(log, tiering, now, maxSegments - deleted);
     rollIfDue(log, tiering, now);
     return deleted;
   }
   if (!cleanupDelete) return deleted;
-  if (retentionMs >= 0) deleted += deleteWhile(log, maxSegments - deleted, (segment) => now - segment.largestTimestampMs() > retentionMs);
+  if (retentionMs >= 0)
+    deleted += deleteWhile(
+      log,
+      `retention.ms=${retentionMs}`,
+      maxSegments - deleted,
+      (segment) => now - segment.largestTimestampMs() > retentionMs,
+    );
   return deleted + deleteBySize(log, maxSegments - deleted);
 }
 
 /** Local retention of a tiered log. The start of the log stays, because the records are in remote storage. */
 function deleteCopied(log: Log, { localRetentionMs, localRetentionBytes }: TieringConfig, now: number, maxSegments: number): number {
   let excess = localRetentionBytes < 0 ? -1 : log.sizeInBytes - localRetentionBytes;
-  return deleteWhile(log, maxSegments, (segment, endOffset) => {
+  return deleteWhile(log, 'local retention; remote storage has them', maxSegments, (segment, endOffset) => {
     const isTooOld = localRetentionMs >= 0 && now - segment.largestTimestampMs() > localRetentionMs;
     if (!isTooOld && excess < segment.size) return false;
     excess -= segment.size;
@@ -45,14 +51,14 @@ function deleteBySize(log: Log, maxSegments: number): number {
   const { retentionBytes } = log.config;
   if (retentionBytes < 0) return 0;
   let excess = log.sizeInBytes - retentionBytes;
-  return deleteWhile(log, maxSegments, (segment) => {
+  return deleteWhile(log, `retention.bytes=${retentionBytes}`, maxSegments, (segment) => {
     if (excess - segment.size < 0) return false;
     excess -= segment.size;
     return true;
   });
 }
 
-function deleteWhile(log: Log, maxSegments: number, mayDelete: MayDelete): number {
+function deleteWhile(log: Log, reason: string, maxSegments: number, mayDelete: MayDelete): number {
   const count = countDeletable(log, maxSegments, mayDelete);
   if (count === 0) return 0;
   if (count === log.segments.all.length) log.roll();
@@ -60,7 +66,11 @@ function deleteWhile(log: Log, maxSegments: number, mayDelete: MayDelete): numbe
   const first = log.segments.at(count)!;
   if (first.hasNewName && !tryToMakeStartDurable(log, first)) return 0;
   const start = first.baseOffset;
-  for (const segment of log.segments.removeFirst(count)) {
+  const removed = log.segments.removeFirst(count);
+  const [fromOffset, bytes] = [removed[0]!.baseOffset, removed.reduce((sum, { size }) => sum + size, 0)];
+  const { topic, partition } = log;
+  log.environment.logger.info('segments deleted', { topic, partition, segments: count, fromOffset, beforeOffset: start, bytes, reason });
+  for (const segment of removed) {
     log.removals.remove(segment, log.config.fileDeleteDelayMs);
     log.producerState.snapshots.remove(segment.baseOffset);
   }

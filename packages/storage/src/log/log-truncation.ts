@@ -36,10 +36,15 @@ export function truncateLog(log: Log, offset: number): boolean {
     restartAt(log, log.logStartOffset);
     return true;
   }
+  reportTruncation(log, 'log truncated', endOffset);
   log.lowerHighWatermark(endOffset);
   cutSegments(log, segment, position, endOffset, !log.writer.isWriting(segment));
   settleAt(log, endOffset);
   return true;
+}
+
+function reportTruncation({ environment, topic, partition, logEndOffset, highWatermark }: Log, message: string, offset: number): void {
+  environment.logger.info(message, { topic, partition, logEndOffset: offset, formerLogEndOffset: logEndOffset, highWatermark });
 }
 
 /** Batches are removed whole. In a gap between batches there is nothing to remove, and the log then ends inside the gap. */
@@ -138,6 +143,7 @@ function reloadProducers(log: Log): void {
 /** Removes all records. The log continues at `offset`. Its start can be within the first batch that follows. */
 export function restartAt(log: Log, offset: number, logStartOffset: number = offset): void {
   if (!Number.isSafeInteger(offset) || offset < 0) throw new RangeError(`${log.directory}: cannot start at offset ${offset}`);
+  reportTruncation(log, 'log emptied', offset);
   log.lowerHighWatermark(logStartOffset);
   for (const segment of log.segments.removeFirst(log.segments.all.length).toReversed()) {
     segment.discard();

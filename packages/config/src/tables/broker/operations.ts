@@ -26,7 +26,10 @@ export const observabilitySettings: readonly Setting[] = [
 export const ownSettings: readonly Setting[] = [
   { name: 'millrace.log.level', type: 'STRING', default: 'info', check: '[debug, info, warn, error, silent]', importance: 'LOW', update: 'read-only', doc: 'The lowest level to log.' },
   { name: 'millrace.log.json', type: 'BOOLEAN', default: 'false', importance: 'LOW', update: 'read-only', doc: 'Whether to log JSON instead of text.' },
-  { name: 'metrics.port', type: 'INT', default: null, check: '[0,...,65535]', importance: 'LOW', update: 'read-only', doc: 'The port for Prometheus, with `/metrics`, `/health` and `/ready`. 0 picks a free port. Without it there is none.' },
+  { name: 'millrace.audit.log.file', type: 'STRING', default: null, importance: 'LOW', update: 'read-only', doc: 'A file for changes and refusals, as lines of JSON. Without it there is no audit log.' },
+  { name: 'millrace.audit.log.max.bytes', type: 'LONG', default: '104857600', check: '[1024,...]', importance: 'LOW', update: 'read-only', doc: 'The size at which the audit log continues in a new file.' },
+  { name: 'millrace.audit.log.max.files', type: 'INT', default: '10', check: '[2,...,1000]', importance: 'LOW', update: 'read-only', doc: 'How many files of the audit log are kept, including the current one.' },
+  { name: 'metrics.port', type: 'INT', default: null, check: '[0,...,65535]', importance: 'LOW', update: 'read-only', doc: 'The port for Prometheus, with `/metrics`, `/health`, `/ready` and `/can-stop`. 0 picks a free port. Without it there is none.' },
   { name: 'metrics.host', type: 'STRING', default: '0.0.0.0', importance: 'LOW', update: 'read-only', doc: 'The address on which `metrics.port` listens.' },
   { name: 'confluent.schema.registry.url', type: 'STRING', default: null, importance: 'LOW', update: 'read-only', doc: 'The schema registries, separated by commas, for topics with `confluent.value.schema.validation` or `confluent.key.schema.validation`.' },
 ];

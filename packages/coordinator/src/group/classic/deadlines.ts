@@ -10,6 +10,7 @@ import { GroupTurn } from './group-turn.js';
 import { dismiss } from './leave-group.js';
 import { allJoined, removeMember } from './members.js';
 import { completeJoinPhase, onJoinDeadline, prepareRebalance, rebalanceOrComplete } from './rebalance.js';
+import { Reason } from '../group-log-events.js';
 
 export function onDeadline(environment: GroupEnvironment, groups: Groups, id: string, now: number): Decision {
   const deadline = parseDeadline(id);
@@ -39,8 +40,8 @@ export function onDeadline(environment: GroupEnvironment, groups: Groups, id: st
 function onSyncDeadline(turn: GroupTurn): void {
   const { group } = turn;
   if ((group.state !== 'CompletingRebalance' && group.state !== 'Stable') || group.pendingSync.size === 0) return;
-  for (const memberId of group.pendingSync.keys()) dismiss(turn, memberId);
-  prepareRebalance(turn);
+  for (const memberId of group.pendingSync.keys()) dismiss(turn, memberId, Reason.REBALANCE_TIMEOUT);
+  prepareRebalance(turn, Reason.REBALANCE_TIMEOUT);
 }
 
 function onSessionTimeout(turn: GroupTurn, memberId: string): void {
@@ -53,8 +54,8 @@ function onSessionTimeout(turn: GroupTurn, memberId: string): void {
   } else {
     // A member that waits for a response sends no heartbeats. Only a new member expires, because its client may be gone.
     if (!member.isNew && (member.awaitingJoin !== null || member.awaitingSync !== null)) return;
-    dismiss(turn, memberId);
-    if (group.state === 'Stable' || group.state === 'CompletingRebalance') rebalanceOrComplete(turn);
+    dismiss(turn, memberId, Reason.SESSION_TIMEOUT);
+    if (group.state === 'Stable' || group.state === 'CompletingRebalance') rebalanceOrComplete(turn, Reason.SESSION_TIMEOUT);
   }
   if (group.state === 'PreparingRebalance' && allJoined(group)) completeJoinPhase(turn);
 }

@@ -1,10 +1,11 @@
 import type { CoordinatorRecord } from '../../records.js';
 import { sessionDeadline } from '../deadline-id.js';
-import type { CoordinatorResponse } from '../../coordinator-core.js';
+import type { CoordinatorLogEvent, CoordinatorResponse } from '../../coordinator-core.js';
 import type { Decision } from '../decision.js';
 import type { GroupConfig } from '../group-config.js';
 import { type Awaiting, type ClassicGroupState, type ClassicMember, type DraftGroup, draftOf, type SettledGroup } from './classic-group.js';
 import { type JoinResponse, joinGroupResponse, type SyncResponse, syncGroupResponse } from './group-responses.js';
+import { withLogEvents } from '../group-log-events.js';
 
 /** One decision about one classic group. It works on a draft and collects the results, so the group itself does not change. */
 export class GroupTurn {
@@ -12,6 +13,7 @@ export class GroupTurn {
   readonly group: DraftGroup;
   readonly now: number;
   readonly #records: CoordinatorRecord[] = [];
+  readonly #logEvents: CoordinatorLogEvent[] = [];
   readonly #responses: CoordinatorResponse[] = [];
   readonly #deadlines = new Map<string, number | null>();
 
@@ -27,6 +29,10 @@ export class GroupTurn {
 
   write(...records: readonly CoordinatorRecord[]): void {
     this.#records.push(...records);
+  }
+
+  report(message: string, fields: Record<string, unknown>): void {
+    this.#logEvents.push({ message, fields: { groupId: this.group.groupId, ...fields } });
   }
 
   respond(token: unknown, body: unknown): void {
@@ -82,6 +88,7 @@ export class GroupTurn {
       events: [{ type: 'classic-group-changed', group: this.group }],
       responses: this.#responses,
       deadlines: [...this.#deadlines].map(([id, atMs]) => ({ id, atMs })),
+      ...withLogEvents(this.#logEvents),
     };
   }
 }

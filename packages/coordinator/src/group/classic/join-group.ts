@@ -15,6 +15,7 @@ import { addMember, removeMember, validateMember } from './members.js';
 import { sameProtocols, supportsProtocols } from './protocol-selection.js';
 import { currentGeneration, rebalanceOrComplete } from './rebalance.js';
 import { replaceStaticMember } from './static-member.js';
+import { memberFields, Reason } from '../group-log-events.js';
 
 export function joinGroup(environment: GroupEnvironment, groups: Groups, request: JoinRequest, context: GroupContext): Decision {
   const { groupId, memberId } = request;
@@ -103,7 +104,9 @@ function joinAsNew(turn: GroupTurn, request: JoinRequest, context: GroupContext,
   addMember(group, member, request.protocolType);
   awaitJoin(turn, member, request, context);
   turn.renewSession(memberId, NEW_MEMBER_JOIN_TIMEOUT_MS);
-  rebalanceOrComplete(turn);
+  const fields = { ...memberFields(member), clientReason: request.reason || null };
+  if (group.state === 'PreparingRebalance') turn.report('group member joined the rebalance', fields);
+  rebalanceOrComplete(turn, Reason.JOINED, fields);
 }
 
 function joinWithId(turn: GroupTurn, request: JoinRequest, context: GroupContext): void {
@@ -120,8 +123,11 @@ function joinWithId(turn: GroupTurn, request: JoinRequest, context: GroupContext
   } else if (repeatsItself(group, member, request)) {
     turn.respondToJoin(context, currentGeneration(group, memberId));
   } else {
+    const reason = sameProtocols(member.protocols, request.protocols)
+      ? 'the leader joined again'
+      : 'a member joined again with other metadata';
     awaitJoin(turn, member, request, context);
-    rebalanceOrComplete(turn);
+    rebalanceOrComplete(turn, reason, { ...memberFields(member), clientReason: request.reason || null });
   }
 }
 

@@ -8,12 +8,15 @@ import type { Groups } from '../groups.js';
 import { GroupTurn } from './group-turn.js';
 import { removeMember, validateMember } from './members.js';
 import { rebalanceOrComplete } from './rebalance.js';
+import { MEMBER_REMOVED, memberFields, Reason } from '../group-log-events.js';
 
 type Request = Decoded<LeaveGroupRequest>;
 
 interface Leaving {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
+  /** The words of the client (KIP-800). */
+  readonly reason?: string | null;
 }
 
 /** From this version on a request names several members, and each has its own error code. */
@@ -43,26 +46,27 @@ export function leaveGroup(environment: GroupEnvironment, groups: Groups, reques
   const turn = new GroupTurn(environment, group, context.now);
   const errors = leaving.map((member) => leave(turn, member));
   turn.respond(context.token, bodyOf(context, leaving, errors));
-  if (errors.includes(ErrorCode.NONE) && turn.group.state !== 'Empty') rebalanceOrComplete(turn);
+  if (errors.includes(ErrorCode.NONE) && turn.group.state !== 'Empty') rebalanceOrComplete(turn, Reason.LEFT);
   return turn.end();
 }
 
-function leave(turn: GroupTurn, { memberId, groupInstanceId }: Leaving): ErrorCode {
+function leave(turn: GroupTurn, { memberId, groupInstanceId, reason }: Leaving): ErrorCode {
   const { group } = turn;
   if (memberId === '') {
     const staticMemberId = groupInstanceId === null ? undefined : group.staticMembers.get(groupInstanceId);
     if (staticMemberId === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    return dismiss(turn, staticMemberId);
+    return dismiss(turn, staticMemberId, 'a request named its instance ID', reason);
   }
-  if (group.pendingJoin.has(memberId)) return dismiss(turn, memberId);
+  if (group.pendingJoin.has(memberId)) return dismiss(turn, memberId, Reason.LEFT);
   const error = validateMember(group, memberId, groupInstanceId);
-  return error === ErrorCode.NONE ? dismiss(turn, memberId) : error;
+  return error === ErrorCode.NONE ? dismiss(turn, memberId, Reason.LEFT, reason) : error;
 }
 
 /** Removes a member and fails its waiting requests, so that a running client rejoins. */
-export function dismiss(turn: GroupTurn, memberId: string): ErrorCode {
+export function dismiss(turn: GroupTurn, memberId: string, reason: string, clientReason: string | null = null): ErrorCode {
   const member = turn.group.members.get(memberId);
   if (member !== undefined) {
+    turn.report(MEMBER_REMOVED, { reason, ...memberFields(member), clientReason });
     turn.completeJoin(member, { errorCode: ErrorCode.UNKNOWN_MEMBER_ID, memberId: '' });
     turn.completeSync(member, { errorCode: ErrorCode.UNKNOWN_MEMBER_ID });
   }

@@ -1,4 +1,5 @@
 /** The start and the end of coordinating a partition. */
+import type { CoordinatorLogEvent } from '../../coordinator-core.js';
 import { ErrorCode } from '@millrace/protocol';
 import { type Decision, nothing } from '../decision.js';
 import { sessionDeadline } from '../deadline-id.js';
@@ -9,16 +10,19 @@ import type { Groups } from '../groups.js';
 import { GroupTurn } from './group-turn.js';
 import { joinGroupResponse, syncGroupResponse } from './group-responses.js';
 import { prepareRebalance } from './rebalance.js';
+import { withLogEvents } from '../group-log-events.js';
 
 /** Starts the session timeout of every member. A group that exceeds `group.max.size` has to rebalance. */
 export function groupsLoaded(environment: GroupEnvironment, groups: Groups, now: number): Decision {
   const all = nothing();
+  const reported: CoordinatorLogEvent[] = [];
   for (const group of groups.classicGroups()) {
     if (group.members.size === 0) continue;
     const turn = new GroupTurn(environment, group, now);
     for (const member of turn.group.members.values()) turn.renewSession(member.memberId, member.sessionTimeoutMs);
-    if (turn.group.members.size > environment.maxSize) prepareRebalance(turn);
-    const { events, deadlines } = turn.end();
+    if (turn.group.members.size > environment.maxSize) prepareRebalance(turn, 'the group has more members than group.max.size');
+    const { events, deadlines, logEvents = [] } = turn.end();
+    reported.push(...logEvents);
     all.events.push(...events);
     all.deadlines.push(...deadlines);
   }
@@ -32,7 +36,7 @@ export function groupsLoaded(environment: GroupEnvironment, groups: Groups, now:
     const atMs = now + environment.settingsOf(groupId).int('share.session.timeout.ms');
     all.deadlines.push(...memberIds.map((memberId) => ({ id: sessionDeadline(groupId, memberId), atMs })));
   }
-  return all;
+  return { ...all, ...withLogEvents(reported) };
 }
 
 /** Fails all waiting requests. The coordinator is not used afterwards. */

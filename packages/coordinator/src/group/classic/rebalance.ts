@@ -11,16 +11,18 @@ import type { JoinResponse } from './group-responses.js';
 import { allJoined, electJoinedLeader, membersForLeader, rebalanceTimeoutMs, removeMember } from './members.js';
 import { selectProtocol } from './protocol-selection.js';
 import { subscribedTopics } from './subscription.js';
+import { MEMBER_REMOVED, memberFields, Reason, REBALANCE_BEGAN } from '../group-log-events.js';
 
 /** Call this after a change that requires a new generation. If a join phase is already running, it may now be complete. */
-export function rebalanceOrComplete(turn: GroupTurn): void {
+export function rebalanceOrComplete(turn: GroupTurn, reason: string, fields: Record<string, unknown> = {}): void {
   if (turn.group.state === 'PreparingRebalance') completeJoinIfAll(turn);
-  else prepareRebalance(turn);
+  else prepareRebalance(turn, reason, fields);
 }
 
 /** Starts a join phase. The first one of a group always waits for the initial delay. Others end as soon as all members have joined. */
-export function prepareRebalance(turn: GroupTurn): void {
+export function prepareRebalance(turn: GroupTurn, reason: string, fields: Record<string, unknown> = {}): void {
   const { group } = turn;
+  turn.report(REBALANCE_BEGAN, { protocol: 'classic', generation: group.generationId + 1, reason, ...fields });
   if (group.state === 'CompletingRebalance') cancelSyncs(turn);
   forgetPendingSyncs(group);
   turn.cancelDeadline(syncDeadline(group.groupId));
@@ -87,6 +89,7 @@ export function completeJoinPhase(turn: GroupTurn): void {
   }
   group.generationId++;
   group.protocolName = selectProtocol(group);
+  turn.report('group has a new generation', { generation: group.generationId, members: group.members.size, assignor: group.protocolName });
   group.subscribedTopics = subscribedTopics(group);
   forgetPendingSyncs(group);
   if (group.members.size === 0) {
@@ -102,6 +105,7 @@ export function completeJoinPhase(turn: GroupTurn): void {
 function dropAbsentDynamicMembers(turn: GroupTurn): void {
   for (const member of turn.group.members.values()) {
     if (member.awaitingJoin !== null || member.groupInstanceId !== null) continue;
+    turn.report(MEMBER_REMOVED, { reason: Reason.REBALANCE_TIMEOUT, ...memberFields(member) });
     removeMember(turn.group, member.memberId);
     turn.endSession(member.memberId);
   }

@@ -10,6 +10,7 @@ import type { GroupTurn } from './group-turn.js';
 import { awaitJoin, type JoinRequest } from './await-join.js';
 import { selectProtocol } from './protocol-selection.js';
 import { completeJoinIfAll, currentGeneration, prepareRebalance, rebalanceOrComplete } from './rebalance.js';
+import { MEMBER_REPLACED, memberFields } from '../group-log-events.js';
 
 /** From this version on the leader can be told to keep the assignment (KIP-814). */
 const FIRST_VERSION_WITH_SKIP_ASSIGNMENT = 9;
@@ -25,16 +26,17 @@ export function replaceStaticMember(
   const oldLeader = group.leader;
   const member = rename(turn, oldMemberId, newMemberId);
   if (member === null) return;
+  turn.report(MEMBER_REPLACED, { instanceId: member.groupInstanceId, ...memberFields({ ...context, memberId: newMemberId }) });
   awaitJoin(turn, member, request, context);
   turn.renewSession(member.memberId, member.sessionTimeoutMs);
   switch (group.state) {
     case 'Stable':
       if (selectProtocol(group) === group.protocolName) keepGeneration(turn, member, context, oldLeader);
-      else rebalanceOrComplete(turn);
+      else rebalanceOrComplete(turn, 'a static member returned with other assignors');
       return;
     case 'CompletingRebalance':
       // The leader may just be computing an assignment for the old ID.
-      prepareRebalance(turn);
+      prepareRebalance(turn, 'a static member returned during the assignment');
       return;
     default:
       completeJoinIfAll(turn);

@@ -8,6 +8,7 @@ import { MemberState } from './consumer-member.js';
 import { ConsumerTurn } from './consumer-turn.js';
 import { dismiss } from './downgrade.js';
 import { refreshRegexes } from './regexes.js';
+import { timeoutReason } from '../group-log-events.js';
 
 export function onConsumerDeadline(environment: GroupEnvironment, group: ConsumerGroup, deadline: DeadlineId, now: number): Decision {
   const turn = new ConsumerTurn(environment, group, now);
@@ -20,7 +21,7 @@ export function onConsumerDeadline(environment: GroupEnvironment, group: Consume
   if (member === undefined) return nothing();
   // The member may have given up its partitions and got others to give up. Then the deadline was set again.
   if (deadline.type === 'rebalance' && member.state !== MemberState.UNREVOKED_PARTITIONS) return nothing();
-  dismiss(turn, [member.memberId]);
+  dismiss(turn, [member.memberId], timeoutReason(deadline.type));
   return turn.end();
 }
 

@@ -11,14 +11,19 @@ import type { ConsumerMember } from './consumer-member.js';
 import { writeAssignment } from './consumer-protocol.js';
 import type { ConsumerTurn } from './consumer-turn.js';
 import { removeMembers } from './members.js';
+import { MEMBER_REMOVED, memberFields, Reason } from '../group-log-events.js';
 
 /** Removes members. If those that stay use the classic protocol, so does the group from now on. */
-export function dismiss(turn: ConsumerTurn, memberIds: readonly string[]): void {
+export function dismiss(turn: ConsumerTurn, memberIds: readonly string[], reason: string = Reason.LEFT): void {
   if (memberIds.length === 0) return;
   const leaving = new Set(memberIds);
+  for (const memberId of leaving) turn.report(MEMBER_REMOVED, { reason, ...memberFields(turn.group.members.get(memberId)!) });
   const staying = [...turn.group.members.values()].filter(({ memberId }) => !leaving.has(memberId));
   if (canDowngrade(turn, staying)) downgrade(turn, staying, true);
-  else removeMembers(turn, memberIds);
+  else {
+    removeMembers(turn, memberIds);
+    turn.reportRebalance(reason);
+  }
 }
 
 export function canDowngrade({ environment }: ConsumerTurn, members: readonly ConsumerMember[]): boolean {
@@ -49,7 +54,7 @@ export function downgrade(turn: ConsumerTurn, members: readonly ConsumerMember[]
     member.assignment = writeAssignment(assigned, metadataOf(member.protocols, classic.protocolName), topics);
   }
   classicTurn.write(...group.tombstones(), groupRecord(classic));
-  if (needsRebalance) prepareRebalance(classicTurn);
+  if (needsRebalance) prepareRebalance(classicTurn, 'the last member with the consumer protocol is gone');
   for (const memberId of group.members.keys()) turn.cancelDeadlines(memberId);
   turn.include(classicTurn.end());
 }

@@ -31,6 +31,7 @@ import { reconcile, type ReportedPartitions } from './reconciliation.js';
 import { updateRegexes } from './regexes.js';
 import { assignorOf, subscribedTopicIds, updateTarget } from './target-assignment.js';
 import { upgrade } from './upgrade.js';
+import { memberFields, Reason } from '../group-log-events.js';
 
 type Request = Decoded<ConsumerGroupHeartbeatRequest>;
 
@@ -143,6 +144,7 @@ export function updateMember(
   { mayDescribe }: GroupContext,
 ): { member: ConsumerMember; subscriptionChanged: boolean } {
   const { group, topics } = turn;
+  const [{ epoch }, isNew] = [group, !group.members.has(after.memberId)];
   const votesChanged = before.serverAssignor !== after.serverAssignor;
   const formerAssignor = votesChanged ? assignorOf(turn) : null;
   if (!sameMetadata(before, after) || !group.members.has(after.memberId)) turn.write(memberMetadataRecord(group.groupId, after));
@@ -150,6 +152,8 @@ export function updateMember(
   const topicsChanged = !sameTopics(before.topicNames, after.topicNames);
   const needsAssignment = topicsChanged || regex === 'resolved' || (votesChanged && assignorOf(turn) !== formerAssignor);
   if (needsAssignment || group.comparedTopics !== topics) compareTopics(turn, needsAssignment);
+  if (group.epoch !== epoch && needsAssignment) turn.reportRebalance(isNew ? Reason.JOINED : Reason.SUBSCRIPTION, memberFields(after));
+  else if (group.epoch !== epoch) turn.reportRebalance(Reason.TOPICS);
   return { member: after, subscriptionChanged: topicsChanged || regex !== 'unchanged' };
 }
 

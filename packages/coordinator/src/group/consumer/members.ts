@@ -8,6 +8,7 @@ import { type ConsumerMember, LEAVE_GROUP_STATIC_EPOCH, newMember } from './cons
 import { currentAssignmentRecord, groupEpochRecord, memberMetadataRecord, targetEpochRecord, targetRecord } from './consumer-records.js';
 import type { ConsumerTurn } from './consumer-turn.js';
 import type { ReportedPartitions } from './reconciliation.js';
+import { MEMBER_REPLACED } from '../group-log-events.js';
 
 interface GroupWithMembers<Member> {
   readonly groupId: string;
@@ -41,6 +42,7 @@ export function joinMember(turn: ConsumerTurn, memberId: string, instanceId: str
   const member: ConsumerMember = { ...former, memberId, epoch: 0, previousEpoch: 0 };
   const target = group.targets.get(former.memberId) ?? new Map<string, ReadonlySet<number>>();
   const { groupId } = group;
+  turn.report(MEMBER_REPLACED, { instanceId, memberId });
   turn.remove(former.memberId);
   turn.write(memberMetadataRecord(groupId, member), targetRecord(groupId, memberId, target), currentAssignmentRecord(groupId, member));
   return member;

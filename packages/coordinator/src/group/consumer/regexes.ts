@@ -13,6 +13,7 @@ import { metadataHash } from '../modern/metadata-hash.js';
 import { sameTopics } from './consumer-member.js';
 import { groupEpochRecord, regexRecord } from './consumer-records.js';
 import type { ConsumerTurn } from './consumer-turn.js';
+import { Reason } from '../group-log-events.js';
 
 /** Each name costs at least as much as this many steps of a pattern. */
 const STEPS_PER_NAME = 1000;
@@ -113,7 +114,9 @@ export function refreshRegexes(turn: ConsumerTurn): void {
     turn.write(regexRecord(group.groupId, regex, { topics: matched, version: refresh.version, timestampMs: now }));
   }
   const hash = metadataHash(group.subscribedTopics(), topics);
-  if (isChanged || hash !== group.metadataHash) turn.write(groupEpochRecord(group.groupId, group.epoch + 1, hash));
+  if (!isChanged && hash === group.metadataHash) return;
+  turn.write(groupEpochRecord(group.groupId, group.epoch + 1, hash));
+  turn.reportRebalance(isChanged ? 'other topics match a subscribed pattern' : Reason.TOPICS);
 }
 
 /** Matches as many further names as one turn allows. */

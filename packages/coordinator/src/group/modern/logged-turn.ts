@@ -1,17 +1,18 @@
 import type { Settings } from '@millrace/config';
-import type { CoordinatorResponse, Deadline } from '../../coordinator-core.js';
+import type { CoordinatorLogEvent, CoordinatorResponse, Deadline } from '../../coordinator-core.js';
 import type { GroupRecord } from '../../group-records.js';
 import type { CoordinatorRecord } from '../../records.js';
 import { memberDeadlines, memberDeadline } from '../deadline-id.js';
 import type { Decision, GroupEvent } from '../decision.js';
 import type { GroupEnvironment, GroupTopics } from '../group-environment.js';
 import type { LoggedGroup } from '../logged-group.js';
+import { REBALANCE_BEGAN, withLogEvents } from '../group-log-events.js';
 
 /**
  * One decision about one consumer or streams group. It works on a draft, to which each record applies at once. So every step sees the
  * effect of those before it, and the group itself does not change.
  */
-export class LoggedTurn<Group extends LoggedGroup> {
+export class LoggedTurn<Group extends LoggedGroup & { readonly epoch: number }> {
   readonly environment: GroupEnvironment;
   readonly group: Group;
   readonly now: number;
@@ -19,6 +20,7 @@ export class LoggedTurn<Group extends LoggedGroup> {
   readonly settings: Settings;
   readonly #records: CoordinatorRecord[] = [];
   readonly #events: GroupEvent[] = [];
+  readonly #logEvents: CoordinatorLogEvent[] = [];
   readonly #responses: CoordinatorResponse[] = [];
   readonly #deadlines = new Map<string, Deadline>();
 
@@ -41,6 +43,15 @@ export class LoggedTurn<Group extends LoggedGroup> {
     this.#events.push(event);
   }
 
+  report(message: string, fields: Record<string, unknown>): void {
+    this.#logEvents.push({ message, fields: { groupId: this.group.groupId, ...fields } });
+  }
+
+  /** Call this after the record with the new group epoch was written. */
+  reportRebalance(reason: string, fields: Record<string, unknown> = {}): void {
+    this.report(REBALANCE_BEGAN, { protocol: this.group.type, epoch: this.group.epoch, reason, ...fields });
+  }
+
   respond(token: unknown, body: unknown): void {
     this.#responses.push({ token, body });
   }
@@ -60,7 +71,8 @@ export class LoggedTurn<Group extends LoggedGroup> {
   }
 
   /** Adds what was decided about the classic group that this group was, or that it becomes. */
-  include({ records, events, responses, deadlines }: Decision): void {
+  include({ records, events, responses, deadlines, logEvents = [] }: Decision): void {
+    this.#logEvents.push(...logEvents);
     this.#records.push(...records);
     this.#events.push(...events);
     this.#responses.push(...responses);
@@ -73,6 +85,7 @@ export class LoggedTurn<Group extends LoggedGroup> {
       events: this.#events,
       responses: this.#responses,
       deadlines: [...this.#deadlines.values()],
+      ...withLogEvents(this.#logEvents),
     };
   }
 }

@@ -1,4 +1,5 @@
 /** Deletes expired offsets, and groups that have none left (KIP-211). */
+import type { CoordinatorLogEvent } from '../../coordinator-core.js';
 import type { CoordinatorRecord } from '../../records.js';
 import type { ClassicGroup } from '../classic/classic-group.js';
 import { groupTombstone } from '../classic/group-metadata.js';
@@ -8,25 +9,38 @@ import type { GroupConfig } from '../group-config.js';
 import type { Groups } from '../groups.js';
 import type { CommittedOffset, OffsetStore } from './offset-store.js';
 import { offsetTombstone } from './offset-records.js';
+import { withLogEvents } from '../group-log-events.js';
 
 export function expireOffsets(config: GroupConfig, groups: Groups, now: number): Decision {
   const records: CoordinatorRecord[] = [];
   const events: GroupEvent[] = [];
+  const logEvents: CoordinatorLogEvent[] = [];
   for (const group of groups.classicGroups()) {
+    const first = records.length;
     const policy = { isInUse: (topic: string) => isSubscribed(group, topic), retainedSince: retentionStart(group) };
     const hasNoOffsets = expireOffsetsOf(config, groups.offsets, group.groupId, policy, now, records);
-    if (!hasNoOffsets || group.state !== 'Empty') continue;
-    records.push(groupTombstone(group.groupId));
-    events.push({ type: 'classic-group-removed', groupId: group.groupId });
+    if (hasNoOffsets && group.state === 'Empty') {
+      records.push(groupTombstone(group.groupId));
+      events.push({ type: 'classic-group-removed', groupId: group.groupId });
+    }
+    logEvents.push(...expiryEvents(group.groupId, records.slice(first)));
   }
   for (const group of groups.loggedGroups()) {
     if (group.type === 'share') continue;
-    const { groupId } = group;
+    const [{ groupId }, first] = [group, records.length];
     const policy = { isInUse: (topic: string) => group.isSubscribed(topic), retainedSince: sinceCommit };
     const hasNoOffsets = expireOffsetsOf(config, groups.offsets, groupId, policy, now, records);
     if (hasNoOffsets && !group.hasMembers) records.push(...group.tombstones());
+    logEvents.push(...expiryEvents(groupId, records.slice(first)));
   }
-  return { records, events, responses: [], deadlines: [] };
+  return { records, events, responses: [], deadlines: [], ...withLogEvents(logEvents) };
+}
+
+/** @param records of one group */
+function expiryEvents(groupId: string, records: readonly CoordinatorRecord[]): CoordinatorLogEvent[] {
+  const offsets = records.filter(({ type }) => type === 'offset-commit').length;
+  const fields = { groupId, offsets, isGroupDeleted: offsets < records.length, reason: 'offsets.retention.minutes' };
+  return records.length === 0 ? [] : [{ message: 'offsets expired', fields }];
 }
 
 /** `retainedSince` returns when the retention of an offset starts; it is null if nothing may expire. */

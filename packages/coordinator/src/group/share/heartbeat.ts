@@ -2,9 +2,10 @@
 import { type Decoded, ErrorCode, ZERO_UUID } from '@millrace/protocol';
 import type { ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import type { GroupRecordOf } from '../../group-records.js';
+import type { CoordinatorLogEvent } from '../../coordinator-core.js';
 import type { CoordinatorRecord } from '../../records.js';
 import { sessionDeadline } from '../deadline-id.js';
-import { type Decision, type GroupContext, respondOnly } from '../decision.js';
+import { type Decision, type GroupContext, nothing, respondOnly } from '../decision.js';
 import type { GroupEnvironment, GroupTopics } from '../group-environment.js';
 import type { Groups } from '../groups.js';
 import type { Assignment, AssignorMember } from '../modern/assignor.js';
@@ -21,6 +22,7 @@ import {
   withPartitions,
 } from './share-group.js';
 import { assignShared } from './simple-assignor.js';
+import { MEMBER_REMOVED, memberFields, Reason, REBALANCE_BEGAN, withLogEvents } from '../group-log-events.js';
 
 /** The partitions whose state the share coordinator must begin, and with which epoch and offset. */
 export interface ShareStateInitialization {
@@ -109,6 +111,11 @@ function beat(
     if (needsEpoch) records.push(groupRecord(groupId, ++epoch, hash));
   }
 
+  const changeOfMember = group.members.has(memberId) ? Reason.SUBSCRIPTION : Reason.JOINED;
+  const logEvents = !needsEpoch
+    ? []
+    : [hasChanged ? rebalanceEvent(group, changeOfMember, memberFields(member)) : rebalanceEvent(group, Reason.TOPICS)];
+
   let { assignmentEpoch } = group;
   let target: Assignment = group.targets.get(memberId) ?? new Map();
   const isDue =
@@ -148,6 +155,7 @@ function beat(
     events: [{ type: 'share-group-checked', groupId, topics, initializationMs: initialize.size > 0 ? context.now : null }],
     responses: [{ token: context.token, body: result }],
     deadlines: [{ id: sessionDeadline(groupId, memberId), atMs: context.now + settings.int('share.session.timeout.ms') }],
+    ...withLogEvents(logEvents),
   };
 }
 
@@ -180,14 +188,28 @@ function leave(environment: GroupEnvironment, group: ShareGroup, memberId: strin
   return {
     ...respondOnly(context, result),
     records: withoutMember(environment, group, memberId),
+    logEvents: removalEvents(group, memberId, Reason.LEFT),
     deadlines: [{ id: sessionDeadline(group.groupId, memberId), atMs: null }],
   };
 }
 
 /** Removes a member that sends no heartbeats any more. */
 export function shareSessionExpired(environment: GroupEnvironment, group: ShareGroup, memberId: string): Decision {
-  const records = group.members.has(memberId) ? withoutMember(environment, group, memberId) : [];
-  return { records, events: [], responses: [], deadlines: [] };
+  if (!group.members.has(memberId)) return nothing();
+  return {
+    ...nothing(),
+    records: withoutMember(environment, group, memberId),
+    logEvents: removalEvents(group, memberId, Reason.SESSION_TIMEOUT),
+  };
+}
+
+function removalEvents(group: ShareGroup, memberId: string, reason: string): CoordinatorLogEvent[] {
+  const fields = { groupId: group.groupId, reason, ...memberFields(group.members.get(memberId)!) };
+  return [{ message: MEMBER_REMOVED, fields }, rebalanceEvent(group, reason)];
+}
+
+function rebalanceEvent({ groupId, epoch }: ShareGroup, reason: string, more: Record<string, unknown> = {}): CoordinatorLogEvent {
+  return { message: REBALANCE_BEGAN, fields: { groupId, protocol: 'share', epoch: epoch + 1, reason, ...more } };
 }
 
 function assignorMembers(members: ReadonlyMap<string, ShareMember>, group: ShareGroup, topics: GroupTopics): Map<string, AssignorMember> {

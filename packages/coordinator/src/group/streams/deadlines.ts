@@ -7,6 +7,7 @@ import type { StreamsGroup } from './streams-group.js';
 import { MemberState } from './streams-member.js';
 import { StreamsTurn } from './streams-turn.js';
 import { updateTarget } from './target-assignment.js';
+import { timeoutReason } from '../group-log-events.js';
 
 export function onStreamsDeadline(environment: GroupEnvironment, group: StreamsGroup, deadline: DeadlineId, now: number): Decision {
   const turn = new StreamsTurn(environment, group, now);
@@ -19,7 +20,7 @@ export function onStreamsDeadline(environment: GroupEnvironment, group: StreamsG
   if (member === undefined) return nothing();
   // The member may have given up its tasks and got others to give up. Then the deadline was set again.
   if (deadline.type === 'rebalance' && member.state !== MemberState.UNREVOKED_TASKS) return nothing();
-  removeMember(turn, member.memberId);
+  removeMember(turn, member.memberId, timeoutReason(deadline.type));
   return turn.end();
 }
 

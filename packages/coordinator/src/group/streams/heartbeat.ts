@@ -33,6 +33,7 @@ import { StreamsTurn } from './streams-turn.js';
 import { assignmentSettings, RACK_AWARE_TAGS, updateTarget } from './target-assignment.js';
 import { bySubtopology, noOwnedTasks, noTasks, sameKeys, sameOwnedTasks, taskRoles, type TaskId, taskId, tasksOf } from './tasks.js';
 import { type ConfiguredTopology, configureTopology, type Status, StatusCode } from './topology.js';
+import { memberFields, Reason } from '../group-log-events.js';
 
 type Request = Decoded<StreamsGroupHeartbeatRequest>;
 
@@ -120,7 +121,11 @@ function beat(environment: GroupEnvironment, groups: Groups, request: Request, c
     const statusDetail = `The member's topology epoch ${updated.topologyEpoch} is behind the group's topology epoch ${topology.epoch}.`;
     status.push({ statusCode: StatusCode.STALE_TOPOLOGY, statusDetail });
   }
+  const { epoch: formerEpoch } = turn.group;
   const configured = updateEpoch(turn, topology, reported, needsAssignment);
+  if (turn.group.epoch !== formerEpoch && !needsAssignment) turn.reportRebalance('the topics or the settings of the group changed');
+  else if (turn.group.epoch !== formerEpoch)
+    turn.reportRebalance(request.memberEpoch === 0 ? Reason.JOINED : 'a member changed', memberFields({ ...context, memberId }));
   updateOffsets(turn, request);
   if (wasEmpty) delayAssignment(turn);
   const delay = updateTarget(turn, configured);

@@ -7,6 +7,7 @@ import { newMember, type StreamsMember } from './streams-member.js';
 import { currentAssignmentRecord, memberMetadataRecord, nextEpochRecord, targetEpochRecord, targetRecord } from './streams-records.js';
 import type { StreamsTurn } from './streams-turn.js';
 import { noTasks, taskRoles } from './tasks.js';
+import { MEMBER_REMOVED, MEMBER_REPLACED, memberFields, Reason } from '../group-log-events.js';
 
 /** Adds a member, or lets one join again. A static member that has left gets its place back under its new ID. */
 export function joinMember(turn: StreamsTurn, memberId: string, instanceId: string | null): StreamsMember {
@@ -24,6 +25,7 @@ export function joinMember(turn: StreamsTurn, memberId: string, instanceId: stri
   }
   const member: StreamsMember = { ...former, memberId, epoch: 0, previousEpoch: 0 };
   const target = group.targets.get(former.memberId) ?? noTasks;
+  turn.report(MEMBER_REPLACED, { instanceId, memberId });
   turn.remove(former.memberId);
   turn.write(memberMetadataRecord(groupId, member), targetRecord(groupId, memberId, target), currentAssignmentRecord(groupId, member));
   return member;
@@ -49,10 +51,12 @@ export function checkEpoch(member: StreamsMember, epoch: number, reported: Repor
 }
 
 /** Removes a member for good. The others get its tasks after the next heartbeat. */
-export function removeMember(turn: StreamsTurn, memberId: string): void {
+export function removeMember(turn: StreamsTurn, memberId: string, reason: string = Reason.LEFT): void {
   const { group } = turn;
+  turn.report(MEMBER_REMOVED, { reason, ...memberFields(group.members.get(memberId)!) });
   turn.remove(memberId);
   turn.write(nextEpochRecord(group));
+  turn.reportRebalance(reason);
   // Nothing is left to assign.
   if (!group.hasMembers) turn.write(targetEpochRecord(group.groupId, group.epoch, 0));
 }

@@ -1,0 +1,47 @@
+import { startCluster } from '@millrace/broker';
+import { expect, onTestFinished, test } from 'vitest';
+import { checkHealth } from '../src/health.js';
+import { runTool } from '../src/run-tool.js';
+import { fakeAdmin } from './fake-admin.js';
+import { fakeIo } from './fake-io.js';
+
+test('follows the quorum and the in-sync replicas of a cluster, as its pages do', async () => {
+  const cluster = await startCluster({ logLevel: 'silent', properties: { 'metrics.port': 0, 'metrics.host': '127.0.0.1' } });
+  onTestFinished(() => cluster.stop());
+  const [first, second, third] = cluster.nodes;
+  const address = `127.0.0.1:${first!.port}`;
+  const tool = async (name: string, ...args: string[]) => {
+    const lines: string[] = [];
+    const io = { ...fakeIo(), out: (line: string) => lines.push(line), err: (line: string) => lines.push(line) };
+    return `${await runTool([name, '--bootstrap-server', address, ...args], io)} ${lines.at(-1)}`;
+  };
+  const page = async (path: string) => {
+    const response = await fetch(`http://127.0.0.1:${first!.running!.metricsPort}${path}`);
+    return `${response.status} ${(await response.text()).trim()}`;
+  };
+  const eventually = (read: () => Promise<string>) => expect.poll(read, { timeout: 60_000 });
+  await tool('topics', '--create', '--topic', 'orders', '--partitions', '1', '--replication-factor', '3');
+  await eventually(() => tool('health')).toMatch(/^0 healthy: /);
+  await eventually(() => tool('health', '--can-stop')).toBe('0 node 1 can stop');
+  await eventually(() => page('/can-stop')).toBe('200 can stop');
+  await eventually(() => tool('health', '--can-stop', '9')).toBe(`1 do not stop: ${address}: the cluster has no running node 9`);
+
+  await third!.stop();
+  const below = 'partitions would have fewer in-sync replicas than min.insync.replicas: orders-0';
+  await eventually(() => tool('health', '--can-stop', '2')).toMatch(new RegExp(`^1 do not stop: .*without node 2, .*${below}$`));
+  await eventually(() => page('/can-stop')).toMatch(new RegExp(`^503 do not stop: .*${below}$`));
+  await eventually(() => page('/ready')).toBe('200 ready');
+
+  second!.kill();
+  await eventually(() => page('/ready')).toBe('503 not ready: the node has no contact with a leader of the quorum');
+  await eventually(() => tool('health', '--timeout', '500')).toMatch(/^1 unhealthy: .*the broker reaches no leader of the quorum/);
+  expect(await page('/health')).toBe('200 healthy');
+  first!.kill();
+});
+
+test('passes without the permission to describe the quorum', async () => {
+  const io = fakeIo();
+  const denial = Object.assign(new Error('denied'), { name: 'CLUSTER_AUTHORIZATION_FAILED' });
+  await checkHealth(fakeAdmin({ fail: { describeMetadataQuorum: denial } }), io);
+  expect(io.printed()).toMatch(/^healthy: /);
+});
