@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { RecordReader } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
@@ -121,4 +122,21 @@ test('control records are read back', () => {
   expect(controlRecordFrom(first?.key ?? null, first?.value ?? null)).toMatchObject({ type: 'leaderChange', message: { leaderId: 1 } });
   expect(controlRecordFrom(second?.key ?? null, second?.value ?? null)).toEqual({ type: 'kraftVersion', kraftVersion: 1 });
   expect(controlRecordFrom(Uint8Array.of(0, 0, 0, 1), null)).toBeNull();
+});
+
+test('any damaged quorum-state is read, or refused with a QuorumStateError', () => {
+  const valid = writeQuorumState({ leaderEpoch: 3, leaderId: 1, voted: null }, 0, [1, 2]);
+  const property = fc.property(
+    fc.nat(valid.length),
+    fc.nat(8),
+    fc.oneof(fc.json({ maxDepth: 1 }), fc.string()),
+    (at, removed, inserted) => {
+      try {
+        readQuorumState(valid.slice(0, at) + inserted + valid.slice(at + removed));
+      } catch (error) {
+        expect(error).toMatchObject({ name: 'QuorumStateError' });
+      }
+    },
+  );
+  fc.assert(property, { numRuns: 500 });
 });

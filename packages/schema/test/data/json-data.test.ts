@@ -144,3 +144,12 @@ test.each<[string, readonly string[], readonly string[]]>([
   const annotation = checkOf('https://json-schema.org/draft/2019-09/schema');
   for (const text of invalid) expect(annotation(text)).toBeUndefined();
 });
+
+test('refuses a value for which a pattern is too large, and runs usual patterns on values of any size', () => {
+  const check = (pattern: string, value: string) => jsonValueCheck(parseSchema('JSON', { schema: JSON.stringify({ pattern }) }))(value)?.detail;
+  const large = '.{0,999}'.repeat(5);
+  expect(check(large, 'a')).toBeUndefined();
+  expect(check(large, 'a'.repeat(10_000))).toBe('a pattern of the schema is too large for this value');
+  expect(check('.{0,999}'.repeat(600), 'a')).toBe('a pattern of the schema is too large for this value');
+  expect(check('^.{1,1000}', 'a'.repeat(1_000_000))).toBeUndefined();
+});
