@@ -12,7 +12,7 @@ import {
 } from '../operators/foreign-key.js';
 import { TableSource } from '../operators/table.js';
 import { wrapping } from '../serdes.js';
-import { timestampedKeyValueStore } from '../state/key-value-store.js';
+import { subscriptionStore } from '../state/key-value-store.js';
 import type { StreamPartitioner } from '../topology/topology.js';
 import { addProcessor, copartition, type Flow } from './k-stream.js';
 import { KTable } from './k-table.js';
@@ -88,7 +88,7 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
     byKey(options.otherPartitioner),
   );
   copartition({ graph, sources: new Set([subscriptionSource]) }, other.flow);
-  const subscriptions = timestampedKeyValueStore({ name: store, key: bytes(), value: subscription });
+  const subscriptions = subscriptionStore({ name: store, key: bytes(), value: subscription });
   graph.add(graph.root, new GraphNode(store, (topology) => void topology.addStateStore(subscriptions)));
   const receiveNode = addProcessor(at(other.flow, subscriptionNode), received, receive(join), {}, [store]);
   const respondNode = addProcessor(at(other.flow, receiveNode), responded, respond(join), {}, views.foreignTable.stores);

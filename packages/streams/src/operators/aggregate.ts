@@ -192,7 +192,8 @@ export class TimeWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V> {
             context.late(record, window, `its window from ${window.start} to ${window.end} is closed`);
             continue;
           }
-          const old = values.fetch(key, window.start);
+          // Another stream of a cogroup can have moved the store's time beyond a window that is still open for this one.
+          const old = values.fetchForJoin!(key, window.start);
           const oldValue = old === null ? initializer() : old.value;
           const newTimestamp = old === null ? timestamp : Math.max(timestamp, old.timestamp);
           const newValue: V | null = aggregator(key, value, oldValue as V);

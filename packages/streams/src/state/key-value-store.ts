@@ -47,9 +47,15 @@ export interface EntryFormat<V> {
 }
 
 class EntriesKeyValueStore<K, V> extends KeyedStore<K, V> implements KeyValueStore<K, V> {
-  constructor(options: KeyValueStoreOptions<K, unknown>, context: StoreContext, format: EntryFormat<V>, valueBytes: number) {
+  constructor(
+    options: KeyValueStoreOptions<K, unknown>,
+    context: StoreContext,
+    format: EntryFormat<V>,
+    valueBytes: number,
+    logsHeaders = false,
+  ) {
     const { caching = false } = options;
-    super(options, context, format, new StoredEntries(context, { caching, prefixLength: 0, valueBytes, logsHeaders: false }));
+    super(options, context, format, new StoredEntries(context, { caching, prefixLength: 0, valueBytes, logsHeaders }));
   }
 
   get size(): number {
@@ -114,6 +120,13 @@ export function timestampedKeyValueStore<K, V>(options: KeyValueStoreOptions<K, 
   const build = (context: StoreContext): KeyValueStore<K, ValueAndTimestamp<V>> =>
     new EntriesKeyValueStore(options, context, timestamped(options.value, context), TIMESTAMP_BYTES);
   return { ...commonParts(options), hasTimestamps: true, name: options.name, retentionMs: null, build };
+}
+
+/** As `timestampedKeyValueStore`. The changelog has the headers of the records, as that of Java's subscriptions. */
+export function subscriptionStore<K, V>(options: KeyValueStoreOptions<K, V>): StoreBuilder<KeyValueStore<K, ValueAndTimestamp<V>>> {
+  const build = (context: StoreContext): KeyValueStore<K, ValueAndTimestamp<V>> =>
+    new EntriesKeyValueStore(options, context, timestamped(options.value, context), TIMESTAMP_BYTES, true);
+  return { ...timestampedKeyValueStore(options), build };
 }
 
 /** Java writes the timestamp before the value. */

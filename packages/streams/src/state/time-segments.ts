@@ -42,10 +42,10 @@ export class TimeSegments {
     this.#segmentMs = segmentLengthMs(retentionMs);
   }
 
-  /** Sets an entry, or deletes it with null. One that is too old only goes to the changelog. */
+  /** Sets an entry, or deletes it with null. One that is too old only goes to the changelog, unless a cache or a join must still pass it on. */
   put(key: string, time: number, rest: string, entry: Entry | null): void {
     const text = this.#textOf(key, time, rest);
-    if (this.#isKept(time)) this.stored.put(text, entry);
+    if (this.#isKept(time) || this.stored.hasCache || this.#readsClosed) this.stored.put(text, entry);
     else this.stored.log(text, entry);
   }
 
