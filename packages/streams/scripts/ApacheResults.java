@@ -3,11 +3,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
@@ -25,7 +25,7 @@ import org.apache.kafka.streams.processor.internals.StreamTask;
 import org.apache.kafka.streams.state.*;
 import org.apache.kafka.streams.test.TestRecord;
 
-/** Runs the programs of test/programs.ts through Apache's TopologyTestDriver; see scripts/apache-results.ts. */
+/** Reads a program from each line, runs it through Apache's TopologyTestDriver, and prints its result; see apache-driver.ts. */
 @SuppressWarnings({"unchecked", "rawtypes"})
 public final class ApacheResults {
   static final ObjectMapper MAPPER = new ObjectMapper();
@@ -49,9 +49,11 @@ public final class ApacheResults {
   static final Serde<Object> LONG = (Serde) Serdes.Long();
 
   public static void main(String[] arguments) throws Exception {
-    ArrayNode results = JSON.arrayNode();
-    for (JsonNode program : MAPPER.readTree(Files.readAllBytes(Path.of(arguments[0])))) results.add(new ApacheResults(program).run());
-    Files.write(Path.of(arguments[1]), MAPPER.writeValueAsBytes(results));
+    BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      System.out.write(MAPPER.writeValueAsBytes(new ApacheResults(MAPPER.readTree(line)).run()));
+      System.out.println();
+    }
   }
 
   final JsonNode program;
@@ -71,6 +73,9 @@ public final class ApacheResults {
     config.put("default.value.serde", JsonSerde.class.getName());
     boolean isOnDisk = program.path("isOnDisk").asBoolean();
     if (!isOnDisk) config.put("dsl.store.suppliers.class", "org.apache.kafka.streams.state.BuiltInDslStoreSuppliers$InMemoryDslStoreSuppliers");
+    boolean keepsWindows = program.path("keepsWindows").asBoolean();
+    if (keepsWindows) config.put("dsl.store.suppliers.class", KeptWindows.class.getName());
+    KeptWindows.hasCache = program.has("cacheMaxBytes");
     if (program.has("optimization")) config.put("topology.optimization", program.get("optimization").asText());
     try {
       Object subject = null;
@@ -78,11 +83,13 @@ public final class ApacheResults {
       Topology topology = builder.build(config);
       result.put("topology", topology.describe().toString());
       try (TopologyTestDriver driver = new TopologyTestDriver(topology, config, Instant.ofEpochMilli(0))) {
+        if (keepsWindows) KeptWindows.limitSearches(driver);
         for (JsonNode input : program.get("input")) {
           if (program.has("cacheMaxBytes")) pipeWithoutCommit(driver, input);
           else pipe(driver, input);
         }
         result.set("topics", topics(driver));
+        if (program.path("hasOnlyTopics").asBoolean()) return result;
         // Java cannot join a streams group with a cogroup of a repartitioned stream.
         if (!program.get("name").asText().startsWith("cogroup")) result.set("groupTopology", groupTopology(driver, config));
         // A cache also returns windows that are too old for their store.
@@ -233,8 +240,15 @@ public final class ApacheResults {
       Duration history = Duration.ofMillis(options.get("history").asLong());
       return Materialized.as(Stores.persistentVersionedKeyValueStore(options.get("store").asText(), history)).withKeySerde((Serde) TEXT).withValueSerde((Serde) value);
     }
-    if (options.has("store")) return Materialized.as(options.get("store").asText()).withKeySerde((Serde) TEXT).withValueSerde((Serde) value);
-    return options.has("materialized") ? Materialized.with(TEXT, value) : null;
+    if (options.has("store")) return Materialized.as(options.get("store").asText()).withKeySerde((Serde) keySerde(options)).withValueSerde((Serde) value);
+    return options.has("materialized") ? Materialized.with(keySerde(options), value) : null;
+  }
+
+  static Serde<Object> keySerde(JsonNode options) {
+    JsonNode windows = options.get("windowedKeys");
+    if (windows == null) return TEXT;
+    if (windows.asText().equals("sessions")) return (Serde) WindowedSerdes.sessionWindowedSerdeFrom(String.class);
+    return (Serde) WindowedSerdes.timeWindowedSerdeFrom(String.class, windows.isNumber() ? windows.asLong() : Long.MAX_VALUE);
   }
 
   Object apply(Object subject, JsonNode step) {
@@ -304,7 +318,11 @@ public final class ApacheResults {
         if (hasName) repartitioned = repartitioned.withName(options.get("name").asText());
         return stream.repartition(repartitioned);
       }
-      case "to": if (hasName) stream.to(first, Produced.as(options.get("name").asText())); else stream.to(first); return stream;
+      case "to": {
+        Produced<Object, Object> produced = Produced.keySerde(options.has("windowedKeys") ? keySerde(options) : null);
+        stream.to(first, hasName ? produced.withName(options.get("name").asText()) : produced);
+        return stream;
+      }
       case "toDynamic": stream.to(new org.apache.kafka.streams.processor.TopicNameExtractor<Object, Object>() {
         @Override public String extract(Object k, Object v, org.apache.kafka.streams.processor.RecordContext context) { return "out-" + keyText(k); }
         @Override public String toString() { return "TopicNameExtractor"; }
@@ -474,7 +492,8 @@ public final class ApacheResults {
   static String keyText(Object key) {
     if (!(key instanceof Windowed)) return text(key);
     Windowed<?> windowed = (Windowed<?>) key;
-    return text(windowed.key()) + "@" + windowed.window().start() + "/" + windowed.window().end();
+    long end = windowed.window().end();
+    return text(windowed.key()) + "@" + windowed.window().start() + "/" + (end > 1L << 52 ? "end" : end);
   }
 
   static JsonNode json(String text) { return JSON.textNode(text); }

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { programs, type ProgramResult, type WrittenRecord } from './programs.js';
+import { inKeyOrder } from './compare-programs.js';
+import { programs, type ProgramResult } from './programs.js';
 import { runProgram } from './run-program.js';
 
 const lines = gunzipSync(readFileSync(new URL('data/apache-results.jsonl.gz', import.meta.url)))
@@ -24,17 +25,4 @@ function withoutLostWindows(result: ProgramResult, apache: ProgramResult): Progr
   const { out = [], ...others } = result.topics!;
   const kept = out.filter(([key]) => apache.topics?.['out']?.some(([theirs]) => theirs === key));
   return { ...result, topics: kept.length === 0 ? others : { ...others, out: kept } };
-}
-
-/** When several keys leave the buffer of `suppress` together, their changelog has them in the order of a Java HashMap. */
-function inKeyOrder(result: ProgramResult): ProgramResult {
-  const keyOf = ([key]: WrittenRecord): string => key ?? '';
-  const topics = Object.entries(result.topics ?? {}).map(([topic, records]): [string, WrittenRecord[]] => {
-    const isBuffer = /(SUPPRESS.*|-final-store)-changelog$/.test(topic);
-    return [
-      topic,
-      isBuffer ? records.toSorted((left, right) => (keyOf(left) < keyOf(right) ? -1 : keyOf(left) > keyOf(right) ? 1 : 0)) : records,
-    ];
-  });
-  return { ...result, ...(result.topics === undefined ? {} : { topics: Object.fromEntries(topics) }) };
 }

@@ -26,6 +26,8 @@ export interface Options {
   history?: number;
   /** Of a join with a versioned table. */
   gracePeriod?: number;
+  /** The serde of the keys is that of sessions, or of windows with this size. */
+  windowedKeys?: number | 'sessions' | 'unlimited';
 }
 
 /** An operator, its arguments and options. It is applied to the result of the step before. `as` and `from` name results. */
@@ -46,6 +48,8 @@ export interface Program {
   readonly cacheMaxBytes?: number;
   /** Java keeps its stores on disk, and their content is not compared. Versions are only there, and final results depend on it. */
   readonly isOnDisk?: boolean;
+  /** The result has neither the content of the stores nor the topology of a streams group. */
+  readonly hasOnlyTopics?: boolean;
 }
 
 export type WrittenRecord = readonly [

@@ -11,12 +11,14 @@ import {
   KGroupedTable,
   KStream,
   KTable,
+  sessionWindowed,
   SessionWindowedKStream,
   SessionWindows,
   SlidingWindows,
   StreamsBuilder,
   Suppressed,
   text,
+  timeWindowed,
   TimeWindowedKStream,
   TimeWindows,
   TopologyTestDriver,
@@ -37,7 +39,7 @@ const keySerde = text() as Serde<unknown> as Serde<Key>;
 const valueSerde = json<Value>();
 
 export function runProgram(program: Program): ProgramResult {
-  const { name, steps, input, optimization, cacheMaxBytes, isOnDisk = false } = program;
+  const { name, steps, input, optimization, cacheMaxBytes, isOnDisk = false, hasOnlyTopics = false } = program;
   const result: ProgramResult = { name };
   try {
     const builder = new StreamsBuilder();
@@ -62,8 +64,8 @@ export function runProgram(program: Program): ProgramResult {
     }
     result.topics = Object.fromEntries([...driver.producedTopicNames()].map((topic) => [topic, written(driver, topic)]));
     // Java cannot join a streams group with a cogroup of a repartitioned stream.
-    if (!name.startsWith('cogroup')) result.groupTopology = groupTopology(topology, 'app');
-    if (cacheMaxBytes === undefined && !isOnDisk)
+    if (!hasOnlyTopics && !name.startsWith('cogroup')) result.groupTopology = groupTopology(topology, 'app');
+    if (!hasOnlyTopics && cacheMaxBytes === undefined && !isOnDisk)
       result.stores = Object.fromEntries(
         [...topology.stores.keys()].flatMap((store) => {
           const content = storeContent(driver, store);
@@ -123,7 +125,7 @@ function apply(builder: StreamsBuilder, variables: Map<string, unknown>, subject
   const [operator, first = ''] = step as [string, string?];
   const options = optionsOf(step);
   const { name, store, history } = options;
-  const serdes = { key: keySerde, value: valueSerde };
+  const serdes = { key: keySerdeOf(options), value: valueSerde };
   const isMaterialized = store !== undefined || options.materialized === true;
   const materialized = {
     ...named(name),
@@ -213,7 +215,7 @@ function applyToStream(stream: Stream, variables: Map<string, unknown>, step: St
     case 'repartition':
       return stream.repartition({ ...serdes, ...name });
     case 'to':
-      stream.to(first, name);
+      stream.to(first, options.windowedKeys === undefined ? name : { ...name, key: keySerdeOf(options) });
       return stream;
     case 'toDynamic':
       stream.to(({ key }) => `out-${keyText(key)}`);
@@ -321,6 +323,15 @@ function optionsOf(step: Step): Options {
   return typeof last === 'object' && !Array.isArray(last) ? (last as Options) : {};
 }
 
+function keySerdeOf({ windowedKeys }: Options): Serde<Key> {
+  if (windowedKeys === undefined) return keySerde;
+  const serde =
+    windowedKeys === 'sessions'
+      ? sessionWindowed(text())
+      : timeWindowed(text(), windowedKeys === 'unlimited' ? UnlimitedWindows.of().sizeMs : windowedKeys);
+  return serde as Serde<unknown> as Serde<Key>;
+}
+
 function named(name: string | undefined): { name?: string } {
   return name === undefined ? {} : { name };
 }
@@ -332,7 +343,9 @@ function textOf(value: Value): string {
 }
 
 function keyText(key: Key): string {
-  return key === null || typeof key === 'string' ? String(key) : `${key.key}@${key.window.start}/${key.window.end}`;
+  if (key === null || typeof key === 'string') return String(key);
+  // An unlimited window ends at the largest integer, which differs between the languages.
+  return `${key.key}@${key.window.start}/${key.window.end > 2 ** 52 ? 'end' : key.window.end}`;
 }
 
 function numberOf(value: Value): number {
@@ -369,7 +382,7 @@ function pairOf(name: string, key: Key, value: Value): [Key, Value] {
 function aggregated(name: string, value: Value, aggregate: Value): Value {
   if (name === 'sum') return numberOf(aggregate) + numberOf(value);
   if (name === 'latest') return value;
-  if (name === 'null if odd' && numberOf(value) % 2 === 1) return null;
+  if (name === 'null if odd' && numberOf(value) % 2 !== 0) return null;
   return `${textOf(aggregate)}+${textOf(value)}`;
 }
 

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { missingApache, startApache } from '../scripts/apache-driver.js';
+import { compare } from './compare-programs.js';
+import { randomPrograms } from './random-programs.js';
+
+const SEEDS = 300;
+const missing = missingApache();
+
+test.skipIf(missing !== null)(
+  `random topologies write the same topics as in Apache Kafka Streams${missing === null ? '' : ` (${missing})`}`,
+  async () => {
+    const differences: string[] = [];
+    let compared = 0;
+    const apache = startApache();
+    try {
+      for (let seed = 1; seed <= SEEDS; seed++) {
+        for (const program of randomPrograms(seed)) {
+          const { verdict, records, difference } = await compare(apache, program);
+          if (verdict === 'different') differences.push(`${program.name}: ${difference}`);
+          else if (verdict.startsWith('equal') && records > 0) compared++;
+        }
+      }
+    } finally {
+      await apache.close();
+    }
+    expect(differences).toEqual([]);
+    // Programs that fail on both sides, or write nothing, prove nothing.
+    expect(compared).toBeGreaterThan(0.9 * 2 * SEEDS);
+  },
+  600_000,
+);
