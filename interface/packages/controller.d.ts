@@ -168,6 +168,10 @@ interface Decision<R> {
   readonly records: readonly MetadataRecord[];
   readonly events: readonly ControllerEvent[];
   readonly response: R;
+  readonly logEvents?: readonly {
+    readonly message: string;
+    readonly fields: Record<string, unknown>;
+  }[];
 }
 interface DecisionContext {
   readonly now: number;

@@ -298,6 +298,11 @@ interface CoordinatorDecision<Record, Event, Effect = never> {
     readonly producerEpoch: number;
   };
   readonly effects?: readonly Effect[];
+  readonly logEvents?: readonly CoordinatorLogEvent[];
+}
+interface CoordinatorLogEvent {
+  readonly message: string;
+  readonly fields: Record<string, unknown>;
 }
 type CoordinatorRecord = OffsetCommitRecord | GroupMetadataRecord | GroupRecord | ForeignRecord;
 interface CoordinatorResponse {
@@ -1318,6 +1323,7 @@ export type { Acquisition };
 export type { Answer };
 export type { CoordinatorCore };
 export type { CoordinatorDecision };
+export type { CoordinatorLogEvent };
 export type { CoordinatorRecord };
 export type { CoordinatorResponse };
 export { DEFAULT_GROUP_CONFIG };

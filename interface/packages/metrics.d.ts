@@ -52,7 +52,7 @@ interface MetricFamily {
   readonly help: string;
   readonly samples: readonly Sample[];
 }
-interface MetricsOptions extends Pick<MetricsServerOptions, 'host' | 'port' | 'isReady'> {
+interface MetricsOptions extends Pick<MetricsServerOptions, 'host' | 'port' | 'isReady' | 'checks'> {
   readonly setting: string;
 }
 type MetricsServer = HttpServer;
@@ -61,6 +61,10 @@ interface MetricsServerOptions {
   readonly port: number;
   readonly metrics: () => Promise<string>;
   readonly isReady?: () => boolean;
+  readonly checks?: ReadonlyMap<string, () => Promise<{
+    readonly passes: boolean;
+    readonly text: string;
+  }>>;
 }
 declare class MetricsStartError extends Error {
   readonly name = "MetricsStartError";

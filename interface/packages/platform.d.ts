@@ -161,6 +161,7 @@ declare class FileTree {
 }
 interface Files {
   open(path: string, mode: OpenMode): File;
+  maxOpenFiles?(): number;
   exists(path: string): boolean;
   stat(path: string): FileStat | null;
   list(path: string): string[];
@@ -209,6 +210,8 @@ interface ListenOptions {
   port: number;
   backlog?: number;
   tls?: ListenerTls;
+  isPreferred?: boolean;
+  logger?: Logger;
 }
 interface Listener {
   readonly host: string;
@@ -317,7 +320,6 @@ interface NodeLoggerOptions {
 }
 interface NodeNetworkOptions {
   reuseBuffer?: boolean;
-  logger?: Logger;
 }
 interface NodePlatformOptions {
   log?: NodeLoggerOptions;

@@ -249,7 +249,7 @@ interface TransactionSettings {
 }
 type TransactionStep = (typeof transactionSteps)[number];
 declare const producerOptionTable: OptionTable<ProducerOptions>;
-declare function producerStream<Chunk = unknown>(producer: RecordSender, options?: ProducerStreamOptions<Chunk>): Writable;
+declare function producerStream<Chunk = any>(producer: RecordSender, options?: ProducerStreamOptions<Chunk>): Writable;
 declare const transactionSteps: readonly [
   'begin',
   'init',

@@ -397,6 +397,10 @@ interface SnapshotId {
 interface StepResult {
   readonly effects: readonly RaftEffect[];
   readonly deadline: number;
+  readonly logEvents?: readonly {
+    readonly message: string;
+    readonly fields: Record<string, unknown>;
+  }[];
 }
 interface Unattached {
   readonly name: 'unattached';

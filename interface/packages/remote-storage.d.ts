@@ -125,6 +125,7 @@ interface TieringContext {
   confirmLeader(partition: TopicIdPartition): Promise<void>;
   tieringOf?(partition: TopicIdPartition): TieringSwitch;
   run(work: 'copy' | 'delete', topic: string, job: () => Promise<void>): Promise<void>;
+  deleted?(segment: RemoteSegment): void;
   copying(topic: string, bytes: number): Promise<void>;
 }
 interface TieringProgress {

@@ -234,6 +234,7 @@ declare class RegistryNode {
   elect(): Promise<void>;
   leaderKnown(timeoutMs: number): Promise<void>;
   write<Response>(operation: Operation, decide: (registry: Registry) => Decision<Response>): Promise<Response>;
+  [Symbol.asyncDispose](): Promise<void>;
   stop(): Promise<void>;
 }
 type RegistryRecord = SchemaRecord | ConfigRecord | ModeRecord | DeleteSubjectRecord | ClearSubjectRecord | ContextRecord | NoopRecord | AssociationRecord | ExporterRecord | ExporterStatusRecord | KekRecord | DekRecord;

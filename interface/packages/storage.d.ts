@@ -215,6 +215,7 @@ declare class Log {
   truncateTo(offset: number): boolean;
   truncateFullyAndStartAt(offset: number): void;
   movedTo(directory: string): void;
+  [Symbol.asyncDispose](): Promise<void>;
   close(): Promise<void>;
   abandon(): void;
 }
