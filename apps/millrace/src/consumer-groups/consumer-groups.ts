@@ -1,5 +1,5 @@
 /** `kafka-consumer-groups`: list, describe, reset and delete groups. */
-import { patternSizeProblem } from '@millrace/config/internal';
+import { patternSizeProblem } from '@millrace/config/internal/patterns';
 import type { AdminPort } from '../admin-port.js';
 import { withAdmin } from '../cluster.js';
 import type { ToolIo } from '../io.js';

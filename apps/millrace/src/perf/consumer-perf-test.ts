@@ -1,5 +1,5 @@
 /** `kafka-consumer-perf-test`. The columns that begin with `fetch` leave out the time of rebalances. */
-import { wholeJavaPattern } from '@millrace/config/internal';
+import { wholeJavaPattern } from '@millrace/config/internal/patterns';
 import type { ToolIo } from '../io.js';
 import { progressPace, shareText } from '../progress.js';
 import { ToolError } from '../tool.js';

@@ -17,7 +17,7 @@ import type { ToolIo } from '../io.js';
 import { oneLine } from '../run-tool.js';
 import { ToolError, type Tool } from '../tool.js';
 import { byTopicAndPartition, topicPattern } from '../topic-filter.js';
-import { compareReplicas, type FetchedReplica } from './compare-replicas.js';
+import type { FetchedReplica } from './compare-replicas.js';
 
 export interface VerificationOptions extends CommonOptions {
   brokerList?: string;
@@ -122,6 +122,8 @@ export async function verifyReplicas(
   const offsets = new Map(partitions.map((one) => [nameOf(one), one.offset]));
   const failures = new Set<string>();
   const nodeIds = [...new Set(partitions.flatMap(({ replicas }) => replicas))];
+  // It brings the codecs, which `--help` does not need.
+  const { compareReplicas } = await import('./compare-replicas.js');
   let lastReportMs = io.nowMs();
   while (!isStopped()) {
     const fetched = await fetchAll(partitions, offsets, nodeIds, reader, (message) => {
