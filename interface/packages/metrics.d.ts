@@ -19,7 +19,7 @@ declare class ExporterConfigError extends Error {
 type Groups = readonly (string | null | undefined)[];
 declare class JavaPattern implements PatternGroups {
   readonly groupCount: number;
-  readonly groupNames: ReadonlyMap<string, number>;
+  readonly groupNames: Readonly<Record<string, number>>;
   constructor(pattern: string);
   match(text: string): Groups | null;
   dependsOnNumber(attribute: string): boolean;
@@ -79,7 +79,7 @@ declare class ObjectNamePattern {
 }
 interface PatternGroups {
   readonly groupCount: number;
-  readonly groupNames: ReadonlyMap<string, number>;
+  readonly groupNames: Readonly<Record<string, number>>;
 }
 interface Rule {
   readonly pattern: JavaPattern | null;

@@ -704,7 +704,7 @@ interface TestDriverOptions {
 }
 declare class TestInputTopic<K, V> {
   readonly topic: string;
-  constructor(topic: string, key: Serializer<K>, value: Serializer<V>, pipe: Pipe);
+  constructor(topic: string, key: Serializer<K>, value: Serializer<V>, pipe: Pipe | ((record: WrittenRecord) => void));
   pipeInput(key: K | null, value: V | null, timestamp?: number, headers?: readonly RecordHeader[]): Completion;
   pipeKeyValueList(records: Iterable<readonly [
     K | null,

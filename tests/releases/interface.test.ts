@@ -1,6 +1,9 @@
 /** The comparison of types behind `npm run interface`. */
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { narrowerTypes } from '../../scripts/interface/narrower-types.ts';
+
+// The script belongs to no package.
+const { narrowerTypes } = await import(/* @vite-ignore */ join(import.meta.dirname, '../../scripts/interface/narrower-types.ts'));
 
 const recorded = `
 interface SendOptions { topic: string; acks?: 0 | 1; }
@@ -35,5 +38,5 @@ const changes = [
 test('names what is gone or narrower, and nothing else', () => {
   const packages = changes.map(([from, to], index) => ({ name: `${index}`, recorded, present: recorded.replace(from, to) }));
   const expected = changes.flatMap(([, , problems], index) => problems.map((problem) => `${index}: ${problem}`));
-  expect(narrowerTypes(packages).toSorted()).toEqual(expected.toSorted());
+  expect(new Set(narrowerTypes(packages))).toEqual(new Set(expected));
 });

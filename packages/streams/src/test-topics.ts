@@ -32,11 +32,12 @@ export class TestInputTopic<K, V> {
   readonly #pipe: Pipe;
   #timeMs = 0;
 
-  constructor(topic: string, key: Serializer<K>, value: Serializer<V>, pipe: Pipe) {
+  constructor(topic: string, key: Serializer<K>, value: Serializer<V>, pipe: Pipe | ((record: WrittenRecord) => void)) {
     this.topic = topic;
     this.#key = key;
     this.#value = value;
-    this.#pipe = pipe;
+    // Only a serializer that returns promises makes a record a promise.
+    this.#pipe = pipe as Pipe;
   }
 
   /** Writes a record and processes it. Without a timestamp it has the time of this topic, which begins at 0. */

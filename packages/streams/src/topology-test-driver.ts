@@ -97,8 +97,11 @@ export class TopologyTestDriver {
     const { key = this.#topology.defaultSerdes.key, value = this.#topology.defaultSerdes.value } = serdes;
     if (!this.#sources.has(topic))
       throw new StreamsError(`the topology does not read topic '${topic}'. It reads: ${[...this.#sources.keys()].join(', ')}`);
-    return new TestInputTopic<K, V>(topic, key.serializer as Serializer<K>, value.serializer as Serializer<V>, (record) =>
-      this.#pipe(topic, record),
+    return new TestInputTopic<K, V>(
+      topic,
+      key.serializer as Serializer<K>,
+      value.serializer as Serializer<V>,
+      (record: WrittenRecord | Promise<WrittenRecord>) => this.#pipe(topic, record),
     );
   }
 

@@ -21,7 +21,7 @@ export interface TranslateOptions {
 
 export interface PatternGroups {
   readonly groupCount: number;
-  readonly groupNames: ReadonlyMap<string, number>;
+  readonly groupNames: Readonly<Record<string, number>>;
 }
 
 export interface TranslatedPattern extends PatternGroups {
@@ -42,7 +42,7 @@ export function translateJavaPattern(pattern: string, engine: PatternEngine, opt
     passesLineEnd(tree, false);
     refuseLarge(source, Infinity);
   } else refuseUncompilable(source);
-  return { source, groupCount, groupNames };
+  return { source, groupCount, groupNames: Object.fromEntries(groupNames) };
 }
 
 /** Matches whole texts, as `Matcher.matches` does. It can take exponential time, as in Java. @throws TypeError with the reason */

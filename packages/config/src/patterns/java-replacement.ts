@@ -39,7 +39,8 @@ export class JavaReplacement {
 /** Takes as many digits as still form the number of a group. */
 function reference(text: string, pattern: PatternGroups): { group: number | undefined; length: number } {
   const name = /^\{([a-zA-Z][a-zA-Z0-9]*)\}/.exec(text);
-  if (name !== null) return { group: pattern.groupNames.get(name[1]!), length: name[0].length };
+  if (name !== null)
+    return { group: Object.hasOwn(pattern.groupNames, name[1]!) ? pattern.groupNames[name[1]!] : undefined, length: name[0].length };
   const digits = /^\d*/.exec(text)![0];
   if (digits === '') return { group: undefined, length: 0 };
   let length = 1;

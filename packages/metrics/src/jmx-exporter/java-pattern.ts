@@ -5,7 +5,7 @@ import { RE2JS } from 're2js';
 /** A pattern that may occur anywhere in a text such as `kafka.server<type=BrokerTopicMetrics, name=BytesInPerSec><>Count: 5`. */
 export class JavaPattern implements PatternGroups {
   readonly groupCount: number;
-  readonly groupNames: ReadonlyMap<string, number>;
+  readonly groupNames: Readonly<Record<string, number>>;
   readonly #anywhere: RE2JS;
   readonly #atStart: RE2JS;
   /** Every match begins with these letters. */
