@@ -49,7 +49,7 @@ test('the docs name only tools and flags that exist', async () => {
 
 test('the docs name only scripts that exist', () => {
   const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
-  const named = pages.flatMap((page) => codeOf(read(page)).flatMap((line) => /npm run (?:-s )?([\w:]+)(?!.* -w )/.exec(line)?.[1] ?? []));
+  const named = pages.flatMap((page) => codeOf(read(page)).flatMap((line) => /npm run (?:-s )?([\w:-]+)(?!.* -w )/.exec(line)?.[1] ?? []));
   expect(named).toContain('pack');
   expect(named.filter((name) => !(name in scripts))).toEqual([]);
 });

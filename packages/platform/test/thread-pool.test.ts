@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeFiles } from '../src/node/node-files.js';
-import { callInTurn, type Done, withLookupThread } from '../src/node/thread-pool.js';
+import type { Done } from '../src/node/thread-pool.js';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -70,6 +70,9 @@ test.each([
 });
 
 test('slow calls leave a thread for reads and writes while a name lookup has one', async () => {
+  // Calls of other tests may still run, so this one counts in a module of its own.
+  vi.resetModules();
+  const { callInTurn, withLookupThread } = await import('../src/node/thread-pool.js');
   let endLookup = (): void => {};
   const lookup = withLookupThread(() => new Promise<void>((resolve) => (endLookup = resolve)));
   const running: Done[] = [];
