@@ -369,7 +369,12 @@ describe('the packages', () => {
     for (const name of readdirSync(join(home, 'packed'))) {
       const archive = new Uint8Array(readFileSync(join(home, 'packed', name)));
       const { messages } = await publint({ pack: { tarball: archive.buffer }, level: 'warning' });
-      expect(messages, name).toEqual([]);
+      // These archives name each other by path on purpose. Those of a release do not, and it runs publint without this exception.
+      const isLink = ({ code, path }) => code === 'LOCAL_DEPENDENCY' && path[1].startsWith('@millrace/');
+      expect(
+        messages.filter((message) => !isLink(message)),
+        name,
+      ).toEqual([]);
       // Nobody imports a program.
       if (!/^millrace-(?!.*cli)[a-z]/.test(name)) continue;
       const analysis = await checkPackage(createPackageFromTarballData(archive));
