@@ -71,6 +71,9 @@ async function open({ url, user, password }: Login): Promise<Connection> {
     'database.password': password ?? server.password,
     'database.sslmode': server.sslMode,
     'database.sslrootcert': server.sslRootCert,
+    'database.sslcert': null,
+    'database.sslkey': null,
+    'database.sslpassword': null,
   });
   const query: Connection['query'] = async (text, values = []) => {
     const { fields, rows } = await client.query<(string | null)[]>({ text, values: [...values], rowMode: 'array' });
