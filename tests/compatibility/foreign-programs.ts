@@ -66,6 +66,12 @@ export function javaConnect(): { classPath: string; missing: string | null } {
   return jars('connect', /^connect-runtime-.*\.jar$/, 'MILLRACE_CONNECT_JARS');
 }
 
+/** The class path of Debezium with Kafka Connect, and null or what is missing. */
+export function javaDebezium(): { classPath: string; missing: string | null } {
+  const [connect, debezium] = [javaConnect(), jars('debezium', /^debezium-connector-postgres-.*\.jar$/, 'MILLRACE_DEBEZIUM_JARS')];
+  return { classPath: `${connect.classPath}:${debezium.classPath}`, missing: connect.missing ?? debezium.missing };
+}
+
 /** The class path of the OpenSearch server, and null or what is missing. */
 export function javaOpenSearch(): { classPath: string; missing: string | null } {
   return jars('opensearch', /^opensearch-\d.*\.jar$/, 'MILLRACE_OPENSEARCH_JARS');
