@@ -29,6 +29,7 @@ const sections = [
   { text: 'Connect', paths: ['packages/connect/README', 'apps/*connect*', 'packages/connect-*'] },
   { text: 'Examples', paths: ['examples/README', 'examples/*/README', 'examples/*'] },
   { text: 'Reference', paths: ['docs/configuration', 'docs/reference/*', 'docs/protocol'] },
+  { text: 'Options of Connect', paths: ['docs/reference/connect/*'] },
   { text: 'API', paths: ['docs/reference/api/client', 'docs/reference/api/*'] },
   { text: 'Programs and packages', paths: ['apps/*', 'packages/*'] },
   { text: 'The project', paths: ['docs/architecture', 'docs/log-format', 'docs/performance', 'CONTRIBUTING', 'docs/releasing', '*'] },

@@ -1,16 +1,8 @@
 /** `millrace-connect`: connect-distributed.sh, connect-standalone.sh and connect-mirror-maker.sh in one. The first file says which. */
 import { setTimeout } from 'node:timers/promises';
 import { startWorker } from '@millrace/connect';
-import { datagenSource } from '@millrace/connect-datagen';
-import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsearch';
-import { httpSink, httpSource, webhookSource } from '@millrace/connect-http';
-import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource, startMirrorMaker } from '@millrace/connect-mirror';
-import { mysqlSink, mysqlSource } from '@millrace/connect-mysql';
-import { postgresCdcSource, postgresSink, postgresSource } from '@millrace/connect-postgres';
-import { redisSink, redisStreamSource } from '@millrace/connect-redis';
-import { s3Sink } from '@millrace/connect-s3';
-import { avroConverter, jsonSchemaConverter, protobufConverter } from '@millrace/connect-schema-registry';
-import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+import { startMirrorMaker } from '@millrace/connect-mirror';
+import { builtInConnectors, builtInConverters } from './built-in.js';
 import { readConnector, readProperties } from './read-files.js';
 import { serveWorkerMetrics } from './serve-metrics.js';
 
@@ -61,28 +53,8 @@ async function connect(text: string, file: string, connectors: readonly string[]
     text,
     file,
     environment: process.env,
-    connectors: [
-      datagenSource,
-      webhookSource,
-      elasticsearchSink,
-      openSearchSink,
-      httpSink,
-      httpSource,
-      postgresCdcSource,
-      postgresSink,
-      postgresSource,
-      mysqlSink,
-      mysqlSource,
-      sqliteSink,
-      sqliteSource,
-      redisSink,
-      redisStreamSource,
-      s3Sink,
-      mirrorSource,
-      mirrorCheckpoint,
-      mirrorHeartbeat,
-    ],
-    converters: [avroConverter, jsonSchemaConverter, protobufConverter],
+    connectors: builtInConnectors,
+    converters: builtInConverters,
     start: connectors.map(readConnector),
   });
   console.log(`Kafka Connect listens on ${worker.url}`);

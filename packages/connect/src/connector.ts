@@ -5,6 +5,7 @@
 import type { Logger, Platform } from '@millrace/platform';
 import type { Data, Schema } from './data/schema.js';
 import type { Config, OptionsOf, OptionTable } from './options/option.js';
+import type { OptionRules } from './options/option-rules.js';
 
 export interface ConnectHeader {
   readonly key: string;
@@ -75,11 +76,10 @@ export interface SinkContext<Table extends OptionTable> extends TaskContext<Tabl
   skip(record: SinkRecord, error: Error): Promise<void>;
 }
 
-interface ConnectorBase<Table extends OptionTable> {
+interface ConnectorBase<Table extends OptionTable> extends OptionRules<Table> {
   /** The value of `connector.class`. */
   readonly name: string;
   readonly version: string;
-  readonly options: Table;
   /** Settings that it reads from `config` although `options` does not list them. The worker warns of all others. */
   readonly otherSettings?: RegExp;
   /**

@@ -39,6 +39,7 @@ export {
   type SchemaType,
 } from './data/schema.js';
 export { readOptions, type Config, type OptionRow, type OptionsOf, type OptionTable } from './options/option.js';
+export type { OptionProblem, OptionRules, UnsupportedOption } from './options/option-rules.js';
 export { startWorker, type RunningWorker, type StartWorkerOptions } from './start-worker.js';
 export { simpleDateFormat } from './transforms/simple-date-format.js';
 export { clientOptionsOf } from './worker/client-options.js';

@@ -1,6 +1,7 @@
 /** Converters turn the bytes of records into Connect's data and back. Their names are those of Kafka's classes. */
 import type { Data, Schema, SchemaAndValue } from '../data/schema.js';
-import type { Config, OptionTable, Rows } from '../options/option.js';
+import type { Config, Rows } from '../options/option.js';
+import type { OptionRules } from '../options/option-rules.js';
 
 export interface Converter {
   /** @throws DataError, or NotLoaded to be called again later */
@@ -9,10 +10,9 @@ export interface Converter {
   fromBytes(bytes: Uint8Array | null, topic: string): SchemaAndValue;
 }
 
-export interface ConverterPlugin {
+export interface ConverterPlugin extends OptionRules {
   readonly name: string;
   readonly version: string;
-  readonly options: OptionTable;
   /** Whether it also converts headers. */
   readonly isForHeaders: boolean;
   readonly isForRecords: boolean;

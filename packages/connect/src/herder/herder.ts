@@ -25,6 +25,7 @@ import {
 } from './config-state.js';
 import type { Membership } from './membership.js';
 import { statusRecord, StatusState, topicDeletion, topicRecord, type Runnable, type RunState } from './status-state.js';
+import { enforceRules } from '../options/option-rules.js';
 
 export interface HerderOptions {
   readonly platform: Platform;
@@ -290,6 +291,7 @@ export class Herder {
     const connector = findConnector(plugins, resolved['connector.class'] ?? '');
     const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } = readOptions(connectorOptions, resolved);
     const whole = Array.from({ length: connector.kind === 'source' ? 1 : maxTasks }, () => ({}));
+    enforceRules(connector, resolved);
     const parts = (await connector.tasks?.(readOptions(connector.options, resolved), maxTasks)) ?? whole;
     if (isEnforced && parts.length > maxTasks)
       throw new ConfigError(

@@ -11,7 +11,8 @@ import { RequestError } from '../errors.js';
 import type { Plugins } from '../plugins.js';
 import { simpleHeaderConverter } from '../converters/simple-header-converter.js';
 import { connectorOptions, sinkOptions, sourceOptions } from './connector-options.js';
-import { checkOption, configWithPrefix, type Config, type OptionResult, type OptionRow, type OptionTable } from './option.js';
+import { checkOption, configWithPrefix, readOptions, type Config, type OptionResult, type OptionRow, type OptionTable } from './option.js';
+import { refusedOptions, ruleOf, type OptionRules } from './option-rules.js';
 
 /** The description of an option in the REST API. */
 export interface OptionDefinition {
@@ -79,6 +80,7 @@ export function validateConnector(plugins: Plugins, config: Readonly<Record<stri
   for (const [name, value] of Object.entries(config))
     if (value === null) rows.addError(name, 'Null value can not be supplied as the configuration value.');
   rows.add(connector.options);
+  rows.applyRules(connector, given, '', 'connector.class');
   for (const side of ['header', 'key', 'value']) rows.addConverterOptions(`${side}.converter`, plugins, side);
   rows.addOverrides(connector);
   return rows.result(className);
@@ -114,7 +116,6 @@ export function acceptConnector(plugins: Plugins, resolved: Config, worker: Conf
   const result = validateConnector(plugins, resolved, worker);
   requireValid(result);
   const known = Object.fromEntries(result.configs.map(({ value }) => [value.name, {}]));
-  const { otherSettings } = findConnector(plugins, result.name);
   const fields = { connector: resolved['name'] };
   for (const [name, value] of Object.entries(resolved)) {
     const provider = /\$\{(\w+):[^}]*\}/.exec(value)?.[1];
@@ -125,10 +126,21 @@ export function acceptConnector(plugins: Plugins, resolved: Config, worker: Conf
         throw new RequestError(400, problem);
       logger.warn(problem, fields);
     }
-    if (Object.hasOwn(known, name) || openPrefixes.test(name) || otherSettings?.test(name) === true) continue;
+    if (Object.hasOwn(known, name) || openPrefixes.test(name) || isListed(plugins, resolved, name)) continue;
     const similar = similarOption(name, known);
     logger.warn(`the setting ${name} is unknown and has no effect${similar === undefined ? '' : `. Did you mean ${similar}?`}`, fields);
   }
+}
+
+/** Whether the plugin that a setting belongs to knows it, although its table of options does not. */
+function isListed(plugins: Plugins, config: Config, name: string): boolean {
+  const connector = findConnector(plugins, config['connector.class'] ?? '');
+  if (connector.otherSettings?.test(name) === true || ruleOf(connector, name) !== undefined) return true;
+  return listOf(config['transforms']).some((alias) => {
+    const prefix = `transforms.${alias}.`;
+    const plugin = plugins.transformations.find(config[`${prefix}type`]?.trim() ?? '');
+    return plugin !== null && name.startsWith(prefix) && ruleOf(plugin, name.slice(prefix.length)) !== undefined;
+  });
 }
 
 /** Validation does not list all settings below these. */
@@ -178,10 +190,10 @@ function byImportance([leftName, left]: readonly [string, OptionRow], [rightName
   return rank(left) - rank(right) || (leftName < rightName ? -1 : 1);
 }
 
-interface Found {
+interface Found extends OptionRules {
   readonly name: string;
   readonly version: string;
-  readonly options: OptionTable;
+  create(config: Config): unknown;
 }
 
 class Rows {
@@ -252,7 +264,11 @@ class Rows {
       };
       const own = Object.entries({ ...plugin.options, ...(list === 'transforms' && implicit) }).toSorted(byImportance);
       this.add(Object.fromEntries(own.map(([name, row], index) => [name, { ...row, group: aliasGroup, order: index + 2 }])), prefix);
-      if (this.#given[`${prefix}negate`] !== undefined && this.#given[`${prefix}predicate`] === undefined && list === 'transforms')
+      const { type: _type, predicate, negate, ...config } = configWithPrefix(this.#given, prefix);
+      this.applyRules(plugin, config, prefix, `${prefix}type`, () => plugin.create(config));
+      if (predicate !== undefined && this.#given[`predicates.${predicate.trim()}.type`] === undefined)
+        this.addError(`${prefix}predicate`, `${prefix}predicate=${predicate}: predicates.${predicate.trim()}.type is not set`);
+      if (negate !== undefined && predicate === undefined && list === 'transforms')
         this.addError(
           `${prefix}type`,
           `Config '${prefix}negate' was provided but there is no config '${prefix}predicate' defining a predicate to be negated.`,
@@ -283,6 +299,22 @@ class Rows {
         definition: definitionOf(`${name}.${ownName}`, { displayName: ownName, ...row }),
         result,
       });
+    }
+    this.applyRules(plugin, { ...configWithPrefix(this.#given, `${name}.`), 'converter.type': side }, `${name}.`, name);
+  }
+
+  /** Call it after the plugin's options were added. What `check` or `create` throws is reported at the setting `place`. */
+  applyRules(plugin: OptionRules, config: Config, prefix: string, place: string, create?: () => unknown): void {
+    const refused = refusedOptions(plugin, config, prefix);
+    for (const { name, message } of refused) this.addError(name, message);
+    if (refused.length > 0 || Object.keys(plugin.options).some((name) => this.#rows.get(prefix + name)?.result.errors.length !== 0)) return;
+    const owner = prefix === '' ? '' : `${prefix.slice(0, -1)}: `;
+    try {
+      const problems = plugin.check?.(readOptions(plugin.options, config), config) ?? [];
+      for (const { name, message } of problems) this.addError(prefix + name, owner + message);
+      if (problems.length === 0) create?.();
+    } catch (error) {
+      this.addError(place, owner + (error instanceof Error ? error.message : String(error)));
     }
   }
 

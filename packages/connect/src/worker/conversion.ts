@@ -8,6 +8,7 @@ import { configWithPrefix, type Config } from '../options/option.js';
 import type { Plugins } from '../plugins.js';
 import type { Transform } from '../transforms/transformation.js';
 import type { Progress } from './record-errors.js';
+import { enforceRules } from '../options/option-rules.js';
 
 interface Named<Part> {
   readonly name: string;
@@ -105,7 +106,9 @@ function converterOf(
   const plugin = plugins.converters.find(className.trim());
   if (plugin === null) throw new ConfigError(`${setting}=${className}: there is no such converter`);
   beans.add('connector-task-metrics', pluginOf(`${side}-converter`, plugin));
-  return { name: plugin.name, part: plugin.create({ ...configWithPrefix(owner, `${setting}.`), 'converter.type': side }) };
+  const own = { ...configWithPrefix(owner, `${setting}.`), 'converter.type': side };
+  enforceRules(plugin, own, `${setting}.`);
+  return { name: plugin.name, part: plugin.create(own) };
 }
 
 function transformsOf(plugins: Plugins, config: Config, beans: Beans): Named<Transform>[] {
@@ -118,6 +121,7 @@ function transformsOf(plugins: Plugins, config: Config, beans: Beans): Named<Tra
       const plugin = plugins.transformations.find(type.trim());
       if (plugin === null) throw new ConfigError(`${prefix}type=${type}: there is no such transformation`);
       beans.add('connector-transform-metrics', pluginOf('transform', plugin), { transform: alias });
+      enforceRules(plugin, own, prefix);
       const transform = plugin.create(own);
       if (predicate === undefined) return { name: plugin.name, part: transform };
       const isChosen = predicateOf(plugins, config, predicate.trim(), beans);
@@ -131,6 +135,7 @@ function predicateOf(plugins: Plugins, config: Config, alias: string, beans: Bea
   const plugin = plugins.predicates.find(type.trim());
   if (plugin === null) throw new ConfigError(`predicates.${alias}.type=${type}: there is no such predicate`);
   beans.add('connector-predicate-metrics', pluginOf('predicate', plugin), { predicate: alias });
+  enforceRules(plugin, own, `predicates.${alias}.`);
   return plugin.create(own);
 }
 

@@ -12,6 +12,7 @@ import { Conversion } from './conversion.js';
 import { DeadLetters } from './dead-letters.js';
 import { RecordErrors, sleep } from './record-errors.js';
 import { errorSettings, type Task, type TaskId, type TaskServices } from './task.js';
+import { enforceRules } from '../options/option-rules.js';
 
 const LONGEST_POLL_MS = 1_000;
 /** The wait before a sink gets the same records again. */
@@ -52,6 +53,7 @@ export class SinkTask implements Task {
     this.#id = id;
     this.#services = services;
     this.#slice = new TimeSlice(platform);
+    enforceRules(connector, config);
     this.#options = readOptions(sinkOptions, config);
     this.#conversion = new Conversion(plugins, config, services.config, services.metrics.beans);
     this.#deadLetters = DeadLetters.open(this.#options, config, id, services);

@@ -17,6 +17,7 @@ import { boundaryOf, SourceTransactions, type Converted } from './source-transac
 import { SubmittedOffsets } from './submitted-offsets.js';
 import { errorSettings, Gate, type ExactlyOnce, type Task, type TaskId, type TaskServices } from './task.js';
 import { TopicCreation } from './topic-creation.js';
+import { enforceRules } from '../options/option-rules.js';
 
 /** Records that may wait for Kafka before the source has to pause. */
 const MAX_PENDING = 10_000;
@@ -57,6 +58,7 @@ export class SourceTask implements Task {
 
   /** @throws ConfigError */
   constructor(connector: SourceConnector, config: Config, id: TaskId, services: TaskServices) {
+    enforceRules(connector, config);
     const options = readOptions(sourceOptions, config);
     const { platform, plugins, client, exactlyOnce } = services;
     const producer = connectorClientOptions<ProducerOptions>('producer', producerOptionTable, config, services);

@@ -1,0 +1,110 @@
+/** Generates the reference of all built-in plugins from their tables of options. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { OptionRow, OptionRules, OptionTable, UnsupportedOption } from '@millrace/connect';
+import { connectorOptions, Plugins, sinkOptions, sourceOptions } from '@millrace/connect/internal';
+import { builtInConnectors, builtInConverters } from '../src/built-in.js';
+
+type Plugin = OptionRules & { readonly name: string };
+
+const directory = join(import.meta.dirname, '../../../docs/reference/connect');
+const plugins = new Plugins(builtInConnectors, builtInConverters);
+
+export function generatedFiles(): Map<string, string | null> {
+  const pages: (readonly [string, string | null])[] = [
+    ...(existsSync(directory) ? readdirSync(directory) : []).map((file) => [file, null] as const),
+    ['README.md', overview()],
+    ['transformations.md', page('Transformations and predicates', sections([...plugins.transformations.all, ...plugins.predicates.all]))],
+    ['converters.md', page('Converters', sections(plugins.converters.all))],
+    ...plugins.connectors.all.map((connector) => {
+      const head = `\`connector.class=${connector.name}\`. It also takes the [options of every ${connector.kind}](README.md).`;
+      return [`${titleOf(connector)}.md`, page(titleOf(connector), [head, ...tables(connector)])] as const;
+    }),
+  ];
+  return new Map(pages.map(([file, text]) => [join(directory, file), text]));
+}
+
+function overview(): string {
+  const own = (options: OptionTable): string[] =>
+    tables({ options: Object.fromEntries(Object.entries(options).filter(([name]) => !(name in connectorOptions))) });
+  return page('Options of Connect', [
+    'Each option works, is refused with advice, or is listed as having no effect. The worker logs a warning for any other name.',
+    'See also [transformations](transformations.md) and [converters](converters.md).',
+    ...table(
+      ['connector', 'kind'],
+      plugins.connectors.all.map((connector) => [`[${connector.name}](${titleOf(connector)}.md)`, connector.kind]),
+    ),
+    '## Every connector',
+    ...tables({ options: connectorOptions }),
+    '## Every source',
+    ...own(sourceOptions),
+    '## Every sink',
+    ...own(sinkOptions),
+  ]);
+}
+
+function page(title: string, blocks: readonly string[]): string {
+  return `${[`# ${title}`, ...blocks, '`npm run generate` writes this page.'].join('\n\n')}\n`;
+}
+
+function simpleName(name: string): string {
+  return name.slice(name.lastIndexOf('.') + 1);
+}
+
+/** The vendor tells classes with the same simple name apart. */
+function titleOf({ name }: Plugin): string {
+  const isShared = plugins.connectors.all.some((other) => other.name !== name && simpleName(other.name) === simpleName(name));
+  return isShared ? `${name.split('.')[1]}-${simpleName(name)}` : simpleName(name);
+}
+
+/** The classes for keys and for values share a section. */
+function sections(all: readonly Plugin[]): string[] {
+  const outer = ({ name }: Plugin): string => name.replace(/\$(?:Key|Value)$/, '');
+  return [...new Map(all.map((plugin) => [outer(plugin), plugin]))].flatMap(([name, plugin]) => [
+    `## ${simpleName(name)}`,
+    codes(all.filter((other) => outer(other) === name).map((other) => other.name)),
+    ...tables(plugin),
+  ]);
+}
+
+function tables({ options, unsupported = [] }: OptionRules): string[] {
+  const rows = (cellsOf: (rule: UnsupportedOption) => string[] | false): string[][] =>
+    unsupported.flatMap((rule) => {
+      const names = rule.names.filter((name) => !(name in options));
+      const cells = cellsOf(rule);
+      return cells === false || names.length === 0 ? [] : [[codes(names), ...cells]];
+    });
+  return [
+    ...table(
+      ['option', 'values', 'default', 'meaning'],
+      [...Object.entries(options).map(([name, row]) => optionCells(name, row)), ...rows((rule) => 'works' in rule && ['', '', rule.works])],
+    ),
+    ...table(
+      ['refused', 'unless it is', 'advice'],
+      rows((rule) => 'refused' in rule && [codes(rule.accepted ?? []), rule.refused]),
+    ),
+    ...table(
+      ['without effect', 'reason'],
+      rows((rule) => 'noEffect' in rule && [rule.noEffect]),
+    ),
+  ];
+}
+
+function optionCells(name: string, row: OptionRow): string[] {
+  const fallback = row.default === undefined ? 'required' : row.default === null ? '' : codes([String(row.default)]);
+  return [codes([name]), row.type.toLowerCase() + (row.check === undefined ? '' : ` ${codes([row.check])}`), fallback, row.doc];
+}
+
+function codes(texts: readonly string[]): string {
+  return texts.map((text) => (text === '' ? 'empty' : `\`${text}\``)).join(', ');
+}
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
+  // Outside code, Markdown would take `<name>` for HTML.
+  const cell = (text: string): string =>
+    text
+      .replaceAll(/`[^`]*`|</g, (found) => (found === '<' ? '&lt;' : found))
+      .replaceAll('|', '\\|')
+      .replaceAll('\n', '\\n');
+  return rows.length === 0 ? [] : [[head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.map(cell).join(' | ')} |`).join('\n')];
+}

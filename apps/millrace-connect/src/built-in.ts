@@ -1,0 +1,36 @@
+/** The plugins that the executable has besides those of Kafka. */
+import type { Connector, ConverterPlugin } from '@millrace/connect';
+import { datagenSource } from '@millrace/connect-datagen';
+import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsearch';
+import { httpSink, httpSource, webhookSource } from '@millrace/connect-http';
+import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
+import { mysqlSink, mysqlSource } from '@millrace/connect-mysql';
+import { postgresCdcSource, postgresSink, postgresSource } from '@millrace/connect-postgres';
+import { redisSink, redisStreamSource } from '@millrace/connect-redis';
+import { s3Sink } from '@millrace/connect-s3';
+import { avroConverter, jsonSchemaConverter, protobufConverter } from '@millrace/connect-schema-registry';
+import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+
+export const builtInConnectors: readonly Connector[] = [
+  datagenSource,
+  webhookSource,
+  elasticsearchSink,
+  openSearchSink,
+  httpSink,
+  httpSource,
+  postgresCdcSource,
+  postgresSink,
+  postgresSource,
+  mysqlSink,
+  mysqlSource,
+  sqliteSink,
+  sqliteSource,
+  redisSink,
+  redisStreamSource,
+  s3Sink,
+  mirrorSource,
+  mirrorCheckpoint,
+  mirrorHeartbeat,
+];
+
+export const builtInConverters: readonly ConverterPlugin[] = [avroConverter, jsonSchemaConverter, protobufConverter];

@@ -1,0 +1,3 @@
+/** What only Millrace's own packages need. It may change in any release. */
+export { connectorOptions, sinkOptions, sourceOptions } from './options/connector-options.js';
+export { Plugins } from './plugins.js';
