@@ -20,6 +20,8 @@ const MAX_DESCRIBED_RESOURCES = 10_000;
 const MAX_RESOURCE_REPEATS = 100;
 /** Kafka responds to each repetition of an item. Clients read responses by name, so more than a few only multiply the response. */
 const MAX_RESULTS_PER_ITEM = 3;
+/** An offset has at most a few kilobytes of metadata, so a request for this many gets Kafka's response whatever it repeats. */
+const FEW_OFFSETS = 200;
 const TOPIC_RESOURCE = 2;
 
 /** The fields that can hold a transactional ID. */
@@ -170,7 +172,9 @@ function inGroups(request: { groups: { groupId: string; topics: unknown }[] }, i
 const repeatRules: Readonly<Record<number, (request: never, isKept: IsKept) => void>> = {
   9: (request: { topics: Topic[] | null; groups: { groupId: string; topics: Topic[] | null }[] }, isKept) => {
     inGroups(request, isKept);
-    for (const group of [request, ...request.groups]) inTopics(group, isKept);
+    const groups = [request, ...request.groups];
+    const named = groups.flatMap(({ topics }) => topics ?? []).reduce((sum, topic) => sum + topic.partitionIndexes.length, 0);
+    if (named > FEW_OFFSETS) for (const group of groups) inTopics(group, isKept);
   },
   15: inList('groups'),
   46: inTopics,
