@@ -111,7 +111,7 @@ const textParsers: [string, string, (text: string) => unknown, Function][] = [
   ['rules for principals', 'RULE:^CN=(?<n>[\\w.]+),O=(.*)$/${n}@$2/L, DEFAULT', (text) => principalMapper(text)('CN=a,O=b'), TypeError],
   ['Java patterns', '(?i)^(a|[b-d&&[^c]]{1,3})\\Q.\\E\\p{L}+\\x41$', (text) => translateJavaPattern(text, 're2'), TypeError],
   ['the sizes of patterns', '(?i:a|[[:alpha:]\\x{41}-z]){1,3}\\Q.\\E\\pL', patternSize, RangeError],
-  ['replacements', '$1-${n}\\$', (text) => new JavaReplacement(text, { groupCount: 1, groupNames: new Map([['n', 1]]) }), TypeError],
+  ['replacements', '$1-${n}\\$', (text) => new JavaReplacement(text, { groupCount: 1, groupNames: { n: 1 } }), TypeError],
   ['the users of the registry', 'ada: secret, admins\nbob: MD5:5ebe2294, a, b\n', (text) => Users.parse(text), Error],
   ['the options of Java', '-Xmx1G -javaagent:/a/jmx_exporter.jar=[::1]:8080:/a.yml', parseJavaAgent, Error],
   [

@@ -12,7 +12,13 @@ testThatTheseAreFound(
     {
       name: 'the leader assigns partitions that their owners have not given up',
       found: /was read by/,
-      plant: () => replaced(assignors['cooperative-sticky'], 'assign', () => assignors.sticky.assign),
+      plant: () =>
+        replaced(assignors['cooperative-sticky'], 'assign', () => (members, counts) => {
+          const shares = assignors.sticky.assign(members, counts);
+          // The leader holds back what has an owner, whatever the assignor returns.
+          for (const member of members) member.ownedPartitions = [];
+          return shares;
+        }),
     },
   ],
   (seed) => runQuietGroup(seed),

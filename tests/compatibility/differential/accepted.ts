@@ -29,6 +29,13 @@ export const accepted: readonly Accepted[] = [
     path: /configs(\.length|\["((millrace|confluent)\.|metrics\.(host|port)"))/,
     reason: 'settings that Kafka does not have',
   },
+  // What docs/reference/limits.md limits.
+  {
+    api: 'ApiVersions',
+    about: /^a name "x+" \(300\)$/,
+    path: /^(errorCode|supportedFeatures|finalizedFeatures)/,
+    reason: 'the name of the software becomes the label of a metric, so it has at most 256 characters',
+  },
   // What is different for every broker.
   { api: 'DescribeQuorum', path: /(highWatermark|logEndOffset)$/, reason: 'Kafka writes a record each half second to keep the log alive' },
   {
