@@ -260,9 +260,9 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>): void {
     expect([...calls.values()].reduce((sum, count) => sum + count, 0)).toBe(45);
   });
 
-  test('leaving a for await loop accepts the records that it has seen', async () => {
+  test('leaving a for await loop accepts the finished records, and the last one only after commit', async () => {
     await createTopic('share-loop', 1);
-    const read = async (count: number): Promise<string[]> => {
+    const read = async (count: number, commits: boolean): Promise<string[]> => {
       const member = await shareMember('share-loop');
       member.subscribe('share-loop');
       const values: string[] = [];
@@ -270,12 +270,15 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>): void {
         values.push(record.valueText!);
         if (values.length === count) break;
       }
+      if (commits) await member.commit();
       await member.close();
       return values;
     };
     await fill('share-loop', 1, 'v');
-    expect(await read(3)).toEqual(['v0', 'v1', 'v2']);
-    expect(await read(2)).toEqual(['v3', 'v4']);
+    expect(await read(3, false)).toEqual(['v0', 'v1', 'v2']);
+    // An iterator cannot tell `break` from an error, so accepting v2 would also lose a record that failed.
+    expect(await read(2, true)).toEqual(['v2', 'v3']);
+    expect(await read(1, true)).toEqual(['v4']);
   });
 
   test('a share group with read_committed gets only the records of committed transactions', async () => {
