@@ -79,7 +79,7 @@ describe.skipIf(missing !== null)(titled('Redis', missing), () => {
       const body = JSON.stringify({ 'redis.uri': `redis://127.0.0.1:${port}`, ...config });
       expect((await fetch(`${url}/connectors/${name}/config`, { method: 'PUT', body })).status).toBe(201);
     };
-    await create('source', { 'connector.class': 'RedisStreamSource', 'redis.stream.name': 'visits' });
+    await create('source', { 'connector.class': 'RedisStreamSource', 'redis.stream.name': 'visits', 'value.converter': 'JsonConverter' });
     await create('sink', { 'connector.class': 'RedisSink', topics: 'visits', 'redis.command': 'SET', 'redis.key': 'copy' });
     await expect.poll(() => redis('PING')).toBe('PONG');
     const first = redis('XADD', 'visits', '*', 'page', '/a');

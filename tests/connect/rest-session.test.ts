@@ -12,6 +12,12 @@ import { workerProperties } from './worker-properties.js';
 
 const recorded = JSON.parse(gunzipSync(readFileSync(new URL('rest-session.json.gz', import.meta.url))).toString()) as Response[];
 
+/** Apache's worker was recorded without Debezium's transformations, so its lists of plugins lack them. */
+const withoutDebezium = (responses: Response[]): Response[] =>
+  JSON.parse(JSON.stringify(responses), (_name, json) =>
+    Array.isArray(json) ? json.filter((plugin) => !String(plugin?.class ?? plugin).startsWith('io.debezium.')) : json,
+  );
+
 test('the REST API responds as that of an Apache worker', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'millrace-connect-'));
   writeFileSync(join(directory, 'lines.txt'), 'one\ntwo\nthree\n');
@@ -21,7 +27,7 @@ test('the REST API responds as that of an Apache worker', async () => {
     connectors: [mirrorCheckpoint, mirrorHeartbeat, mirrorSource],
   });
   try {
-    const responses = await runSession(worker.url, directory);
+    const responses = withoutDebezium(await runSession(worker.url, directory));
     for (const [index, { request, body }] of steps('/directory').entries())
       expect({ request, body, ...responses[index] }).toEqual({ request, body, ...recorded[index] });
   } finally {

@@ -1,5 +1,5 @@
 /** JSON, by default with the schema of each value beside it: `{"schema": …, "payload": …}`. */
-import { DataError } from '../errors.js';
+import { ConfigError, DataError } from '../errors.js';
 import { jsonText, parseJson, parseJsonKeepingDigits, writeJson } from '@millrace/text';
 import { isJsonObject, JsonData } from '../data/json-data.js';
 import { schemaOf, type Data, type Schema, type SchemaAndValue, type SchemaType } from '../data/schema.js';
@@ -68,6 +68,7 @@ export const jsonConverter: ConverterPlugin = {
   options,
   isForHeaders: true,
   isForRecords: true,
+  check: (_options, config) => void jsonConverter.create(config),
   create: (config) => new JsonConverter(readOptions(options, { 'converter.type': 'value', ...config })),
 };
 
@@ -80,7 +81,8 @@ class JsonConverter implements Converter {
   readonly #hasSchemas: boolean;
   readonly #content: Schema | null;
   readonly #data: JsonData;
-  readonly #write: (json: unknown) => string;
+  readonly #isKey: boolean;
+  #hasExactNumbers = false;
   readonly #cacheSize: number;
   readonly #toJson = new Map<Schema, JsonSchema>();
   readonly #schemaTexts = new Map<Schema, string>();
@@ -92,8 +94,7 @@ class JsonConverter implements Converter {
   constructor(given: OptionsOf<typeof options>) {
     this.#hasSchemas = given['schemas.enable'];
     const isNumeric = given['decimal.format'].toUpperCase() === 'NUMERIC';
-    // `jsonText` is faster only as long as the engine can write the whole value.
-    this.#write = isNumeric ? writeJson : jsonText;
+    this.#isKey = given['converter.type'] === 'key';
     this.#data = new JsonData({
       isNumeric,
       keepsZeros: true,
@@ -101,15 +102,38 @@ class JsonConverter implements Converter {
     });
     this.#cacheSize = given['schemas.cache.size'];
     const content = given['schema.content'];
-    this.#content = content === null || content === '' ? null : this.#schemaFrom(parseJsonKeepingDigits(content) as JsonSchema);
+    try {
+      this.#content = content === null || content === '' ? null : this.#schemaFrom(parseJsonKeepingDigits(content));
+    } catch (error) {
+      throw new ConfigError(`schema.content is not a schema: ${(error as Error).message}`);
+    }
   }
 
   toBytes(schema: Schema | null, value: Data): Uint8Array | null {
     if (schema === null && value === null) return null;
     const payload = this.#write(this.#data.toJson(schema, value));
-    if (!this.#hasSchemas || this.#content !== null) return Buffer.from(payload);
+    if (!this.#hasSchemas || this.#content !== null) return this.#bytes(payload);
     const text = schema === null ? 'null' : cached(this.#schemaTexts, schema, this.#cacheSize, () => jsonText(this.#schemaJson(schema)));
-    return Buffer.from(`${SCHEMA_START}${text}${PAYLOAD_START}${payload}}`);
+    return this.#bytes(`${SCHEMA_START}${text}${PAYLOAD_START}${payload}}`);
+  }
+
+  /** The engine is faster, but refuses a bigint or a `JsonNumber`. An exception for each record would cost more than it saves. */
+  #write(json: unknown): string {
+    try {
+      if (!this.#hasExactNumbers) return JSON.stringify(json);
+    } catch {
+      this.#hasExactNumbers = true;
+    }
+    return writeJson(json);
+  }
+
+  /** The bytes of a key determine its partition, so it gets Jackson's escapes: in upper case, and also for emoji. */
+  #bytes(text: string): Uint8Array {
+    if (!this.#isKey) return Buffer.from(text);
+    const escaped = text.replace(/\\\\|\\u(\w{4})|[\ud800-\udfff]/g, (found, code?: string) =>
+      found === '\\\\' ? found : `\\u${(code ?? found.charCodeAt(0).toString(16)).toUpperCase()}`,
+    );
+    return Buffer.from(escaped);
   }
 
   fromBytes(bytes: Uint8Array | null): SchemaAndValue {
@@ -160,11 +184,12 @@ class JsonConverter implements Converter {
   #schemaJson(schema: Schema): JsonSchema {
     return cached(this.#toJson, schema, this.#cacheSize, () => {
       const { type, name, version, doc, parameters, keySchema, valueSchema } = schema;
+      if (type === 'map' && keySchema === null) throw new DataError('Map schema did not specify the key type');
       return {
         type: jsonTypes[type] ?? type,
         // An empty array may have no schema for its elements.
         ...(type === 'array' && { items: valueSchema === null ? null : this.#schemaJson(valueSchema) }),
-        ...(type === 'map' && { keys: this.#schemaJson(keySchema!), values: this.#schemaJson(valueSchema!) }),
+        ...(type === 'map' && { keys: this.#schemaJson(keySchema!), values: valueSchema && this.#schemaJson(valueSchema) }),
         ...(type === 'struct' && { fields: schema.fields.map((field) => ({ ...this.#schemaJson(field.schema), field: field.name })) }),
         optional: schema.isOptional,
         ...(name !== null && { name }),
@@ -228,7 +253,7 @@ interface JsonSchema {
   readonly default?: unknown;
   readonly items?: JsonSchema | null;
   readonly keys?: JsonSchema;
-  readonly values?: JsonSchema;
+  readonly values?: JsonSchema | null;
   readonly fields?: readonly JsonSchema[];
   /** The name, in a list of fields. */
   readonly field?: string;

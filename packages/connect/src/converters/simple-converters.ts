@@ -1,10 +1,13 @@
 /** The converters for single values: strings, bytes, booleans and numbers in big-endian order. */
-import { DataError } from '../errors.js';
+import { ConfigError, DataError } from '../errors.js';
 import { schemaOf, type Data, type Schema, type SchemaType } from '../data/schema.js';
+import { integerOf } from '../data/decimal.js';
+import { javaText } from '../data/java-text.js';
 import { textOf } from '../data/text.js';
 import { typeName } from '../data/logical.js';
 import { readOptions, type OptionTable } from '../options/option.js';
 import { CONNECT_VERSION } from '../version.js';
+import { charsetOf } from './charsets.js';
 import { converterType, type Converter, type ConverterPlugin } from './converter.js';
 
 const stringOptions = {
@@ -19,28 +22,27 @@ const stringOptions = {
   },
 } as const satisfies OptionTable;
 
-const encodings: Readonly<Record<string, BufferEncoding>> = {
-  'utf-8': 'utf8',
-  utf8: 'utf8',
-  'utf-16le': 'utf16le',
-  'iso-8859-1': 'latin1',
-  'us-ascii': 'latin1',
-};
-
 const stringConverter: ConverterPlugin = {
   name: 'org.apache.kafka.connect.storage.StringConverter',
   version: CONNECT_VERSION,
   options: stringOptions,
   isForHeaders: true,
   isForRecords: true,
+  check: (_options, config) => void stringConverter.create(config),
   create(config) {
     const name = readOptions(stringOptions, { 'converter.type': 'value', ...config })['converter.encoding'];
-    const encoding = encodings[name.toLowerCase()];
-    if (encoding === undefined) throw new DataError(`converter.encoding=${name}: expected UTF-8, UTF-16LE, ISO-8859-1 or US-ASCII`);
+    const charset = charsetOf(name);
+    if (charset === null)
+      throw new ConfigError(`converter.encoding=${name}: expected UTF-8, UTF-16, UTF-16BE, UTF-16LE, ISO-8859-1 or US-ASCII`);
+    // The HTTP sources rely on this converter to pass JSON on. Java's text for a map cannot be parsed, and matters only in keys.
+    const keepsJson = (config['converter.type'] ?? 'value') === 'value';
     const schema = schemaOf('string', { isOptional: true });
     return {
-      toBytes: (_schema, value) => (value === null ? null : Buffer.from(textOf(value), encoding)),
-      fromBytes: (bytes) => ({ schema, value: bytes === null ? null : Buffer.from(bytes).toString(encoding) }),
+      toBytes: (given, value) =>
+        value === null
+          ? null
+          : charset.encode(keepsJson && given === null && typeof value === 'object' ? textOf(value) : javaText(given, value)),
+      fromBytes: (bytes) => ({ schema, value: bytes === null ? null : charset.decode(Buffer.from(bytes)) }),
     };
   },
 };
@@ -82,7 +84,7 @@ const formats: readonly Format[] = [
     type: 'int64',
     size: 8,
     write: (view, value) => view.setBigInt64(0, BigInt(value as number)),
-    read: (view) => safeNumber(view.getBigInt64(0)),
+    read: (view) => integerOf(view.getBigInt64(0)),
   },
   {
     name: 'Float',
@@ -106,9 +108,8 @@ function readBoolean(view: DataView): boolean {
   return byte === 1;
 }
 
-function safeNumber(value: bigint): number | bigint {
-  const number = Number(value);
-  return Number.isSafeInteger(number) ? number : value;
+function fitsBits(value: Data, bits: number): boolean {
+  return (typeof value === 'bigint' || Number.isInteger(value)) && BigInt.asIntN(bits, BigInt(value as number)) === BigInt(value as number);
 }
 
 function numberConverter(format: Format): Converter {
@@ -116,11 +117,16 @@ function numberConverter(format: Format): Converter {
   const expected = format.type === 'boolean' ? 'boolean' : 'number';
   return {
     toBytes(given: Schema | null, value: Data) {
+      if (value === null && format.type !== 'boolean') return null;
       if (given !== null && given.type !== format.type)
         throw new DataError(`Invalid schema type for ${format.name}Converter: ${given.type.toUpperCase()}`);
       if (value === null) return null;
-      if (typeof value !== expected && typeof value !== 'bigint')
+      if ((typeof value === 'bigint' ? 'number' : typeof value) !== expected)
         throw new DataError(`${format.name}Converter is not compatible with objects of type ${typeName(value)}`);
+      if (format.type.startsWith('int') && !fitsBits(value, format.size * 8))
+        throw new DataError(
+          `${format.name}Converter cannot write ${javaText(null, value)}: expected a whole number of ${format.size * 8} bits`,
+        );
       const bytes = new Uint8Array(format.size);
       format.write(new DataView(bytes.buffer), value);
       return bytes;

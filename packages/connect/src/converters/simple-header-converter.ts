@@ -1,6 +1,6 @@
 /** The default converter for headers: text whose type is guessed. */
 import { parseText } from '../data/parse-text.js';
-import { textOf } from '../data/text.js';
+import { valueText } from '../data/java-text.js';
 import { CONNECT_VERSION } from '../version.js';
 import { noValue, type ConverterPlugin } from './converter.js';
 
@@ -11,7 +11,7 @@ export const simpleHeaderConverter: ConverterPlugin = {
   isForHeaders: true,
   isForRecords: false,
   create: () => ({
-    toBytes: (_schema, value) => (value === null ? null : Buffer.from(textOf(value))),
+    toBytes: (schema, value) => (value === null ? null : Buffer.from(valueText(schema, value))),
     fromBytes: (bytes) => (bytes === null ? noValue : parseText(Buffer.from(bytes).toString())),
   }),
 };

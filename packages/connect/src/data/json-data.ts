@@ -1,7 +1,10 @@
 /** Values as JSON, in the form that their schema determines. */
+import { doubleText } from '@millrace/config';
 import { JsonNumber } from '@millrace/text';
 import { DataError } from '../errors.js';
-import { decimalOfNumber, isDecimal, logicalOf, numberOfDecimal, primitiveOf, typeName } from './logical.js';
+import { compareDecimals, integerOf, requireDecimal, shortestFloat, withScale } from './decimal.js';
+import { isFloating } from './java-text.js';
+import { ALWAYS_NUMERIC, decimalOfNumber, isDecimal, logicalOf, numberOfDecimal, primitiveOf, typeName } from './logical.js';
 import { dataObject, isDataObject, memberOf, type Data, type DataObject, type Schema, type SchemaType } from './schema.js';
 
 export interface JsonDataOptions {
@@ -14,13 +17,12 @@ export interface JsonDataOptions {
    * are not strings are `{ key, value }` instead of `[key, value]`.
    */
   readonly unionName?: string;
-  /** Whether `12.50` keeps its last zero and `-0.0` its sign. Then only `jsonText` can write the result, as for long decimals. */
+  /** Whether `12.50` and `1.0` keep their last zero and `-0.0` its sign. Then only `jsonText` can write the result, as for long decimals. */
   readonly keepsZeros?: boolean;
 }
 
 /** JSON has no such numbers, so Kafka writes them as text. */
 const notFinite: ReadonlySet<unknown> = new Set(['NaN', 'Infinity', '-Infinity']);
-const negativeZero = new JsonNumber('-0.0');
 
 export class JsonData {
   readonly #isNumeric: boolean;
@@ -43,7 +45,8 @@ export class JsonData {
       if (schema.isOptional) return null;
       throw new DataError('Conversion error: null value for field that is required and has no default value');
     }
-    if (isDecimal(schema) && this.#isNumeric) return numberOfDecimal(value, this.#keepsZeros);
+    if (isDecimal(schema) && (this.#isNumeric || schema.parameters?.[ALWAYS_NUMERIC] === 'true'))
+      return numberOfDecimal(value, this.#keepsZeros);
     const primitive = primitiveOf(schema, value);
     return this.#physicalJson(schema, primitive === null ? value : primitive.value);
   }
@@ -101,7 +104,8 @@ export class JsonData {
   #physicalData(schema: Schema, json: unknown): Data {
     switch (schema.type) {
       case 'bytes':
-        if (typeof json !== 'string') throw new DataError('Invalid bytes field');
+        // Node.js skips other characters, and would read the decimal "12.50" as some other number.
+        if (typeof json !== 'string' || /[^\w\s+/=-]/.test(json)) throw new DataError('Invalid bytes field: expected base64');
         return Uint8Array.from(Buffer.from(json, 'base64'));
       case 'array':
         if (!Array.isArray(json)) throw new DataError(`Arrays should be encoded as JSON arrays, but found ${jsonType(json)}`);
@@ -118,7 +122,10 @@ export class JsonData {
           ]),
         );
       default:
-        if (schema.type.startsWith('float') && (json instanceof JsonNumber || notFinite.has(json))) return Number(String(json));
+        if (schema.type.startsWith('float') && (json instanceof JsonNumber || typeof json === 'bigint' || notFinite.has(json)))
+          return Number(String(json));
+        if (schema.type === 'int64' && (json instanceof JsonNumber || (typeof json === 'number' && !Number.isSafeInteger(json))))
+          return wholeNumber(String(json));
         if (!isOfType(schema.type, json as Data)) throw new DataError(`Invalid type for ${schema.type.toUpperCase()}: ${jsonType(json)}`);
         return json as Data;
     }
@@ -151,23 +158,24 @@ export class JsonData {
   }
 }
 
-/** The shortest number that becomes the same 32-bit float: 0.1, and not 0.10000000149011612. */
-function shortestFloat(value: number): number {
-  for (let digits = 1; digits < 9 && value !== 0; digits++) {
-    const short = Number(value.toPrecision(digits));
-    if (Math.fround(short) === Math.fround(value)) return short;
-  }
-  return value;
+/** Reads `9007199254740993.0` and `1.1e18` with all their digits. */
+function wholeNumber(text: string): number | bigint {
+  const given = requireDecimal(text);
+  const whole = withScale(given, 0);
+  if (compareDecimals(given, whole) !== 0) throw new DataError(`Invalid value for INT64: ${text.slice(0, 40)}`);
+  return integerOf(whole.unscaled);
 }
 
 function floatJson(value: number, keepsZeros: boolean): unknown {
   if (!Number.isFinite(value)) return String(value);
-  return keepsZeros && Object.is(value, -0) ? negativeZero : value;
+  // Between these limits, JavaScript writes a fraction as Java does.
+  const isAlike = !Number.isInteger(value) && Math.abs(value) >= 1e-3 && Math.abs(value) < 1e7;
+  return keepsZeros && !isAlike ? new JsonNumber(doubleText(value)) : value;
 }
 
 /** A value without a schema. @throws DataError for a Date, because only the schema says what it stands for */
 function plainJson(value: Data, keepsZeros: boolean): unknown {
-  if (typeof value === 'number') return floatJson(value, keepsZeros);
+  if (typeof value === 'number') return floatJson(value, keepsZeros && isFloating(null, value));
   if (typeof value !== 'object' || value === null) return value;
   if (value instanceof Date) throw new DataError('A Date without a schema does not have a corresponding schema type.');
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');

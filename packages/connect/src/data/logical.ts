@@ -1,13 +1,16 @@
 /** Connect's logical types, and the primitive values that stand for them in JSON. */
 import { JsonNumber } from '@millrace/text';
 import { DataError } from '../errors.js';
+import { compareDecimals, MAX_EXPONENT, parseDecimal, plainText, withScale } from './decimal.js';
 import { logicalNames, type Data, type Schema } from './schema.js';
 
 const MS_OF_A_DAY = 86_400_000;
 /** Every decimal of this length survives a 64-bit float. */
 const EXACT_DIGITS = 15;
-/** Without it, a few bytes such as `1e999999999` would become a gigabyte of zeros. */
-const MAX_EXPONENT = 1_000;
+/** That of PostgreSQL. Each value has as many digits as its scale, however few bytes it has. */
+const MAX_SCALE = 16_383;
+/** A parameter of a Decimal that came from a JSON number, and becomes one again whatever `decimal.format` is. */
+export const ALWAYS_NUMERIC = 'json.numeric';
 
 /** Converts the value of a logical type to its primitive value. Null if the schema has no logical type. */
 export function primitiveOf(schema: Schema, value: Data): { readonly value: Data } | null {
@@ -15,8 +18,10 @@ export function primitiveOf(schema: Schema, value: Data): { readonly value: Data
   const days = schema.name === logicalNames.date;
   const isTime = schema.name === logicalNames.time;
   if (!days && !isTime && schema.name !== logicalNames.timestamp) return null;
+  if (!isTime && isBeyondDate(value, days ? MS_OF_A_DAY : 1)) return { value };
   if (!(value instanceof Date)) throw new DataError(`Invalid type for ${shortName(schema)}, expected Date but was ${typeName(value)}`);
   const ms = value.getTime();
+  if (Number.isNaN(ms)) throw new DataError(`Invalid value for ${shortName(schema)}: the Date has no time`);
   if (days && ms % MS_OF_A_DAY !== 0)
     throw new DataError('Kafka Connect Date type should not have any time fields set to non-zero values.');
   if (isTime && (ms < 0 || ms > MS_OF_A_DAY))
@@ -28,15 +33,20 @@ export function primitiveOf(schema: Schema, value: Data): { readonly value: Data
 export function logicalOf(schema: Schema, primitive: Data): { readonly value: Data } | null {
   switch (schema.name) {
     case logicalNames.decimal:
-      return { value: decimalText(primitive as Uint8Array, scaleOf(schema)) };
+      return { value: plainText({ unscaled: bigIntOfBytes(primitive as Uint8Array), scale: scaleOf(schema) }) };
     case logicalNames.date:
-      return { value: new Date(Number(primitive) * MS_OF_A_DAY) };
+      return { value: isBeyondDate(primitive, MS_OF_A_DAY) ? primitive : new Date(Number(primitive) * MS_OF_A_DAY) };
     case logicalNames.time:
     case logicalNames.timestamp:
-      return { value: new Date(Number(primitive)) };
+      return { value: isBeyondDate(primitive, 1) ? primitive : new Date(Number(primitive)) };
     default:
       return null;
   }
+}
+
+/** Such a value, as for `infinity` in PostgreSQL, stays a number. */
+function isBeyondDate(value: Data, unitMs: number): boolean {
+  return (typeof value === 'bigint' || Number.isInteger(value)) && Math.abs(Number(value)) * unitMs > 100_000_000 * MS_OF_A_DAY;
 }
 
 export function isDecimal(schema: Schema | null): boolean {
@@ -77,35 +87,28 @@ export function typeName(value: Data): string {
   return typeof value === 'object' ? value.constructor.name : typeof value;
 }
 
-function scaleOf(schema: Schema): number {
+export function scaleOf(schema: Schema): number {
   const scale = Number(schema.parameters?.['scale'] ?? Number.NaN);
   if (!Number.isInteger(scale)) throw new DataError('Invalid Decimal schema: scale parameter not found.');
+  if (Math.abs(scale) > MAX_SCALE) throw new DataError(`Invalid Decimal schema: the scale ${scale} is beyond ±${MAX_SCALE}`);
   return scale;
 }
 
 function unscaledBytes(schema: Schema, value: Data): Uint8Array {
   const scale = scaleOf(schema);
-  const match = typeof value === 'string' ? /^([+-]?)(\d+)(?:\.(\d*))?$/.exec(value) : null;
-  if (match === null) throw new DataError(`Invalid type for Decimal, expected text such as '12.50' but was ${typeName(value)}`);
-  const [, sign = '', whole = '0', fraction = ''] = match;
-  if (fraction.length !== scale)
-    throw new DataError(
-      `Decimal value has mismatching scale for given Decimal schema. Schema has scale ${scale}, value has scale ${fraction.length}.`,
-    );
-  const unscaled = BigInt(whole + fraction);
-  return bytesOfBigInt(sign === '-' ? -unscaled : unscaled);
-}
-
-function decimalText(bytes: Uint8Array, scale: number): string {
-  const unscaled = bigIntOfBytes(bytes);
-  const digits = (unscaled < 0n ? -unscaled : unscaled).toString().padStart(scale + 1, '0');
-  const text = scale <= 0 ? digits + '0'.repeat(-scale) : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
-  return unscaled < 0n ? `-${text}` : text;
+  const given = typeof value === 'string' ? parseDecimal(value) : null;
+  if (given === null) throw new DataError(`Invalid type for Decimal, expected text such as '12.50' but was ${typeName(value)}`);
+  if (given.scale === scale) return bytesOfBigInt(given.unscaled);
+  const scaled = withScale(given, scale);
+  if (scale < 0 && compareDecimals(scaled, given) === 0) return bytesOfBigInt(scaled.unscaled);
+  throw new DataError(
+    `Decimal value has mismatching scale for given Decimal schema. Schema has scale ${scale}, value has scale ${given.scale}.`,
+  );
 }
 
 /** Big-endian two's complement in as few bytes as possible, as Java's BigInteger. */
 function bytesOfBigInt(value: bigint): Uint8Array {
-  let length = 1;
+  let length = Math.max(1, (value.toString(16).length >> 1) - 1);
   while (BigInt.asIntN(length * 8, value) !== value) length++;
   const hex = BigInt.asUintN(length * 8, value)
     .toString(16)

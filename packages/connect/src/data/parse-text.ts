@@ -3,6 +3,7 @@
  * Everything else is a string.
  */
 import { DataError } from '../errors.js';
+import { compareDecimals, integerOf, MAX_EXPONENT, parseDecimal, plainText, shortestFloat, withScale } from './decimal.js';
 import {
   dataObject,
   dateSchema,
@@ -61,7 +62,7 @@ class Parser {
     if (this.#take('"')) return { schema: strings, value: this.#quoted() };
     if (this.#take('[')) return this.#nested(() => this.#array());
     if (this.#take('{')) return this.#nested(() => this.#map());
-    const token = /^(?:\\.|[^:,{}[\]"\\]|:(?=\d\d))+/.exec(this.#text.slice(this.#at))?.[0] ?? '';
+    const token = /^(?:\d\d:\d\d:\d\d|\\.|[^:,{}[\]"\\])+/.exec(this.#text.slice(this.#at))?.[0] ?? '';
     if (token.trim() === '') throw new DataError(`Unable to parse an empty element: ${this.#text}`);
     this.#at += token.length;
     const value = token.trim();
@@ -149,22 +150,20 @@ function temporalOf(text: string): SchemaAndValue | null {
   return { schema: date ? dateSchema() : time ? timeSchema() : timestampSchema(), value };
 }
 
-/** The smallest type that holds the number. */
+/** The smallest type that keeps all digits. Kafka rounds every fraction to a 32-bit float. */
 function numberOf(text: string): SchemaAndValue | null {
-  if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/.test(text)) return null;
+  const exact = text.startsWith('.') ? null : parseDecimal(text);
+  if (exact === null) return null;
+  const whole = withScale(exact, 0);
+  const bits = [8, 16, 32, 64].find((size) => BigInt.asIntN(size, whole.unscaled) === whole.unscaled);
+  if (bits !== undefined && compareDecimals(exact, whole) === 0)
+    return { schema: schemaOf(`int${bits}` as SchemaType), value: integerOf(whole.unscaled) };
   const value = Number(text);
-  if (!Number.isInteger(value) || (/[.eE]/.test(text) && !Number.isSafeInteger(value)))
-    return {
-      schema: schemaOf(Math.abs(value) <= MAX_FLOAT32 ? 'float32' : 'float64'),
-      value: Math.abs(value) <= MAX_FLOAT32 ? Math.fround(value) : value,
-    };
-  const exact = BigInt(/[.eE]/.test(text) ? value : text.replace(/^\+/, ''));
-  const bits = [8, 16, 32, 64].find((size) => BigInt.asIntN(size, exact) === exact);
-  if (bits === undefined) return { schema: decimalSchema(0), value: String(exact) };
-  return { schema: schemaOf(`int${bits}` as SchemaType), value: Number.isSafeInteger(value) ? value : exact };
+  const double = exact.scale === 0 ? null : parseDecimal(String(value));
+  if (double !== null && compareDecimals(exact, double) === 0)
+    return { schema: schemaOf(shortestFloat(value) === value ? 'float32' : 'float64'), value };
+  return Math.abs(exact.scale) > MAX_EXPONENT ? null : { schema: decimalSchema(exact.scale), value: plainText(exact) };
 }
-
-const MAX_FLOAT32 = 3.4028234663852886e38;
 
 /** From the narrowest to the widest. */
 const numeric: readonly SchemaType[] = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64'];
@@ -182,5 +181,7 @@ function commonSchema(elements: readonly Parsed[]): Schema | null {
       if (right > left) common = schema;
     }
   }
-  return common;
+  const isRounded = (value: Data | undefined): boolean =>
+    typeof value === 'bigint' || (typeof value === 'number' && common?.type === 'float32' && shortestFloat(value) !== value);
+  return common?.type.startsWith('float') === true && elements.some((element) => isRounded(element?.value)) ? null : common;
 }

@@ -10,7 +10,7 @@
  * | map                            | object if the keys are strings, otherwise Map                           |
  * | struct                         | object with a member for each field                                     |
  * | Decimal                        | string, such as `12.50`                                                 |
- * | Date, Time, Timestamp          | Date                                                                    |
+ * | Date, Time, Timestamp          | Date, or the primitive value if it is beyond the range of a Date        |
  */
 export type SchemaType =
   | 'int8'
@@ -129,4 +129,8 @@ export function dataObject(entries: Iterable<readonly [string, Data]>): DataObje
 /** The value of a member, and not what objects inherit. */
 export function memberOf(value: DataObject, name: string): Data {
   return Object.hasOwn(value, name) ? (value[name] ?? null) : null;
+}
+
+export function entriesOf(map: DataObject | ReadonlyMap<Data, Data>): [Data, Data][] {
+  return map instanceof Map ? [...(map as ReadonlyMap<Data, Data>)] : Object.entries(map);
 }

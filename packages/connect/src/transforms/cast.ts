@@ -1,8 +1,9 @@
 /** Changes the type of single fields, or of the whole key or value. */
 import { ConfigError, DataError } from '../errors.js';
-import { primitiveOf, typeName } from '../data/logical.js';
-import { dataObject, memberOf, schemaOf, type Data, type Schema, type SchemaType } from '../data/schema.js';
-import { textOf } from '../data/text.js';
+import { integerOf, nearestFloat, requireDecimal, withScale } from '../data/decimal.js';
+import { isFloating, valueText } from '../data/java-text.js';
+import { isDecimal, primitiveOf, typeName } from '../data/logical.js';
+import { dataObject, logicalNames, memberOf, schemaOf, type Data, type Schema, type SchemaType } from '../data/schema.js';
 import { fieldValue, keyAndValue, replaceNullWithDefault, requireObject, schemaCache } from './parts.js';
 import type { TransformationPlugin } from './transformation.js';
 
@@ -34,6 +35,8 @@ export const cast: readonly TransformationPlugin[] = keyAndValue(
     const castSchema = (schema: Schema, type: SchemaType): Schema =>
       schemaOf(type, { isOptional: schema.isOptional, defaultValue: castTo(schema, schema.defaultValue, type) });
     const changed = schemaCache((schema) => {
+      // With its logical name, a converter would expect the old type.
+      if (wholeType !== undefined && Object.values<string | null>(logicalNames).includes(schema.name)) return castSchema(schema, wholeType);
       if (wholeType !== undefined)
         return {
           ...castSchema(schema, wholeType),
@@ -93,53 +96,44 @@ function castTo(schema: Schema | null, value: Data, type: SchemaType): Data {
   if (value === null) return null;
   if (typeof value === 'object' && !(value instanceof Date) && !(value instanceof Uint8Array))
     throw new DataError(`Cast transformation does not support casting from ${typeName(value)}`);
-  if (type === 'string') return castToString(value);
-  const primitive = schema === null ? value : (primitiveOf(schema, value)?.value ?? value);
+  if (type === 'string') return valueText(schema, value);
+  const primitive = schema === null || isDecimal(schema) ? value : (primitiveOf(schema, value)?.value ?? value);
   if (typeof primitive === 'object') throw new DataError(`Unexpected type in Cast transformation: ${typeName(primitive)}`);
-  if (type === 'boolean')
-    return typeof primitive === 'string' ? primitive.toLowerCase() === 'true' : Boolean(Math.trunc(Number(primitive)));
-  if (type === 'float32') return Math.fround(numberOf(primitive));
-  return type === 'float64' ? numberOf(primitive) : castToInteger(primitive, Number(type.slice(3)));
+  if (typeof primitive === 'string' && !isDecimal(schema)) return castText(primitive, type);
+  if (typeof primitive === 'number' && isFloating(schema, primitive))
+    return castFloat(schema?.type === 'float32' ? Math.fround(primitive) : primitive, type);
+  return castExact(String(typeof primitive === 'boolean' ? Number(primitive) : primitive), type);
 }
 
-function castToString(value: Data): string {
-  return value instanceof Date ? dateText(value) : textOf(value);
-}
-
-/** Kafka prints only the part that the value seems to have. */
-function dateText(value: Date): string {
-  const text = value.toISOString();
-  const msOfADay = 86_400_000;
-  if (value.getTime() < msOfADay) return text.slice(11);
-  return value.getTime() % msOfADay === 0 ? text.slice(0, 10) : text;
-}
-
-function numberOf(value: string | number | bigint | boolean): number {
-  const number = typeof value === 'string' && value.trim() === '' ? Number.NaN : Number(value);
-  if (Number.isNaN(number) && typeof value === 'string' && value !== 'NaN') throw outOfRange(value);
-  return number;
-}
-
-/** Numbers lose their upper bits, as in Java; strings must fit. */
-function castToInteger(value: string | number | bigint | boolean, bits: number): Data {
-  if (typeof value === 'string') {
-    if (!/^[+-]?\d+$/.test(value)) throw outOfRange(value);
-    const exact = BigInt(value.replace(/^\+/, ''));
-    if (BigInt.asIntN(bits, exact) !== exact) throw outOfRange(value);
-    return smallest(exact);
+/** Text must fit the type. */
+function castText(text: string, type: SchemaType): Data {
+  if (type === 'boolean') return text.toLowerCase() === 'true';
+  if (type.startsWith('int')) {
+    if (!/^[+-]?\d+$/.test(text) || BigInt.asIntN(bitsOf(type), BigInt(text)) !== BigInt(text)) throw outOfRange(text);
+    return integerOf(BigInt(text));
   }
-  if (typeof value === 'bigint') return smallest(BigInt.asIntN(bits, value));
-  const number = Number(value);
-  if (Number.isNaN(number)) return 0;
-  // A double beyond the range becomes the nearest long or int first.
-  const widest = bits === 64 ? 64n : 32n;
-  const max = 2n ** (widest - 1n);
-  const truncated = Math.abs(number) >= Number(max) ? (number > 0 ? max - 1n : -max) : BigInt(Math.trunc(number));
-  return smallest(BigInt.asIntN(bits, Number.isInteger(number) && Math.abs(number) < 2 ** 63 ? BigInt(number) : truncated));
+  if (!/^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[dDfF]?)$/.test(text.trim())) throw outOfRange(text);
+  return castExact(text.trim().replace(/[df]$/i, ''), type);
 }
 
-function smallest(value: bigint): number | bigint {
-  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+/** Integers and decimals lose their fraction and their upper bits, as in Java. */
+function castExact(text: string, type: SchemaType): Data {
+  if (type === 'float32') return nearestFloat(text);
+  if (type === 'float64') return Number(text);
+  const whole = BigInt.asIntN(bitsOf(type), withScale(requireDecimal(text), 0).unscaled);
+  return type === 'boolean' ? whole !== 0n : integerOf(whole);
+}
+
+/** A float beyond the range becomes the nearest long or int first. */
+function castFloat(value: number, type: SchemaType): Data {
+  if (type.startsWith('float')) return type === 'float32' ? Math.fround(value) : value;
+  const limit = type === 'int64' ? 2n ** 63n : 2n ** 31n;
+  const whole = value >= limit ? limit - 1n : value <= -limit ? -limit : BigInt(Math.trunc(value) || 0);
+  return castExact(String(whole), type);
+}
+
+function bitsOf(type: SchemaType): number {
+  return type === 'boolean' ? 64 : Number(type.slice(3));
 }
 
 function outOfRange(value: string): DataError {

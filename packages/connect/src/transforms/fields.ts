@@ -1,7 +1,7 @@
-/** Transformations that select, add, rename, mask and flatten fields. */
+/** Transformations that select, add, rename and flatten fields. */
 import { ConfigError, DataError } from '../errors.js';
+import { readOptions } from '../options/option.js';
 import { fieldPath, fieldSyntax } from './field-path.js';
-import { typeName } from '../data/logical.js';
 import {
   dataObject,
   fieldOf,
@@ -114,6 +114,12 @@ const insertField = keyAndValue(
   },
 );
 
+/** Kafka 4 ignores these names, and so lets fields through that a configuration for Kafka 3 keeps out. */
+const olderLists = {
+  blacklist: { type: 'LIST', default: '', doc: 'Older name of `exclude`.' },
+  whitelist: { type: 'LIST', default: '', doc: 'Older name of `include`.' },
+} as const;
+
 const replaceField = keyAndValue(
   'ReplaceField',
   {
@@ -130,7 +136,10 @@ const replaceField = keyAndValue(
     },
     ...replaceNullWithDefault,
   },
-  ({ exclude, include, renames, 'replace.null.with.default': usesDefault }) => {
+  ({ renames, 'replace.null.with.default': usesDefault, ...given }, { config }) => {
+    const { blacklist, whitelist } = readOptions(olderLists, config);
+    const exclude = 'exclude' in config ? given.exclude : blacklist;
+    const include = 'include' in config ? given.include : whitelist;
     const newNames = new Map(renames.map((rename) => rename.split(':') as [string, string]));
     const isKept = (name: string): boolean => !exclude.includes(name) && (include.length === 0 || include.includes(name));
     const renamed = (name: string): string => newNames.get(name) ?? name;
@@ -151,59 +160,6 @@ const replaceField = keyAndValue(
     };
   },
 );
-
-const maskField = keyAndValue(
-  'MaskField',
-  {
-    fields: { type: 'LIST', validate: nonEmptyList, importance: 'HIGH', doc: 'The fields to mask.' },
-    replacement: {
-      type: 'STRING',
-      default: null,
-      check: 'non-empty string',
-      importance: 'LOW',
-      doc: 'The value for numbers and strings. Default: 0 and the empty string.',
-    },
-    ...replaceNullWithDefault,
-  },
-  ({ fields, replacement, 'replace.null.with.default': usesDefault }) => {
-    const mask = (value: Data): Data => {
-      if (value === null) return null;
-      return replacement === null ? emptyOf(value) : replacementFor(value, replacement);
-    };
-    return (part) => {
-      const value = requireObject(part, 'mask fields');
-      if (part.schema === null)
-        return {
-          schema: null,
-          value: dataObject([...Object.entries(value), ...fields.map((name): [string, Data] => [name, mask(memberOf(value, name))])]),
-        };
-      const members = structValues(value, part.schema.fields, usesDefault);
-      return {
-        schema: part.schema,
-        value: dataObject(members.map(([name, member]) => [name, fields.includes(name) ? mask(member) : member])),
-      };
-    };
-  },
-);
-
-function emptyOf(value: Data): Data {
-  if (typeof value === 'boolean') return false;
-  if (typeof value === 'number' || typeof value === 'bigint') return 0;
-  if (typeof value === 'string') return '';
-  if (value instanceof Date) return new Date(0);
-  if (Array.isArray(value)) return [];
-  if (value instanceof Map || isDataObject(value)) return {};
-  throw new DataError(`Cannot mask value of type: ${typeName(value)}`);
-}
-
-function replacementFor(value: Data, replacement: string): Data {
-  if (typeof value === 'string') return replacement;
-  if (typeof value !== 'number' && typeof value !== 'bigint')
-    throw new DataError(`Cannot mask value of type ${typeName(value)} with custom replacement.`);
-  const number = Number(replacement);
-  if (Number.isNaN(number)) throw new DataError(`Unable to convert ${replacement} to a number`);
-  return Number.isInteger(Number(value)) ? Math.trunc(number) : number;
-}
 
 const flatten = keyAndValue(
   'Flatten',
@@ -272,7 +228,9 @@ export const fieldTransformations: readonly TransformationPlugin[] = [
   ...flatten,
   ...hoistField,
   ...insertField,
-  ...maskField,
-  ...replaceField,
+  ...replaceField.map((plugin) => ({
+    ...plugin,
+    unsupported: Object.entries(olderLists).map(([name, { doc }]) => ({ names: [name], works: doc })),
+  })),
   valueToKey,
 ];

@@ -3,9 +3,9 @@ import type { ConnectRecord } from '../connector.js';
 import { DataError } from '../errors.js';
 import { typeName } from '../data/logical.js';
 import { isDataObject, memberOf, type Data, type DataObject, type Field, type Schema, type SchemaAndValue } from '../data/schema.js';
-import { readOptions, type OptionsOf, type OptionTable, type Rows } from '../options/option.js';
+import { readOptions, type Config, type OptionsOf, type OptionTable, type Rows } from '../options/option.js';
 import { CONNECT_VERSION } from '../version.js';
-import type { Transform, TransformationPlugin } from './transformation.js';
+import type { Transform, TransformationPlugin, TransformServices } from './transformation.js';
 
 export const PREFIX = 'org.apache.kafka.connect.transforms.';
 
@@ -16,30 +16,39 @@ export const replaceNullWithDefault: Rows<{ 'replace.null.with.default': 'BOOLEA
 /** Changes the key or the value of a record. */
 export type Change = (part: SchemaAndValue, record: ConnectRecord) => SchemaAndValue;
 
+/** `config` shows which options were given. */
+type Context = TransformServices & { readonly config: Config };
+
+/** @param name a full class name, or one in Kafka's package */
 export function transformation<const Table extends OptionTable>(
   name: string,
   options: Table,
-  create: (options: OptionsOf<Table>) => Transform,
+  create: (options: OptionsOf<Table>, context: Context) => Transform,
 ): TransformationPlugin {
-  return { name: PREFIX + name, version: CONNECT_VERSION, options, create: (config) => create(readOptions(options, config)) };
+  return {
+    name: name.includes('.') ? name : PREFIX + name,
+    version: CONNECT_VERSION,
+    options,
+    create: (config, services) => create(readOptions(options, config), { ...services, config }),
+  };
 }
 
 /** The two transformations that Kafka calls `Name$Key` and `Name$Value`. */
 export function keyAndValue<const Table extends OptionTable>(
   name: string,
   options: Table,
-  create: (options: OptionsOf<Table>) => Change,
+  create: (options: OptionsOf<Table>, context: Context) => Change,
 ): TransformationPlugin[] {
   return [
-    transformation(`${name}$Key`, options, (given) => {
-      const change = create(given);
+    transformation(`${name}$Key`, options, (given, context) => {
+      const change = create(given, context);
       return (record) => {
         const { schema, value } = change({ schema: record.keySchema, value: record.key }, record);
         return { ...record, keySchema: schema, key: value };
       };
     }),
-    transformation(`${name}$Value`, options, (given) => {
-      const change = create(given);
+    transformation(`${name}$Value`, options, (given, context) => {
+      const change = create(given, context);
       return (record) => {
         const { schema, value } = change({ schema: record.valueSchema, value: record.value }, record);
         return { ...record, valueSchema: schema, value };
@@ -68,8 +77,13 @@ export function structValues(value: DataObject, fields: readonly Field[], usesDe
   return fields.map((field) => [field.name, fieldValue(value, field, usesDefault)]);
 }
 
-/** A struct with other fields. Its default value would not fit any more. */
+/** A struct with other fields. Its default value would not fit any more. @throws DataError if one field would overwrite another */
 export function withFields(schema: Schema, fields: readonly Field[]): Schema {
+  const names = new Set<string>();
+  for (const { name } of fields) {
+    if (names.has(name)) throw new DataError(`Cannot create field because of field name duplication ${name}`);
+    names.add(name);
+  }
   return { ...schema, fields, isOptional: false, defaultValue: null };
 }
 
@@ -80,5 +94,24 @@ export function schemaCache(change: (schema: Schema) => Schema): (schema: Schema
     let changed = cache.get(schema);
     if (changed === undefined) cache.set(schema, (changed = change(schema)));
     return changed;
+  };
+}
+
+const MAX_VARIANTS = 256;
+const MAX_KEY_LENGTH = 4_096;
+
+/** As `schemaCache`, for new schemas that also depend on a key, such as the topic. */
+export function schemaVariants(): (schema: Schema, key: string, make: () => Schema) => Schema {
+  const cache = new WeakMap<Schema, Map<string, Schema>>();
+  return (schema, key, make) => {
+    let variants = cache.get(schema);
+    if (variants === undefined) cache.set(schema, (variants = new Map()));
+    const known = variants.get(key);
+    if (known !== undefined) return known;
+    const made = make();
+    // A long key stands for a large schema, of which only the last one is kept.
+    if (variants.size >= MAX_VARIANTS || key.length > MAX_KEY_LENGTH) variants.clear();
+    variants.set(key, made);
+    return made;
   };
 }

@@ -1,6 +1,7 @@
 /** Converts timestamps between text, Unix time and Connect's Date, Time and Timestamp. */
 import { ConfigError, DataError } from '../errors.js';
-import { typeName } from '../data/logical.js';
+import { integerOf, requireDecimal, withScale } from '../data/decimal.js';
+import { logicalOf, typeName } from '../data/logical.js';
 import { textOf } from '../data/text.js';
 import {
   dataObject,
@@ -20,13 +21,21 @@ import type { TransformationPlugin } from './transformation.js';
 type TimestampType = 'string' | 'unix' | 'Date' | 'Time' | 'Timestamp';
 
 const MS_OF_A_DAY = 86_400_000;
-/** How many milliseconds a unit of Unix time has. */
-const precisions: Readonly<Record<string, number>> = {
-  seconds: 1_000,
-  milliseconds: 1,
-  microseconds: 1 / 1_000,
-  nanoseconds: 1 / 1_000_000,
+const NS_OF_A_MS = 1_000_000n;
+/** How many nanoseconds a unit of Unix time has. */
+const precisions: Readonly<Record<string, bigint>> = {
+  seconds: 1_000_000_000n,
+  milliseconds: NS_OF_A_MS,
+  microseconds: 1_000n,
+  nanoseconds: 1n,
 };
+/** Read as milliseconds, these values would lie tens of thousands of years ahead. */
+const namedPrecisions: ReadonlyMap<string | null | undefined, bigint> = new Map([
+  ['io.debezium.time.MicroTimestamp', 1_000n],
+  ['io.debezium.time.MicroTime', 1_000n],
+  ['io.debezium.time.NanoTimestamp', 1n],
+  ['io.debezium.time.NanoTime', 1n],
+]);
 
 export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
   'TimestampConverter',
@@ -48,14 +57,19 @@ export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
     },
     ...replaceNullWithDefault,
   },
-  ({ field, 'target.type': target, format: pattern, 'unix.precision': precision, 'replace.null.with.default': usesDefault }) => {
+  (
+    { field, 'target.type': target, format: pattern, 'unix.precision': precision, 'replace.null.with.default': usesDefault },
+    { config, clock },
+  ) => {
     if (target === 'string' && pattern.trim() === '')
       throw new ConfigError('TimestampConverter requires format option to be specified when using string timestamps');
-    const format = pattern.trim() === '' ? null : simpleDateFormat(pattern);
-    const unit = precisions[precision] ?? 1;
+    const format = pattern.trim() === '' ? null : simpleDateFormat(pattern, clock?.now());
+    const unit = precisions[precision] ?? NS_OF_A_MS;
+    const unitOf = (schema: Schema | null): bigint => ('unix.precision' in config ? unit : (namedPrecisions.get(schema?.name) ?? unit));
 
-    const read = (value: Data, type: TimestampType): Date => {
-      if (type === 'unix') return new Date(Math.floor(requireNumber(value) * unit));
+    const read = (value: Data, schema: Schema | null): Date => {
+      const type = schema === null ? typeOfValue(value) : typeOfSchema(schema);
+      if (type === 'unix') return dateOf(msOf(value, unitOf(schema)));
       if (type !== 'string') return requireDate(value, type);
       const date = format?.parse(textOf(value)) ?? null;
       if (date === null) throw new DataError(`Could not parse timestamp: value (${textOf(value)}) does not match pattern (${pattern})`);
@@ -64,12 +78,17 @@ export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
     const write = (date: Date): Data => {
       const ms = date.getTime();
       if (target === 'string') return format?.format(date) ?? null;
-      if (target === 'unix') return unit < 1 ? safe(BigInt(ms) * BigInt(1 / unit)) : Math.trunc(ms / unit);
+      if (target === 'unix') return unixOf(BigInt(ms), unit);
       if (target === 'Date') return new Date(Math.floor(ms / MS_OF_A_DAY) * MS_OF_A_DAY);
       return target === 'Time' ? new Date(((ms % MS_OF_A_DAY) + MS_OF_A_DAY) % MS_OF_A_DAY) : date;
     };
-    const convert = (value: Data, schema: Schema | null): Data =>
-      value === null ? null : write(read(value, schema === null ? typeOfValue(value) : typeOfSchema(schema)));
+    const convert = (value: Data, schema: Schema | null): Data => {
+      if (value === null) return null;
+      const isUnix = (schema === null ? typeOfValue(value) : typeOfSchema(schema)) === 'unix';
+      // These two targets also hold times beyond the range of a Date, such as `infinity` of PostgreSQL.
+      if (isUnix && target === 'Timestamp') return logicalOf(timestampSchema(), unixOf(msOf(value, unitOf(schema)), NS_OF_A_MS))!.value;
+      return isUnix && target === 'unix' ? unixOf(msOf(value, unit), unit) : write(read(value, schema));
+    };
     const changed = schemaCache((schema) => ({
       ...schema,
       defaultValue: null,
@@ -80,6 +99,7 @@ export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
 
     return (part) => {
       const { schema, value } = part;
+      if (field !== '' && value === null && schema?.type === 'struct') return { schema: changed(schema), value };
       if (field === '' || value === null) {
         const converted = field === '' && schema !== null ? schemaOfType(target as TimestampType, schema.isOptional) : schema;
         return { schema: converted, value: convert(value, schema) };
@@ -128,16 +148,26 @@ function typeOfValue(value: Data): TimestampType {
   throw new DataError(`TimestampConverter does not support ${typeName(value)} objects as timestamps`);
 }
 
-function requireNumber(value: Data): number {
-  if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
-  throw new DataError(`Expected Unix timestamp to be a Long, but found ${typeName(value)}`);
+function msOf(value: Data, unit: bigint): bigint {
+  if (typeof value !== 'number' && typeof value !== 'bigint')
+    throw new DataError(`Expected Unix timestamp to be a Long, but found ${typeName(value)}`);
+  const { unscaled, scale } = requireDecimal(String(value));
+  return withScale({ unscaled: unscaled * unit, scale }, 0).unscaled / NS_OF_A_MS;
+}
+
+function dateOf(ms: bigint): Date {
+  const date = new Date(Number(ms));
+  if (Number.isNaN(date.getTime())) throw new DataError(`The time ${ms} ms is out of range for a date: check unix.precision`);
+  return date;
+}
+
+function unixOf(ms: bigint, unit: bigint): number | bigint {
+  const time = (ms * NS_OF_A_MS) / unit;
+  if (BigInt.asIntN(64, time) !== time) throw new DataError(`The time ${ms} ms is out of range for 64 bits: check unix.precision`);
+  return integerOf(time);
 }
 
 function requireDate(value: Data, type: string): Date {
   if (value instanceof Date) return value;
   throw new DataError(`Expected ${type} to be a Date, but found ${typeName(value)}`);
-}
-
-function safe(value: bigint): number | bigint {
-  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }

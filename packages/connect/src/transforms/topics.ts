@@ -1,8 +1,9 @@
 /** Transformations of topic names and schema names, and the filter. */
 import { JavaReplacement, translateJavaPattern } from '@millrace/config/internal';
 import { RE2JS } from 're2js';
+import { dataObject, isDataObject } from '../data/schema.js';
 import { ConfigError, DataError } from '../errors.js';
-import { keyAndValue, replaceNullWithDefault, transformation } from './parts.js';
+import { keyAndValue, replaceNullWithDefault, schemaCache, structValues, transformation } from './parts.js';
 import { simpleDateFormat } from './simple-date-format.js';
 import type { TransformationPlugin } from './transformation.js';
 
@@ -27,7 +28,7 @@ const regexRouter = transformation(
     replacement: { type: 'STRING', importance: 'HIGH', doc: 'The new name. `$1` is the first group.' },
   },
   ({ regex, replacement }) => {
-    const rename = renamer(regex, replacement);
+    const rename = renamer(regex, replacement, 'RegexRouter with regex');
     return (record) => {
       const topic = rename(record.topic);
       return topic === null ? record : { ...record, topic };
@@ -36,7 +37,7 @@ const regexRouter = transformation(
 );
 
 /** Replaces the first match in a name that matches as a whole, and returns null for other names. */
-function renamer(regex: string, replacement: string): (topic: string) => string | null {
+export function renamer(regex: string, replacement: string, option: string): (topic: string) => string | null {
   try {
     const translated = translateJavaPattern(regex, 're2', { readsGroups: true });
     const [pattern, filler] = [RE2JS.compile(translated.source), new JavaReplacement(replacement, translated)];
@@ -48,7 +49,7 @@ function renamer(regex: string, replacement: string): (topic: string) => string 
       return topic.slice(0, match.start()) + filler.expand(groups) + topic.slice(match.end());
     };
   } catch (error) {
-    throw new ConfigError(`RegexRouter with regex=${regex}: ${(error as Error).message}`);
+    throw new ConfigError(`${option}=${regex}: ${(error as Error).message}`);
   }
 }
 
@@ -88,12 +89,14 @@ const setSchemaMetadata = keyAndValue(
     'schema.version': { type: 'INT', default: null, importance: 'HIGH', doc: 'The new version of the schema.' },
     ...replaceNullWithDefault,
   },
-  ({ 'schema.name': name, 'schema.version': version }) => {
+  ({ 'schema.name': name, 'schema.version': version, 'replace.null.with.default': usesDefault }) => {
     if (name === null && version === null) throw new ConfigError('Neither schema name nor version configured');
+    const renamed = schemaCache((schema) => ({ ...schema, name: name ?? schema.name, version: version ?? schema.version }));
     return ({ schema, value }) => {
       if (schema === null && value === null) return { schema, value };
       if (schema === null) throw new DataError('Schema required for [updating schema metadata]');
-      return { schema: { ...schema, name: name ?? schema.name, version: version ?? schema.version }, value };
+      const isStruct = schema.type === 'struct' && isDataObject(value);
+      return { schema: renamed(schema), value: isStruct ? dataObject(structValues(value, schema.fields, usesDefault)) : value };
     };
   },
 );

@@ -6,7 +6,7 @@ import { ConfigError } from '../errors.js';
 import { pluginOf, type Beans } from '../metrics/beans.js';
 import { configWithPrefix, type Config } from '../options/option.js';
 import type { Plugins } from '../plugins.js';
-import type { Transform } from '../transforms/transformation.js';
+import type { Transform, TransformServices } from '../transforms/transformation.js';
 import type { Progress } from './record-errors.js';
 import { enforceRules } from '../options/option-rules.js';
 
@@ -31,11 +31,11 @@ export class Conversion {
   readonly #transforms: readonly Named<Transform>[];
 
   /** @param worker the settings of the worker, whose converters apply unless the connector has its own. @throws ConfigError */
-  constructor(plugins: Plugins, connector: Config, worker: Config, beans: Beans) {
+  constructor(plugins: Plugins, connector: Config, worker: Config, beans: Beans, services: TransformServices = {}) {
     this.#key = converterOf(plugins, connector, worker, 'key', beans);
     this.#value = converterOf(plugins, connector, worker, 'value', beans);
     this.#header = converterOf(plugins, connector, worker, 'header', beans);
-    this.#transforms = transformsOf(plugins, connector, beans);
+    this.#transforms = transformsOf(plugins, connector, beans, services);
   }
 
   /** Null if a transformation dropped the record. @throws DataError */
@@ -111,7 +111,7 @@ function converterOf(
   return { name: plugin.name, part: plugin.create(own) };
 }
 
-function transformsOf(plugins: Plugins, config: Config, beans: Beans): Named<Transform>[] {
+function transformsOf(plugins: Plugins, config: Config, beans: Beans, { clock, logger }: TransformServices): Named<Transform>[] {
   const aliases = (config['transforms'] ?? '').split(',').map((alias) => alias.trim());
   return aliases
     .filter((alias) => alias !== '')
@@ -122,7 +122,7 @@ function transformsOf(plugins: Plugins, config: Config, beans: Beans): Named<Tra
       if (plugin === null) throw new ConfigError(`${prefix}type=${type}: there is no such transformation`);
       beans.add('connector-transform-metrics', pluginOf('transform', plugin), { transform: alias });
       enforceRules(plugin, own, prefix);
-      const transform = plugin.create(own);
+      const transform = plugin.create(own, { clock, logger: logger?.child({ connector: config['name'], transform: alias }) });
       if (predicate === undefined) return { name: plugin.name, part: transform };
       const isChosen = predicateOf(plugins, config, predicate.trim(), beans);
       const expected = negate?.trim().toLowerCase() !== 'true';

@@ -55,7 +55,7 @@ export class SinkTask implements Task {
     this.#slice = new TimeSlice(platform);
     enforceRules(connector, config);
     this.#options = readOptions(sinkOptions, config);
-    this.#conversion = new Conversion(plugins, config, services.config, services.metrics.beans);
+    this.#conversion = new Conversion(plugins, config, services.config, services.metrics.beans, platform);
     this.#deadLetters = DeadLetters.open(this.#options, config, id, services);
     this.#errors = new RecordErrors<ConsumerRecord>({
       settings: errorSettings(this.#options),

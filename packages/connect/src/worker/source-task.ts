@@ -71,7 +71,7 @@ export class SourceTask implements Task {
     this.#id = id;
     this.#services = services;
     this.#slice = new TimeSlice(platform);
-    this.#conversion = new Conversion(plugins, config, services.config, services.metrics.beans);
+    this.#conversion = new Conversion(plugins, config, services.config, services.metrics.beans, platform);
     this.#errors = new RecordErrors<SourceRecord>({
       settings: errorSettings(options),
       platform,
