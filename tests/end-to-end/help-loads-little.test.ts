@@ -87,7 +87,7 @@ test('every tool prints its help without loading much code', () => {
   for (const tool of tools) {
     const { status, output, loadedBytes } = run(tool, '--help');
     expect([tool, status, output.includes('Usage:')]).toEqual([tool, 0, true]);
-    expect(loadedBytes, tool).toBeLessThan(MOST_BYTES);
+    expect.soft(loadedBytes, tool).toBeLessThan(MOST_BYTES);
   }
 });
 
