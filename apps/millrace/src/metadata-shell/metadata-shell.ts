@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { parseFlags, toolCommand, withJson } from '../command.js';
 import type { ToolIo } from '../io.js';
 import { ToolError, type Tool } from '../tool.js';
-import { MetadataShell } from './shell-commands.js';
+import type { MetadataShell } from './shell-commands.js';
 
 interface ShellOptions {
   snapshot?: string;
@@ -18,9 +18,10 @@ export const metadataShellTool: Tool = {
     const { snapshot, directory, json } = parseFlags<ShellOptions>(command, args);
     if ((snapshot === undefined) === (directory === undefined)) throw new ToolError('Expected either --snapshot or --directory');
     const { readDirectory, readSnapshotFile } = await import('./read-metadata.js');
+    const commands = await import('./shell-commands.js');
     const files = nodeFiles();
     const metadata = snapshot === undefined ? readDirectory(directory ?? '', files) : readSnapshotFile(snapshot, files);
-    const shell = new MetadataShell(metadata, io, json === true);
+    const shell = new commands.MetadataShell(metadata, io, json === true);
     if (command.args.length > 0) return shell.run(command.args) ? 0 : 1;
     await interact(shell, io);
     return 0;
