@@ -8,21 +8,9 @@ const PRIME5 = 0x165667b1;
 
 /** Returns the unsigned hash of `bytes[start, end)`. */
 export function xxhash32(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
-  let at = start;
-  let hash = PRIME5;
-  if (end - start >= 16) {
-    let a = (PRIME1 + PRIME2) | 0;
-    let b = PRIME2 | 0;
-    let c = 0;
-    let d = -PRIME1 | 0;
-    for (const last = end - 16; at <= last; at += 16) {
-      a = round(a, word32(bytes, at));
-      b = round(b, word32(bytes, at + 4));
-      c = round(c, word32(bytes, at + 8));
-      d = round(d, word32(bytes, at + 12));
-    }
-    hash = rotate(a, 1) + rotate(b, 7) + rotate(c, 12) + rotate(d, 18);
-  }
+  const striped = (end - start) & ~15;
+  let at = start + striped;
+  let hash = striped === 0 ? PRIME5 : hashStripes(new DataView(bytes.buffer, bytes.byteOffset + start, striped), striped);
   hash = (hash + end - start) | 0;
   for (; at + 4 <= end; at += 4) hash = Math.imul(rotate((hash + Math.imul(word32(bytes, at), PRIME3)) | 0, 17), PRIME4);
   for (; at < end; at++) hash = Math.imul(rotate((hash + Math.imul(bytes[at]!, PRIME5)) | 0, 11), PRIME1);
@@ -31,8 +19,25 @@ export function xxhash32(bytes: Uint8Array, start = 0, end: number = bytes.lengt
   return (hash ^ (hash >>> 16)) >>> 0;
 }
 
-function round(lane: number, word: number): number {
-  return Math.imul(rotate((lane + Math.imul(word, PRIME2)) | 0, 13), PRIME1);
+/** Go's clients add the checksum of all records. In a bundle, constants and functions of a module are variables, so the loop uses none. */
+function hashStripes(view: DataView, length: number): number {
+  const prime1 = PRIME1 | 0;
+  const prime2 = PRIME2 | 0;
+  let a = (prime1 + prime2) | 0;
+  let b = prime2;
+  let c = 0;
+  let d = -prime1 | 0;
+  for (let at = 0; at < length; at += 16) {
+    a = (a + Math.imul(view.getInt32(at, true), prime2)) | 0;
+    b = (b + Math.imul(view.getInt32(at + 4, true), prime2)) | 0;
+    c = (c + Math.imul(view.getInt32(at + 8, true), prime2)) | 0;
+    d = (d + Math.imul(view.getInt32(at + 12, true), prime2)) | 0;
+    a = Math.imul((a << 13) | (a >>> 19), prime1);
+    b = Math.imul((b << 13) | (b >>> 19), prime1);
+    c = Math.imul((c << 13) | (c >>> 19), prime1);
+    d = Math.imul((d << 13) | (d >>> 19), prime1);
+  }
+  return rotate(a, 1) + rotate(b, 7) + rotate(c, 12) + rotate(d, 18);
 }
 
 function rotate(value: number, bits: number): number {
