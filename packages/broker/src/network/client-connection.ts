@@ -161,6 +161,11 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     else if (this.#reservedBytes >= LARGE_REQUEST_BYTES) this.#limitPipelining();
   }
 
+  nextMemory(): Uint8Array | null {
+    // Bytes that are kept for later belong in front of the next ones.
+    return this.#unreadBytes === 0 ? this.#assembler.unfilled : null;
+  }
+
   /** Stops within a frame, because stopping before it would need a copy of the bytes that are read already. */
   #limitPipelining(): void {
     if (this.#requestMemory.heldBytes < MAX_PIPELINED_BYTES) return;
@@ -183,6 +188,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     this.#idleTimer?.cancel();
     this.#throttleTimer?.cancel();
     this.#writer.close();
+    this.#assembler.close();
     this.#requestMemory.release(this.#reservedBytes);
     this.#reservedBytes = 0;
     this.#unread = [];

@@ -2,6 +2,7 @@
  * Cuts a stream of bytes into frames: an int32 size, then that many bytes. Each frame is copied into memory of its own,
  * because the record batches of a Produce request are used until they are on disk.
  */
+import { noBytes } from '@millrace/protocol';
 import { type FrameMemory, type FramePool, maxPooledBytes, minPooledBytes } from './frame-pool.js';
 
 /**
@@ -10,6 +11,10 @@ import { type FrameMemory, type FramePool, maxPooledBytes, minPooledBytes } from
  */
 const MIN_BUFFER_BYTES = 1024;
 const LARGE_BYTES = 1024 * 1024;
+/** A large frame gets its range of the arena once this share of it has arrived, so a claimed size reserves nothing and little is copied. */
+const PROVEN_SHARE = 1 / 32;
+/** A read into the frame ends with the frame. For a shorter rest, the further system call would cost more than the copy. */
+const MIN_DIRECT_BYTES = 128 * 1024;
 
 export class FrameTooLargeError extends Error {
   constructor(size: number, maxSize: number) {
@@ -50,6 +55,12 @@ export class FrameAssembler {
     return this.#frame?.length ?? 0;
   }
 
+  /** Where the next bytes belong, or null. `feed` does not copy bytes that were read into it. */
+  get unfilled(): Uint8Array | null {
+    const frame = this.#frame;
+    return frame?.length === this.#size && this.#size - this.#filled >= MIN_DIRECT_BYTES ? frame.subarray(this.#filled) : null;
+  }
+
   /**
    * Consumes bytes of `view` from offset `from` up to the end of one frame, and returns their number.
    * `takeFrame` then returns the frame if it is complete.
@@ -59,11 +70,12 @@ export class FrameAssembler {
     let at = from;
     if (this.#frame === null) {
       while (this.#headerFilled < 4 && at < view.length) this.#header[this.#headerFilled++] = view[at++]!;
-      if (this.#headerFilled < 4 || !this.#begin(view, at)) return at - from;
+      if (this.#headerFilled < 4 || !this.#begin()) return at - from;
     }
     const take = Math.min(this.#size - this.#filled, view.length - at);
-    this.#grow(this.#filled + take);
-    this.#frame!.set(view.subarray(at, at + take), this.#filled);
+    if (this.#filled + take > this.#frame!.length) this.#grow(this.#filled + take, this.#isProduce(view, at));
+    const isInPlace = this.#size >= MIN_DIRECT_BYTES && view.buffer === this.#frame!.buffer;
+    if (!isInPlace) this.#frame!.set(view.subarray(at, at + take), this.#filled);
     this.#filled += take;
     return at + take - from;
   }
@@ -84,28 +96,37 @@ export class FrameAssembler {
     return frame;
   }
 
-  #begin(view: Uint8Array, at: number): boolean {
+  /** Returns the memory of an incomplete frame. Nothing may be read into it afterwards. */
+  close(): void {
+    this.#memory?.release();
+    this.#memory = null;
+    this.#frame = null;
+  }
+
+  #begin(): boolean {
     const h = this.#header;
     this.#size = (h[0]! << 24) | (h[1]! << 16) | (h[2]! << 8) | h[3]!;
     if (this.#size < 0 || this.#size > this.maxSize) throw new FrameTooLargeError(this.#size, this.maxSize);
     if (this.#options.reserve?.(this.#size) === false) return false;
-    if (this.#isPooled(view, at)) this.#memory = this.#options.pool?.take(this.#size) ?? null;
-    this.#frame =
-      this.#memory === null ? new Uint8Array(this.#bufferSize(view.length - at)) : new Uint8Array(this.#memory.buffer, 0, this.#size);
+    this.#frame = noBytes;
     this.#filled = 0;
     return true;
   }
 
   /** A request begins with its API key, which is 0 for Produce. */
-  #isPooled(view: Uint8Array, at: number): boolean {
-    return this.#size >= minPooledBytes && this.#size <= maxPooledBytes && view[at] === 0 && view[at + 1] === 0;
+  #isProduce(view: Uint8Array, at: number): boolean {
+    const frame = this.#frame!;
+    return this.#filled === 0 ? view[at] === 0 && view[at + 1] === 0 : this.#filled > 1 && frame[0] === 0 && frame[1] === 0;
   }
 
-  #grow(bytes: number): void {
-    const frame = this.#frame!;
-    if (bytes <= frame.length) return;
-    const grown = new Uint8Array(this.#bufferSize(bytes));
-    grown.set(frame);
+  #grow(bytes: number, isProduce: boolean): void {
+    const size = this.#size;
+    const wanted = size <= maxPooledBytes || bytes >= size * PROVEN_SHARE ? size : this.#bufferSize(bytes);
+    const memory = isProduce && size >= minPooledBytes ? (this.#options.pool?.take(wanted) ?? null) : null;
+    const grown = memory?.bytes.subarray(0, wanted) ?? new Uint8Array(this.#bufferSize(bytes));
+    if (this.#filled > 0) grown.set(this.#frame!.subarray(0, this.#filled));
+    this.#memory?.release();
+    this.#memory = memory;
     this.#frame = grown;
   }
 

@@ -3,31 +3,33 @@
  * half of the processor time of large requests.
  */
 import type { Timers } from '@millrace/platform';
+import { ARENA_BYTES, FrameArena } from './frame-arena.js';
 
 const SMALLEST_BITS = 9;
 const LARGEST_BITS = 21;
-/** The sizes of frames that get their memory here. */
+/** Frames of these sizes get a buffer of their size class, and larger ones a range of the arena. */
 export const minPooledBytes: number = 2 ** SMALLEST_BITS;
 export const maxPooledBytes: number = 2 ** LARGEST_BITS;
 /** There are four sizes for each power of two, because a batch of a round size makes a frame that is just above it. */
 const STEP_BITS = 2;
 const CLASSES = ((LARGEST_BITS - SMALLEST_BITS) << STEP_BITS) + 1;
 const MAX_BYTES = 128 * 1024 * 1024;
+/** One is in use, and the other may wait for the garbage collector. */
+const MAX_ARENAS = 2;
 /** Buffers that were not needed for this long are left to the garbage collector. */
 const TRIM_MS = 10_000;
 
 /** The memory of one frame. It goes back to the pool when nobody holds it any more, and to the garbage collector if a holder forgets it. */
 export class FrameMemory {
-  readonly buffer: ArrayBuffer;
-  readonly sizeClass: number;
-  readonly #pool: FramePool;
+  /** It can be longer than the frame. */
+  readonly bytes: Uint8Array;
+  readonly #onFree: (memory: FrameMemory) => void;
   /** The request holds it until its response, and each of its batches until it is written. */
   #holders = 0;
 
-  constructor(pool: FramePool, sizeClass: number) {
-    this.#pool = pool;
-    this.sizeClass = sizeClass;
-    this.buffer = new ArrayBuffer(sizeOf(sizeClass));
+  constructor(bytes: Uint8Array, onFree: (memory: FrameMemory) => void) {
+    this.bytes = bytes;
+    this.#onFree = onFree;
   }
 
   hold(): void {
@@ -36,7 +38,7 @@ export class FrameMemory {
 
   /** Call it once for each holder. */
   readonly release = (): void => {
-    if (--this.#holders === 0) this.#pool.give(this);
+    if (--this.#holders === 0) this.#onFree(this);
   };
 }
 
@@ -52,6 +54,11 @@ export class FramePool {
   readonly #collected = new FinalizationRegistry<number>((bytes) => {
     this.#bytes -= bytes;
   });
+  #arena: FrameArena | null = null;
+  #arenas = 0;
+  readonly #collectedArenas = new FinalizationRegistry<null>(() => {
+    this.#arenas--;
+  });
 
   constructor(timers: Timers) {
     this.#timers = timers;
@@ -59,25 +66,41 @@ export class FramePool {
 
   /** Memory for a frame of this size; null if the pool is used up. */
   take(size: number): FrameMemory | null {
-    const index = classOf(size);
-    const idle = this.#idle[index]!;
-    const memory = idle.pop() ?? this.#make(index);
-    this.#fewest[index] = Math.min(this.#fewest[index]!, idle.length);
+    const memory = size > maxPooledBytes ? this.#takeRange(size) : this.#takeBuffer(classOf(size));
     memory?.hold();
     return memory;
   }
 
-  give(memory: FrameMemory): void {
-    this.#idle[memory.sizeClass]!.push(memory);
-    this.#trimLater();
+  #takeBuffer(index: number): FrameMemory | null {
+    const idle = this.#idle[index]!;
+    const memory = idle.pop() ?? this.#make(index);
+    this.#fewest[index] = Math.min(this.#fewest[index]!, idle.length);
+    return memory;
+  }
+
+  #takeRange(size: number): FrameMemory | null {
+    if (size > ARENA_BYTES) return null;
+    if (this.#arena === null) {
+      if (this.#arenas === MAX_ARENAS) return null;
+      this.#arena = new FrameArena();
+      this.#arenas++;
+      this.#collectedArenas.register(this.#arena.buffer, null);
+      this.#trimLater();
+    }
+    const arena = this.#arena;
+    const range = arena.take(size);
+    return range === null ? null : new FrameMemory(range, () => arena.give(range));
   }
 
   #make(index: number): FrameMemory | null {
     const length = sizeOf(index);
     if (this.#bytes + length > MAX_BYTES) return null;
-    const memory = new FrameMemory(this, index);
+    const memory = new FrameMemory(new Uint8Array(length), (free) => {
+      this.#idle[index]!.push(free);
+      this.#trimLater();
+    });
     this.#bytes += length;
-    this.#collected.register(memory.buffer, length);
+    this.#collected.register(memory.bytes.buffer, length);
     return memory;
   }
 
@@ -89,7 +112,8 @@ export class FramePool {
 
   #trim(): void {
     this.#willTrim = false;
-    let isEmpty = true;
+    if (this.#arena?.review() === false) this.#arena = null;
+    let isEmpty = this.#arena === null;
     for (const [index, idle] of this.#idle.entries()) {
       idle.splice(0, this.#fewest[index]);
       this.#fewest[index] = idle.length;

@@ -1,11 +1,13 @@
 import { seededRandom } from '@millrace/platform/simulated';
 import { batchDamage, batchSizeInBytes, ErrorCode, RecordReader } from '@millrace/protocol';
 import { expect, test } from 'vitest';
+import { FrameAssembler } from '../../src/network/frame-assembler.js';
 import { FramePool, maxPooledBytes, minPooledBytes } from '../../src/network/frame-pool.js';
 import { produce } from '../apis.js';
 import { batchOfBytes, withBroker } from '../story.js';
 
 const NOW_MS = 1_767_225_600_000;
+const MIB = 1024 * 1024;
 
 test('memory is used again only after the request and each of its batches have released it', () => {
   const pool = new FramePool({ schedule: () => ({ cancel: () => {} }) } as never);
@@ -22,8 +24,8 @@ test('a frame gets at most a quarter more memory than it needs, and that memory 
   for (let round = minPooledBytes; round <= maxPooledBytes; round += 2 ** Math.floor(Math.log2(round) - 3)) {
     for (const size of [round - 1, round, round + 1].filter((size) => size >= minPooledBytes && size <= maxPooledBytes)) {
       const memory = pool.take(size)!;
-      expect(memory.buffer.byteLength).toBeGreaterThanOrEqual(size);
-      expect(memory.buffer.byteLength).toBeLessThan(1.25 * size);
+      expect(memory.bytes.length).toBeGreaterThanOrEqual(size);
+      expect(memory.bytes.length).toBeLessThan(1.25 * size);
       memory.release();
       const again = pool.take(size)!;
       expect(again === memory).toBe(true);
@@ -81,3 +83,70 @@ test('requests of all sizes at once reach the disk unchanged, also while it is s
       expect(early).toBeGreaterThan(50);
     },
   ));
+
+test('large frames of any size never overlap, and use the same memory again', () => {
+  const pool = new FramePool({ schedule: () => ({ cancel: () => {} }) } as never);
+  const random = seededRandom(1);
+  const held = [pool.take(3 * MIB)!];
+  const { buffer } = held[0]!.bytes;
+  for (let round = 0; round < 2000; round++) {
+    if (held.length === 5) held.splice(random.below(5), 1)[0]!.release();
+    const memory = pool.take(maxPooledBytes + 1 + random.below(10 * MIB))!;
+    const { byteOffset, length } = memory.bytes;
+    expect(memory.bytes.buffer === buffer).toBe(true);
+    expect(held.some(({ bytes }) => bytes.byteOffset < byteOffset + length && byteOffset < bytes.byteOffset + bytes.length)).toBe(false);
+    held.push(memory);
+  }
+});
+
+test('an arena whose ranges are not returned is replaced, but only once while they are held', () => {
+  let trim = () => {};
+  const pool = new FramePool({ schedule: (_, run) => (trim = run) } as never);
+  const stuck = [];
+  for (let round = 0; round < 2; round++) {
+    stuck.push(pool.take(100 * MIB)!);
+    expect(pool.take(100 * MIB) === null).toBe(true);
+    trim();
+    pool.take(3 * MIB)!.release();
+    trim();
+  }
+  expect(pool.take(3 * MIB) === null).toBe(true);
+  expect(stuck[0].bytes.buffer === stuck[1].bytes.buffer).toBe(false);
+});
+
+test('a large Produce frame reserves nothing by its claim, and returns its memory if the connection closes', () => {
+  const pool = new FramePool({ schedule: () => ({ cancel: () => {} }) } as never);
+  const assembler = new FrameAssembler(100 * MIB, { pool });
+  assembler.feed(Uint8Array.of(6, 64, 0, 0, 0, 0), 0);
+  expect(assembler.heldBytes).toBe(1024);
+  for (let fed = 65_536; fed < 10 * MIB; fed += 65_536) {
+    assembler.feed(new Uint8Array(65_536), 0);
+    expect(assembler.heldBytes).toBeLessThanOrEqual(32 * fed);
+  }
+  expect(assembler.heldBytes).toBe(100 * MIB);
+  assembler.close();
+  expect(pool.take(128 * MIB)?.bytes.byteOffset).toBe(0);
+});
+
+test('large frames stay whole, whether their bytes are read in place or copied', () => {
+  const pool = new FramePool({ schedule: () => ({ cancel: () => {} }) } as never);
+  const assembler = new FrameAssembler(100 * MIB, { pool });
+  const random = seededRandom(2);
+  let inPlace = 0;
+  for (let round = 0; round < 30; round++) {
+    const stream = Buffer.alloc(MIB + random.below(12 * MIB), `the frame ${round} `);
+    stream.writeInt32BE(stream.length - 4);
+    stream.writeInt16BE(0, 4);
+    for (let at = 0; at < stream.length;) {
+      const read = stream.subarray(at, at + 1 + random.below(2 ** random.below(20)));
+      const target = random.below(2) === 0 ? assembler.unfilled?.subarray(0, read.length) : undefined;
+      target?.set(read);
+      if (target !== undefined) inPlace++;
+      at += assembler.feed(target ?? read, 0);
+    }
+    const { memory } = assembler;
+    expect(stream.subarray(4).equals(assembler.takeFrame()!)).toBe(true);
+    memory!.release();
+  }
+  expect(inPlace).toBeGreaterThan(100);
+});

@@ -40,13 +40,13 @@ export interface NodeNetworkOptions {
   reuseBuffer?: boolean;
 }
 
-function socketOptions(wire: Omit<Wire, 'socket'>, isClient: boolean): net.SocketConstructorOpts {
+function socketOptions(wire: Omit<Wire, 'socket'>): net.SocketConstructorOpts {
   const shared = (readBuffer ??= new Uint8Array(new ArrayBuffer(READ_BUFFER_BYTES)));
   const options = {
     writableHighWaterMark: WRITE_HIGH_WATER_BYTES,
     onread: {
       // Node.js calls this after each read.
-      buffer: isClient ? (): Uint8Array => wire.handler?.nextMemory?.() ?? shared : shared,
+      buffer: (): Uint8Array => wire.handler?.nextMemory?.() ?? shared,
       callback: (count: number, buffer: Uint8Array): boolean => {
         wire.poll?.received();
         wire.deliver(buffer.subarray(0, count));
@@ -73,7 +73,7 @@ function rewrap(accepted: net.Socket, reuseBuffer: boolean): Wire {
   accepted.on('error', () => {});
   accepted.destroy();
   const wire: Omit<Wire, 'socket'> = { reusesBuffer: true, deliver: notStarted, poll: new BusyPoll(eventLoop) };
-  const socket = new net.Socket({ ...socketOptions(wire, false), handle, pauseOnCreate: true } as net.SocketConstructorOpts);
+  const socket = new net.Socket({ ...socketOptions(wire), handle, pauseOnCreate: true } as net.SocketConstructorOpts);
   return Object.assign(wire, { socket });
 }
 
@@ -132,7 +132,7 @@ function closeServer(server: net.Server): Promise<void> {
 function connect(timers: Timers, reuseBuffer: boolean, options: ConnectOptions): Promise<Connection> {
   const { host, port } = options;
   const wire: Omit<Wire, 'socket'> = { reusesBuffer: reuseBuffer, deliver: notStarted };
-  const socket = new net.Socket(socketOptions(wire, true));
+  const socket = new net.Socket(socketOptions(wire));
   socket.pause();
   socket.connect({ host, port, lookup: sharedLookup });
   return connected(timers, options, socket, 'connect', () => Object.assign(wire, { socket }));
