@@ -15,6 +15,7 @@ import {
 } from '@millrace/connect';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import { jsonSerializer, type RegisteredSchema } from '@millrace/serde';
+import { jsonSchemaRules } from './confluent-options.js';
 import { PREFIX_LENGTH, registryConverter } from './registry-converter.js';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
@@ -47,12 +48,14 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverter({
       doc: 'Whether members that a schema does not require may be missing. By default such records fail.',
     },
   },
+  unsupported: jsonSchemaRules,
   create(serializerOptions, options) {
     const isOpen = options['object.additional.properties'];
     const isLenient = options['use.optional.for.nonrequired'];
     const data = new JsonData({
       isNumeric: options['decimal.format'].toUpperCase() === 'NUMERIC',
       usesDefaults: true,
+      keepsOptionalNull: options['ignore.default.for.nullables'],
       unionName: UNION_NAME,
     });
     return {
@@ -72,7 +75,7 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverter({
       },
       readerOf(registered) {
         if (hasReadRules(registered)) throw new DataError('Schemas with rules are not supported by the converter');
-        const schema = new Reader(JSON.parse(registered.schema), data, isLenient).root();
+        const schema = new Reader(parseJsonKeepingDigits(registered.schema), data, isLenient).root();
         return (_topic, bytes) => ({
           schema,
           value: data.fromJson(schema, parseJsonKeepingDigits(utf8.decode(bytes.subarray(PREFIX_LENGTH)))),
@@ -268,6 +271,6 @@ function typeOf(json: JsonSchema): SchemaType {
       // An object without names for its members would lose all of them as a struct.
       return properties === undefined && typeof additionalProperties === 'object' ? 'map' : 'struct';
     default:
-      throw new DataError(`Connect needs a type for each value, but this JSON Schema has none: ${JSON.stringify(json).slice(0, 100)}`);
+      throw new DataError(`Connect needs a type for each value, but this JSON Schema has none: ${jsonText(json).slice(0, 100)}`);
   }
 }

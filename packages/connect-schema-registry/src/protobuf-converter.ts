@@ -40,6 +40,7 @@ import {
 } from '@millrace/connect';
 import { parseSchema, registryOf } from '@millrace/schema';
 import { fetchReferences, protobufDeserializer, protobufSerializer } from '@millrace/serde';
+import { protobufRules } from './confluent-options.js';
 import { messageWriter, scalarOf } from './protobuf-writer.js';
 import { registryConverter } from './registry-converter.js';
 
@@ -60,6 +61,7 @@ export const protobufConverter: ConverterPlugin = registryConverter({
       doc: 'Whether the names of schemas contain the package of their message.',
     },
   },
+  unsupported: protobufRules,
   create(serializerOptions, options) {
     const { registry, part = 'value' } = serializerOptions;
     const keepsNull = options['optional.for.nullables'];
@@ -67,7 +69,7 @@ export const protobufConverter: ConverterPlugin = registryConverter({
     return {
       writerOf(schema) {
         if (schema.type === 'struct') {
-          const message = messageWriter(schema, keepsNull);
+          const message = messageWriter(schema, keepsNull, options['ignore.default.for.nullables']);
           const serializer = protobufSerializer({ ...serializerOptions, schema: message.text, messageName: message.name });
           return (topic, value) => serializer.serialize(topic, message.write(value));
         }

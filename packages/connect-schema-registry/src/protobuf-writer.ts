@@ -1,6 +1,7 @@
 /** Connect's structs as Protobuf messages: the text of a `.proto` file, and its values as plain objects. */
 import { isDeepStrictEqual } from 'node:util';
-import { DataError, isDataObject, primitiveOf, type Data, type Field, type Schema, type SchemaType } from '@millrace/connect';
+import { DataError, isDataObject, memberOf, primitiveOf, type Data, type Field, type Schema, type SchemaType } from '@millrace/connect';
+import { validFieldNames, validFullName } from './names.js';
 
 export interface MessageWriter {
   readonly text: string;
@@ -37,8 +38,8 @@ const scalars: Partial<Record<SchemaType, string>> = {
 const keyTypes: ReadonlySet<string> = new Set(['boolean', 'int8', 'int16', 'int32', 'int64', 'string']);
 
 /** @param keepsNull whether fields that can be null are `optional` */
-export function messageWriter(schema: Schema, keepsNull: boolean): MessageWriter {
-  return new FileWriter(keepsNull).file(schema);
+export function messageWriter(schema: Schema, keepsNull: boolean, ignoresDefaults: boolean): MessageWriter {
+  return new FileWriter(keepsNull, ignoresDefaults).file(schema);
 }
 
 export function scalarOf(schema: Schema, value: Data): unknown {
@@ -47,10 +48,12 @@ export function scalarOf(schema: Schema, value: Data): unknown {
 
 class FileWriter {
   readonly #keepsNull: boolean;
+  readonly #ignoresDefaults: boolean;
   readonly #imports = new Set<string>();
   #unnamed = 0;
 
-  constructor(keepsNull: boolean) {
+  constructor(keepsNull: boolean, ignoresDefaults: boolean) {
+    this.#ignoresDefaults = ignoresDefaults;
     this.#keepsNull = keepsNull;
   }
 
@@ -65,7 +68,13 @@ class FileWriter {
 
   #message(schema: Schema, name: string): Nested {
     const nested = new Map<string, Nested>();
-    const fields = schema.fields.map((field) => ({ ...field, writer: this.#field(field.schema, field.name, nested) }));
+    const names = validFieldNames(schema.fields);
+    const fields = schema.fields.map((field, index) => ({
+      name: names[index]!,
+      original: field.name,
+      schema: field.schema,
+      writer: this.#field(field.schema, names[index]!, nested),
+    }));
     const lines = fields.map(({ name: fieldName, schema: own, writer }, index) => {
       const isOptional = this.#keepsNull && own.isOptional && writer.isRepeated !== true;
       const label = isOptional ? 'optional ' : writer.isRepeated === true && !writer.type.startsWith('map<') ? 'repeated ' : '';
@@ -74,8 +83,8 @@ class FileWriter {
     const write = (value: Data): object => {
       if (!isDataObject(value)) throw new DataError(`Expected a struct for message ${name}`);
       return Object.fromEntries(
-        fields.flatMap(({ name: fieldName, schema: own, writer }) => {
-          const member = value[fieldName] ?? own.defaultValue;
+        fields.flatMap(({ name: fieldName, original, schema: own, writer }) => {
+          const member = memberOf(value, original) ?? (this.#ignoresDefaults && own.isOptional ? null : own.defaultValue);
           if (member !== null) return [[fieldName, writer.write(member)]];
           if (own.isOptional) return [];
           throw new DataError(`Invalid null value for the required field ${fieldName}`);
@@ -178,7 +187,7 @@ class FileWriter {
   }
 
   #nameOf({ name }: Schema): string {
-    return name ?? `ConnectDefault${++this.#unnamed}`;
+    return validFullName(name ?? `ConnectDefault${++this.#unnamed}`);
   }
 }
 

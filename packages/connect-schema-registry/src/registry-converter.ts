@@ -1,9 +1,8 @@
 /**
- * What all converters with a schema registry have in common: the options, the ID of the schema in front of the data, and the wait for the
+ * What all converters with a schema registry have in common: the ID of the schema in front of the data, and the wait for the
  * registry. Names and options are those of Confluent's converters.
  */
 import {
-  converterType,
   DataError,
   NotLoaded,
   readOptions,
@@ -15,62 +14,17 @@ import {
   type OptionTable,
   type Schema,
   type SchemaAndValue,
+  type UnsupportedOption,
 } from '@millrace/connect';
-import {
-  recordNameStrategy,
-  RegistryError,
-  SchemaRegistryClient,
-  topicNameStrategy,
-  topicRecordNameStrategy,
-  type RegisteredSchema,
-  type SerializerOptions,
-  type SubjectNameStrategy,
-} from '@millrace/serde';
+import { RegistryError, type RegisteredSchema, type SerializerOptions } from '@millrace/serde';
+import { registryOptions, serializerOptions } from './registry-options.js';
 
-const strategies: Readonly<Record<string, SubjectNameStrategy>> = {
-  'io.confluent.kafka.serializers.subject.TopicNameStrategy': topicNameStrategy,
-  'io.confluent.kafka.serializers.subject.RecordNameStrategy': recordNameStrategy,
-  'io.confluent.kafka.serializers.subject.TopicRecordNameStrategy': topicRecordNameStrategy,
-};
-
-const strategyOption = {
-  type: 'CLASS',
-  default: 'io.confluent.kafka.serializers.subject.TopicNameStrategy',
-  check: `[${Object.keys(strategies).join(', ')}]`,
-  importance: 'MEDIUM',
-  doc: 'Which subject has the schemas: by default that of the topic.',
-} as const;
-
-const commonOptions = {
-  ...converterType,
-  'schema.registry.url': { type: 'LIST', importance: 'HIGH', doc: 'The addresses of the registry.' },
-  'basic.auth.user.info': {
-    type: 'PASSWORD',
-    default: null,
-    importance: 'MEDIUM',
-    doc: 'Name and password for the registry: `name:password`.',
-  },
-  'auto.register.schemas': { type: 'BOOLEAN', default: true, importance: 'MEDIUM', doc: 'Whether new schemas are registered.' },
-  'use.latest.version': {
+const dataOptions = {
+  'ignore.default.for.nullables': {
     type: 'BOOLEAN',
     default: false,
-    importance: 'LOW',
-    doc: 'Whether to write with the latest schema of the subject.',
+    doc: 'Whether an optional field that is null stays null although it has a default.',
   },
-  'latest.compatibility.strict': {
-    type: 'BOOLEAN',
-    default: true,
-    importance: 'LOW',
-    doc: 'Whether the latest schema must be able to read what records with their own schema contain.',
-  },
-  'normalize.schemas': {
-    type: 'BOOLEAN',
-    default: false,
-    importance: 'MEDIUM',
-    doc: 'Whether the registry compares schemas in a normal form.',
-  },
-  'key.subject.name.strategy': strategyOption,
-  'value.subject.name.strategy': strategyOption,
 } as const;
 
 /** Both functions return a promise while the registry has to respond first. They are called again when it resolves. */
@@ -91,38 +45,27 @@ export interface FormatPlugin<Table extends OptionTable> {
   readonly schemaType: 'AVRO' | 'JSON' | 'PROTOBUF';
   /** The options that only this format has. */
   readonly options: Table;
-  create(serializer: SerializerOptions, options: OptionsOf<Table>): Format;
+  readonly unsupported: readonly UnsupportedOption[];
+  create(serializer: SerializerOptions, options: OptionsOf<Table> & { readonly 'ignore.default.for.nullables': boolean }): Format;
 }
 
 export function registryConverter<const Table extends OptionTable>(plugin: FormatPlugin<Table>): ConverterPlugin {
   return {
     name: plugin.name,
     version: '0.1.0',
-    options: { ...commonOptions, ...plugin.options },
+    options: { ...registryOptions, ...dataOptions, ...plugin.options },
+    unsupported: plugin.unsupported,
+    check: (_options, config) => void serializerOptions(config),
     isForHeaders: false,
     isForRecords: true,
     create: (config) => {
-      const serializer = serializerOptions(readOptions(commonOptions, { 'converter.type': 'value', ...config }));
-      return new RegistryConverter(plugin, serializer, plugin.create(serializer, readOptions(plugin.options, config)));
+      const serializer = serializerOptions(config);
+      return new RegistryConverter(
+        plugin,
+        serializer,
+        plugin.create(serializer, { ...readOptions(plugin.options, config), ...readOptions(dataOptions, config) }),
+      );
     },
-  };
-}
-
-function serializerOptions(given: OptionsOf<typeof commonOptions>): SerializerOptions {
-  const [username = '', ...password] = (given['basic.auth.user.info'] ?? '').split(':');
-  const part = given['converter.type'] === 'key' ? 'key' : 'value';
-  const usesLatest = given['use.latest.version'];
-  return {
-    registry: new SchemaRegistryClient({
-      urls: given['schema.registry.url'],
-      ...(username !== '' && { auth: { username, password: password.join(':') } }),
-    }),
-    part,
-    subjectName: strategies[given[`${part}.subject.name.strategy`]]!,
-    autoRegister: given['auto.register.schemas'] && !usesLatest,
-    useLatestVersion: usesLatest,
-    compatibilityStrict: given['latest.compatibility.strict'],
-    normalize: given['normalize.schemas'],
   };
 }
 

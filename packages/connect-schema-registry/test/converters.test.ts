@@ -279,3 +279,98 @@ describe('Protobuf', () => {
     expect(() => create(protobufConverter).toBytes(structOf({ a: schema }), { a: [] }, 'orders')).toThrow(message);
   });
 });
+
+describe('names that the format forbids', () => {
+  const text = schemaOf('string');
+  const row = structOf(
+    { 'a-b': text, a_b: text, 'größe $': text, '1st': text, constructor: text },
+    { name: 'my-shop.2024.Order Details.Value', isOptional: true },
+  );
+  const schema = structOf({ before: row, after: row }, { name: 'my-shop.2024.Order Details.Envelope' });
+  const value = { before: null, after: { 'a-b': '1', a_b: '2', 'größe $': '3', '1st': '4', constructor: '5' } };
+  const scrubbed = { before: null, after: { a_b2: '1', a_b: '2', gr_C3_B6_C3_9Fe__24: '3', x1st: '4', constructor: '5' } };
+
+  test('come back from Avro and JSON Schema', async () => {
+    for (const plugin of [avroConverter, jsonSchemaConverter])
+      expect(await readBack(create(plugin), schema, value)).toEqual({ schema, value });
+    expect(JSON.parse(stored[0]!.schema).namespace).toBe('my_shop.x2024.Order_Details');
+  });
+
+  test('are changed by Protobuf and by scrub.invalid.names', async () => {
+    expect((await readBack(create(avroConverter, { 'scrub.invalid.names': 'true' }), schema, value)).value).toEqual(scrubbed);
+    expect((await readBack(create(protobufConverter), schema, value)).value).toEqual(scrubbed);
+  });
+});
+
+describe('Avro', () => {
+  const [int, long] = [schemaOf('int32'), schemaOf('int64')];
+  const named = (fields: Record<string, Schema>) => structOf(fields, { name: 'Same', isOptional: true });
+
+  test.each([
+    ['structs without names inside each other', { a: structOf({ b: structOf({ c: int }) }) }, { a: { b: { c: 1 } } }],
+    ['different structs with one name', { a: named({ x: int }), b: named({ y: int }) }, { a: { x: 1 }, b: { y: 2 } }],
+    ['maps with numbers as keys', { a: schemaOf('map', { keySchema: int, valueSchema: long }) }, { a: new Map([[1, 2n ** 60n]]) }],
+    [
+      'defaults',
+      { a: { ...long, defaultValue: 2n ** 60n + 1n }, b: { ...decimalSchema(2, true), defaultValue: '-1.50' } },
+      { a: 1, b: '2.00' },
+    ],
+    ['a negative scale and a time beyond Date', { a: decimalSchema(-2), b: timestampSchema() }, { a: '1200', b: 2n ** 63n - 1n }],
+  ])('keeps %s', async (_title, fields, value) => {
+    expect(await readBack(create(avroConverter), structOf(fields), value)).toEqual({ schema: structOf(fields), value });
+  });
+
+  test('leaves out the properties of Connect on request', async () => {
+    await write(create(avroConverter, { 'connect.meta.data': 'false' }), order, values[1]!);
+    expect(stored[0]!.schema).not.toContain('"connect.');
+  });
+
+  test('keeps enums and full names with enhanced.avro.schema.support', async () => {
+    const color = { type: 'enum', name: 'Color', symbols: ['RED', 'BLUE'] };
+    const avro = {
+      type: 'record',
+      name: 'shop.Car',
+      fields: [
+        { name: 'color', type: color },
+        { name: 'roof', type: ['int', 'Color'] },
+      ],
+    };
+    stored.push({ id: 1, schema: JSON.stringify(avro), schemaType: 'AVRO', subject: 'cars' });
+    const read = (converter: Converter) => loaded(() => converter.fromBytes(Uint8Array.of(0, 0, 0, 0, 1, 2, 2, 0), 'cars'));
+    expect((await read(create(avroConverter))).value).toEqual({ color: 'BLUE', roof: { int: null, Color: 'RED' } });
+    const enhanced = create(avroConverter, { 'enhanced.avro.schema.support': 'true' });
+    const { schema, value } = await read(enhanced);
+    expect(value).toEqual({ color: 'BLUE', roof: { int: null, 'shop.Color': 'RED' } });
+    await write(enhanced, schema!, value);
+    expect(JSON.parse(stored[1]!.schema).fields[0].type).toEqual(color);
+  });
+});
+
+describe.each([avroConverter, jsonSchemaConverter, protobufConverter])('the options of $name', (plugin) => {
+  const schema = structOf({ a: schemaOf('string', { isOptional: true, defaultValue: '-' }) });
+
+  test.each([
+    ['false', '-'],
+    ['true', null],
+  ])('with ignore.default.for.nullables=%s, null becomes %s', async (ignores, a) => {
+    const converter = create(plugin, { 'ignore.default.for.nullables': ignores, 'optional.for.nullables': 'true' });
+    expect((await readBack(converter, schema, { a: null })).value).toEqual({ a });
+  });
+
+  test.each([
+    [{ 'schema.registry.basic.auth.user.info': 'ann:a:b' }, `Basic ${btoa('ann:a:b')}`],
+    [{ 'bearer.auth.token': 'abc' }, 'Bearer abc'],
+    [{ 'request.header.X-Team': 'blue' }, 'blue'],
+  ])('%j reaches the registry', async (config, header) => {
+    const requests = vi.fn(fetch);
+    vi.stubGlobal('fetch', requests);
+    await write(create(plugin, config), schema, { a: 'x' });
+    expect(Object.values(requests.mock.calls[0]![1]!.headers!)).toContain(header);
+  });
+
+  test('use.schema.id writes with that schema', async () => {
+    const bytes = await write(create(plugin), schema, { a: 'x' });
+    const converter = create(plugin, { 'auto.register.schemas': 'false', 'use.schema.id': '1' });
+    expect(await loaded(() => converter.toBytes(schema, { a: 'x' }, 'other'))).toEqual(bytes);
+  });
+});

@@ -12,6 +12,8 @@ export interface JsonDataOptions {
   readonly isNumeric: boolean;
   /** Whether null gets the default value of its schema. */
   readonly usesDefaults: boolean;
+  /** Whether that applies only to required schemas. */
+  readonly keepsOptionalNull?: boolean;
   /**
    * For JSON Schema: a struct with this name has one field for each type of a value, of which one is set. And the entries of maps whose keys
    * are not strings are `{ key, value }` instead of `[key, value]`.
@@ -26,14 +28,14 @@ const notFinite: ReadonlySet<unknown> = new Set(['NaN', 'Infinity', '-Infinity']
 
 export class JsonData {
   readonly #isNumeric: boolean;
-  readonly #usesDefaults: boolean;
+  readonly #usesDefault: (schema: Schema) => boolean;
   readonly #unionName: string | undefined;
   readonly #keepsZeros: boolean;
 
-  constructor({ isNumeric, usesDefaults, unionName, keepsZeros = false }: JsonDataOptions) {
+  constructor({ isNumeric, usesDefaults, keepsOptionalNull = false, unionName, keepsZeros = false }: JsonDataOptions) {
     this.#keepsZeros = keepsZeros;
     this.#isNumeric = isNumeric;
-    this.#usesDefaults = usesDefaults;
+    this.#usesDefault = ({ isOptional }) => usesDefaults && !(keepsOptionalNull && isOptional);
     this.#unionName = unionName;
   }
 
@@ -41,7 +43,7 @@ export class JsonData {
   toJson(schema: Schema | null, value: Data): unknown {
     if (schema === null) return plainJson(value, this.#keepsZeros);
     if (value === null) {
-      if (schema.defaultValue !== null && this.#usesDefaults) return this.toJson(schema, schema.defaultValue);
+      if (schema.defaultValue !== null && this.#usesDefault(schema)) return this.toJson(schema, schema.defaultValue);
       if (schema.isOptional) return null;
       throw new DataError('Conversion error: null value for field that is required and has no default value');
     }
@@ -91,7 +93,7 @@ export class JsonData {
   fromJson(schema: Schema | null, json: unknown): Data {
     if (schema === null) return (withDoubles(json) ?? null) as Data;
     if (json === null || json === undefined) {
-      if (schema.defaultValue !== null && this.#usesDefaults) return schema.defaultValue;
+      if (schema.defaultValue !== null && this.#usesDefault(schema)) return schema.defaultValue;
       if (schema.isOptional) return null;
       throw new DataError(`Invalid null value for required ${schema.type.toUpperCase()} field`);
     }

@@ -1,0 +1,130 @@
+/** The options that all converters with a schema registry have. */
+import { ConfigError, converterType, readOptions, type Config, type OptionTable } from '@millrace/connect';
+import {
+  recordNameStrategy,
+  SchemaRegistryClient,
+  topicNameStrategy,
+  topicRecordNameStrategy,
+  type RegistryAuth,
+  type SerializerOptions,
+  type SubjectNameStrategy,
+} from '@millrace/serde';
+
+const strategies: Readonly<Record<string, SubjectNameStrategy>> = {
+  'io.confluent.kafka.serializers.subject.TopicNameStrategy': topicNameStrategy,
+  'io.confluent.kafka.serializers.subject.RecordNameStrategy': recordNameStrategy,
+  'io.confluent.kafka.serializers.subject.TopicRecordNameStrategy': topicRecordNameStrategy,
+};
+
+const strategyOption = {
+  type: 'CLASS',
+  default: 'io.confluent.kafka.serializers.subject.TopicNameStrategy',
+  check: `[${Object.keys(strategies).join(', ')}]`,
+  importance: 'MEDIUM',
+  doc: 'Which subject has the schemas: by default that of the topic.',
+} as const;
+
+const options = {
+  ...converterType,
+  'schema.registry.url': { type: 'LIST', importance: 'HIGH', doc: 'The addresses of the registry.' },
+  'basic.auth.user.info': {
+    type: 'PASSWORD',
+    default: null,
+    importance: 'MEDIUM',
+    doc: 'Name and password for the registry: `name:password`.',
+  },
+  'schema.registry.basic.auth.user.info': { type: 'PASSWORD', default: null, doc: 'Older name of `basic.auth.user.info`.' },
+  'bearer.auth.token': { type: 'PASSWORD', default: null, doc: 'A fixed token for the registry.' },
+  'schema.registry.bearer.auth.token': { type: 'PASSWORD', default: null, doc: 'Another name of `bearer.auth.token`.' },
+  'bearer.auth.logical.cluster': { type: 'STRING', default: null, doc: 'The header `target-sr-cluster`.' },
+  'bearer.auth.identity.pool.id': { type: 'STRING', default: null, doc: 'The header `Confluent-Identity-Pool-Id`.' },
+  'http.read.timeout.ms': { type: 'INT', default: null, check: '[1,...]', doc: 'The time limit of a request to the registry.' },
+  'max.retries': { type: 'INT', default: 3, check: '[0,...]', doc: 'How often a failed request is repeated.' },
+  'retries.wait.ms': { type: 'INT', default: 1000, check: '[0,...]', doc: 'The first pause between these attempts.' },
+  'retries.max.wait.ms': { type: 'INT', default: 20000, check: '[0,...]', doc: 'The longest pause between them.' },
+  'auto.register.schemas': { type: 'BOOLEAN', default: true, importance: 'MEDIUM', doc: 'Whether new schemas are registered.' },
+  'use.latest.version': {
+    type: 'BOOLEAN',
+    default: false,
+    importance: 'LOW',
+    doc: 'Whether to write with the latest schema of the subject.',
+  },
+  'latest.compatibility.strict': {
+    type: 'BOOLEAN',
+    default: true,
+    importance: 'LOW',
+    doc: 'Whether the latest schema must be able to read what records with their own schema contain.',
+  },
+  'latest.cache.ttl.sec': { type: 'INT', default: -1, doc: 'After how long the latest schema is looked up again. -1: never.' },
+  'use.latest.with.metadata': {
+    type: 'LIST',
+    default: '',
+    doc: 'With `auto.register.schemas=false`: write with the latest schema that has these `name=value` pairs.',
+  },
+  'use.schema.id': { type: 'INT', default: -1, doc: 'With `auto.register.schemas=false`: the ID of the schema to write with.' },
+  'id.compatibility.strict': { type: 'BOOLEAN', default: true, doc: 'As `latest.compatibility.strict`, for `use.schema.id`.' },
+  'normalize.schemas': {
+    type: 'BOOLEAN',
+    default: false,
+    importance: 'MEDIUM',
+    doc: 'Whether the registry compares schemas in a normal form.',
+  },
+  'key.subject.name.strategy': strategyOption,
+  'value.subject.name.strategy': strategyOption,
+} as const;
+
+export const registryOptions: OptionTable = options;
+
+/** @throws ConfigError */
+export function serializerOptions(config: Config): SerializerOptions {
+  const given = readOptions(options, { 'converter.type': 'value', ...withoutPrefix(config, 'schema.registry.'), ...config });
+  const part = given['converter.type'] === 'key' ? 'key' : 'value';
+  const { 'use.latest.version': usesLatest, 'use.schema.id': id, 'use.latest.with.metadata': metadata } = given;
+  const { 'bearer.auth.logical.cluster': cluster, 'bearer.auth.identity.pool.id': pool, 'latest.cache.ttl.sec': ttl } = given;
+  const autoRegister = given['auto.register.schemas'] && !usesLatest;
+  const usesId = !autoRegister && id >= 0;
+  const usesMetadata = !autoRegister && !usesId && metadata.length > 0;
+  return {
+    registry: new SchemaRegistryClient({
+      urls: given['schema.registry.url'],
+      ...authOf(given['basic.auth.user.info'] ?? '', given['bearer.auth.token'] ?? ''),
+      headers: {
+        ...withoutPrefix(config, 'request.header.'),
+        ...(cluster !== null && { 'target-sr-cluster': cluster }),
+        ...(pool !== null && { 'Confluent-Identity-Pool-Id': pool }),
+      },
+      ...(given['http.read.timeout.ms'] !== null && { requestTimeoutMs: given['http.read.timeout.ms'] }),
+      ...(ttl >= 0 && { latestTtlMs: ttl * 1_000 }),
+      maxRetries: given['max.retries'],
+      retryWaitMs: given['retries.wait.ms'],
+      retryMaxWaitMs: given['retries.max.wait.ms'],
+    }),
+    part,
+    subjectName: strategies[given[`${part}.subject.name.strategy`]]!,
+    autoRegister,
+    ...(usesId && { useSchemaId: id }),
+    ...(usesMetadata && { useLatestWithMetadata: Object.fromEntries(metadata.map(pairOf)) }),
+    useLatestVersion: usesLatest && !usesId && !usesMetadata,
+    compatibilityStrict: given[usesId ? 'id.compatibility.strict' : 'latest.compatibility.strict'],
+    normalize: given['normalize.schemas'],
+  };
+}
+
+function authOf(userInfo: string, token: string): { readonly auth?: RegistryAuth } {
+  const [username = '', ...password] = userInfo.split(':');
+  if (username !== '' && token !== '') throw new ConfigError('Set either basic.auth.user.info or bearer.auth.token');
+  if (token !== '') return { auth: { token } };
+  return username === '' ? {} : { auth: { username, password: password.join(':') } };
+}
+
+function pairOf(text: string): [string, string] {
+  const at = text.indexOf('=');
+  if (at < 1) throw new ConfigError(`use.latest.with.metadata contains '${text}': expected name=value`);
+  return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
+}
+
+function withoutPrefix(config: Config, prefix: string): Config {
+  return Object.fromEntries(
+    Object.entries(config).flatMap(([name, value]) => (name.startsWith(prefix) ? [[name.slice(prefix.length), value]] : [])),
+  );
+}
