@@ -85,6 +85,21 @@ export function testSource(database: () => Database): void {
     expect([...(await source.poll()), ...(await source.poll())]).toMatchObject([{ topic: 'part_b' }]);
   });
 
+  test('reads the other tables while one fails, and that one when it is mended', async () => {
+    await run(
+      'CREATE TABLE some_a (id int)',
+      'INSERT INTO some_a VALUES (NULL)',
+      'CREATE TABLE some_b (id int)',
+      'INSERT INTO some_b VALUES (2)',
+    );
+    const config = { mode: 'incrementing', 'table.whitelist': 'some_a,some_b', 'incrementing.column.name': 'id' };
+    const source = driveSource(database(), config);
+    expect(idsOf(await source.poll())).toEqual([2]);
+    await expect(driveSource(database(), { ...config, 'query.retry.attempts': '0' }).poll()).rejects.toThrow('some_a');
+    await run('UPDATE some_a SET id = 1');
+    expect(idsOf(await source.poll())).toEqual([1]);
+  });
+
   test('names the table and the column that it cannot follow', async () => {
     await run('CREATE TABLE odd (same int, absent int, word text)', "INSERT INTO odd VALUES (1, NULL, 'a'), (1, 1, 'b')");
     const read = (column: string, table = 'odd'): Promise<unknown> =>
@@ -146,6 +161,25 @@ export function testSink(database: () => Database): void {
     await updates.put(record(null, { id: first, page: 'b' }), record(null, { id: second, page: 'c' }), record(first, null));
     expect([...inserts.skipped, ...updates.skipped]).toEqual([]);
     expect(await run('SELECT * FROM visits')).toEqual([`${first}|b`, `${first}|b`]);
+  });
+
+  test('takes no name of a field for an outage', async () => {
+    const sink = await driveSink(database(), 'names');
+    for (const name of ['a\0b', '__proto__', 'constructor']) await sink.put(record('k', { [name]: 'v' }));
+    expect(sink.skipped).toEqual([expect.stringContaining('U+0000')]);
+    const [found] = await driveSource(database(), { mode: 'bulk', 'table.whitelist': 'names' }).poll();
+    expect(JSON.stringify(found!.value)).toBe('{"__proto__":"v","id":"k","constructor":"v"}');
+    const fixed = await driveSink(database(), 'names', { 'auto.evolve': 'false' });
+    await fixed.put(record('k', { 'connection terminated': 1 }), record('k', { 'database is locked': 1 }));
+    expect(fixed.skipped).toHaveLength(2);
+  });
+
+  test('finds the columns of unquoted names, and refuses two values for one column', async () => {
+    await run('CREATE TABLE unquoted (id int PRIMARY KEY, firstName text)');
+    const sink = await driveSink(database(), 'unquoted', { 'quote.sql.identifiers': 'NEVER' });
+    await sink.put(record(1, { ID: 1, firstName: 'Ada' }), record(2, { firstName: 'a', FIRSTNAME: 'b' }));
+    expect(await run('SELECT * FROM unquoted')).toEqual(['1|Ada']);
+    expect(sink.skipped).toEqual([expect.stringContaining('firstName and FIRSTNAME are one column')]);
   });
 
   test('splits a poll that is too large for one statement', async () => {

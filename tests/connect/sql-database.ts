@@ -4,6 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   readOptions,
+  schemaOf,
+  structOf,
+  type Schema,
   type Config,
   type Data,
   type OptionTable,
@@ -20,7 +23,7 @@ import type { Connection, Dialect } from '@millrace/connect-sql';
 import { sqliteDialect, sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
 import { onTestFinished } from 'vitest';
 import { MariadbServer } from './mariadb-server.js';
-import { openSink, silentPlatform } from './opened-sink.js';
+import { openSink, silentPlatform, type OpenedSink } from './opened-sink.js';
 import { PostgresServer } from './postgres-server.js';
 
 export interface Database {
@@ -83,7 +86,11 @@ export interface DrivenSource {
   readonly waits: number[];
 }
 
-export function driveSource({ source, url }: Database, config: Config, offset: SourcePosition | null = null): DrivenSource {
+export function driveSource(
+  { source, url }: Database,
+  config: Config,
+  offset: SourcePosition | null | ((partition: SourcePosition) => SourcePosition | null) = null,
+): DrivenSource {
   const stopping = new AbortController();
   const waits: number[] = [];
   let onWait = (_: null): void => {};
@@ -96,11 +103,12 @@ export function driveSource({ source, url }: Database, config: Config, offset: S
   };
   const context: Partial<SourceContext<OptionTable>> = {
     options: readOptions(source.options, { 'connection.url': url, ...config }),
+    config,
     platform: silentPlatform,
     logger: silentPlatform.logger,
     signal: stopping.signal,
     sleep,
-    offsetOf: () => offset,
+    offsetOf: typeof offset === 'function' ? offset : () => offset,
   };
   const batches = source.read(context as SourceContext<OptionTable>)[Symbol.asyncIterator]();
   let next: ReturnType<typeof batches.next> | null = null;
@@ -124,20 +132,30 @@ export function driveSource({ source, url }: Database, config: Config, offset: S
   };
 }
 
-export interface DrivenSink {
+export interface DrivenSink extends OpenedSink {
   put(...records: readonly SinkRecord[]): Promise<void>;
-  /** The errors of all skipped records so far. */
-  readonly skipped: string[];
 }
 
 export async function driveSink({ sink, url }: Database, table: string, config: Config = {}): Promise<DrivenSink> {
-  const { task, skipped } = await openSink(sink, { 'connection.url': url, 'table.name.format': table, ...config });
-  return { put: async (...records) => task.put(records), skipped };
+  const opened = await openSink(sink, { 'connection.url': url, 'table.name.format': table, ...config });
+  return { ...opened, put: async (...records) => opened.task.put(records) };
 }
 
 /** A record without schemas, with the key `{ id }`. */
 export function record(id: Data, value: Data, offset = 0): SinkRecord {
   return { topic: 'topic', partition: 0, offset, keySchema: null, key: { id }, valueSchema: null, value, timestamp: null, headers: [] };
+}
+
+/** A record with schemas, with the key `{ id }`. */
+export function typedRecord(id: number, cells: Record<string, [Schema, Data]>): SinkRecord {
+  const part = (index: number) => Object.fromEntries(Object.entries(cells).map(([name, cell]) => [name, cell[index]]));
+  return { ...record(id, part(1)), keySchema: structOf({ id: schemaOf('int32') }), valueSchema: structOf(part(0)) };
+}
+
+/** An event of Debezium without schemas. */
+export function event(op: string, id: Data, after: Data, headers: Record<string, Data> = {}): SinkRecord {
+  const value = { op, before: op === 'd' ? { id } : null, after, source: { table: 'Origin' } };
+  return { ...record(id, value), headers: Object.entries(headers).map(([key, value]) => ({ key, schema: null, value })) };
 }
 
 /** Copies a table with source and sink, and returns the records. */

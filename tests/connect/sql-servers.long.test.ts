@@ -1,13 +1,58 @@
 /** The polling source and the sink on real servers. */
+import { readFileSync } from 'node:fs';
+import { schemaOf } from '@millrace/connect';
+import { defineJdbcSource, UNAVAILABLE } from '@millrace/connect-sql';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { Certificates } from '../end-to-end/certificates.js';
 import { missingMariadb } from './mariadb-server.js';
 import { missingPostgres } from './postgres-server.js';
 import { idsOf, testSink, testSource } from './sql-contract.js';
-import { copy, driveSink, driveSource, record, sql, startMariadb, startPostgres, type Database } from './sql-database.js';
+import {
+  copy,
+  driveSink,
+  driveSource,
+  open,
+  record,
+  sql,
+  startMariadb,
+  startPostgres,
+  typedRecord,
+  type Database,
+} from './sql-database.js';
+import { testJdbcClasses } from './sql-jdbc-contract.js';
+import { testSinkOrder } from './sql-order-contract.js';
 
 let database: Database;
+
+const named = (type, name: string, more = {}) => schemaOf(type, { name: `io.debezium.${name}`, ...more });
+const arrayOf = (valueSchema) => schemaOf('array', { valueSchema });
+const variableDecimal = named('struct', 'data.VariableScaleDecimal');
+const withUrl = (change: (url: string) => string): Database => ({ ...database, url: change(database.url) });
+
+/** Each case has the type of a column, a schema, a value, and the text that the column must then have. */
+async function expectStored(table: string, cases, read = (column: string, _type: string) => column): Promise<void> {
+  await sql(database, `CREATE TABLE ${table} (id int PRIMARY KEY, ${cases.map(([type], index) => `c${index} ${type}`).join()})`);
+  const row = typedRecord(1, Object.fromEntries(cases.map(([, schema, value], index) => [`c${index}`, [schema, value]])));
+  for (const name of [table, `${table}_created`]) {
+    const sink = await driveSink(database, name);
+    await sink.put(row);
+    expect(sink.skipped).toEqual([]);
+  }
+  const [found] = await sql(database, `SELECT ${cases.map(([type], index) => read(`c${index}`, type)).join()} FROM ${table}`);
+  expect(found!.split('|')).toEqual(cases.map((one) => one[3]));
+}
+
+async function expectRetryAfterTimeOut(impatient: Database, lock: string): Promise<void> {
+  await sql(database, 'CREATE TABLE locked (id int PRIMARY KEY)');
+  const [sink, other] = [await driveSink(impatient, 'locked'), await open(database)];
+  await other.query('BEGIN');
+  await other.query(lock);
+  await expect(sink.put(record(1, {}))).rejects.toMatchObject({ name: 'RetriableError' });
+  await other.close();
+  await expect.poll(() => sink.put(record(1, {})).then(() => sql(database, 'SELECT * FROM locked'))).toEqual(['1']);
+  expect(sink.skipped).toEqual([]);
+}
 
 function testServer(start: () => Promise<Database>): void {
   beforeAll(async () => {
@@ -16,6 +61,8 @@ function testServer(start: () => Promise<Database>): void {
   });
   testSource(() => database);
   testSink(() => database);
+  testSinkOrder(() => database);
+  testJdbcClasses(() => database);
 
   test('turns decimals into numbers with numeric.mapping', async () => {
     await sql(
@@ -55,6 +102,103 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     const [first] = await copy(database, 'types', 'public.copied');
     expect(Object.keys(first!.key!)).toEqual(['b', 'a']);
     expect(await sql(database, 'TABLE copied')).toEqual(await sql(database, 'TABLE types'));
+  });
+
+  test("stores the values of Debezium's types", async () => {
+    await sql(database, 'CREATE EXTENSION hstore');
+    await expectStored('logical', [
+      ['interval', named('int64', 'time.MicroDuration'), -3_600_000_001, 'PT-1H-0.000001S'],
+      ['interval[]', arrayOf(named('int64', 'time.NanoDuration')), [61e9], '{PT1M1S}'],
+      ['bigint', named('int64', 'time.MicroDuration'), 5, '5'],
+      ['interval', named('string', 'time.Interval'), 'P1Y2M3DT4H5M6.78S', 'P1Y2M3DT4H5M6.78S'],
+      ['numeric', variableDecimal, { scale: 20, value: Buffer.from('7fffffffffffffffff', 'hex') }, '23.61183241434822606847'],
+      ['numeric[]', arrayOf(variableDecimal), [{ scale: 2, value: Buffer.of(0, 150) }, null], '{1.50,NULL}'],
+      ['timestamp', named('int64', 'time.NanoTimestamp'), -1_000, '1969-12-31 23:59:59.999999'],
+      ['timestamp', named('int64', 'time.MicroTimestamp'), 2n ** 63n - 1n, 'infinity'],
+      ['timestamptz', named('string', 'time.ZonedTimestamp'), '-0043-03-15T00:00:00Z', '0044-03-15 00:00:00+00 BC'],
+      ['time', named('int64', 'time.NanoTime'), 1_000_001_000, '00:00:01.000001'],
+      ['date', named('string', 'time.IsoDate'), '2024-02-29Z', '2024-02-29'],
+      ['date', named('int32', 'time.Date'), 2_145_042_905, '5874897-12-31'],
+      ['date', named('int32', 'time.Date'), -2_147_472_691, '-infinity'],
+      ['bit(10)', named('bytes', 'data.Bits', { parameters: { length: '10' } }), Buffer.of(2, 1), '0100000010'],
+      ['bit', schemaOf('boolean'), true, '1'],
+      ['point', named('struct', 'data.geometry.Point'), { x: 1.5, y: 2 }, '(1.5,2)'],
+      ['hstore', named('string', 'data.Json'), '{"a":"\\"","b":null}', '"a"=>"\\"", "b"=>NULL'],
+      ['jsonb', arrayOf(named('string', 'data.Json')), ['1.00000000000000000001'], '[1.00000000000000000001]'],
+      ['bytea[]', arrayOf(schemaOf('bytes')), [Uint8Array.of(255)], '{"\\\\xff"}'],
+      ['float8', schemaOf('float64'), -0, '-0'],
+      ["int[] DEFAULT '{7}'", arrayOf(schemaOf('int32')), [...Buffer.from(UNAVAILABLE)], '{7}'],
+      ["bytea[] DEFAULT '{}'", arrayOf(schemaOf('bytes')), [Buffer.from(UNAVAILABLE)], '{}'],
+      ["hstore DEFAULT ''", schemaOf('map'), { [UNAVAILABLE]: UNAVAILABLE }, ''],
+    ]);
+  });
+
+  test('has a value for NaN, for two dimensions and for infinity', async () => {
+    const query = "SELECT 'NaN'::numeric(5, 2) a, '{{1},{2}}'::int[] b, 1.5::numeric c, 'infinity'::timestamptz d, '01:00+02'::timetz e";
+    const [found] = await driveSource({ ...database, source: defineJdbcSource([database.dialect]) }, { mode: 'bulk', query }).poll();
+    expect(found!.value).toEqual({ a: null, b: [1, 2], c: '1.5'.padEnd(129, '0'), d: new Date(8.64e15), e: new Date(23 * 3_600_000) });
+  });
+
+  test('retries after a time-out', () =>
+    expectRetryAfterTimeOut(
+      withUrl((url) => `${url}&options=-c%20statement_timeout=300`),
+      'LOCK locked',
+    ));
+
+  test('waits for a missing right, and passes over a valid record only into a dead letter', async () => {
+    await sql(database, 'CREATE USER guest', 'CREATE TABLE guarded (id int PRIMARY KEY)');
+    const plain = await driveSink(database, 'guarded', { 'connection.user': 'guest' });
+    const keeping = await driveSink(database, 'guarded', { 'connection.user': 'guest', 'errors.deadletterqueue.topic.name': 'dead' });
+    for (const sink of [plain, keeping]) {
+      await expect(sink.put(record(1, {}))).rejects.toMatchObject({ name: 'RetriableError' });
+      sink.time.nowMs += 30_000;
+    }
+    await expect(plain.put(record(1, {}))).rejects.toMatchObject({ name: 'Error', message: expect.stringContaining('permission denied') });
+    await keeping.put(record(1, {}));
+    await sql(database, 'GRANT ALL ON guarded TO guest');
+    await keeping.put(record(2, {}));
+    expect([plain.skipped.length, keeping.skipped.length, await sql(database, 'TABLE guarded')]).toEqual([0, 1, ['2']]);
+  });
+
+  test('takes a URL with currentSchema and without a database', async () => {
+    await sql(database, 'CREATE SCHEMA "My shop"');
+    const sink = await driveSink(
+      withUrl((url) => `${url.replace('/postgres?', '/?')}&currentSchema="My shop"&stringtype=unspecified`),
+      'placed',
+    );
+    await sink.put(record(1, {}));
+    expect(await sql(database, 'TABLE "My shop".placed')).toEqual(['1']);
+  });
+
+  test('uses TLS if the server offers it, and checks and shows certificates as the URL says', async ({ onTestFinished }) => {
+    const tls = (parameters: string) =>
+      sql(
+        withUrl((url) => url + parameters),
+        'SELECT ssl, client_dn FROM pg_stat_ssl WHERE pid = pg_backend_pid()',
+      ).then(String);
+    expect(await tls('')).toBe('f|null');
+    await expect(tls('&sslmode=require')).rejects.toThrow('does not support SSL');
+    const certificates = new Certificates();
+    onTestFinished(() => certificates.remove());
+    const root = certificates.make('root');
+    const [server, client] = ['server', 'client'].map((name) => certificates.make(name, { issuer: root, names: ['IP:127.0.0.1'] }));
+    // The server reads only a key that it owns, so it writes the files itself.
+    for (const [name, path] of Object.entries({
+      'server.key': server!.key,
+      'server.crt': server!.certificate,
+      'root.crt': root.certificate,
+    }))
+      await sql(
+        database,
+        `COPY (SELECT regexp_split_to_table('${readFileSync(path, 'utf8')}', '\n')) TO PROGRAM 'umask 077; cat > ${name}'`,
+      );
+    await sql(database, "ALTER SYSTEM SET ssl_ca_file = 'root.crt'", 'ALTER SYSTEM SET ssl = on', 'SELECT pg_reload_conf()');
+    await expect.poll(() => tls('')).toBe('t|null');
+    expect([await tls('&sslmode=disable'), await tls('&sslmode=allow')]).toEqual(['f|null', 'f|null']);
+    await expect(tls('&ssl=true')).rejects.toThrow('certificate');
+    expect(await tls(`&ssl=true&sslrootcert=${root.certificate}&sslcert=${client!.certificate}&sslkey=${client!.key}`)).toMatch(
+      /^t\|.*client/,
+    );
   });
 
   test('does not mix tables of two schemas in one topic', async () => {
@@ -113,6 +257,44 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
     expect(Object.values(found!.value!)).toEqual(cases.map(([, , value]) => value));
   });
 
+  test("stores the values of Debezium's types", () =>
+    expectStored(
+      'logical',
+      [
+        ['time(6)', named('int64', 'time.MicroDuration'), 3_600_000_001, '01:00:00.000001'],
+        ['decimal(5, 2)', variableDecimal, { scale: 2, value: Buffer.of(0, 150) }, '1.50'],
+        ['datetime(6)', named('int64', 'time.NanoTimestamp'), 1_000, '1970-01-01 00:00:00.000001'],
+        ['bit(10)', named('bytes', 'data.Bits'), Buffer.of(2, 1), '102'],
+        ['bit(64)', schemaOf('int64'), 2n ** 62n + 1n, '4000000000000001'],
+        [
+          'point',
+          named('struct', 'data.geometry.Point'),
+          { wkb: Buffer.from('0101000000000000000000f03f0000000000000040', 'hex'), srid: null },
+          'POINT(1 2)',
+        ],
+      ],
+      (column, type) => `${type === 'point' ? 'ST_AsText' : type.startsWith('bit') ? 'hex' : 'concat'}(${column})`,
+    ));
+
+  test('retries after a time-out', async () => {
+    const limit = String(await sql(database, 'SELECT VERSION()')).includes('MariaDB') ? 'max_statement_time=1' : 'max_execution_time=1000';
+    await expectRetryAfterTimeOut(
+      withUrl((url) => `${url.split('?')[0]}?sessionVariables=${limit}`),
+      'LOCK TABLES locked WRITE',
+    );
+  });
+
+  test('finds tables with a URL without a database', async () => {
+    await sql(database, 'CREATE TABLE anywhere AS SELECT 1 AS id');
+    const read = (pattern: string) =>
+      driveSource(
+        withUrl((url) => url.replace('/shop', '')),
+        { mode: 'bulk', 'table.whitelist': 'anywhere', 'catalog.pattern': pattern },
+      ).poll();
+    expect(idsOf(await read('sh%'))).toEqual([1]);
+    await expect(read('other')).rejects.toThrow('no table anywhere');
+  });
+
   test('skips values that are too long for their column or for a packet', async () => {
     const sink = await driveSink(database, 'sizes');
     await sink.put(
@@ -130,6 +312,9 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
         { ...database, url: `${database.url.replace('127.0.0.1', host).split('?')[0]}?${parameters}` },
         "SHOW STATUS LIKE 'Ssl_version'",
       ).then(String);
+    expect(await version('serverTimezone=UTC')).toContain('TLS');
+    expect(await version('useSSL=false')).not.toContain('TLS');
+    await expect(version('useSSL=true&verifyServerCertificate=true')).rejects.toThrow('certificate');
     expect(await version('sslMode=REQUIRED')).toContain('TLS');
     expect(await version(`sslMode=VERIFY_CA&${trusted}`)).toContain('TLS');
     expect(await version(`sslMode=VERIFY_IDENTITY&${trusted}`, 'localhost')).toContain('TLS');

@@ -5,6 +5,8 @@ import { defineSqlSink, type Dialect } from '@millrace/connect-sql';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { idsOf, testSink, testSource } from './sql-contract.js';
 import { copy, driveSink, driveSource, record, sql, startSqlite, type Database } from './sql-database.js';
+import { testJdbcClasses } from './sql-jdbc-contract.js';
+import { testSinkOrder } from './sql-order-contract.js';
 
 let database: Database;
 beforeAll(async () => {
@@ -14,6 +16,8 @@ afterAll(() => database.server.remove());
 
 testSource(() => database);
 testSink(() => database);
+testSinkOrder(() => database);
+testJdbcClasses(() => database);
 
 test('copies values of all types', async () => {
   await sql(

@@ -4,12 +4,15 @@ import { datagenSource } from '@millrace/connect-datagen';
 import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsearch';
 import { httpSink, httpSource, webhookSource } from '@millrace/connect-http';
 import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
-import { mysqlSink, mysqlSource } from '@millrace/connect-mysql';
-import { postgresCdcSource, postgresSink, postgresSource } from '@millrace/connect-postgres';
+import { mysqlDialect, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
+import { postgresCdcSource, postgresDialect, postgresSink, postgresSource } from '@millrace/connect-postgres';
 import { redisSink, redisStreamSource } from '@millrace/connect-redis';
 import { s3Sink } from '@millrace/connect-s3';
 import { avroConverter, jsonSchemaConverter, protobufConverter } from '@millrace/connect-schema-registry';
-import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+import { defineDebeziumJdbcSink, defineJdbcSink, defineJdbcSource } from '@millrace/connect-sql';
+import { sqliteDialect, sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+
+const dialects = [postgresDialect, mysqlDialect, sqliteDialect];
 
 export const builtInConnectors: readonly Connector[] = [
   datagenSource,
@@ -25,6 +28,9 @@ export const builtInConnectors: readonly Connector[] = [
   mysqlSource,
   sqliteSink,
   sqliteSource,
+  defineJdbcSink(dialects),
+  defineJdbcSource(dialects),
+  defineDebeziumJdbcSink(dialects),
   redisSink,
   redisStreamSource,
   s3Sink,

@@ -1,5 +1,5 @@
 /** The types of MySQL in Connect's data model, and back. */
-import { decimalSchema, schemaOf, type SchemaType } from '@millrace/connect';
+import { decimalSchema, isDataObject, schemaOf, type SchemaType } from '@millrace/connect';
 import {
   documentOf,
   JSON_SCHEMA,
@@ -35,6 +35,7 @@ const codes = {
   decimal: 246,
   geometry: 255,
 } as const;
+const NOT_NULL_FLAG = 1;
 const UNSIGNED_FLAG = 32;
 const BINARY_CHARSET = 63;
 const MAX_SCALE = 30;
@@ -62,18 +63,51 @@ export function columnType(cell: Cell, isKey: boolean): string {
   return (isKey ? keyTypes[type] : undefined) ?? ownTypes[type] ?? type;
 }
 
+/** The session reads a backslash as an escape. */
+export function literal(text: string, cell: Cell): string {
+  return `'${(standardType(cell) === 'timestamptz' ? inUtc(text) : text).replace(/['\\]/g, '$&$&')}'`;
+}
+
 export function columnOf(field: FieldPacket): Column {
   const reader = readerOf(field);
   const hasTimestamps = field.columnType === codes.dateTime || field.columnType === codes.timestamp;
   const write = (cell: Cell): unknown => {
-    const value = reader.schema.name === JSON_SCHEMA ? documentOf(cell) : scalarOf(cell);
+    const value = reader.schema.name === JSON_SCHEMA ? documentOf(cell) : scalarOf(fitted(cell, field));
     if (value instanceof Uint8Array) return Buffer.from(value);
     if (typeof value === 'string') return hasTimestamps ? inUtc(value) : value;
     // Compared with a number, text is converted: deleting the key 0 would delete all rows whose key is a word.
     const number = typeof value === 'boolean' ? Number(value) : value;
     return field.columnType === codes.bit ? number : String(number);
   };
-  return { name: field.name, ...reader, write };
+  return { name: field.name, ...reader, isRequired: (Number(field.flags) & NOT_NULL_FLAG) !== 0, jdbc: jdbcOf(field), write };
+}
+
+/** Converts the types of Debezium that this column would misread. @throws Error if a decimal would lose digits in any column */
+function fitted(cell: Cell, { columnType: code, decimals, name }: FieldPacket): Cell {
+  const { schema, value } = cell;
+  if (code === codes.time && schema?.name?.endsWith('Duration') === true)
+    return { schema: { ...schema, name: schema.name.replace('Duration', 'Time') }, value };
+  if (code === codes.bit && schema?.name === 'io.debezium.data.Bits' && value instanceof Uint8Array)
+    return { schema, value: value.toReversed() };
+  // The driver would send the digits as text, and the column would store their bytes.
+  if (code === codes.bit && typeof value === 'bigint')
+    return { schema: null, value: Buffer.from(BigInt.asUintN(64, value).toString(16).padStart(16, '0'), 'hex') };
+  if (code === codes.geometry && isDataObject(value) && value['wkb'] instanceof Uint8Array) {
+    const stored = Buffer.concat([Buffer.alloc(4), value['wkb']]);
+    stored.writeUInt32LE(Number(value['srid'] ?? 0));
+    return { schema: null, value: stored };
+  }
+  if (code === codes.decimal && decimals === MAX_SCALE && schema !== null && /\.\d{30}0*[1-9]/.test(String(scalarOf(cell))))
+    throw new Error(
+      `${name} has more than ${MAX_SCALE} digits after the point. Use a column of text, or one with a lower scale to round it`,
+    );
+  return cell;
+}
+
+function jdbcOf({ columnType: code, columnLength }: FieldPacket): NonNullable<Column['jdbc']> {
+  if (code === codes.longLong) return plain('int64', (value) => wholeNumber(String(value)));
+  if (code === codes.bit && columnLength === 1) return plain('int8', (value) => (value as Uint8Array)[0]!);
+  return { isDecimal: code === codes.decimal };
 }
 
 function readerOf({ columnType: code, columnLength = 0, decimals, flags, characterSet, extendedFormat }: FieldPacket): Reader {

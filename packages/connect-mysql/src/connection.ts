@@ -1,21 +1,21 @@
 /** Connections with mysql2. Values go through prepared statements, so nothing depends on how the server reads escapes. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
 import {
   inBatches,
   isNetworkError,
-  parseServerUrl,
   type Column,
   type Connection,
   type Login,
   type Result,
   type Row,
   type Server,
+  type ServerUrl,
 } from '@millrace/connect-sql';
 import { decodeText } from '@millrace/text/decode-text';
 import type { Connection as Client, FieldPacket, SslOptions } from 'mysql2';
 import { columnOf } from './columns.js';
+import { serverOf } from './jdbc-url.js';
 
 /** Without the strict mode, the server cuts values that do not fit. Without the other one, the ID 0 becomes the next free ID. */
 const SESSION = "SET time_zone = '+00:00', autocommit = 1, sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO'";
@@ -27,12 +27,29 @@ const temporaryErrors = new Set(
     diskFull: [1021, 1114],
     tooManyConnections: [1040, 1203, 1226],
     stoppedOrKilled: [1047, 1053, 1317, 1927, 4031],
-    network: [1158, 1159, 1160, 1161],
-    conflict: [1020, 1205, 1213, 1412, 1615],
-    readOnly: [1290, 1836],
+    network: [1152, 1154, 1155, 1156, 1157, 1158, 1159, 1160, 1161],
+    conflict: [1020, 1205, 1213, 1412, 1615, 1637, 1689, 3058, 3101, 3572],
+    timeOut: [1969, 3024],
+    outOfResources: [1037, 1041, 1135, 1206],
+    readOnly: [1223, 1290, 1792, 1836, 1874],
     tooManyStatements: [1461],
   }).flat(),
 );
+
+const systemErrors = new Set(
+  Object.values({
+    denied: [1044, 1142, 1143, 1227, 1370, 1449, 1820],
+    damagedOrReadOnlyTable: [1016, 1017, 1024, 1026, 1030, 1033, 1034, 1036, 1194, 1195, 1712, 1812, 1814, 1877, 1932],
+    commit: [1180, 1598],
+    noDatabase: [1046],
+  }).flat(),
+);
+/** An upsert provokes the error "Subquery returns more than 1 row" with it. SQL has no other way to fail in an expression. */
+export const FAILURE = '(SELECT 1 UNION ALL SELECT 2)';
+
+export function isSystemFailure(error: unknown): boolean {
+  return systemErrors.has((error as NodeJS.ErrnoException).errno ?? 0);
+}
 
 export function isTemporary(error: unknown): boolean {
   const { errno = 0, code, fatal, message } = error as NodeJS.ErrnoException & { readonly fatal?: boolean };
@@ -40,22 +57,26 @@ export function isTemporary(error: unknown): boolean {
   if (code === 'HANDSHAKE_SSL_ERROR') return /ECONNRESET|EPIPE|socket disconnected/.test(message);
   // The driver has no code for a statement on a connection that it has lost before.
   return (
-    temporaryErrors.has(errno) || isNetworkError(error) || code === 'PROTOCOL_CONNECTION_LOST' || (fatal === true && code === undefined)
+    temporaryErrors.has(errno) ||
+    isNetworkError(error) ||
+    code === 'PROTOCOL_CONNECTION_LOST' ||
+    (fatal === true && code === undefined && /closed state|socket/.test(message))
   );
 }
 
-export function serverOf(url: string): Server {
-  const server = parseServerUrl(url, ['mysql', 'mariadb'], 3306);
-  // For an address, the driver would compare the certificate with the name localhost.
-  if (server.sslMode === 'verify-full' && isIP(server.host) !== 0)
-    throw new Error(`sslMode=VERIFY_IDENTITY needs a host name instead of the address ${server.host}`);
-  return server;
+export async function connect(login: Login): Promise<Connection> {
+  const server = serverOf(login.url);
+  try {
+    return await open(server, login);
+  } catch (error) {
+    if (server.sslMode !== 'prefer' || (error as NodeJS.ErrnoException).code !== 'HANDSHAKE_NO_SSL_SUPPORT') throw error;
+    return open({ ...server, sslMode: 'disable' }, login);
+  }
 }
 
-export async function connect({ url, user, password }: Login): Promise<Connection> {
+async function open(server: ServerUrl, { user, password }: Login): Promise<Connection> {
   // Loaded on first use: most workers have no connector for MySQL.
   const { default: mysql } = await import('mysql2');
-  const server = serverOf(url);
   const client = mysql.createConnection({
     host: server.host,
     port: server.port,
@@ -63,11 +84,13 @@ export async function connect({ url, user, password }: Login): Promise<Connectio
     user: user ?? server.user,
     password: password ?? server.password,
     ...(server.sslMode !== 'disable' && { ssl: tlsOf(server) }),
-    connectTimeout: 30_000,
+    connectTimeout: Number(server.parameters.get('connecttimeout') ?? 30_000),
     keepAliveInitialDelay: 30_000,
     // The server has one limit for all of its clients, and each number of rows is another statement.
     maxPreparedStatements: 32,
     rowsAsArray: true,
+    // The generated parsers end the connection at a column with a name such as __proto__.
+    disableEval: true,
     dateStrings: true,
     jsonStrings: true,
     supportBigNumbers: true,
@@ -77,6 +100,7 @@ export async function connect({ url, user, password }: Login): Promise<Connectio
   client.on('error', () => {});
   try {
     await once(client, 'connect');
+    if (server.parameters.has('sessionvariables')) await run(client, `SET ${server.parameters.get('sessionvariables')}`, []);
     await run(client, SESSION, []);
     const [version, maxBytes] = (await run(client, 'SELECT VERSION(), @@max_allowed_packet', [])).rows[0]!;
     return {
@@ -84,7 +108,11 @@ export async function connect({ url, user, password }: Login): Promise<Connectio
       tableOptions: `ENGINE InnoDB COLLATE ${String(version).includes('MariaDB') ? 'utf8mb4_nopad_bin' : 'utf8mb4_0900_bin'}`,
       async query(sql, parameters = []) {
         checkSize(sql, parameters, Number(maxBytes));
-        return run(client, sql, parameters);
+        return run(client, sql, parameters).catch((error: NodeJS.ErrnoException) => {
+          throw error.code === 'ER_SUBQUERY_NO_1_ROW' && sql.includes(FAILURE)
+            ? new Error('a row with another key has the same values in a unique index')
+            : error;
+        });
       },
       stream: (sql, parameters, maxRows) => stream(client, sql, parameters, maxRows),
       close: async () => client.destroy(),
@@ -97,7 +125,7 @@ export async function connect({ url, user, password }: Login): Promise<Connectio
 
 function tlsOf({ sslMode, sslRootCert }: Server): SslOptions {
   return {
-    rejectUnauthorized: sslMode !== 'require',
+    rejectUnauthorized: sslMode.startsWith('verify'),
     verifyIdentity: sslMode === 'verify-full',
     ...(sslRootCert !== null && { ca: decodeText(readFileSync(sslRootCert), sslRootCert, 'properties') }),
   };

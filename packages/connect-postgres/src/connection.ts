@@ -35,7 +35,7 @@ const NO_RULE_FOR_LOGIN = '28000';
 /** @param more `replication: 'database'` opens a connection for the replication protocol */
 export async function connect(
   options: ConnectionOptions,
-  more: ClientConfig & { readonly replication?: 'database' } = {},
+  more: ClientConfig & { readonly replication?: 'database'; readonly pipeline?: boolean } = {},
 ): Promise<Client> {
   const mode = options['database.sslmode'];
   const tls = mode === 'disable' ? false : tlsOf(options);

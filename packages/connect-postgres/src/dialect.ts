@@ -1,38 +1,27 @@
 /** PostgreSQL for the polling source and the sink. Parameters are sent as text, which the server converts to the type of their column. */
-import type { Data, SinkConnector, SourceConnector } from '@millrace/connect';
-import {
-  defineSqlSink,
-  defineSqlSource,
-  documentOf,
-  JSON_SCHEMA,
-  onConflict,
-  parseServerUrl,
-  quoted,
-  scalarOf,
-  standardType,
-  type Cell,
-  type Column,
-  type Connection,
-  type Dialect,
-  type Login,
-  type Server,
-} from '@millrace/connect-sql';
-import type { FieldDef } from 'pg';
-import { connect, isTemporary } from './connection.js';
-import { TYPE_MOD_HEADER, typeOf } from './values.js';
+import type { SinkConnector, SourceConnector } from '@millrace/connect';
+import { defineSqlSink, defineSqlSource, onConflict, quoted, type Connection, type Dialect, type Login } from '@millrace/connect-sql';
+import { columnOf, columnType, DURATION } from './columns.js';
+import { connect, isTemporary, literal } from './connection.js';
+import { clientConfigOf, serverOf } from './jdbc-url.js';
 
 /** The server cuts longer names. */
 const MAX_NAME_BYTES = 63;
-/** The OIDs of `text`, `char` and `varchar`. */
-const textTypes = new Set([25, 1042, 1043]);
+/** The types of extensions have no fixed OID. The parameters are arrays with the type, the table and the number of each column. */
+const COLUMN_DETAILS = `SELECT typname, attnotnull FROM unnest($1::oid[], $2::oid[], $3::int2[]) WITH ORDINALITY c (type, relation, number, place)
+  LEFT JOIN pg_type t ON t.oid = c.type LEFT JOIN pg_attribute ON attrelid = c.relation AND attnum = c.number ORDER BY place`;
 
 /** For URLs such as `jdbc:postgresql://localhost:5432/shop`. */
 export const postgresDialect: Dialect = {
+  schemes: ['postgresql', 'postgres'],
   locate: (url) => serverOf(url).place,
   connect: open,
   isTemporary,
+  isSystemFailure,
   isMissingTable: (error) => (error as { readonly code?: unknown }).code === '42P01',
   quoted,
+  unquoted: (name) => name.replace(/[A-Z]/g, (letter) => letter.toLowerCase()),
+  literal: (text, { schema }) => `E${literal(schema?.name === DURATION ? `${text} microseconds` : text.replaceAll('\\', '\\\\'))}`,
   folded: (name) =>
     Buffer.byteLength(name) <= MAX_NAME_BYTES
       ? name
@@ -41,6 +30,7 @@ export const postgresDialect: Dialect = {
           .replace(/\uFFFD$/, ''),
   placeholder: (position) => `$${position}`,
   hasSchemas: true,
+  catalog: 'current_database()',
   now: 'extract(epoch FROM now())',
   tables: `SELECT n.nspname AS table_schema, c.relname, CASE WHEN c.relkind IN ('v', 'm') THEN 'VIEW' END
     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -57,30 +47,44 @@ export const postgresSource: SourceConnector = defineSqlSource('millrace.postgre
 /** Writes records as rows. */
 export const postgresSink: SinkConnector = defineSqlSink('millrace.postgres.PostgresSinkConnector', postgresDialect);
 
-function serverOf(url: string): Server {
-  return parseServerUrl(url, ['postgresql', 'postgres'], 5432);
+/** Missing rights, missing files and damaged data. A policy for rows has the code of a missing right, but refuses only some records. */
+function isSystemFailure(error: unknown): boolean {
+  const { code, routine } = error as { readonly code?: unknown; readonly routine?: unknown };
+  return /^(?:42501|55000|58|F0|XX00[12])/.test(String(code)) && routine !== 'ExecWithCheckOptions';
 }
 
-async function open({ url, user, password }: Login): Promise<Connection> {
+async function open({ url, user, password, isReadOnly }: Login): Promise<Connection> {
   const server = serverOf(url);
-  const client = await connect({
-    'database.hostname': server.host,
-    'database.port': server.port,
-    'database.dbname': server.database,
-    'database.user': user ?? server.user,
-    'database.password': password ?? server.password,
-    'database.sslmode': server.sslMode,
-    'database.sslrootcert': server.sslRootCert,
-    'database.sslcert': null,
-    'database.sslkey': null,
-    'database.sslpassword': null,
-  });
+  const client = await connect(
+    {
+      'database.hostname': server.host,
+      'database.port': server.port,
+      'database.dbname': server.database || (user ?? server.user),
+      'database.user': user ?? server.user,
+      'database.password': password ?? server.password,
+      'database.sslmode': server.sslMode,
+      'database.sslrootcert': server.sslRootCert,
+      'database.sslcert': server.parameters.get('sslcert') ?? null,
+      'database.sslkey': server.parameters.get('sslkey') ?? null,
+      'database.sslpassword': server.parameters.get('sslpassword') ?? null,
+    },
+    { ...clientConfigOf(server), pipeline: !isReadOnly },
+  );
   const query: Connection['query'] = async (text, values = []) => {
     const { fields, rows } = await client.query<(string | null)[]>({ text, values: [...values], rowMode: 'array' });
-    return { columns: fields.map(columnOf), rows };
+    return { columns: fields.map((field) => columnOf(field)), rows };
   };
   return {
+    isPipelined: !isReadOnly,
     query,
+    async describe(text) {
+      const { fields } = await client.query({ text, rowMode: 'array' });
+      const { rows } = await query(
+        COLUMN_DETAILS,
+        (['dataTypeID', 'tableID', 'columnID'] as const).map((part) => fields.map((field) => field[part])),
+      );
+      return fields.map((field, index) => ({ ...columnOf(field, String(rows[index]![0])), isRequired: rows[index]![1] === 't' }));
+    },
     async *stream(sql, parameters, maxRows) {
       await query('BEGIN READ ONLY');
       await query(`DECLARE millrace_rows NO SCROLL CURSOR FOR ${sql}`, parameters);
@@ -90,23 +94,4 @@ async function open({ url, user, password }: Login): Promise<Connection> {
     },
     close: () => client.end().catch(() => {}),
   };
-}
-
-function columnOf({ name, dataTypeID: typeOid, dataTypeModifier: typeMod }: FieldDef): Column {
-  const { schema, read } = typeOf({ typeOid, typeMod }, true, 'precise');
-  const write = schema.name === JSON_SCHEMA ? documentOf : textTypes.has(typeOid) ? scalarOf : parameterOf;
-  return { name, schema, precision: (typeMod - TYPE_MOD_HEADER) >> 16, read: (text) => read(String(text)), write };
-}
-
-/** The driver writes arrays in the notation of PostgreSQL. */
-function parameterOf({ schema, value }: Cell): unknown {
-  if (!Array.isArray(value)) return scalarOf({ schema, value });
-  return value.map((element: Data) => parameterOf({ schema: schema?.valueSchema ?? null, value: element }));
-}
-
-function columnType(cell: Cell): string {
-  const element = cell.schema?.type === 'array' ? cell.schema.valueSchema : null;
-  if (element !== null && !['array', 'map', 'struct'].includes(element.type)) return `${columnType({ schema: element, value: null })}[]`;
-  const type = standardType(cell);
-  return type === 'json' ? 'jsonb' : type === 'blob' ? 'bytea' : type;
 }

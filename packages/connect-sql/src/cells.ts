@@ -1,5 +1,6 @@
 /** Connect's data as the values of columns. */
-import { jsonText, parseJson, type Data, type Schema, type SchemaAndValue } from '@millrace/connect';
+import { decimalSchema, isDataObject, jsonText, logicalOf, type Data, type Schema, type SchemaAndValue } from '@millrace/connect';
+import { parseJsonKeepingDigits } from '@millrace/text';
 import { textOfTime } from './times.js';
 
 export type Cell = SchemaAndValue;
@@ -26,8 +27,9 @@ export type StandardType =
 
 export type Scalar = null | boolean | number | bigint | string | Uint8Array;
 
-/** Debezium's value for a large value that an update did not change, so that it is not in the log of the database. */
-export const UNAVAILABLE = '__debezium_unavailable_value';
+const VARIABLE_DECIMAL = 'io.debezium.data.VariableScaleDecimal';
+/** No database has more digits. Without a limit, a few bytes would become a gigabyte of zeros. */
+const MAX_SCALE = 131_072;
 /** The name of the schema of text that is a JSON document. */
 export const JSON_SCHEMA = 'io.debezium.data.Json';
 
@@ -40,6 +42,12 @@ const namedTypes: Readonly<Record<string, StandardType>> = {
   'io.debezium.time.MicroTimestamp': 'timestamp',
   'io.debezium.time.ZonedTimestamp': 'timestamptz',
   'io.debezium.time.ZonedTime': 'timetz',
+  'io.debezium.time.NanoTime': 'time',
+  'io.debezium.time.NanoTimestamp': 'timestamp',
+  'io.debezium.time.IsoDate': 'date',
+  'io.debezium.time.IsoTime': 'time',
+  'io.debezium.time.IsoTimestamp': 'timestamp',
+  [VARIABLE_DECIMAL]: 'numeric',
   [JSON_SCHEMA]: 'json',
   'io.debezium.data.Uuid': 'uuid',
   'io.debezium.data.Xml': 'xml',
@@ -73,12 +81,6 @@ export function standardType({ schema, value }: Cell): StandardType {
   return typeof value === 'string' ? 'text' : typeof value === 'boolean' ? 'boolean' : 'numeric';
 }
 
-/** Whether the source does not know the value, because it has not changed. */
-export function isUnavailable(value: Data): boolean {
-  if (Array.isArray(value)) return value.length === 1 && value[0] === UNAVAILABLE;
-  return value === UNAVAILABLE || (value instanceof Uint8Array && Buffer.from(value).toString('latin1') === UNAVAILABLE);
-}
-
 /** A whole number as Connect has it: a bigint only beyond ±2^53. */
 export function wholeNumber(value: string | bigint): number | bigint {
   return Number.isSafeInteger(Number(value)) ? Number(value) : BigInt(value);
@@ -88,6 +90,11 @@ export function wholeNumber(value: string | bigint): number | bigint {
 export function scalarOf(cell: Cell): Scalar {
   const { schema, value } = cell;
   if (value === null || value instanceof Uint8Array) return value;
+  if (schema?.name === VARIABLE_DECIMAL && isDataObject(value)) {
+    const scale = Number(value['scale']);
+    if (!(Math.abs(scale) <= MAX_SCALE)) throw new Error(`a decimal has the scale ${scale}: expected at most ${MAX_SCALE} digits`);
+    return logicalOf(decimalSchema(scale), value['value']!)!.value as string;
+  }
   return textOfTime(schema, value) ?? (typeof value === 'object' ? documentOf(cell) : value);
 }
 
@@ -99,7 +106,7 @@ export function documentOf({ schema, value }: Cell): string {
 
 function jsonValue(schema: Schema | null, value: Data): unknown {
   if (value === null) return null;
-  if (schema?.name === JSON_SCHEMA) return parseJson(value as string);
+  if (schema?.name === JSON_SCHEMA) return parseJsonKeepingDigits(value as string);
   const time = textOfTime(schema, value);
   if (time !== null) return time;
   if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);

@@ -1,5 +1,5 @@
-/** The options that name a database, and the URLs of JDBC. */
-import type { OptionRow, OptionsOf } from '@millrace/connect';
+/** The options that name a database, and the connection to it. */
+import type { OptionRow, OptionsOf, OptionTable } from '@millrace/connect';
 import type { Connection, Dialect } from './dialect.js';
 
 const options = {
@@ -10,8 +10,24 @@ const options = {
 
 export type ConnectionTable = typeof options;
 
-export function connectionOptions(dialect: Dialect): ConnectionTable {
-  return { ...options, 'connection.url': checkedBy(options['connection.url'], dialect.locate) };
+export function connectionOptions(dialects: readonly Dialect[]): ConnectionTable {
+  return { ...options, 'connection.url': checkedBy(options['connection.url'], (url) => dialectOf(dialects, url).locate(url)) };
+}
+
+/** @throws Error if none of several dialects has the scheme of the URL */
+export function dialectOf(dialects: readonly Dialect[], url: string): Dialect {
+  const [scheme = ''] = url.replace(/^jdbc:/, '').split(':');
+  const found = dialects.length === 1 ? dialects[0] : dialects.find(({ schemes }) => schemes?.includes(scheme));
+  if (found !== undefined) return found;
+  const known = dialects.flatMap(({ schemes = [] }) => schemes.map((one) => `jdbc:${one}`));
+  throw new Error(`expected a URL for ${known.join(', ')}. For other databases, run the Java connector on Apache's worker`);
+}
+
+export function withDefaults<Table extends OptionTable>(
+  table: Table,
+  defaults: { readonly [Name in keyof Table]?: string | boolean },
+): Table {
+  return { ...table, ...Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { ...table[name], default: value }])) };
 }
 
 /** Returns an option whose value, or each value of whose list, is invalid if `parse` throws. */
@@ -34,57 +50,6 @@ export function connect(dialect: Dialect, given: OptionsOf<ConnectionTable>, isR
     password: given['connection.password'],
     isReadOnly,
   });
-}
-
-/** The parts of a URL. User and password are empty if it has none. */
-export interface Server {
-  readonly host: string;
-  readonly port: number;
-  readonly database: string;
-  readonly user: string;
-  readonly password: string;
-  /** `disable`, `require`, `verify-ca` or `verify-full`. */
-  readonly sslMode: string;
-  /** The path of a PEM file with the trusted certificates. */
-  readonly sslRootCert: string | null;
-  /** `host:port/database`, for messages. */
-  readonly place: string;
-}
-
-const knownParameters = ['user', 'password', 'sslmode', 'sslrootcert'];
-const sslModes = ['disable', 'require', 'verify-ca', 'verify-full'];
-/** The same modes as MySQL names them. */
-const sslAliases = ['disabled', 'required', 'verify_ca', 'verify_identity'];
-
-/** Parses `[jdbc:]scheme://[user:password@]host[:port]/database[?parameters]`. @throws Error that says what was expected */
-export function parseServerUrl(text: string, schemes: readonly string[], defaultPort: number): Server {
-  const plain = text.replace(/^jdbc:/, '');
-  const url = URL.canParse(plain) ? new URL(plain) : null;
-  if (url === null || !schemes.includes(url.protocol.slice(0, -1)) || !/^[^,]+$/.test(url.hostname) || url.pathname.length < 2)
-    throw new Error(`expected jdbc:${schemes[0]}://host:${defaultPort}/database`);
-  // An ignored parameter such as useSSL=true would send the data without encryption.
-  const unknown = [...url.searchParams.keys()].filter((name) => !knownParameters.includes(name.toLowerCase()));
-  // What follows a password may be its rest, behind an & that its author did not escape.
-  const names = [...url.searchParams.keys()];
-  const password = names.findIndex((name) => name.toLowerCase() === 'password');
-  if (password >= 0 && unknown.some((name) => names.indexOf(name) > password))
-    throw new Error(`unsupported parameter after the password: expected ${knownParameters.join(', ')}. Write & in a password as %26`);
-  if (unknown.length > 0) throw new Error(`unsupported parameter ${unknown.join(', ')}: expected ${knownParameters.join(', ')}`);
-  const parameters = new Map(Array.from(url.searchParams, ([name, value]) => [name.toLowerCase(), value]));
-  const mode = parameters.get('sslmode')?.toLowerCase() ?? 'disable';
-  const sslMode = sslModes[sslAliases.indexOf(mode)] ?? mode;
-  if (!sslModes.includes(sslMode)) throw new Error(`sslmode=${mode}: expected ${sslModes.join(', ')}`);
-  const port = url.port === '' ? defaultPort : Number(url.port);
-  return {
-    host: url.hostname.replace(/^\[|\]$/g, ''),
-    port,
-    database: decodeURIComponent(url.pathname.slice(1)),
-    user: parameters.get('user') ?? decodeURIComponent(url.username),
-    password: parameters.get('password') ?? decodeURIComponent(url.password),
-    sslMode,
-    sslRootCert: parameters.get('sslrootcert') ?? null,
-    place: `${url.hostname}:${port}${url.pathname}`,
-  };
 }
 
 /** Whether the system could not reach a server, or lost the connection. */

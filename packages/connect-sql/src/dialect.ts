@@ -3,15 +3,25 @@ import type { Data, Schema } from '@millrace/connect';
 import type { Cell } from './cells.js';
 
 export interface Dialect {
+  /** What follows `jdbc:` in its URLs. A connector for several databases needs it. */
+  readonly schemes?: readonly string[];
   /** Returns the place of the database for messages, without a password. @throws Error that says what is wrong with the URL */
   locate(url: string): string;
   /** The session must be in UTC, and commit each statement outside of a transaction. */
   connect(login: Login): Promise<Connection>;
   /** Whether the same call may succeed later, on a new connection. */
   isTemporary(error: unknown): boolean;
+  /** Whether an operator must act, and any other record would fail too: a missing right, or a damaged table. */
+  isSystemFailure?(error: unknown): boolean;
   isMissingTable(error: unknown): boolean;
   /** A name in SQL, from its parts. */
   quoted(...names: readonly string[]): string;
+  /** The name that the database makes of one without quotes. Default: the same. */
+  unquoted?(name: string): string;
+  /** Text as the default of a new column for this cell. Without it, such columns get no default. */
+  literal?(text: string, cell: Cell): string;
+  /** The end of a SELECT that must see the latest rows, if a transaction otherwise reads from a snapshot. */
+  readonly forUpdate?: string;
   /** Two names mean the same column if this returns the same text for them. */
   folded(name: string): string;
   /** @param position from 1 */
@@ -22,6 +32,10 @@ export interface Dialect {
   readonly now: string;
   /** A query for all tables of users. Its columns are `table_schema`, the name, and a type that is `VIEW` for views. */
   readonly tables: string;
+  /** The same for the other databases of the server, if a connection can read them. Their names are in `table_schema`. */
+  readonly otherTables?: string;
+  /** An expression for the name of the database, if it has schemas. */
+  readonly catalog?: string;
   /** A query for the names in a primary key, in order. Its parameters are table and schema. */
   readonly primaryKey: string;
   /** The type of a new column for this cell. */
@@ -43,6 +57,10 @@ export interface Login {
 export interface Connection {
   /** The end of CREATE TABLE, which can depend on the server. */
   readonly tableOptions?: string;
+  /** Whether `query` can be called before earlier calls have ended. After an error, the rest of a transaction must fail. */
+  readonly isPipelined?: boolean;
+  /** The columns of a query, if the catalog knows more about them than its result. */
+  describe?(sql: string): Promise<readonly Column[]>;
   query(sql: string, parameters?: readonly unknown[]): Promise<Result>;
   /** Yields a result of any size in parts of 1 to `maxRows` rows. Close the connection if you do not read them all. */
   stream(sql: string, parameters: readonly unknown[], maxRows: number): AsyncIterable<Result>;
@@ -64,10 +82,20 @@ export interface Column {
   readonly schema: Schema;
   /** The number of digits, if the column has decimals. */
   readonly precision?: number;
+  /** Whether the column is known to have no nulls. */
+  readonly isRequired?: boolean;
+  /** How the column differs for the JDBC driver. `numeric.mapping` of Confluent's source passes over what that calls DECIMAL. */
+  readonly jdbc?: Partial<Pick<Column, 'schema' | 'read'>> & { readonly isDecimal?: boolean };
   /** Must not throw. It returns a value that does not fit the schema as it is, so that `errors.tolerance` applies in the converter. */
   read(value: NonNullable<Row[number]>): Data;
   /** Returns the parameter that stores a cell in this column. The cell is not null. */
   write(cell: Cell): unknown;
+}
+
+/** @param from the SQL after FROM */
+export async function columnsOf(connection: Connection, from: string): Promise<readonly Column[]> {
+  const sql = `SELECT * FROM ${from} t LIMIT 0`;
+  return connection.describe?.(sql) ?? (await connection.query(sql)).columns;
 }
 
 /** A name in standard SQL. */

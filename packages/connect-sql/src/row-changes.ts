@@ -1,15 +1,24 @@
 /** Turns records into the changes of tables. */
-import { isDataObject, schemaOf, type DataObject, type Schema, type SinkRecord } from '@millrace/connect';
-import { documentOf, isUnavailable, type Cell } from './cells.js';
-import type { SinkOptions } from './sink-options.js';
+import { isDataObject, memberOf, schemaOf, type DataObject, type Schema, type SinkRecord } from '@millrace/connect';
+import { documentOf, type Cell } from './cells.js';
+import { timestampCell } from './sink-cells.js';
+import type { SinkSettings } from './sink-options.js';
+import { isUnavailable } from './unavailable.js';
 
-/** Cells by column. */
+/** Cells by field. */
 export type Cells = ReadonlyMap<string, Cell>;
 
 export interface RowChange {
+  /** Empty in a deletion of all rows. */
   readonly key: Cells;
   /** Includes the key. Null: the row is deleted. */
   readonly row: Cells | null;
+  /** The fields whose values the source did not repeat. They are not in `row`. */
+  readonly unchanged: readonly string[];
+  /** Whether the source has no earlier row with this key. */
+  readonly isNew: boolean;
+  /** The key that the row had before this change. */
+  readonly formerKey?: Cells;
 }
 
 const coordinates = [
@@ -17,79 +26,111 @@ const coordinates = [
   ['partition', schemaOf('int32')],
   ['offset', schemaOf('int64')],
 ] as const;
+/** Debezium's records that are not about rows. */
+const otherRecords = /^io\.debezium\.connector\.\w+\.(?:SchemaChangeValue|MessageValue)$/;
+const noCells: Cells = new Map();
 
 /** Null if there is nothing to write. @throws Error if the record has no key or no fields */
-export function changeOf(record: SinkRecord, options: SinkOptions): RowChange | null {
-  const { schema, value } = rowOf(record);
-  if (value === null)
-    return options['delete.enabled'] && options['pk.mode'] === 'record_key' ? { key: keyOf(record, new Map(), options), row: null } : null;
-  const cells = cellsOf(schema, value);
-  const key = keyOf(record, cells, options);
-  return { key, row: new Map([...only(cells, options['fields.whitelist']), ...key]) };
-}
-
-/**
- * Returns changes with the same effect on one table: first the deletions, then the rows.
- * @param isMerged whether rows with the same key become one, because an upsert can write a row only once
- */
-export function condensed(changes: readonly RowChange[], isMerged: boolean): RowChange[] {
-  const ids = changes.map(({ key }) =>
-    Array.from(key, ([name, cell]) => `${name}:${documentOf(cell)}`)
-      .toSorted()
-      .join(),
-  );
-  const lastDeletions = new Map(changes.flatMap(({ row }, index) => (row === null ? [[ids[index]!, index]] : [])));
-  const rows = new Map<string | number, RowChange>();
-  for (const [index, { key, row }] of changes.entries()) {
-    if (row === null || index < (lastDeletions.get(ids[index]!) ?? 0)) continue;
-    const id = isMerged ? ids[index]! : index;
-    const earlier = rows.get(id)?.row ?? null;
-    rows.set(id, { key, row: earlier === null ? row : new Map([...earlier, ...row]) });
+export function changeOf(record: SinkRecord, settings: SinkSettings): RowChange | null {
+  if (otherRecords.test(record.valueSchema?.name ?? '')) return null;
+  const event = eventOf(record);
+  if (event?.['op'] === 't') return truncation(settings);
+  const cells = event === null ? valueCells(record, settings) : eventCells(record, 'after', settings);
+  if (cells === null) return deletion(record, settings);
+  const key = keyOf(record, cells, settings);
+  const row = new Map<string, Cell>();
+  const unchanged: string[] = [];
+  for (const [name, cell] of cells) {
+    if (!key.has(name) && !settings.isWritten(record.topic, name)) continue;
+    if (!isUnavailable(cell.value)) row.set(name, cell);
+    else if (!key.has(name)) unchanged.push(name);
   }
-  return [...Array.from(lastDeletions.values(), (index) => changes[index]!), ...rows.values()];
+  for (const [name, cell] of key) row.set(name, cell);
+  return { key, row, unchanged, isNew: event?.['op'] === 'c' || record.headers.some((header) => header.key === OLD_KEY) };
 }
 
-function keyOf(record: SinkRecord, row: Cells, { 'pk.mode': mode, 'pk.fields': names }: SinkOptions): Cells {
-  if (mode === 'none') return new Map();
-  if (mode === 'kafka')
-    return new Map(coordinates.map(([name, schema], index) => [names[index] ?? `__connect_${name}`, { schema, value: record[name] }]));
-  const key = only(mode === 'record_value' ? row : keyCells(record, names), names);
-  const missing = (names.length > 0 ? names : [...key.keys()]).filter((name) => (key.get(name)?.value ?? null) === null);
-  if (missing.length > 0) throw new Error(`pk.mode=${mode}: the record has no value for the key field ${missing.join(', ')}`);
-  if (key.size === 0) throw new Error(`pk.mode=${mode}: the record has no key; use another pk.mode`);
-  return key;
-}
+/** The header of an insert that is the second half of a change of the key. */
+export const OLD_KEY = '__debezium.oldkey';
 
-function only(cells: Cells, names: readonly string[]): Cells {
-  return names.length === 0 ? cells : new Map([...cells].filter(([name]) => names.includes(name)));
-}
-
-/** The row of a record, which may be in an event of Debezium. */
-function rowOf({ valueSchema, value }: SinkRecord): {
-  readonly schema: Schema | null;
-  readonly value: DataObject | null;
-} {
-  if (value === null) return { schema: null, value: null };
-  if (!isDataObject(value)) throw new Error('the value has no fields: expected an object or a struct');
+/** The value of the record if it is an event of Debezium. */
+export function eventOf({ valueSchema, value }: SinkRecord): DataObject | null {
+  if (!isDataObject(value)) return null;
   const isEvent =
     valueSchema?.name?.endsWith('.Envelope') === true ||
     (valueSchema === null && ['before', 'after', 'source', 'op'].every((name) => name in value));
-  if (!isEvent) return { schema: valueSchema, value };
-  const row = (value['after'] ?? null) as DataObject | null;
-  return { schema: valueSchema?.fields.find(({ name }) => name === 'after')?.schema ?? null, value: row };
+  if (isEvent && valueSchema?.name?.endsWith('CloudEvents.Envelope') === true)
+    throw new Error('CloudEvents are not supported. Let the source write its own events');
+  return isEvent && ('op' in value || 'after' in value) ? value : null;
 }
 
-function keyCells({ keySchema, key }: SinkRecord, [name]: readonly string[]): Cells {
-  if (key === null) return new Map();
-  if (isDataObject(key)) return cellsOf(keySchema, key);
-  if (name === undefined) throw new Error('the key is a single value: name its column in pk.fields');
+/** Equal keys have equal texts. */
+export function keyText(key: Cells): string {
+  return Array.from(key.values(), documentOf).join();
+}
+
+function truncation({ 'truncate.enabled': isEnabled }: SinkSettings): RowChange | null {
+  if (isEnabled === null)
+    throw new Error('the source table was truncated. Set truncate.enabled=true to delete all rows, or false to keep them');
+  return isEnabled ? { key: noCells, row: null, unchanged: [], isNew: false } : null;
+}
+
+function deletion(record: SinkRecord, settings: SinkSettings): RowChange | null {
+  const { 'delete.enabled': isEnabled, 'pk.mode': mode, flavor } = settings;
+  if (!isEnabled && flavor === 'confluent')
+    throw new Error('the record deletes a row. Set delete.enabled=true and pk.mode=record_key, or filter such records out');
+  if (!isEnabled || mode === 'none' || mode === 'kafka') return null;
+  const before = mode === 'record_value' ? eventCells(record, 'before', settings) : noCells;
+  return before === null ? null : { key: keyOf(record, before, settings), row: null, unchanged: [], isNew: false };
+}
+
+function keyOf(record: SinkRecord, row: Cells, settings: SinkSettings): Cells {
+  const { 'pk.mode': mode, 'pk.fields': names, terms } = settings;
+  if (mode === 'none') return noCells;
+  if (mode === 'kafka')
+    return new Map(coordinates.map(([name, schema], index) => [names[index] ?? `__connect_${name}`, { schema, value: record[name] }]));
+  const cells = mode === 'record_value' ? row : keyCells(record, settings);
+  const key = names.length === 0 ? cells : new Map([...cells].filter(([name]) => names.includes(name)));
+  const missing = (names.length > 0 ? names : [...key.keys()]).filter((name) => {
+    const value = key.get(name)?.value ?? null;
+    return value === null || isUnavailable(value);
+  });
+  if (missing.length > 0) throw new Error(`${terms.keyMode}=${mode}: the record has no value for the key field ${missing.join(', ')}`);
+  if (key.size === 0) throw new Error(`${terms.keyMode}=${mode}: the record has no key; use another ${terms.keyMode}`);
+  return key;
+}
+
+function keyCells({ keySchema, key, headers }: SinkRecord, settings: SinkSettings): Cells {
+  if (settings['pk.mode'] === 'record_header') return new Map(headers.map((header) => [header.key, header]));
+  if (key === null) return noCells;
+  if (isDataObject(key)) return cellsOf(keySchema, key, settings);
+  const [name] = settings['pk.fields'];
+  if (name === undefined) throw new Error(`the key is a single value: name its column in ${settings.terms.keyFields}`);
   return new Map([[name, { schema: keySchema, value: key }]]);
 }
 
-function cellsOf(schema: Schema | null, value: DataObject): Cells {
-  const schemas = new Map(schema?.fields.map((field) => [field.name, field.schema]));
+function valueCells({ valueSchema: schema, value }: SinkRecord, settings: SinkSettings): Cells | null {
+  if (value === null) return null;
+  if (isDataObject(value)) return cellsOf(schema, value, settings);
+  const name = settings['string.output.value.column.name'];
+  if (schema?.type !== 'string' || name === '') throw new Error('the value has no fields: expected an object or a struct');
+  return new Map([[name, { schema, value }]]);
+}
+
+function eventCells(record: SinkRecord, side: 'before' | 'after', settings: SinkSettings): Cells | null {
+  const row = memberOf(eventOf(record) ?? {}, side);
+  if (row === null) return null;
+  if (!isDataObject(row)) throw new Error(`"${side}" of the event has no fields: expected an object or a struct`);
+  return cellsOf(record.valueSchema?.fields.find(({ name }) => name === side)?.schema ?? null, row, settings);
+}
+
+function cellsOf(struct: Schema | null, object: DataObject, settings: SinkSettings): Cells {
+  const schemas = new Map(struct?.fields.map((field) => [field.name, field.schema]));
   const cells = new Map<string, Cell>();
-  for (const [name, member] of Object.entries(value))
-    if (!isUnavailable(member)) cells.set(name, { schema: schemas.get(name) ?? schema?.valueSchema ?? null, value: member });
+  for (const [name, member] of Object.entries(object)) {
+    const schema = schemas.get(name) ?? struct?.valueSchema ?? null;
+    const cell = { schema, value: member ?? (settings['replace.null.with.default'] ? (schema?.defaultValue ?? null) : null) };
+    const original = settings.flavor === 'debezium' ? schema?.parameters?.['__debezium.source.column.name'] : undefined;
+    cells.set(original ?? name, settings['timestamp.fields.list'].includes(name) ? timestampCell(cell, settings) : cell);
+  }
   return cells;
 }

@@ -1,14 +1,19 @@
 /** Reads the new rows of one table or query. The offset of a record never covers a row that comes after it. */
 import type { SourcePosition, SourceRecord } from '@millrace/connect';
+import { Calendar } from './calendar.js';
 import { standardType } from './cells.js';
-import type { Column, Connection, Dialect, Row } from './dialect.js';
+import { mappedColumns } from './column-mappings.js';
+import { columnsOf, type Column, type Connection, type Dialect, type Row } from './dialect.js';
+import { jdbcOffsetOf, positionOf } from './jdbc-offsets.js';
 import type { Origin } from './origins.js';
 import { recordMaker, type RecordMaker } from './row-records.js';
-import type { SourceOptions } from './source-options.js';
+import type { SourceSettings } from './source-options.js';
 
 /** How one poll finds its rows. */
 interface Plan {
   readonly keyNames: readonly string[];
+  /** The columns without nulls. */
+  readonly required: readonly string[];
   /** Expressions for the timestamp and the ID. Null if the mode has none. */
   readonly time: string | null;
   readonly id: string | null;
@@ -42,16 +47,17 @@ export class RowReader {
   /** Whether the last poll has left rows for the next one. */
   isBehind = false;
   readonly #dialect: Dialect;
-  readonly #options: SourceOptions;
+  readonly #options: SourceSettings;
   /** The worker has all rows up to here. */
   #position: SourcePosition | null;
   #initialMs: number | null;
+  /** Of the timestamps. Null until the first one is read. */
+  #calendar: Calendar | null = null;
   #isValidated = false;
   /** Kept while the columns stay the same, because converters cache by the identity of a schema. */
   #maker: { readonly shape: string; readonly make: RecordMaker } | null = null;
 
-  constructor(origin: Origin, dialect: Dialect, options: SourceOptions, offset: SourcePosition | null) {
-    if (offset !== null) checkOffset(options.mode, offset);
+  constructor(origin: Origin, dialect: Dialect, options: SourceSettings, offset: SourcePosition | null) {
     this.origin = origin;
     this.#dialect = dialect;
     this.#options = options;
@@ -61,6 +67,7 @@ export class RowReader {
 
   async *poll(connection: Connection): AsyncGenerator<readonly SourceRecord[]> {
     this.isBehind = false;
+    if (this.#position !== null) checkOffset(this.#options.mode, this.#position);
     const plan = await this.#plan(connection);
     if (!this.#isValidated && this.#options['validate.non.null']) await this.#validate(connection, plan);
     this.#isValidated = true;
@@ -74,7 +81,7 @@ export class RowReader {
     const maxRows = this.#options['batch.max.rows'];
     for (let page = 0; page < MAX_PAGES; page++) {
       const { sql, parameters } = this.#select(plan, period);
-      const { columns, rows } = await connection.query(`${sql} LIMIT ${maxRows + 1}`, parameters);
+      const { columns, rows } = await connection.query(`${sql} LIMIT ${maxRows + 1} ${this.#suffix()}`, parameters);
       if (rows.length === 0) return;
       const offsets = rows.map((row) => ({
         ...(plan.time !== null && { timestamp: storable(row.at(-2)) }),
@@ -86,7 +93,7 @@ export class RowReader {
         throw new Error(`several rows have ${last.incrementing} in ${plan.id}. Set incrementing.column.name to a unique column`);
       const make = this.#makerOf(columns, plan);
       this.#position = last;
-      yield rows.slice(0, maxRows).map((row, index) => make(row, offsets[index]!));
+      yield rows.slice(0, maxRows).map((row, index) => make(row, this.#offsetOf(offsets[index]!)));
       if (rows.length <= maxRows) return;
     }
     this.isBehind = true;
@@ -97,16 +104,26 @@ export class RowReader {
     const { sql, parameters } = this.#select(plan, period);
     const recordOf = (row: Row, next: Row | null): SourceRecord => {
       if (plan.time !== null && row.at(-1) !== next?.at(-1)) this.#position = { timestamp: storable(row.at(-1)) };
-      return this.#maker!.make(row, this.#position);
+      return this.#maker!.make(row, this.#offsetOf(this.#position));
     };
     let held: Row[] = [];
-    for await (const { columns, rows } of connection.stream(sql, parameters, this.#options['batch.max.rows'])) {
+    for await (const { columns, rows } of connection.stream(`${sql} ${this.#suffix()}`, parameters, this.#options['batch.max.rows'])) {
       if (held.length === 0) this.#makerOf(columns, plan);
       const known = [...held, ...rows];
       held = known.slice(-1);
       if (known.length > 1) yield known.slice(0, -1).map((row, index) => recordOf(row, known[index + 1]!));
     }
     if (held.length > 0) yield held.map((row) => recordOf(row, null));
+  }
+
+  #offsetOf(position: SourcePosition | null): SourcePosition | null {
+    return this.#options.isJdbc && position !== null && this.#calendar !== null ? jdbcOffsetOf(position, this.#calendar) : position;
+  }
+
+  /** A limit could end between rows with the same timestamp, and the offset would then skip the rest of them. */
+  #suffix(): string {
+    const { mode, 'query.suffix': suffix } = this.#options;
+    return mode === 'bulk' ? suffix : suffix.replace(/^(?:LIMIT\s+\d+|FETCH\s+(?:FIRST|NEXT)\s+\d+\s+ROWS?\s+ONLY)/i, '');
   }
 
   #select({ time, id, order }: Plan, period: Period | null): { sql: string; parameters: unknown[] } {
@@ -129,11 +146,19 @@ export class RowReader {
   }
 
   async #plan(connection: Connection): Promise<Plan> {
-    const { mode, 'incrementing.column.name': idName, 'timestamp.column.name': timeNames } = this.#options;
-    const { name, from } = this.origin;
+    const { mode, isJdbc } = this.#options;
+    const { name, from, fullNames } = this.origin;
+    const mapped = (option: 'incrementing.column.mapping' | 'timestamp.columns.mapping'): readonly string[] | null =>
+      mappedColumns(option, this.#options[option], fullNames);
+    const idName = mapped('incrementing.column.mapping')?.[0] ?? this.#options['incrementing.column.name'];
+    const timeNames = mapped('timestamp.columns.mapping') ?? this.#options['timestamp.column.name'];
     const keys = name === null ? [] : (await connection.query(this.#dialect.primaryKey, [name.table, name.schema])).rows;
     const keyNames = keys.map(([key]) => String(key));
-    const names = (await connection.query(`SELECT * FROM ${from} t LIMIT 0`)).columns.map((column) => column.name);
+    const columns = await columnsOf(connection, from);
+    const names = columns.map((column) => column.name);
+    // An outer join puts nulls into columns that have none in their table.
+    const mayAddNulls = /\b(?:LEFT|RIGHT|FULL|ROLLUP|CUBE|GROUPING)\b/i.test(this.#options.query);
+    const required = isJdbc && !mayAddNulls ? columns.filter((column) => column.isRequired).map((column) => column.name) : [];
     const find = (option: string, wanted: string): string => {
       const found = names.includes(wanted) ? wanted : names.find((one) => one.toLowerCase() === wanted.toLowerCase());
       if (found === undefined) throw new Error(`${option}=${wanted}: expected one of the columns ${names.join(', ')}`);
@@ -144,7 +169,7 @@ export class RowReader {
       : null;
     const times = mode.includes('timestamp') ? timeNames.map((one) => find('timestamp.column.name', one)) : [];
     const time = times.length > 1 ? `COALESCE(${times.join()})` : (times[0] ?? null);
-    return { keyNames, time, id, order: [time, id].filter((one) => one !== null) };
+    return { keyNames, required, time, id, order: [time, id].filter((one) => one !== null) };
   }
 
   async #validate(connection: Connection, { order }: Plan): Promise<void> {
@@ -167,27 +192,29 @@ export class RowReader {
     if (!/^(?:[\d.]+$|\d{4,}-\d\d-\d\d|-?infinity)/.test(sample))
       throw new Error(`${time} has the value ${sample}: expected a timestamp, or seconds or milliseconds since the epoch`);
     const isUtc = sample.endsWith('Z') || standardType({ schema: columns[0]!.schema, value: null }) === 'timestamptz';
-    const like = (ms: number): string | number => timeLike(sample, ms, isUtc ? 'UTC' : this.#options['db.timezone']);
+    const calendar = (this.#calendar ??= new Calendar(isUtc ? 'UTC' : this.#options['db.timezone']));
+    if (this.#options.isJdbc && this.#position !== null) this.#position = positionOf(this.#position, sample, calendar);
+    const like = (ms: number): string | number => timeLike(sample, ms, calendar);
     return {
       start: this.#initialMs === null ? null : like(this.#initialMs),
       end: like(nowMs - this.#options['timestamp.delay.interval.ms']),
     };
   }
 
-  #makerOf(selected: readonly Column[], { order, keyNames }: Plan): RecordMaker {
-    const columns = selected.slice(0, selected.length - order.length);
+  #makerOf(selected: readonly Column[], { order, keyNames, required }: Plan): RecordMaker {
+    const columns = selected
+      .slice(0, selected.length - order.length)
+      .map((column) => ({ ...column, isRequired: required.includes(column.name) }));
     const shape = JSON.stringify([columns, keyNames]);
-    if (this.#maker?.shape !== shape)
-      this.#maker = { shape, make: recordMaker(this.origin, columns, keyNames, this.#options['numeric.mapping']) };
+    if (this.#maker?.shape !== shape) this.#maker = { shape, make: recordMaker(this.origin, columns, keyNames, this.#options) };
     return this.#maker.make;
   }
 }
 
 /** Rounds down to a second: a column without fractions can get more rows with the current second, and an offset there would skip them. */
-function timeLike(sample: string, ms: number, timeZone: string): string | number {
+function timeLike(sample: string, ms: number, calendar: Calendar): string | number {
   if (!Number.isNaN(Number(sample))) return Math.floor(ms / 1_000) * (Number(sample) > MAX_EPOCH_SECONDS ? 1_000 : 1);
-  // Swedish writes 2024-02-29 12:00:00, as SQL does.
-  const [day = '', clock] = new Date(ms).toLocaleString('sv-SE', { timeZone }).split(' ');
+  const [day = '', clock] = new Date(calendar.wallOf(ms)).toISOString().split(/[T.]/);
   return sample.length === day.length ? day : `${day}${sample[day.length] === 'T' ? 'T' : ' '}${clock}`;
 }
 

@@ -1,5 +1,7 @@
 /** The options of the sink, with the names of Confluent's JDBC connector. */
 import type { OptionsOf } from '@millrace/connect';
+import { Calendar } from './calendar.js';
+import type { ConnectionTable } from './connection.js';
 
 export const sinkOptions = {
   'table.name.format': {
@@ -7,19 +9,19 @@ export const sinkOptions = {
     default: '${topic}',
     check: 'non-empty string',
     importance: 'HIGH',
-    doc: 'The table, with `${topic}`. In PostgreSQL, the last two names between dots are schema and table.',
+    doc: 'The table, with `${topic}` or fields of an event such as `${source.table}`. In PostgreSQL, the last two names between dots are schema and table.',
   },
   'insert.mode': {
     type: 'STRING',
     default: 'upsert',
-    check: '[upsert, insert, update]',
+    check: '(case insensitive) [upsert, insert, update]',
     importance: 'HIGH',
     doc: '`upsert` replaces the row with the same key. `insert` adds a row for each record, and again after a failure. `update` changes only rows that exist.',
   },
   'pk.mode': {
     type: 'STRING',
     default: 'record_key',
-    check: '[record_key, record_value, kafka, none]',
+    check: '(case insensitive) [record_key, record_value, kafka, none]',
     importance: 'HIGH',
     doc: 'The primary key: fields of the key, fields of the value, topic with partition and offset, or none.',
   },
@@ -29,10 +31,82 @@ export const sinkOptions = {
     doc: 'The fields of the primary key. Default: all fields of the key. A key that is a single value needs a name here.',
   },
   'fields.whitelist': { type: 'LIST', default: '', doc: 'The fields of the value that are written besides the key. Default: all.' },
-  'batch.size': { type: 'INT', default: 3000, check: '[1,...]', doc: 'The maximum number of rows in one statement.' },
+  'batch.size': { type: 'INT', default: 3000, check: '[0,...]', doc: 'The maximum number of rows in one statement.' },
   'delete.enabled': { type: 'BOOLEAN', default: true, doc: 'Whether a record without a value deletes the row of its key.' },
   'auto.create': { type: 'BOOLEAN', default: true, doc: 'Whether missing tables are created.' },
   'auto.evolve': { type: 'BOOLEAN', default: true, doc: 'Whether missing columns are added.' },
+  'truncate.enabled': { type: 'BOOLEAN', default: null, doc: 'Whether the event of a TRUNCATE deletes all rows. Default: it is an error.' },
+  'offsets.table': {
+    type: 'STRING',
+    default: '',
+    doc: 'A table in which the sink stores its offsets together with the rows, so that it writes no record twice.',
+  },
+  'quote.sql.identifiers': {
+    type: 'STRING',
+    default: 'always',
+    check: '(case insensitive) [always, never]',
+    doc: 'With `never`, a name means what it means without quotes: in PostgreSQL it is in lower case.',
+  },
+  'replace.null.with.default': { type: 'BOOLEAN', default: false, doc: 'Whether a null becomes the default of its schema.' },
+  'string.output.value.column.name': {
+    type: 'STRING',
+    default: '',
+    doc: 'The column for a value that is a string. If empty, that is an error.',
+  },
+  'db.timezone': { type: 'STRING', default: 'UTC', doc: "The time zone in which Kafka's times go into columns that have none." },
+  'date.timezone': {
+    type: 'STRING',
+    default: 'UTC',
+    check: '(case insensitive) [DB_TIMEZONE, UTC]',
+    doc: "The time zone for Kafka's dates. West of Greenwich, `DB_TIMEZONE` gives the day before.",
+  },
+  'date.calendar.system': {
+    type: 'STRING',
+    default: 'PROLEPTIC_GREGORIAN',
+    check: '(case insensitive) [LEGACY, PROLEPTIC_GREGORIAN]',
+    doc: "With `LEGACY`, Kafka's dates and timestamps before October 1582 are in the Julian calendar.",
+  },
+  'timestamp.fields.list': { type: 'LIST', default: '', doc: 'Fields with numbers or text that are written as timestamps.' },
+  'timestamp.precision.mode': {
+    type: 'STRING',
+    default: 'microseconds',
+    check: '(case insensitive) [microseconds, nanoseconds]',
+    doc: 'The unit of the numbers in `timestamp.fields.list`.',
+  },
+  'max.retries': {
+    type: 'INT',
+    default: 10,
+    check: '[0,...]',
+    doc: 'For how many periods the sink retries after a missing right or a damaged table. Outages are retried without a limit.',
+  },
+  'retry.backoff.ms': { type: 'INT', default: 3000, check: '[0,...]', doc: 'The length of one period of retries.' },
 } as const;
 
-export type SinkOptions = OptionsOf<typeof sinkOptions>;
+type SinkOptions = OptionsOf<ConnectionTable & typeof sinkOptions>;
+
+/** What a task works with. Choices are in lower case. */
+export interface SinkSettings extends SinkOptions {
+  /** Whose names and types new tables get. */
+  readonly flavor: 'millrace' | 'confluent' | 'debezium';
+  /** The options that errors recommend. */
+  readonly terms: Readonly<Record<'keyMode' | 'keyFields' | 'create' | 'evolve', string>>;
+  readonly calendar: Calendar;
+  readonly dateCalendar: Calendar;
+  isWritten(topic: string, field: string): boolean;
+}
+
+export function settingsOf(options: SinkOptions, flavor: SinkSettings['flavor']): SinkSettings {
+  const { 'fields.whitelist': fields, 'db.timezone': zone, 'date.calendar.system': system } = options;
+  return {
+    ...options,
+    'insert.mode': options['insert.mode'].toLowerCase(),
+    'pk.mode': options['pk.mode'].toLowerCase(),
+    'quote.sql.identifiers': options['quote.sql.identifiers'].toLowerCase(),
+    'timestamp.precision.mode': options['timestamp.precision.mode'].toLowerCase(),
+    flavor,
+    terms: { keyMode: 'pk.mode', keyFields: 'pk.fields', create: 'auto.create=true', evolve: 'auto.evolve=true' },
+    calendar: new Calendar(zone, system),
+    dateCalendar: new Calendar(options['date.timezone'].toUpperCase() === 'UTC' ? 'UTC' : zone, system),
+    isWritten: (_topic, field) => fields.length === 0 || fields.includes(field),
+  };
+}

@@ -1,5 +1,6 @@
 /** The options of the source, with the names of Confluent's JDBC connector. */
 import type { OptionsOf } from '@millrace/connect';
+import type { ConnectionTable } from './connection.js';
 
 export const sourceOptions = {
   mode: {
@@ -23,9 +24,37 @@ export const sourceOptions = {
   'table.blacklist': { type: 'LIST', default: '', doc: 'Tables to leave out.' },
   'table.include.list': { type: 'LIST', default: '', doc: 'Patterns that `schema.table` must match.' },
   'table.exclude.list': { type: 'LIST', default: '', doc: 'Patterns that `schema.table` must not match.' },
-  'table.types': { type: 'LIST', default: 'TABLE', check: '[TABLE, VIEW]', doc: 'Whether tables, views or both are read.' },
+  'table.types': {
+    type: 'LIST',
+    default: 'TABLE',
+    check: '(case insensitive) [TABLE, VIEW, PARTITIONED TABLE, MATERIALIZED VIEW]',
+    doc: 'Whether tables, views or both are read.',
+  },
   'schema.pattern': { type: 'STRING', default: '%', doc: 'The schemas whose tables are read, as a pattern of LIKE.' },
+  'catalog.pattern': {
+    type: 'STRING',
+    default: '',
+    doc: 'The databases whose tables are read, as a pattern of LIKE. Default: that of the URL.',
+  },
   query: { type: 'STRING', default: '', doc: 'A SELECT to read instead of tables. It can have its own WHERE.' },
+  'query.masked': { type: 'PASSWORD', default: '', doc: 'The same as `query`, but hidden like a password.' },
+  'query.suffix': {
+    type: 'STRING',
+    default: '',
+    doc: 'SQL for the end of each query. A LIMIT counts only with `mode=bulk`: the other modes read all new rows in batches.',
+  },
+  'query.retry.attempts': {
+    type: 'INT',
+    default: -1,
+    check: '[-1,...]',
+    doc: 'How often a table that fails is read again before the task fails. -1: no limit.',
+  },
+  'incrementing.column.mapping': {
+    type: 'LIST',
+    default: '',
+    doc: 'The ID of each table, as `pattern:column`. Patterns match `schema.table`.',
+  },
+  'timestamp.columns.mapping': { type: 'LIST', default: '', doc: 'The timestamps of each table, as `pattern:[column|column]`.' },
   'incrementing.column.name': {
     type: 'STRING',
     default: '',
@@ -47,7 +76,24 @@ export const sourceOptions = {
     check: '[0,...]',
     doc: 'How old a timestamp must be before its row is read. Set it above the time of your longest transaction.',
   },
-  'db.timezone': { type: 'STRING', default: 'UTC', doc: 'The time zone of `timestamp.column.name`, if its values have none.' },
+  'db.timezone': {
+    type: 'STRING',
+    default: 'UTC',
+    doc: 'The time zone of columns that have none. With `timestamp.granularity=debezium`, values are not converted.',
+  },
+  'timestamp.granularity': {
+    type: 'STRING',
+    default: 'debezium',
+    check:
+      '(case insensitive) [debezium, connect_logical, micros_long, micros_string, micros_iso_datetime_string, nanos_long, nanos_string, nanos_iso_datetime_string]',
+    doc: "The form of timestamps: Debezium's schemas, Kafka's Timestamp, a number or text. All but the first give dates and times Kafka's types.",
+  },
+  'date.calendar.system': {
+    type: 'STRING',
+    default: 'PROLEPTIC_GREGORIAN',
+    check: '(case insensitive) [LEGACY, PROLEPTIC_GREGORIAN]',
+    doc: "With `LEGACY`, Kafka's dates and timestamps before October 1582 are in the Julian calendar.",
+  },
   'validate.non.null': {
     type: 'BOOLEAN',
     default: true,
@@ -56,9 +102,10 @@ export const sourceOptions = {
   'numeric.mapping': {
     type: 'STRING',
     default: 'none',
-    check: '[none, precision_only, best_fit, best_fit_eager_double]',
+    check: '(case insensitive) [none, precision_only, best_fit, best_fit_eager_double]',
     doc: 'Which decimals become plain numbers: none, whole ones of up to 18 digits, all of up to 18 digits, or also longer ones with a fraction.',
   },
+  'numeric.precision.mapping': { type: 'BOOLEAN', default: false, doc: 'The older form of `numeric.mapping=precision_only`.' },
   'poll.interval.ms': { type: 'INT', default: 5000, check: '[1,...]', doc: 'The wait after all new rows are read.' },
   'table.poll.interval.ms': { type: 'LONG', default: 60_000, check: '[0,...]', doc: 'How often the source looks for new tables.' },
   'batch.max.rows': { type: 'INT', default: 1000, check: '[1,...]', doc: 'The maximum number of rows that are fetched at once.' },
@@ -70,4 +117,9 @@ export const sourceOptions = {
   },
 } as const;
 
-export type SourceOptions = OptionsOf<typeof sourceOptions>;
+export type SourceOptions = OptionsOf<ConnectionTable & typeof sourceOptions>;
+
+export interface SourceSettings extends SourceOptions {
+  /** Whether records and offsets are those of Confluent's source. */
+  readonly isJdbc: boolean;
+}

@@ -1,31 +1,48 @@
-/** Polls tables or a query for new rows, and continues after each interruption of the connection. */
-import { ConfigError, defineSource, type Config, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
-import { checkedBy, connect, connectionOptions, reasonOf, type ConnectionTable } from './connection.js';
-import type { Connection, Dialect } from './dialect.js';
-import { findOrigins } from './origins.js';
-import { checkOffset, RowReader } from './row-reader.js';
-import { sourceOptions, type SourceOptions } from './source-options.js';
+/** The sources that poll tables or a query for new rows. */
+import { ConfigError, defineSource, type Config, type SourceConnector } from '@millrace/connect';
+import { Calendar } from './calendar.js';
+import { parseMapping } from './column-mappings.js';
+import { checkedBy, connectionOptions, dialectOf, withDefaults, type ConnectionTable } from './connection.js';
+import type { Dialect } from './dialect.js';
+import { otherSourceOptions } from './other-options.js';
+import { Poller } from './poller.js';
+import { checkOffset } from './row-reader.js';
+import { sourceOptions, type SourceOptions, type SourceSettings } from './source-options.js';
 import { tableFilter } from './table-filter.js';
-
-type Context = SourceContext<ConnectionTable & typeof sourceOptions>;
-
-const FIRST_RETRY_MS = 100;
 
 /** Makes the polling source of a database. @param name the value of `connector.class` */
 export function defineSqlSource(name: string, dialect: Dialect): SourceConnector {
+  return sourceOf(name, [dialect], false);
+}
+
+/** Makes a source with the class name, the records and the offsets of Confluent's. The URL selects the dialect. */
+export function defineJdbcSource(dialects: readonly Dialect[]): SourceConnector {
+  return sourceOf('io.confluent.connect.jdbc.JdbcSourceConnector', dialects, true);
+}
+
+function sourceOf(name: string, dialects: readonly Dialect[], isJdbc: boolean): SourceConnector {
   const compile = (pattern: string): unknown => tableFilter([pattern], []);
   return defineSource<ConnectionTable & typeof sourceOptions>({
     name,
     version: '0.1.0',
     options: {
-      ...connectionOptions(dialect),
-      ...sourceOptions,
+      ...connectionOptions(dialects),
+      ...withDefaults(sourceOptions, isJdbc ? { 'timestamp.granularity': 'connect_logical', 'date.calendar.system': 'LEGACY' } : {}),
       'table.include.list': checkedBy(sourceOptions['table.include.list'], compile),
       'table.exclude.list': checkedBy(sourceOptions['table.exclude.list'], compile),
-      'db.timezone': checkedBy(sourceOptions['db.timezone'], (timeZone) => new Intl.DateTimeFormat('en', { timeZone })),
+      'incrementing.column.mapping': checkedBy(sourceOptions['incrementing.column.mapping'], parseMapping),
+      'timestamp.columns.mapping': checkedBy(sourceOptions['timestamp.columns.mapping'], parseMapping),
+      'db.timezone': checkedBy(sourceOptions['db.timezone'], (zone) => new Calendar(zone)),
     },
+    unsupported: otherSourceOptions,
+    check: (options) => void divide(options, 1),
     tasks: divide,
-    read: (context) => new Poller(dialect, context).read(),
+    read: (context) =>
+      new Poller(
+        dialectOf(dialects, context.options['connection.url']),
+        settingsOf(context.options, context.config, isJdbc),
+        context,
+      ).read(),
     checkOffset(options, partition, offset) {
       if (offset === null) return;
       if (typeof (partition['table'] ?? partition['query']) !== 'string')
@@ -35,90 +52,31 @@ export function defineSqlSource(name: string, dialect: Dialect): SourceConnector
   });
 }
 
+function settingsOf(options: SourceOptions, config: Config, isJdbc: boolean): SourceSettings {
+  const usesOlderForm = options['numeric.precision.mapping'] && config['numeric.mapping'] === undefined;
+  return {
+    ...options,
+    query: options.query || options['query.masked'],
+    'numeric.mapping': usesOlderForm ? 'precision_only' : options['numeric.mapping'].toLowerCase(),
+    isJdbc,
+  };
+}
+
 /** Needs no connection, so that a connector also starts while its database is away. */
 function divide(options: SourceOptions, maxTasks: number): Config[] {
-  const { mode, query, 'table.whitelist': tables } = options;
+  const { mode, 'table.whitelist': tables } = options;
+  const query = options.query || options['query.masked'];
   const problems = [
-    mode.includes('timestamp') && options['timestamp.column.name'].length === 0 && `mode=${mode} needs timestamp.column.name`,
+    mode.includes('timestamp') &&
+      options['timestamp.column.name'].length + options['timestamp.columns.mapping'].length === 0 &&
+      `mode=${mode} needs timestamp.column.name`,
     query !== '' && options['topic.prefix'] === '' && 'query needs topic.prefix, the name of its topic',
     query !== '' && tables.length > 0 && 'query cannot be combined with table.whitelist',
+    options.query !== '' && options['query.masked'] !== '' && 'query cannot be combined with query.masked',
   ].filter((problem) => problem !== false);
   if (problems.length > 0) throw new ConfigError(problems.join('\n'));
   const count = Math.max(1, Math.min(maxTasks, tables.length));
   return Array.from({ length: count }, (_, task) => ({
     'table.whitelist': tables.filter((_table, index) => index % count === task).join(),
   }));
-}
-
-class Poller {
-  readonly #dialect: Dialect;
-  readonly #context: Context;
-  /** They outlive connections, because their positions are ahead of the stored offsets. Null before the first search. */
-  #readers: Map<string, RowReader> | null = null;
-  #nextSearchMs = -Infinity;
-
-  constructor(dialect: Dialect, context: Context) {
-    this.#dialect = dialect;
-    this.#context = context;
-  }
-
-  async *read(): AsyncGenerator<readonly SourceRecord[]> {
-    const { options, signal, sleep, logger } = this.#context;
-    for (let failures = 0; !signal.aborted; failures++) {
-      let connection: Connection | null = null;
-      const afterMs = (): number => Math.min(FIRST_RETRY_MS * 2 ** failures, options['connection.backoff.ms']);
-      try {
-        connection = await connect(this.#dialect, options, true);
-        for (; !signal.aborted; failures = 0) yield* this.#poll(connection);
-      } catch (error) {
-        if (!this.#dialect.isTemporary(error) && !this.#isDropped(error)) throw error;
-        const database = this.#dialect.locate(options['connection.url']);
-        logger.warn('cannot read from the database, trying again', { database, error: reasonOf(error), afterMs: afterMs() });
-        this.#nextSearchMs = -Infinity;
-      } finally {
-        await connection?.close();
-      }
-      if (!signal.aborted) await sleep(afterMs());
-    }
-  }
-
-  async *#poll(connection: Connection): AsyncGenerator<readonly SourceRecord[]> {
-    const { options, sleep } = this.#context;
-    const readers = await this.#currentReaders(connection);
-    for (const reader of readers) {
-      try {
-        for await (const records of reader.poll(connection)) {
-          yield records;
-          // A synchronous driver would block the worker for many batches.
-          await sleep(0);
-        }
-      } catch (error) {
-        if (this.#dialect.isTemporary(error) || this.#isDropped(error)) throw error;
-        throw new Error(`Cannot read ${reader.origin.label}: ${reasonOf(error)}`, { cause: error });
-      }
-    }
-    if (!readers.some(({ isBehind }) => isBehind)) await sleep(options['poll.interval.ms']);
-  }
-
-  async #currentReaders(connection: Connection): Promise<RowReader[]> {
-    const { options, platform, logger, offsetOf } = this.#context;
-    if (this.#readers === null || platform.clock.monotonic() >= this.#nextSearchMs) {
-      const { origins, problem } = await findOrigins(this.#dialect, connection, options);
-      // At the start, a missing table is probably a typing error. Later it is probably a migration.
-      if (problem !== null && this.#readers === null) throw new ConfigError(problem);
-      if (problem !== null) logger.warn(problem);
-      this.#readers = new Map(
-        origins.map((origin) => [
-          origin.label,
-          this.#readers?.get(origin.label) ?? new RowReader(origin, this.#dialect, options, offsetOf(origin.partition)),
-        ]),
-      );
-      this.#nextSearchMs = platform.clock.monotonic() + options['table.poll.interval.ms'];
-    }
-    return [...this.#readers.values()];
-  }
-
-  #isDropped(error: unknown): boolean {
-    return this.#context.options.query === '' && this.#dialect.isMissingTable(error);
-  }
 }

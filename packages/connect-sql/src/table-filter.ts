@@ -13,7 +13,7 @@ export type TableFilter = (name: TableName) => boolean;
 /** An empty `include` selects all tables. @throws Error if a pattern is invalid */
 export function tableFilter(include: readonly string[], exclude: readonly string[]): TableFilter {
   const compile = (patterns: readonly string[]): RE2JS[] =>
-    patterns.flatMap((pattern) => (pattern === '' ? [] : [compileIgnoringCase(pattern)]));
+    patterns.flatMap((pattern) => (pattern === '' ? [] : [compilePattern(pattern, true)]));
   const [included, excluded] = [compile(include), compile(exclude)];
   return ({ schema, table }) => {
     const matches = (pattern: RE2JS): boolean => pattern.matches(`${schema}.${table}`);
@@ -21,10 +21,16 @@ export function tableFilter(include: readonly string[], exclude: readonly string
   };
 }
 
+/** Returns a test for whole names. @throws Error if the pattern is invalid */
+export function namePattern(pattern: string, ignoresCase: boolean): (name: string) => boolean {
+  const compiled = compilePattern(pattern, ignoresCase);
+  return (name) => compiled.matches(name);
+}
+
 /** The flag of RE2 adds the letters outside ASCII, which names of tables can have. */
-function compileIgnoringCase(pattern: string): RE2JS {
-  const { source } = translateJavaPattern(pattern, 're2', { ignoresCase: true });
+function compilePattern(pattern: string, ignoresCase: boolean): RE2JS {
+  const { source } = translateJavaPattern(pattern, 're2', { ignoresCase });
   const problem = patternSizeProblem(source, Infinity, true);
   if (problem !== null) throw new TypeError(problem);
-  return RE2JS.compile(source, RE2JS.CASE_INSENSITIVE);
+  return RE2JS.compile(source, ignoresCase ? RE2JS.CASE_INSENSITIVE : 0);
 }

@@ -1,150 +1,149 @@
-/** The statements of the sink for one table: those that create and extend it, and those that change its rows. */
-import type { SinkContext } from '@millrace/connect';
-import type { Cell } from './cells.js';
-import type { Column, Connection, Dialect } from './dialect.js';
-import type { Cells, RowChange } from './row-changes.js';
-import type { sinkOptions } from './sink-options.js';
+/** A table of the sink: finds, creates and extends it. */
+import { isDataObject, memberOf, textOf, type SinkRecord } from '@millrace/connect';
+import { scalarOf, type Cell } from './cells.js';
+import { columnsOf, type Column, type Connection, type Dialect } from './dialect.js';
+import { eventOf, type Cells, type RowChange } from './row-changes.js';
+import { fitted, modelOf } from './sink-cells.js';
+import type { SinkSettings } from './sink-options.js';
 
-type Context = Pick<SinkContext<typeof sinkOptions>, 'options' | 'logger'>;
-
-export interface Statement {
-  readonly sql: string;
-  readonly parameters: readonly unknown[];
+export interface Target {
+  readonly dialect: Dialect;
+  readonly connection: Connection;
+  readonly settings: SinkSettings;
+  onDefined(statement: string): void;
 }
 
-/** Rows with the same columns, which fit into one statement. */
-interface Group {
-  readonly action: string;
-  readonly keys: readonly string[];
-  readonly others: readonly string[];
-  readonly rows: Cells[];
+/** The quoted name. Null for a tombstone if the name is in the event before it. @throws Error if the record lacks a part of the name */
+export function tableOf(record: SinkRecord, dialect: Dialect, settings: SinkSettings): string | null {
+  const { 'table.name.format': format, flavor } = settings;
+  if (record.value === null && format.includes('${source.')) return null;
+  const name = format.replace(/\$\{(?:topic|source\.(\w+))\}/g, (whole, field: string | undefined) => {
+    if (field === undefined) return flavor === 'debezium' ? record.topic.replaceAll('.', '_') : record.topic;
+    const source = eventOf(record)?.['source'];
+    const part = isDataObject(source) ? memberOf(source, field) : null;
+    if (part === null) throw new Error(`the record has no value for ${whole}: expected an event of Debezium`);
+    return textOf(part);
+  });
+  checkName(name);
+  if (flavor === 'millrace')
+    return dialect.quoted(...(dialect.hasSchemas ? name.split('.').slice(-2) : [name]).map((part) => nameOf(part, dialect, settings)));
+  const parts = Array.from(
+    name.matchAll(/"([^"]+)"|`([^`]+)`|[^.]+/g),
+    ([part, one, other]) => one ?? other ?? nameOf(part, dialect, settings),
+  );
+  return dialect.quoted(...parts.slice(-2));
 }
 
-/** SQLite has the lowest limits: 32,766 parameters, and expressions that are 1,000 levels deep. */
-const MAX_PARAMETERS = 32_766;
-const MAX_DELETIONS = 250;
+/** Names are quoted in any case, so that a record cannot add SQL. Without quotes they would differ only in case. */
+function nameOf(name: string, dialect: Dialect, settings: SinkSettings): string {
+  return settings['quote.sql.identifiers'] === 'never' ? (dialect.unquoted?.(name) ?? name) : name;
+}
+
+/** Databases take this character for the end of the statement. */
+function checkName(name: string): void {
+  if (name.includes('\0')) throw new Error(`the name ${JSON.stringify(name)} contains U+0000, which SQL does not allow. Rename it`);
+}
 
 export class TargetTable {
-  readonly #name: string;
-  readonly #dialect: Dialect;
-  readonly #connection: Connection;
-  readonly #context: Context;
+  /** Quoted. */
+  readonly name: string;
+  readonly #target: Target;
   /** By folded name. Null unless the table is known to exist. */
   #columns: Map<string, Column> | null = null;
 
-  /** @param name quoted */
-  constructor(name: string, dialect: Dialect, connection: Connection, context: Context) {
-    this.#name = name;
-    this.#dialect = dialect;
-    this.#connection = connection;
-    this.#context = context;
+  constructor(name: string, target: Target) {
+    this.name = name;
+    this.#target = target;
+  }
+
+  get exists(): boolean {
+    return this.#columns !== null;
+  }
+
+  columnOf(field: string): Column | undefined {
+    return this.#columns?.get(this.#target.dialect.folded(this.#nameOf(field)));
   }
 
   /** Creates the table or its missing columns. @throws Error if the options forbid that */
   async prepare(changes: readonly RowChange[]): Promise<void> {
+    const { settings } = this.#target;
     const cells = new Map<string, Cell>();
     for (const { row } of changes) for (const [name, cell] of row ?? []) if (!hasType(cells.get(name))) cells.set(name, cell);
-    if (this.#columns === null || [...cells.keys()].some((name) => !this.#has(name))) await this.#describe();
+    if (!this.exists || [...cells.keys()].some((name) => !this.#has(name))) await this.#describe();
     const typed = [...cells].filter(([, cell]) => hasType(cell));
-    if (this.#columns === null && typed.length > 0) await this.#create(typed, changes.find(({ row }) => row !== null)!.key);
+    for (const [name] of typed) checkName(name);
+    if (!this.exists && typed.length > 0)
+      await this.#create(
+        typed,
+        changes.flatMap(({ row }) => row ?? []),
+        changes.find(({ row }) => row !== null)!.key,
+      );
     for (const [name, cell] of typed) {
       if (this.#has(name)) continue;
-      if (!this.#context.options['auto.evolve']) throw new Error(`the table has no column ${name}. Add it, or set auto.evolve=true`);
-      await this.#define(`ALTER TABLE ${this.#name} ADD COLUMN ${this.#definition(name, cell, false)}`, () => this.#has(name));
+      if (!settings['auto.evolve']) throw new Error(`the table has no column ${name}. Add it, or set ${settings.terms.evolve}`);
+      await this.#define(`ALTER TABLE ${this.name} ADD COLUMN ${this.#definition(name, cell, false)}`, () => this.#has(name));
     }
   }
 
-  /** Returns the statements for changes that were condensed and prepared. */
-  statementsOf(changes: readonly RowChange[]): Statement[] {
-    const statements: Statement[] = [];
-    for (const group of this.#groups(changes)) {
-      const { action, keys, others, rows } = group;
-      if (action === 'delete' ? this.#columns === null : action === 'update' && others.length === 0) continue;
-      if (keys.length + others.length === 0) throw new Error('the record has no field that can be a column');
-      const limit = action === 'update' ? 1 : action === 'delete' ? MAX_DELETIONS : MAX_PARAMETERS / (keys.length + others.length);
-      const size = Math.min(Math.floor(limit), this.#context.options['batch.size']);
-      for (let start = 0; start < rows.length; start += size) {
-        const parameters: unknown[] = [];
-        statements.push({ sql: this.#statement({ ...group, rows: rows.slice(start, start + size) }, parameters), parameters });
-      }
+  async #create(cells: readonly (readonly [string, Cell])[], rows: readonly Cells[], key: Cells): Promise<void> {
+    const { settings, dialect, connection } = this.#target;
+    if (!settings['auto.create']) throw new Error(`the table does not exist. Create it, or set ${settings.terms.create}`);
+    const isJava = settings.flavor !== 'millrace';
+    const columns = new Map<string, string>();
+    for (const [name, cell] of cells) {
+      const isRequired = isJava && rows.every((row) => row.get(name)?.schema?.isOptional === false);
+      columns.set(dialect.folded(this.#nameOf(name)), this.#definition(name, cell, key.has(name)) + (isRequired ? ' NOT NULL' : ''));
     }
-    return statements;
-  }
-
-  /** Rows may lack columns, whose values then stay as they are. */
-  #groups(changes: readonly RowChange[]): Iterable<Group> {
-    const groups = new Map<string, Group>();
-    for (const { key, row } of changes) {
-      const action = row === null ? 'delete' : this.#context.options['insert.mode'];
-      const keys = [...key.keys()];
-      const others = [...(row?.keys() ?? [])].filter((name) => !key.has(name) && this.#has(name));
-      const id = JSON.stringify([action, keys, others]);
-      if (!groups.has(id)) groups.set(id, { action, keys, others, rows: [] });
-      groups.get(id)!.rows.push(row ?? key);
-    }
-    return groups.values();
-  }
-
-  /** Appends the values to `parameters`. */
-  #statement({ action, keys, others, rows }: Group, parameters: unknown[]): string {
-    const { quoted, folded, placeholder, onConflict } = this.#dialect;
-    const bind = (row: Cells, name: string): string => {
-      const column = this.#columns?.get(folded(name));
-      if (column === undefined) throw new Error(`the table has no column ${name}`);
-      const cell = row.get(name)!;
-      return placeholder(parameters.push(cell.value === null ? null : column.write(cell)));
-    };
-    const pairs = (row: Cells, names: readonly string[]): string[] => names.map((name) => `${quoted(name)} = ${bind(row, name)}`);
-    const where = (): string => rows.map((row) => `(${pairs(row, keys).join(' AND ')})`).join(' OR ');
-    if (action === 'delete') return `DELETE FROM ${this.#name} WHERE ${where()}`;
-    if (action === 'update') return `UPDATE ${this.#name} SET ${pairs(rows[0]!, others).join(', ')} WHERE ${where()}`;
-    const names = [...keys, ...others];
-    const columns = names.map((name) => quoted(name));
-    const values = rows.map((row) => `(${names.map((name) => bind(row, name)).join()})`);
-    const ending = action === 'upsert' ? onConflict(columns.slice(0, keys.length), columns.slice(keys.length)) : '';
-    return `INSERT INTO ${this.#name} (${columns.join(', ')}) VALUES ${values.join()} ${ending}`;
-  }
-
-  async #create(cells: readonly (readonly [string, Cell])[], key: Cells): Promise<void> {
-    const { options } = this.#context;
-    if (!options['auto.create']) throw new Error('the table does not exist. Create it, or set auto.create=true');
-    const parts = cells.map(([name, cell]) => this.#definition(name, cell, key.has(name)));
+    const parts = [...columns.values()];
     // With a primary key, an insert that is repeated after a crash would fail the task.
-    if (options['insert.mode'] !== 'insert')
-      parts.push(`PRIMARY KEY (${Array.from(key.keys(), (name) => this.#dialect.quoted(name)).join(', ')})`);
-    await this.#define(
-      `CREATE TABLE ${this.#name} (${parts.join(', ')}) ${this.#connection.tableOptions ?? ''}`,
-      () => this.#columns !== null,
-    );
+    if (key.size > 0 && (isJava || settings['insert.mode'] !== 'insert'))
+      parts.push(`PRIMARY KEY (${Array.from(key.keys(), (name) => dialect.quoted(this.#nameOf(name))).join(', ')})`);
+    await this.#define(`CREATE TABLE ${this.name} (${parts.join(', ')}) ${connection.tableOptions ?? ''}`, () => this.exists);
   }
 
   #definition(name: string, cell: Cell, isKey: boolean): string {
-    return `${this.#dialect.quoted(name)} ${this.#dialect.columnType(cell, isKey)}`;
+    const { dialect, settings } = this.#target;
+    const model = modelOf(cell, settings);
+    const definition = `${dialect.quoted(this.#nameOf(name))} ${dialect.columnType(model, isKey)}`;
+    const value = cell.schema?.defaultValue ?? null;
+    if (settings.flavor === 'millrace' || isKey || (typeof value === 'object' && !(value instanceof Date))) return definition;
+    const fallback = fitted({ schema: cell.schema, value }, { schema: model.schema! }, settings);
+    const text = typeof value === 'boolean' ? String(value) : dialect.literal?.(String(scalarOf(fallback)), model);
+    if (text !== undefined) checkName(text);
+    return text === undefined ? definition : `${definition} DEFAULT (${text})`;
   }
 
   /** Another task may make the same change at the same time, so only the outcome counts. */
   async #define(statement: string, isDone: () => boolean): Promise<void> {
-    const failure = await this.#connection.query(statement).then(
+    const failure = await this.#target.connection.query(statement).then(
       () => null,
       (error: Error) => error,
     );
     await this.#describe();
-    if (failure === null) this.#context.logger.info('changed the definition of a table', { statement });
+    if (failure === null) this.#target.onDefined(statement);
     else if (!isDone()) throw failure;
   }
 
   async #describe(): Promise<void> {
+    const { connection, dialect } = this.#target;
     try {
-      const { columns } = await this.#connection.query(`SELECT * FROM ${this.#name} LIMIT 0`);
-      this.#columns = new Map(columns.map((column) => [this.#dialect.folded(column.name), column]));
+      const columns = await columnsOf(connection, this.name);
+      this.#columns = new Map(columns.map((column) => [dialect.folded(column.name), column]));
     } catch (error) {
-      if (!this.#dialect.isMissingTable(error)) throw error;
+      if (!dialect.isMissingTable(error)) throw error;
       this.#columns = null;
     }
   }
 
-  #has(name: string): boolean {
-    return this.#columns?.has(this.#dialect.folded(name)) === true;
+  #nameOf(field: string): string {
+    const { dialect, settings } = this.#target;
+    return settings.flavor === 'debezium' && settings['quote.sql.identifiers'] === 'never'
+      ? field.toLowerCase()
+      : nameOf(field, dialect, settings);
+  }
+
+  #has(field: string): boolean {
+    return this.columnOf(field) !== undefined;
   }
 }
 

@@ -8,7 +8,9 @@ export interface ValueType {
 }
 
 const MICROS_PER_MS = 1_000;
-const MS_PER_DAY = 86_400_000;
+export const MS_PER_DAY = 86_400_000;
+/** The calendar repeats after 400 years. That reaches the years that PostgreSQL has and Date lacks. */
+const MS_PER_CYCLE = 146_097 * MS_PER_DAY;
 /** What Debezium writes for timestamps without an end. */
 const MAX_TIMESTAMP = 9_223_372_036_825_200_000n;
 const MIN_TIMESTAMP = -9_223_372_036_832_400_000n;
@@ -40,7 +42,7 @@ export function timeType(kind: 'date' | 'time' | 'timestamp' | 'timestamptz', pr
 export function textOfTime(schema: Schema | null, value: Data): string | null {
   switch (schema?.name) {
     case 'io.debezium.time.Date':
-      return withEnds(value, 2_147_483_647, -2_147_483_648, () => isoDate(Number(value) * 86_400_000));
+      return withEnds(value, 2_146_033_979, -2_147_472_691, () => isoDate(Number(value) * 86_400_000));
     case 'io.debezium.time.Time':
       return timeText(Number(value) * 1_000);
     case 'io.debezium.time.MicroTime':
@@ -49,13 +51,54 @@ export function textOfTime(schema: Schema | null, value: Data): string | null {
       return withEnds(value, MAX_TIMESTAMP, MIN_TIMESTAMP, () => timestampText(BigInt(value as number) * 1_000n));
     case 'io.debezium.time.MicroTimestamp':
       return withEnds(value, MAX_TIMESTAMP, MIN_TIMESTAMP, () => timestampText(BigInt(value as number)));
+    case 'io.debezium.time.NanoTime':
+      return timeText(Math.floor(Number(value) / 1_000)) + nanoDigits(BigInt(value as number));
+    case 'io.debezium.time.NanoTimestamp':
+      return withEnds(value, MAX_TIMESTAMP, MIN_TIMESTAMP, () => {
+        const rest = nanoDigits(BigInt(value as number));
+        return timestampText((BigInt(value as number) - BigInt(rest)) / 1_000n) + rest;
+      });
+    case 'io.debezium.time.IsoDate':
+    case 'io.debezium.time.IsoTime':
+    case 'io.debezium.time.IsoTimestamp':
+      return withEra((value as string).replace(/Z$/, ''));
+    case 'io.debezium.time.ZonedTimestamp':
+      return withEra(value as string);
     case 'org.apache.kafka.connect.data.Date':
       return isoDate((value as Date).getTime());
     case 'org.apache.kafka.connect.data.Time':
       return timeText((value as Date).getTime() * 1_000);
     default:
-      return value instanceof Date ? value.toISOString() : null;
+      return value instanceof Date ? withEra(value.toISOString()) : null;
   }
+}
+
+/** Reads a date or a timestamp as if it were in UTC. `nanos` follow the last millisecond. Null if it is not in the calendar. */
+export function parseTimestamp(text: string): { readonly ms: number; readonly nanos: number } | null {
+  const match = /^(\d{4,})-((?!00)\d\d-(?!00)\d\d)(?:[ T]([\d:]{5,8})(?:\.(\d+))?)?(?:Z|\+00|\+00:00)?( BC)?$/.exec(text);
+  if (match === null) return null;
+  const [, year = '', day = '', clock = '0', fraction = '', era] = match;
+  const digits = fraction.padEnd(9, '0');
+  const ms = utcMs(year, day, era !== undefined) + microsOfTime(clock) / MICROS_PER_MS + Number(digits.slice(0, 3));
+  return { ms, nanos: Number(digits.slice(3, 9)) };
+}
+
+/** Returns the milliseconds, and the microseconds after them. */
+export function splitMicros(micros: bigint): [ms: number, rest: number] {
+  const rest = ((micros % 1_000n) + 1_000n) % 1_000n;
+  return [Number((micros - rest) / 1_000n), Number(rest)];
+}
+
+function nanoDigits(nanos: bigint): string {
+  return String(((nanos % 1_000n) + 1_000n) % 1_000n).padStart(3, '0');
+}
+
+/** ISO 8601 gives years outside 1 to 9999 a sign, which SQL does not read. */
+function withEra(text: string): string {
+  const [, digits, rest] = /^([+-]\d{4,}|0000)(-(?!00).*)$/.exec(text) ?? [];
+  if (digits === undefined) return text;
+  const year = Number(digits);
+  return `${String(year > 0 ? year : 1 - year).padStart(4, '0')}${rest}${year > 0 ? '' : ' BC'}`;
 }
 
 /** PostgreSQL writes years before 1 as `0044-03-15 BC`. */
@@ -65,15 +108,13 @@ function daysOf(text: string): number {
 }
 
 function utcMs(year: string, monthAndDay: string, isBeforeChrist: boolean): number {
-  return new Date(0).setUTCFullYear(
-    isBeforeChrist ? 1 - Number(year) : Number(year),
-    Number(monthAndDay.slice(0, 2)) - 1,
-    Number(monthAndDay.slice(3, 5)),
-  );
+  const number = isBeforeChrist ? 1 - Number(year) : Number(year);
+  const inCycle = new Date(0).setUTCFullYear(number % 400, Number(monthAndDay.slice(0, 2)) - 1, Number(monthAndDay.slice(3, 5)));
+  return Math.trunc(number / 400) * MS_PER_CYCLE + inCycle;
 }
 
 /** A time of MySQL is a duration, and can be negative. */
-function microsOfTime(text: string): number {
+export function microsOfTime(text: string): number {
   if (text.startsWith('-')) return -microsOfTime(text.slice(1));
   const [hours = '0', minutes = '0', seconds = '0'] = text.split(':');
   return (Number(hours) * 3600 + Number(minutes) * 60) * 1_000_000 + Math.round(Number(seconds) * 1_000_000);
@@ -84,19 +125,23 @@ function timestampOf(text: string, unit: 'ms' | 'micros'): number | bigint {
   const [date = '', time = '', era] = text.split(' ');
   const micros = microsOfTime(time);
   const dayMs = utcMs(date.slice(0, date.indexOf('-')), date.slice(date.indexOf('-') + 1), era === 'BC');
-  if (unit === 'ms') return dayMs + micros / MICROS_PER_MS;
+  if (unit === 'ms') {
+    const ms = dayMs + micros / MICROS_PER_MS;
+    return ms <= Number.MAX_SAFE_INTEGER ? ms : BigInt(dayMs) + BigInt(micros) / 1_000n;
+  }
   const value = dayMs * MICROS_PER_MS + micros;
   return Number.isSafeInteger(value) ? value : BigInt(dayMs) * 1_000n + BigInt(micros);
 }
 
+/** Versions of Debezium differ in the numbers for infinity, but all are at these ends or beyond. */
 function withEnds(value: Data, last: number | bigint, first: number | bigint, text: () => string): string {
-  return value === last ? 'infinity' : value === first ? '-infinity' : text();
+  return (value as number) >= last ? 'infinity' : (value as number) <= first ? '-infinity' : text();
 }
 
 /** PostgreSQL has no negative years and no year 0. */
 function isoDate(ms: number): string {
-  const date = new Date(ms);
-  const year = date.getUTCFullYear();
+  const date = new Date(ms % MS_PER_CYCLE);
+  const year = date.getUTCFullYear() + Math.trunc(ms / MS_PER_CYCLE) * 400;
   const monthAndDay = date.toISOString().replace(/T.*/, '').slice(-6);
   return year > 0 ? `${String(year).padStart(4, '0')}${monthAndDay}` : `${String(1 - year).padStart(4, '0')}${monthAndDay} BC`;
 }

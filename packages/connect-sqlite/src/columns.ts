@@ -1,6 +1,6 @@
 /** The types of SQLite in Connect's data model, and back. A column can hold any value, whatever its declared type is. */
 import { schemaOf, type Data, type SchemaType } from '@millrace/connect';
-import { scalarOf, standardType, wholeNumber, type Cell, type Column, type Row, type StandardType } from '@millrace/connect-sql';
+import { scalarOf, standardType, timeType, wholeNumber, type Cell, type Column, type Row, type StandardType } from '@millrace/connect-sql';
 
 /** The first match counts, as in the rules for affinity at sqlite.org/datatype3.html. Everything else is text. */
 const declaredTypes: readonly (readonly [RegExp, SchemaType])[] = [
@@ -29,13 +29,16 @@ export function columnType(cell: Cell): string {
 
 export function columnOf({ name, type: declared }: { readonly name: string; readonly type?: string | null }): Column {
   const type = declaredTypes.find(([pattern]) => pattern.test(declared ?? ''))?.[1] ?? 'string';
-  return { name, schema: schemaOf(type, { isOptional: true }), read: (value) => read(type, value), write };
+  const time = /^(?:DATETIME|TIMESTAMP)/i.test(declared ?? '') ? 'timestamp' : /^DATE$/i.test(declared ?? '') ? 'date' : null;
+  const jdbc = time === null ? {} : { schema: timeType(time, 3, true).schema };
+  return { name, schema: schemaOf(type, { isOptional: true }), jdbc, read: (value) => read(type, value), write };
 }
 
 function read(type: SchemaType, value: Row[number]): Data {
   if (value instanceof Uint8Array) return value;
   if (type === 'string') return String(value);
   if (type === 'bytes') return Buffer.from(String(value));
+  if (type === 'float64' && value === 'NaN') return Number.NaN;
   if (typeof value !== 'bigint') return value;
   return type === 'boolean' ? value !== 0n : wholeNumber(value);
 }
@@ -44,5 +47,7 @@ function read(type: SchemaType, value: Row[number]): Data {
 function write(cell: Cell): unknown {
   const value = scalarOf(cell);
   if (typeof value === 'string' && value.includes('\0')) throw new Error('text cannot contain the character U+0000. Send it as bytes');
+  // SQLite would store NaN as NULL, and has no integers beyond 64 bits.
+  if (Number.isNaN(value) || (typeof value === 'bigint' && BigInt.asIntN(64, value) !== value)) return String(value);
   return typeof value === 'boolean' || (typeof value === 'number' && Number.isSafeInteger(value)) ? BigInt(value) : value;
 }

@@ -17,17 +17,22 @@ import { columnOf, columnType } from './columns.js';
 const BUSY_TIMEOUT_MS = 20;
 /** None of these is the fault of a record. The driver gives most errors no result code, only SQLite's text for it. */
 const temporaryErrors =
-  /^(?:Failed to [\w ]+: )?(?:database (?:\w+ )?is locked|database or disk is full|disk I\/O error|unable to open|attempt to write a readonly|locking protocol)/;
+  /^(?:Failed to [\w ]+: )?(?:database (?:\w+ )?is locked|database or disk is full|disk I\/O error|unable to open|attempt to write a readonly|locking protocol|out of memory|interrupted|database schema has changed)/;
+const systemErrors =
+  /^(?:Failed to [\w ]+: )?(?:database disk image is malformed|malformed database|file is not a database|access permission denied)/;
 /** Only the garbage collector frees a statement, and it does not know their size. So they are reused. */
 const MAX_STATEMENTS = 64;
 
 /** For URLs such as `jdbc:sqlite:/var/lib/shop.db`. */
 export const sqliteDialect: Dialect = {
+  schemes: ['sqlite'],
   locate: pathOf,
   connect,
   isTemporary: (error) => temporaryErrors.test((error as Error).message),
-  isMissingTable: (error) => (error as Error).message.includes('no such table'),
+  isSystemFailure: (error) => systemErrors.test((error as Error).message),
+  isMissingTable: (error) => /^(?:Failed to [\w ]+: )?no such table/.test((error as Error).message),
   quoted,
+  literal: (text) => `'${text.replaceAll("'", "''")}'`,
   folded: (name) => name.replace(/[A-Z]/g, (letter) => letter.toLowerCase()),
   placeholder: () => '?',
   hasSchemas: false,
@@ -78,6 +83,15 @@ async function connect({ url, isReadOnly }: Login): Promise<Connection> {
       const statement = prepare(sql);
       const rows: Row[] = statement.all(...parameters);
       return { columns: statement.columns().map(columnOf), rows };
+    },
+    async describe(sql) {
+      const statement = prepare(sql);
+      // A statement notices a changed table only when it runs.
+      statement.all();
+      const required = prepare('SELECT 1 FROM pragma_table_info(?) WHERE name = ? AND "notnull"');
+      return statement
+        .columns()
+        .map((one) => ({ ...columnOf(one), isRequired: required.all(one.table ?? '', one.column ?? '').length > 0 }));
     },
     async *stream(sql, parameters, maxRows) {
       const statement = prepare(sql);

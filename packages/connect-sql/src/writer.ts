@@ -1,0 +1,154 @@
+/** The task of a sink. It tells the failures of records from those of the database, and a refused record does not hold up the others. */
+import { RetriableError, type OptionTable, type SinkContext, type SinkRecord, type SinkTask } from '@millrace/connect';
+import { connect, reasonOf } from './connection.js';
+import type { Dialect } from './dialect.js';
+import { joinKeyChanges, placeOf, type Step } from './key-changes.js';
+import { OffsetsTable } from './offsets-table.js';
+import type { SinkSettings } from './sink-options.js';
+import { SinkSession } from './sink-session.js';
+import { tableOf } from './target-table.js';
+
+type Context = Omit<SinkContext<OptionTable>, 'options'>;
+
+/** How long the deletion of a changed key waits for its insert, which may be in the partition of another task. */
+const KEY_CHANGE_WAIT_MS = 5_000;
+const MAX_FAILING_TABLES = 1_000;
+
+export class Writer implements SinkTask {
+  readonly #dialect: Dialect;
+  readonly #settings: SinkSettings;
+  readonly #context: Context;
+  readonly #offsets: OffsetsTable | null;
+  /** The worker repeats all records after an interruption. These are committed or skipped already. */
+  readonly #done = new WeakSet<SinkRecord>();
+  /** Since when each table refuses records for a reason that is not in them. */
+  readonly #failingSinceMs = new Map<string, number>();
+  /** Up to two records of each partition, with the time at which they came. */
+  #held = new Map<SinkRecord, number>();
+  /** Shrinks after each interruption, because a statement that is too large would time out every time. */
+  #maxSteps = Infinity;
+  #session: SinkSession | null = null;
+
+  constructor(dialect: Dialect, settings: SinkSettings, context: Context) {
+    this.#dialect = dialect;
+    this.#settings = settings;
+    this.#context = context;
+    const table = settings['offsets.table'];
+    this.#offsets = table === '' ? null : new OffsetsTable(table, context.config['name'] ?? '', dialect);
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    const { steps, held } = this.#stepsOf([...this.#held.keys(), ...records].filter((record) => !this.#done.has(record)));
+    this.#offsets?.note(records);
+    try {
+      for (let start = 0; start < steps.length; start += this.#maxSteps)
+        await this.#write(this.#session ?? (await this.#connect()), steps.slice(start, start + this.#maxSteps));
+    } catch (error) {
+      if (!this.#dialect.isTemporary(error)) throw error;
+      if (this.#session !== null) this.#maxSteps = Math.ceil(Math.min(this.#maxSteps, steps.length * 2) / 2);
+      await this.stop();
+      throw new RetriableError(
+        `the database ${this.#dialect.locate(this.#settings['connection.url'])} is not available: ${reasonOf(error)}`,
+      );
+    }
+    this.#held = held;
+    this.#maxSteps *= 2;
+  }
+
+  preCommit(topic: string, partition: number, offset: number): number {
+    return Math.min(offset, ...this.#heldIn(topic, partition).map((record) => record.offset));
+  }
+
+  discard(topic: string, partition: number): void {
+    for (const record of this.#heldIn(topic, partition)) this.#held.delete(record);
+    this.#offsets?.forget(placeOf({ topic, partition }));
+  }
+
+  async stop(): Promise<void> {
+    const session = this.#session;
+    this.#session = null;
+    await session?.close();
+  }
+
+  #heldIn(topic: string, partition: number): SinkRecord[] {
+    return [...this.#held.keys()].filter((record) => placeOf(record) === placeOf({ topic, partition }));
+  }
+
+  #stepsOf(records: readonly SinkRecord[]): { steps: Step[]; held: Map<SinkRecord, number> } {
+    const held = new Map<SinkRecord, number>();
+    if (this.#settings['insert.mode'] !== 'upsert' || !this.#settings['delete.enabled'])
+      return { steps: records.map((one) => [one]), held };
+    const { steps, open } = joinKeyChanges(records);
+    const nowMs = this.#context.platform.clock.now();
+    for (const step of open) {
+      const sinceMs = this.#held.get(step[0]!) ?? nowMs;
+      if (nowMs - sinceMs >= KEY_CHANGE_WAIT_MS) steps.push(step);
+      else for (const record of step) held.set(record, sinceMs);
+    }
+    return { steps, held };
+  }
+
+  async #connect(): Promise<SinkSession> {
+    const connection = await connect(this.#dialect, this.#settings, false);
+    const onDefined = (statement: string): void => this.#context.logger.info('changed the definition of a table', { statement });
+    const session = new SinkSession({ dialect: this.#dialect, connection, settings: this.#settings, onDefined }, this.#offsets);
+    this.#session = session;
+    await this.#offsets?.create(connection);
+    return session;
+  }
+
+  /** Tries halves of the records until it has found those that the database refuses. */
+  async #write(session: SinkSession, steps: readonly Step[]): Promise<void> {
+    const { mayBeOutdated } = session;
+    const outcome = await session.write(steps);
+    if (outcome.failure === null) {
+      for (const table of outcome.tables) this.#failingSinceMs.delete(table);
+      if (outcome.repeated > 0)
+        this.#context.logger.warn('left out records that offsets.table shows as written', { records: outcome.repeated });
+    } else {
+      // A synchronous driver would block the worker during the whole search.
+      await this.#context.sleep(0);
+      const middle = steps.length >> 1;
+      if (middle > 0) {
+        await this.#write(session, steps.slice(0, middle));
+        return this.#write(session, steps.slice(middle));
+      }
+      // Somebody else may have changed the table, which is not the fault of the record.
+      if (mayBeOutdated) return this.#write(session, steps);
+      for (const record of steps[0]!) await this.#refuse(record, outcome.failure);
+    }
+    for (const step of steps) for (const record of step) this.#done.add(record);
+  }
+
+  async #refuse(record: SinkRecord, failure: Error): Promise<void> {
+    const { config, platform } = this.#context;
+    const table = this.#tableOf(record);
+    const mayBeRepeated = this.#offsets === null && /unique|duplicate entry|foreign key/i.test(failure.message);
+    const advice = mayBeRepeated ? '. If the record was written before a restart, offsets.table prevents this' : '';
+    const message = `Cannot write offset ${record.offset} of ${record.topic}-${record.partition} to the table ${table}: ${failure.message}${advice}`;
+    if (this.#dialect.isSystemFailure?.(failure) === true) {
+      if (this.#failingSinceMs.size > MAX_FAILING_TABLES) this.#failingSinceMs.clear();
+      if (!this.#failingSinceMs.has(table)) this.#failingSinceMs.set(table, platform.clock.now());
+      const timeoutMs = Number(config['errors.retry.timeout'] ?? 0);
+      const waitMs = timeoutMs < 0 ? Infinity : Math.max(timeoutMs, this.#settings['max.retries'] * this.#settings['retry.backoff.ms']);
+      if (platform.clock.now() - this.#failingSinceMs.get(table)! < waitMs) {
+        // MySQL applies some new rights only to new sessions.
+        await this.stop();
+        throw new RetriableError(message);
+      }
+      // The record is valid, so it may only be passed over if a dead letter keeps it.
+      if (!config['errors.deadletterqueue.topic.name']) throw new Error(message, { cause: failure });
+    }
+    await this.#context.skip(record, new Error(message, { cause: failure }));
+  }
+
+  #tableOf(record: SinkRecord): string {
+    const format = this.#settings['table.name.format'];
+    try {
+      return tableOf(record, this.#dialect, this.#settings) ?? format;
+    } catch {
+      // The failure of the record says why it has no table.
+      return format;
+    }
+  }
+}
