@@ -1,9 +1,22 @@
 /** Runs before each test file. */
+import { devNull } from 'node:os';
 import fc from 'fast-check';
 import { afterAll, vi } from 'vitest';
 
 // Property tests get the same values in each run, so that only a change can make them fail. `MILLRACE_SEED=n` tries other values.
 fc.configureGlobal({ seed: Number(process.env['MILLRACE_SEED'] ?? 1) });
+
+// AWS's SDK must find neither the developer's account nor a metadata service, also in the processes that a test starts.
+for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
+Object.assign(process.env, {
+  AWS_EC2_METADATA_DISABLED: 'true',
+  AWS_ACCESS_KEY_ID: 'made',
+  AWS_SECRET_ACCESS_KEY: 'up',
+  AWS_CONFIG_FILE: devNull,
+  AWS_SHARED_CREDENTIALS_FILE: devNull,
+  // Nothing can listen on port 0, so a test that forgets its own endpoint fails.
+  AWS_ENDPOINT_URL: 'http://127.0.0.1:0',
+});
 
 // The next file may run in the same process.
 afterAll(() => void vi.unstubAllGlobals().unstubAllEnvs().useRealTimers());
