@@ -1,6 +1,7 @@
 /** A sink without a worker, for tests that need more than `testSink`: each failed attempt, `preCommit`, the clock and the signal. */
 import { readFileSync } from 'node:fs';
 import { readOptions, type Config, type Data, type SinkConnector, type SinkRecord, type SinkTask } from '@millrace/connect';
+import { enforceRules } from '@millrace/connect/internal';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { onTestFinished } from 'vitest';
 
@@ -16,7 +17,8 @@ export interface OpenedSink {
 }
 
 /** The sink stops at the end of the test. */
-export async function openSink(connector: SinkConnector, config: Config): Promise<OpenedSink> {
+export async function openSink(connector: SinkConnector, config: Config, endOffset = Infinity): Promise<OpenedSink> {
+  enforceRules(connector, config);
   const opened = { skipped: [] as string[], time: { nowMs: Date.now() }, stopping: new AbortController() };
   const task = await connector.open({
     options: readOptions(connector.options, config),
@@ -24,6 +26,7 @@ export async function openSink(connector: SinkConnector, config: Config): Promis
     signal: opened.stopping.signal,
     platform: { ...silentPlatform, clock: { ...silentPlatform.clock, now: () => opened.time.nowMs } },
     logger: silentPlatform.logger,
+    endOffsetOf: async () => endOffset,
     sleep: async () => {},
     skip: async (_record, error) => void opened.skipped.push(error.message),
   });

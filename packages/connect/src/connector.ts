@@ -74,6 +74,8 @@ export interface SourceContext<Table extends OptionTable> extends TaskContext<Ta
 export interface SinkContext<Table extends OptionTable> extends TaskContext<Table> {
   /** Reports a record that the target refuses, so that the others can be written. Rejects unless `errors.tolerance=all`. */
   skip(record: SinkRecord, error: Error): Promise<void>;
+  /** Fetches the offset after the last record of a partition. Only a worker has it. */
+  endOffsetOf?(originalTopic: string, partition: number): Promise<number>;
 }
 
 interface ConnectorBase<Table extends OptionTable> extends OptionRules<Table> {

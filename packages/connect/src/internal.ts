@@ -1,3 +1,5 @@
 /** What only Millrace's own packages need. It may change in any release. */
 export { connectorOptions, sinkOptions, sourceOptions } from './options/connector-options.js';
 export { Plugins } from './plugins.js';
+export { isUnavailable } from './data/unavailable-value.js';
+export { enforceRules } from './options/option-rules.js';

@@ -108,6 +108,7 @@ export class SinkTask implements Task {
         logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
         sleep: (ms) => sleep(platform, ms, signal),
         skip: (record, error) => this.#skip(record, error),
+        endOffsetOf: async (topic, partition) => (await this.#consumer.endOffsets([{ topic, partition }]))[0]!.offset,
       });
       this.#subscribe();
       for (let nextFlushMs = platform.clock.monotonic() + flushIntervalMs; !signal.aborted;) {
