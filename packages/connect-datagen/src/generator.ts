@@ -2,7 +2,16 @@
  * Random values for an Avro schema. The rules are in the property `arg.properties` of a type, with the names of Confluent's Avro random generator:
  * `{"type": "string", "arg.properties": {"regex": "User_[1-9]"}}`.
  */
-import { ConfigError, schemaOf, timestampSchema, type Data, type Schema, type SchemaType } from '@millrace/connect';
+import {
+  ConfigError,
+  decimalSchema,
+  JsonData,
+  schemaOf,
+  timestampSchema,
+  type Data,
+  type Schema,
+  type SchemaType,
+} from '@millrace/connect';
 
 export type AvroJson = string | readonly AvroJson[] | { readonly type: AvroJson; readonly [property: string]: unknown };
 
@@ -26,8 +35,13 @@ interface Range {
 
 interface Rules {
   readonly options?: readonly Data[];
-  readonly range?: Range;
-  readonly iteration?: { readonly start?: number; readonly step?: number; readonly restart?: number };
+  readonly range?: { readonly min?: number | bigint; readonly max?: number | bigint };
+  readonly iteration?: {
+    readonly start?: number | bigint;
+    readonly step?: number | bigint;
+    readonly restart?: number | bigint;
+    readonly initial?: number | bigint;
+  };
   /** The current time. */
   readonly now?: boolean;
   readonly regex?: string;
@@ -62,11 +76,41 @@ export function generatorOf(avro: AvroJson): Generator {
   return { schema: { ...schema, isOptional: canBeNull }, next: (context) => (canBeNull && context.random() < 0.5 ? null : next(context)) };
 }
 
-function typed(avro: { readonly type: AvroJson; readonly [property: string]: unknown }): Generator {
+type AvroObject = Extract<AvroJson, { readonly type: AvroJson }>;
+
+function typed(avro: AvroObject): Generator {
   const rules = (avro['arg.properties'] ?? {}) as Rules;
   const unknown = Object.keys(rules).find((name) => !ruleNames.has(name));
   if (unknown !== undefined)
     throw new ConfigError(`arg.properties.${unknown}: the generator has no such rule, only ${[...ruleNames].join(', ')}`);
+  const { options } = rules;
+  if (options !== undefined && !(Array.isArray(options) && options.length > 0))
+    throw new ConfigError('arg.properties.options: expected a list with at least one value');
+  const generator = byType(avro, rules);
+  const { schema } = generator;
+  if (options === undefined || !(['struct', 'array', 'map'].includes(schema.type) || avro['logicalType'] === 'decimal')) return generator;
+  const json = new JsonData({ isNumeric: true, usesDefaults: false });
+  return { schema, next: nextScalar(schema.type, { options: options.map((option) => json.fromJson(schema, option)) }) };
+}
+
+/** Counts in units of the last digit, so that each value has exactly the scale. */
+function decimal(avro: AvroObject, { range }: Rules): Generator {
+  const { scale = 0, precision = 9 } = avro as { readonly scale?: number; readonly precision?: number };
+  const schema = decimalSchema(scale);
+  const unitsOf = (value: number | bigint): bigint => BigInt(Math.round(Number(value) * 10 ** scale));
+  const [min, max] = [unitsOf(range?.min ?? 0), range?.max === undefined ? 10n ** BigInt(precision) : unitsOf(range.max)];
+  return {
+    schema,
+    next(context) {
+      const units = wideBetween(min, max, context);
+      const digits = String(units < 0n ? -units : units).padStart(scale + 1, '0');
+      return (units < 0n ? '-' : '') + (scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`);
+    },
+  };
+}
+
+function byType(avro: AvroObject, rules: Rules): Generator {
+  if (avro['logicalType'] === 'decimal') return decimal(avro, rules);
   switch (avro.type) {
     case 'record': {
       const fields = (avro['fields'] as readonly { readonly name: string; readonly type: AvroJson }[]).map((field) => ({
@@ -106,17 +150,26 @@ function scalar(name: string, rules: Rules, symbols: readonly string[]): Generat
   const type = types[name];
   if (type === undefined)
     throw new ConfigError(`The generator has no type ${name}, only record, array, map, ${Object.keys(types).join(', ')}`);
-  return { schema: schemaOf(type), next: nextScalar(type, name === 'enum' ? { ...rules, options: symbols } : rules) };
+  return { schema: schemaOf(type), next: nextScalar(type, name === 'enum' ? { options: symbols, ...rules } : rules) };
 }
 
 function nextScalar(type: SchemaType, rules: Rules): (context: GeneratorContext) => Data {
   const { options, range, iteration, now, regex, odds = 0.5, prefix = '', suffix = '' } = rules;
-  if (options !== undefined) return ({ random }) => options[Math.floor(random() * options.length)] ?? null;
-  if (now === true) return ({ nowMs }) => nowMs;
+  const asType = (value: Data): Data => (type === 'string' && typeof value !== 'object' ? `${prefix}${value}${suffix}` : value);
+  if (options !== undefined) return ({ random }) => asType(options[Math.floor(random() * options.length)] ?? null);
+  if (now === true) return ({ nowMs }) => asType(nowMs);
   if (iteration !== undefined) {
-    const { start = 0, restart, step = 1 } = iteration;
-    const count = restart === undefined ? Infinity : Math.ceil((restart - start) / step);
-    return (context) => start + step * (context.iteration % count);
+    const { start = 0, restart, step = 1, initial = start } = iteration;
+    if (type === 'boolean') return (context) => Boolean(start) === (context.iteration % 2 === 0);
+    const isWhole = [start, step, initial, restart ?? 0].every((one) => Number.isInteger(Number(one)));
+    const stepsTo = (end: number | bigint): number =>
+      Math.ceil((isWhole ? Number(BigInt(end) - BigInt(start)) : Number(end) - Number(start)) / Number(step)) || 0;
+    const [skipped, count] = [stepsTo(initial), restart === undefined ? Infinity : stepsTo(restart)];
+    if (count < 1 || !Number.isFinite(skipped)) throw new ConfigError('arg.properties.iteration: step must lead from start to restart');
+    return (context) => {
+      const steps = (skipped + context.iteration) % count;
+      return asType(isWhole ? narrow(BigInt(start) + BigInt(step) * BigInt(steps)) : Number(start) + Number(step) * steps);
+    };
   }
   switch (type) {
     case 'boolean':
@@ -130,11 +183,23 @@ function nextScalar(type: SchemaType, rules: Rules): (context: GeneratorContext)
     case 'float32':
     case 'float64': {
       const { min = 0, max = 1 } = range ?? {};
-      return ({ random }) => min + random() * (max - min);
+      return ({ random }) => Number(min) + random() * (Number(max) - Number(min));
     }
-    default:
-      return (context) => between({ min: 0, max: 2 ** 31, ...range }, context);
+    default: {
+      const { min = 0, max = 2 ** 31 } = range ?? {};
+      if (typeof min === 'number' && typeof max === 'number') return (context) => between({ min, max }, context);
+      return (context) => narrow(wideBetween(BigInt(min), BigInt(max), context));
+    }
   }
+}
+
+function wideBetween(min: bigint, max: bigint, { random }: GeneratorContext): bigint {
+  return max > min ? min + (((max - min) * BigInt(Math.floor(random() * 2 ** 53))) >> 53n) : min;
+}
+
+/** Connect has a bigint only beyond ±2^53. */
+function narrow(value: bigint): number | bigint {
+  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
 /** A whole number from `min` up to `max`, without `max`. */

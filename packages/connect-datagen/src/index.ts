@@ -2,6 +2,7 @@
 import {
   ConfigError,
   defineSource,
+  parseJson,
   schemaOf,
   textOf,
   type DataObject,
@@ -9,7 +10,6 @@ import {
   type SourceConnector,
   type SourceRecord,
 } from '@millrace/connect';
-import type { Files } from '@millrace/platform';
 import { decodeText } from '@millrace/text/decode-text';
 import { generatorOf, type AvroJson, type Generator } from './generator.js';
 import { quickstarts } from './quickstarts.js';
@@ -22,7 +22,9 @@ const options = {
     importance: 'HIGH',
     validate: (value) => {
       const name = String(value).toLowerCase();
-      return name === '' || Object.hasOwn(quickstarts, name) ? null : `expected ${Object.keys(quickstarts).join(', ')}`;
+      return name === '' || Object.hasOwn(quickstarts, name)
+        ? null
+        : `expected ${Object.keys(quickstarts).join(', ')}, or your own schema in schema.string`;
     },
     doc: `A ready-made schema: ${Object.keys(quickstarts).join(', ')}.`,
   },
@@ -47,11 +49,17 @@ export const datagenSource: SourceConnector = defineSource({
   version: '0.1.0',
   isExactlyOnce: true,
   options,
+  unsupported: [{ names: ['generate.timeout'], noEffect: 'The generator does not search for values, so it cannot hang.' }],
+  check(given) {
+    // Only the worker that runs the task needs to have the file.
+    if (given['schema.filename'] === '') generatorFrom(given, () => new Uint8Array());
+  },
 
   tasks: (_options, maxTasks) => Array.from({ length: maxTasks }, (_, index) => ({ 'task.id': String(index) })),
 
   async *read({ options: given, config, signal, sleep, offsetOf, platform }) {
-    const { generator, keyField } = generatorFrom(given, platform.files);
+    const { generator, keyField, hasTypedKey } = generatorFrom(given, (path) => platform.files.readAll(path));
+    const keySchema = hasTypedKey ? generator.schema.fields.find(({ name }) => name === keyField)!.schema : schemaOf('string');
     const task = Number(config['task.id'] ?? 0);
     const sourcePartition = { 'task.id': task };
     const { 'max.interval': maxInterval, iterations, 'random.seed': seed, 'kafka.topic': topic } = given;
@@ -61,7 +69,7 @@ export const datagenSource: SourceConnector = defineSource({
       const value = generator.next({ random, iteration, nowMs: platform.clock.now() }) as DataObject;
       return {
         topic,
-        ...(keyField !== '' && { keySchema: schemaOf('string'), key: textOf(value[keyField]!) }),
+        ...(keyField !== '' && { keySchema, key: hasTypedKey ? value[keyField]! : textOf(value[keyField]!) }),
         valueSchema: generator.schema,
         value,
         sourcePartition,
@@ -87,18 +95,19 @@ interface SchemaOptions {
 }
 
 /** @throws ConfigError */
-function generatorFrom(given: SchemaOptions, files: Files): { readonly generator: Generator; readonly keyField: string } {
-  const { quickstart, 'schema.string': text, 'schema.filename': file, 'schema.keyfield': keyField } = given;
+function generatorFrom(
+  given: SchemaOptions,
+  read: (path: string) => Uint8Array,
+): { readonly generator: Generator; readonly keyField: string; readonly hasTypedKey: boolean } {
+  const { quickstart, 'schema.string': text, 'schema.filename': file } = given;
   if ([quickstart, text, file].filter((source) => source !== '').length !== 1)
     throw new ConfigError('Set one of quickstart, schema.string and schema.filename');
-  if (quickstart !== '') {
-    const { schema, key } = quickstarts[quickstart.toLowerCase()]!;
-    return { generator: generatorOf(schema), keyField: keyField === '' ? key : keyField };
-  }
+  const ready = quickstarts[quickstart.toLowerCase()];
+  const keyField = given['schema.keyfield'] || (ready?.key ?? '');
   const setting = text === '' ? `schema.filename=${file}` : 'schema.string';
   let json: AvroJson;
   try {
-    json = JSON.parse(text === '' ? decodeText(files.readAll(file), file) : text) as AvroJson;
+    json = ready?.schema ?? (parseJson(text === '' ? decodeText(read(file), file) : text) as AvroJson);
   } catch (error) {
     throw new ConfigError(`${setting}: ${(error as Error).message}`, { cause: error });
   }
@@ -106,7 +115,7 @@ function generatorFrom(given: SchemaOptions, files: Files): { readonly generator
   if (generator.schema.type !== 'struct') throw new ConfigError(`${setting}: expected a record`);
   if (keyField !== '' && !generator.schema.fields.some(({ name }) => name === keyField))
     throw new ConfigError(`schema.keyfield=${keyField}: the schema has only ${generator.schema.fields.map(({ name }) => name).join(', ')}`);
-  return { generator, keyField };
+  return { generator, keyField, hasTypedKey: ready?.hasTypedKey ?? false };
 }
 
 /** Mulberry32. Each record has a seed of its own, so a task that starts again goes on with the same values. */

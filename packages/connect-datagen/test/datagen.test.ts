@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { readOptions, textOf, type DataObject, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import { JsonData, readOptions, textOf, type DataObject, type SourcePosition, type SourceRecord } from '@millrace/connect';
 import { nodePlatform } from '@millrace/platform';
 import { expect, test } from 'vitest';
 import { datagenSource } from '../src/index.js';
+import { quickstarts } from '../src/quickstarts.js';
 
 const platform = nodePlatform();
 
@@ -100,4 +101,24 @@ test('the connector of the README writes records', async () => {
     expect(datagenSource.name.endsWith(`.${config['connector.class']}Connector`)).toBe(true);
     expect(await generate(config)).toHaveLength(20);
   }
+});
+
+test.each(Object.keys(quickstarts))('keys and values of %s fit their schemas', async (quickstart) => {
+  const json = new JsonData({ isNumeric: false, usesDefaults: false });
+  for (const { key, keySchema, value, valueSchema } of await generate({ quickstart })) {
+    expect(json.fromJson(valueSchema, json.toJson(valueSchema, value))).toEqual(value);
+    expect(String(json.toJson(keySchema, key))).toBe(String(value[quickstarts[quickstart].key]));
+  }
+});
+
+test.each([
+  ['"long"', '{"iteration": {"start": 9007199254740993}}', [9007199254740993n, 9007199254740994n]],
+  ['"long"', '{"range": {"min": 9007199254740993, "max": 9007199254740994}}', [9007199254740993n, 9007199254740993n]],
+  ['"string"', '{"iteration": {"start": 1, "initial": 2, "restart": 3}, "prefix": "n"}', ['n2', 'n1']],
+  ['"boolean"', '{"iteration": {"start": true}}', [true, false]],
+  ['"array", "items": "int"', '{"options": [[7]]}', [[7], [7]]],
+  ['"bytes", "logicalType": "decimal", "scale": 2', '{"range": {"min": -0.05, "max": -0.04}}', ['-0.05', '-0.05']],
+])('the type %s follows %s', async (type, rules, expected) => {
+  const schema = `{"type": "record", "name": "A", "fields": [{"name": "a", "type": {"type": ${type}, "arg.properties": ${rules}}}]}`;
+  expect(valuesOf(await generate({ 'schema.string': schema, iterations: '2' })).map(({ a }) => a)).toEqual(expected);
 });
