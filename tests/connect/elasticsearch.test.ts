@@ -22,7 +22,8 @@ async function open(script: number[][], config: Config = {}) {
     let body = '';
     request.setEncoding('utf8').on('data', (chunk: string) => (body += chunk));
     request.on('end', () => {
-      if (request.headers.authorization !== `Basic ${btoa('ada:secret')}`) return response.writeHead(401).end();
+      if (![`Basic ${btoa('ada:secret')}`, `ApiKey ${btoa('id:key')}`].includes(request.headers.authorization))
+        return response.writeHead(401).end();
       if (request.method === 'HEAD') return response.end();
       sent.push(body.match(/(?<="n":)\d/g)!.join(''));
       const items = script.shift()?.map((status) => ({ update: { status, ...(status >= 400 && { error: { type: 'refused' } }) } }));
@@ -75,6 +76,12 @@ describe.skipIf(!hasOpenssl)(titled('a server with TLS', hasOpenssl ? null : 'mi
     await expect(task.put(records)).rejects.toMatchObject({ name: 'Error', message: expect.stringContaining(message) });
   });
 
+  test.each(['id:key', btoa('id:key')])('accepts the API key %s', async (key) => {
+    const { task, sent } = await open([[200, 200, 200]], { 'connection.username': '', 'connection.api.key': key });
+    await task.put(records);
+    expect(sent).toEqual(['012']);
+  });
+
   test('cannot delay the stop of the task', async () => {
     const { task, sent, stopping } = await open([], { 'read.timeout.ms': '2000000000' });
     const put = task.put(records);
@@ -91,6 +98,11 @@ describe.skipIf(!hasOpenssl)(titled('a server with TLS', hasOpenssl ? null : 'mi
 
 test.each<[Config, string]>([
   [{ 'connection.url': 'localhost:9200' }, 'expected http://host:port'],
+  [{ 'connection.url': 'http://127.0.0.1', 'elastic.security.protocol': 'SSL' }, 'needs https'],
+  [{ 'connection.api.key': 'a', 'connection.username': 'b' }, 'Set either'],
+  [{ 'topic.index.map': 'a:b' }, 'Use external.resource.usage'],
+  [{ 'topic.to.external.resource.mapping': 'a:b' }, 'Set both external.resource.usage'],
+  [{ 'topic.to.external.resource.mapping': 'a:b', 'external.resource.usage': 'index', topics: 'a, c' }, 'lacks c'],
   [{ 'data.stream.type': 'logs' }, 'Set both data.stream.type and data.stream.dataset'],
   [{ 'data.stream.type': 'logs', 'data.stream.dataset': 'a', 'write.method': 'upsert' }, 'only appends'],
   [{ 'elastic.https.ssl.truststore.location': '/missing' }, 'elastic.https.ssl.truststore.location=/missing'],

@@ -1,5 +1,5 @@
 /** Values as documents, and schemas as the mappings of those documents. */
-import { isDataObject, logicalNames, memberOf, textOf, type Data, type Schema } from '@millrace/connect';
+import { isDataObject, JsonData, logicalNames, memberOf, textOf, type Data, type Schema } from '@millrace/connect';
 
 export interface Mapping {
   readonly type?: string;
@@ -19,6 +19,7 @@ const fieldTypes = {
   boolean: 'boolean',
   bytes: 'binary',
 };
+const numbers = new JsonData({ isNumeric: true, usesDefaults: false });
 const dateNames = new Set<string | null>([logicalNames.date, logicalNames.time, logicalNames.timestamp]);
 
 /**
@@ -27,7 +28,9 @@ const dateNames = new Set<string | null>([logicalNames.date, logicalNames.time, 
  */
 export function documentOf(schema: Schema | null, value: Data, isCompact: boolean): unknown {
   if (value === null) return null;
-  if (schema?.name === logicalNames.decimal) return Number(value);
+  if (schema?.name === logicalNames.decimal) return numbers.toJson(schema, value);
+  // JSON would turn them into null.
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (typeof value !== 'object') return value;
   if (value instanceof Date) return value.getTime();
   if (value instanceof Uint8Array) return textOf(value);

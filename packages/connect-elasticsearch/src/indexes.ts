@@ -1,5 +1,5 @@
 /** Creates indexes and data streams, and adds the new fields of schemas to mappings. */
-import type { Schema, SinkRecord } from '@millrace/connect';
+import { DataError, type Schema, type SinkRecord } from '@millrace/connect';
 import { mappingOf, type Mapping } from './document.js';
 import { usesDataStream, type Context } from './options.js';
 import { reasonOf, type Server } from './server.js';
@@ -19,7 +19,7 @@ export class Indexes {
     this.#context = context;
   }
 
-  /** Makes the index ready for this record. @throws RetriableError, or another Error if the index cannot be created */
+  /** Makes the index ready for this record. @throws RetriableError, DataError for an invalid name, or another Error if the index cannot be created */
   async prepare(index: string, { topic, valueSchema: schema }: SinkRecord): Promise<void> {
     if (schema !== null && this.#lastIndex.get(schema) === index) return;
     const { options } = this.#context;
@@ -36,10 +36,17 @@ export class Indexes {
   }
 
   async #create(index: string): Promise<void> {
+    // In a path, these would name other indexes or an API.
+    if (/^\.{0,2}$|[*,]|\p{Surrogate}/u.test(index)) throw new DataError(`${JSON.stringify(index)} is not a valid name of an index`);
     const path = `/${encodeURIComponent(index)}`;
-    if ((await this.#server.request('HEAD', path)).status === 200) return;
+    const { status } = await this.#server.request('HEAD', path);
+    // An API key may allow writing and nothing else. If it does not, the bulk request fails.
+    if (status === 200 || status === 403) return;
+    if (this.#context.options['topic.to.external.resource.mapping'].length > 0)
+      throw new Error(`topic.to.external.resource.mapping names ${index}, which does not exist. Create it first`);
     const isStream = usesDataStream(this.#context.options);
     const created = await this.#server.request('PUT', isStream ? `/_data_stream${path}` : path);
+    if (created.error?.type === 'invalid_index_name_exception') throw new DataError(reasonOf(created));
     // Another task may have been faster.
     if (created.error !== undefined && created.error.type !== 'resource_already_exists_exception')
       throw new Error(`Cannot create the ${isStream ? 'data stream' : 'index'} ${index}: ${reasonOf(created)}`);

@@ -1,6 +1,7 @@
 /** Requests to the cluster. OpenSearch's driver works with both products, while Elastic's refuses OpenSearch. */
 import type { ConnectionOptions } from 'node:tls';
-import { ConfigError, RetriableError } from '@millrace/connect';
+import { ConfigError, RetriableError, type Data } from '@millrace/connect';
+import { parseJsonKeepingDigits } from '@millrace/text';
 import type { Client } from '@opensearch-project/opensearch';
 import type { Context } from './options.js';
 
@@ -15,6 +16,8 @@ export interface Outcome {
   /** The HTTP status. */
   readonly status: number;
   readonly error?: ServerError;
+  /** Such as `created` or `updated`. */
+  readonly result?: string;
 }
 
 interface DriverError extends Error {
@@ -23,9 +26,12 @@ interface DriverError extends Error {
 
 /** These come with a status below 500, but end when an operator frees the disk or opens the index. */
 const temporary = new Set(['cluster_block_exception', 'index_closed_exception', 'index_create_block_exception']);
+/** These states of the cluster have status 400 and the same types as errors of a document. */
+const notReady =
+  /^(?:no write index is defined|pipeline with id \[|only write ops with an op_type|Validation Failed: 1: this action would add)/;
 
 export function isTemporary({ status, error }: Outcome): boolean {
-  return status >= 500 || status === 408 || status === 429 || temporary.has(error?.type ?? '');
+  return status >= 500 || status === 408 || status === 429 || temporary.has(error?.type ?? '') || notReady.test(error?.reason ?? '');
 }
 
 /** The status and all causes in one line. */
@@ -47,13 +53,21 @@ export class Server {
     const driver = await import('@opensearch-project/opensearch');
     const { options } = context;
     const { 'connection.url': urls, 'connection.username': username, 'connection.password': password } = options;
+    const apiKey = options['connection.api.key'];
     const client = new driver.Client({
       nodes: [...urls],
       // The driver tries each node once. Later attempts come from the worker, which has to poll in between.
       maxRetries: urls.length - 1,
       requestTimeout: options['read.timeout.ms'],
       ...(options['connection.compression'] && { compression: 'gzip' }),
-      ...(username !== null && { auth: { username, password: password ?? '' } }),
+      // Fields of stored documents are written back, so their numbers must keep all digits.
+      Serializer: class extends driver.Serializer {
+        override deserialize(json: string): unknown {
+          return parseJsonKeepingDigits(json);
+        }
+      },
+      ...(apiKey && { headers: { authorization: `ApiKey ${apiKey.includes(':') ? btoa(apiKey) : apiKey}` } }),
+      ...(username && { auth: { username, password: password ?? '' } }),
       ...(urls.some((url) => url.startsWith('https:')) && { ssl: await tlsOf(context) }),
     });
     return new Server(client, context);
@@ -93,6 +107,16 @@ export class Server {
     }
   }
 
+  /** Returns the current document, also before a refresh. Null if there is none. */
+  async document(index: string, id: string): Promise<Data> {
+    const response = await this.request('POST', `/${encodeURIComponent(index)}/_mget`, { ids: [id] });
+    const [found] = (response.body as { docs?: { _source?: Data; error?: ServerError }[] } | undefined)?.docs ?? [];
+    if (found !== undefined && found.error === undefined) return found['_source'] ?? null;
+    const message = `Cannot read the unchanged fields of a document in ${index}: ${reasonOf({ ...response, ...found })}`;
+    const isRefused = found === undefined || ['security_exception', 'illegal_argument_exception'].includes(found.error!.type);
+    throw isRefused ? new Error(`${message}. Allow reading, or use upsert`) : new RetriableError(message);
+  }
+
   close(): Promise<void> {
     return this.#client.close();
   }
@@ -107,7 +131,8 @@ export class Server {
     const error = meta.body?.error ?? '';
     const outcome = { status: meta.statusCode, error: typeof error === 'string' ? { type: error } : error };
     if (isTemporary(outcome)) throw new RetriableError(`${failed}: ${reasonOf(outcome)}`);
-    if (outcome.status === 401) throw new Error(`${failed}: ${reasonOf(outcome)}. Check connection.username and connection.password`);
+    if (outcome.status === 401)
+      throw new Error(`${failed}: ${reasonOf(outcome)}. Check connection.username and connection.password, or connection.api.key`);
     return outcome;
   }
 }
