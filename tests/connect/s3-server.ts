@@ -14,7 +14,7 @@ export interface S3Server {
   readonly process: KillableProcess;
   /** The options of a sink. */
   readonly config: Config;
-  /** The records of each file, by the rest of its key. A record of a file that is not JSON or Parquet is a line. */
+  /** The records of each file, by the rest of its key. A record of a file that is not JSON or Parquet is a line, and an Avro file is one record. */
   read(prefix: string): Promise<Record<string, unknown[]>>;
   remove(): Promise<void>;
 }
@@ -51,6 +51,7 @@ export async function startS3(): Promise<S3Server> {
 }
 
 function parse(key: string, content: Buffer): unknown[] {
+  if (key.endsWith('.avro')) return [content];
   if (key.endsWith('.parquet'))
     return tableFromIPC(readParquet(content).intoIPCStream(), {
       useBigInt: true,

@@ -28,10 +28,11 @@ async function open(config: Config = {}) {
   return { ...sink, files: (below = 't/partition=0/') => s3.read(`${directory}/${below}`) };
 }
 
-/** A store that responds with these statuses, and not at all after them. */
+/** A store that cannot be read, and responds to uploads with these statuses, and not at all after them. */
 async function scriptedStore(statuses: number[]) {
   const requests: { path: string; headers: IncomingHttpHeaders }[] = [];
   const server = createServer((request, response) => {
+    if (request.method === 'GET') return void response.writeHead(403).end();
     requests.push({ path: decodeURIComponent(request.url!), headers: request.headers });
     request.resume().on('end', () => statuses.length > 0 && response.writeHead(statuses.shift()!).end());
   }).listen(0, '127.0.0.1');
@@ -209,7 +210,7 @@ test.each<[Config, RegExp]>([
 });
 
 test.each<[Config, string]>([
-  [{ 'format.class': 'AvroFormat' }, 'expected one of JsonFormat'],
+  [{ 'format.class': 'OrcFormat' }, 'expected one of JsonFormat'],
   [{ 'store.url': 'localhost:9000' }, 'expected http://host:port'],
   [{ timezone: 'Mars' }, 'timezone=Mars'],
   [{ 'partitioner.class': 'FieldPartitioner' }, 'needs partition.field.name'],
@@ -219,7 +220,9 @@ test.each<[Config, string]>([
   ],
   [{ 'aws.secret.access.key': '' }, 'Set both'],
   [{ 's3.acl.canned': 'all' }, 's3.acl.canned=all: expected one of'],
-  [{ 'store.kafka.keys': 'true' }, 'does not support store.kafka.keys'],
+  [{ 'store.kafka.keys': 'true' }, 'store.kafka.keys is not supported'],
+  [{ 's3.credentials.provider.class': 'com.example.Vault' }, 'Set aws.access.key.id'],
+  [{ 's3.sse.kms.key.id': 'k' }, 'needs s3.ssea.name'],
 ])('names the wrong option of %j', async (config, message) => {
   await expect(open(config)).rejects.toThrow(message);
 });
@@ -234,3 +237,114 @@ test('writes the files that the README shows', async () => {
     'year=2026/month=03/day=01/orders+0+0000000000.snappy.parquet',
   ]);
 });
+
+test.each(['JsonFormat', 'ParquetFormat'])('replaces a file of %s only with the same records', async (format) => {
+  const valueSchema = structOf({ n: schemaOf('int32') });
+  const write = async (numbers, config = {}) => {
+    const { task } = await open({ 'format.class': format, 'topics.dir': format, 'flush.size': String(numbers.length), ...config });
+    await task.put(
+      recordsOf(
+        't',
+        numbers.map((n) => ({ n })),
+        () => ({ valueSchema }),
+      ),
+    );
+  };
+  const stored = async () => Object.values(await s3.read(`${format}/`)).flatMap((rows) => rows.map(({ n }) => n));
+  for (const repeated of [[1, 2], [1, 2], [1], [1, 2, 3]]) await write(repeated);
+  for (const others of [[7], [7, 2, 3], [1, 2, 7, 8]]) await expect(write(others)).rejects.toThrow(/has other records.*topics\.dir/);
+  expect(await stored()).toEqual([1, 2, 3]);
+  await write([7], { 'enable.conditional.writes': 'false' });
+  expect(await stored()).toEqual([7]);
+});
+
+test('compares the content of a file without a fingerprint', async () => {
+  await fetch(`${s3.config['store.url']}/lake/old/t/partition=0/t_0_0.json`, { method: 'PUT', body: '1\n' });
+  const write = async (values) => (await open({ 'topics.dir': 'old', 'file.delim': '_' })).task.put(recordsOf('t', values));
+  await expect(write([7, 8])).rejects.toThrow('has other records');
+  await write([1, 2]);
+  expect(Object.values(await s3.read('old/'))).toEqual([[1, 2]]);
+});
+
+test('relies on the condition if it cannot read, and leaves it out if the store has none', async () => {
+  const { requests, config } = await scriptedStore([412, 412, 501, 200]);
+  const { task } = await open(config);
+  await expect(task.put(recordsOf('t', [0, 1]))).rejects.toThrow('s3:GetObject');
+  await task.put([]);
+  expect(requests.map(({ headers }) => headers['if-none-match'])).toEqual(['*', '*', '*', undefined]);
+});
+
+test.each([
+  [
+    'BACKWARD',
+    [1, 2],
+    [
+      [{ a: 0 }],
+      [
+        { a: 1, b: 'x' },
+        { a: 2, b: 'none' },
+      ],
+    ],
+  ],
+  [
+    'FULL',
+    [null, null],
+    [
+      [{ a: 0 }],
+      [
+        { a: 1, b: 'x' },
+        { a: 2, b: 'none' },
+      ],
+    ],
+  ],
+  ['BACKWARD', [2, 1], [[{ a: 0 }, { a: 1 }]]],
+  ['FORWARD', [1, 2], [[{ a: 0 }, { a: 1 }]]],
+  ['forward', [null, null], [[{ a: 0 }, { a: 1 }]]],
+])('converts records with schema.compatibility=%s and the versions %j', async (mode, versions, expected) => {
+  const a = schemaOf('int32');
+  const schemas = [{ a }, { a, b: schemaOf('string', { defaultValue: 'none' }) }].map((fields, n) =>
+    structOf(fields, { version: versions[n] }),
+  );
+  const { task, files } = await open({ 'schema.compatibility': mode });
+  await task.put(recordsOf('t', [{ a: 0 }, { a: 1, b: 'x' }, { a: 2 }], (offset) => ({ valueSchema: schemas[offset % 2] })));
+  expect(Object.values(await files())).toEqual(expected);
+});
+
+test("knows the units of Debezium's times in Parquet and in directories, and keeps wide decimals", async () => {
+  const time = (name, type = 'int64') => schemaOf(type, { name: `io.debezium.time.${name}` });
+  const wide = { ...decimalSchema(1), parameters: { scale: '1', 'connect.decimal.precision': '50' } };
+  const valueSchema = structOf({
+    day: time('Date', 'int32'),
+    ms: time('Timestamp'),
+    timestamp: time('MicroTimestamp'),
+    ns: time('NanoTimestamp'),
+    time: time('MicroTime'),
+    wide,
+  });
+  const at = new Date('2026-03-01T10:00:00.123Z');
+  const value = { day: 1, ms: +at, timestamp: at * 1_000, ns: BigInt(+at) * 1_000_000n, time: 5, wide: `-${'9'.repeat(49)}.9` };
+  const { task, files } = await open({
+    'format.class': 'ParquetFormat',
+    'flush.size': '1',
+    'partitioner.class': 'DailyPartitioner',
+    'timestamp.extractor': 'RecordField',
+  });
+  await task.put(recordsOf('t', [value], () => ({ valueSchema })));
+  expect(Object.values(await files('t/year=2026/month=03/day=01/'))).toEqual([
+    [{ day: new Date('1970-01-02'), ms: at, timestamp: at, ns: at, time: 5n, wide: 1n - 10n ** 50n }],
+  ]);
+});
+
+test.each<Config>([{ 'rotate.interval.ms': '60000' }, { 'partitioner.max.open.files': '1' }])(
+  'ends a file at the next directory with %j',
+  async (config) => {
+    const { task, files } = await open({
+      ...config,
+      'flush.size': '9',
+      'partitioner.class': 'HourlyPartitioner',
+      'timestamp.extractor': 'Record',
+    });
+    await task.put(recordsOf('t', [0, 1], (offset) => ({ timestamp: 3_599_999 + offset })));
+    expect(Object.values(await files('t/'))).toEqual([[0]]);
+  },
+);

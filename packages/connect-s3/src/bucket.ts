@@ -1,25 +1,48 @@
 /** Uploads files. Each is one request, so a crash leaves neither half a file nor parts of an upload. */
 import { createHash } from 'node:crypto';
-import { ObjectCannedACL, PutObjectCommand, S3Client, ServerSideEncryption, type S3ServiceException } from '@aws-sdk/client-s3';
+import {
+  GetObjectCommand,
+  ObjectCannedACL,
+  PutObjectCommand,
+  S3Client,
+  ServerSideEncryption,
+  type S3ServiceException,
+} from '@aws-sdk/client-s3';
 import { ConfigError, RetriableError } from '@millrace/connect';
+import type { Fingerprint } from './fingerprint.js';
 import type { Context, Options } from './options.js';
 
 const CONNECT_TIMEOUT_MS = 10_000;
 /** A connection without traffic for this long is dead. */
 const IDLE_TIMEOUT_MS = 60_000;
 /** These come with a status below 500, but the next attempt can succeed. */
-const temporary = new Set(['RequestTimeout', 'RequestTimeTooSkewed', 'OperationAborted', 'BadDigest', 'IncompleteBody', 'ExpiredToken']);
+const temporary = new Set([
+  'RequestTimeout',
+  'RequestTimeTooSkewed',
+  'OperationAborted',
+  'BadDigest',
+  'IncompleteBody',
+  'ExpiredToken',
+  'ConditionalRequestConflict',
+  'KMS.ThrottlingException',
+  'TokenRefreshRequired',
+]);
+const FINGERPRINT = 'millrace-records';
+
+/** What a key holds, compared with the file that is to be uploaded. */
+type Stored = 'nothing' | 'same records' | 'other records' | 'unknown';
 
 export class Bucket {
   readonly #client: S3Client;
   readonly #signal: AbortSignal;
   readonly #common: Omit<PutObjectCommand['input'], 'Key'>;
+  readonly #protectsFiles: boolean;
+  #hasConditions = true;
 
   /** Does not connect yet. @throws ConfigError */
   constructor({ options, signal }: Context) {
     const { 'aws.access.key.id': accessKeyId, 'aws.secret.access.key': secretAccessKey, 'store.url': endpoint } = options;
-    if ((accessKeyId === '') !== (secretAccessKey === ''))
-      throw new ConfigError('Set both aws.access.key.id and aws.secret.access.key, or neither');
+    this.#protectsFiles = options['enable.conditional.writes'];
     this.#signal = signal;
     this.#common = {
       Bucket: options['s3.bucket.name'],
@@ -32,6 +55,7 @@ export class Bucket {
       forcePathStyle: options['s3.path.style.access.enabled'],
       // Later attempts come from the worker, which has to poll in between.
       maxAttempts: 1,
+      responseChecksumValidation: 'WHEN_REQUIRED',
       // All stores know Content-MD5, but some refuse the newer checksums.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       requestHandler: { connectionTimeout: CONNECT_TIMEOUT_MS, socketTimeout: IDLE_TIMEOUT_MS },
@@ -40,22 +64,75 @@ export class Bucket {
     });
   }
 
-  /** Creates or replaces a file. @throws RetriableError if the store is away or busy, and another Error if it refuses the file */
-  async upload(key: string, content: Uint8Array): Promise<void> {
-    const digest = createHash('md5').update(content).digest('base64');
+  /**
+   * Creates a file, or replaces one with the same records.
+   * @throws RetriableError if the store is away or busy, and another Error if it refuses the file or has other records under its key
+   */
+  async upload(key: string, content: Uint8Array, fingerprint: Fingerprint): Promise<void> {
+    const failed = `Cannot upload s3://${this.#common.Bucket}/${key}`;
+    let stored: Stored = 'same records';
     try {
-      await this.#client.send(new PutObjectCommand({ ...this.#common, Key: key, Body: content, ContentMD5: digest }), {
-        abortSignal: this.#signal,
-      });
+      // The second round is for a file that the previous owner of the partition uploads between the two requests.
+      for (let round = 0; round < 2 && stored !== 'other records'; round++) {
+        // The condition alone is not enough, because some stores ignore it.
+        if (this.#protectsFiles) stored = await this.#compare(key, content, fingerprint);
+        if (stored !== 'other records' && (await this.#put(key, content, fingerprint, stored === 'same records'))) return;
+      }
     } catch (error) {
       const failure = error as Failure;
-      const message = `Cannot upload s3://${this.#common.Bucket}/${key}: ${failure.code ?? failure.name}: ${failure.message}`;
+      const message = `${failed}: ${failure.code ?? failure.name}: ${failure.message}`;
       throw isTemporary(failure) ? new RetriableError(message) : new Error(message, { cause: error });
     }
+    const cause = stored === 'other records' ? 'has other records' : 'cannot be read for a comparison, which needs s3:GetObject';
+    throw new Error(
+      `${failed}: the file exists and ${cause}. If the topic was restored or created again, set another topics.dir. ` +
+        'To replace the files, set enable.conditional.writes=false',
+    );
   }
 
   close(): void {
     this.#client.destroy();
+  }
+
+  async #compare(key: string, content: Uint8Array, fingerprint: Fingerprint): Promise<Stored> {
+    try {
+      const command = new GetObjectCommand({ Bucket: this.#common.Bucket, Key: key, Range: `bytes=0-${content.length}` });
+      const { Body: body, Metadata: metadata } = await this.#client.send(command, { abortSignal: this.#signal });
+      const bytes = await body!.transformToByteArray();
+      const text = metadata?.[FINGERPRINT];
+      // Files of other programs have no fingerprint.
+      const isContained = Buffer.compare(bytes, content.subarray(0, bytes.length)) === 0;
+      return isContained || (text !== undefined && fingerprint.repeats(text)) ? 'same records' : 'other records';
+    } catch (error) {
+      const status = (error as Failure).$metadata?.httpStatusCode;
+      if (status === undefined || isTemporary(error as Failure)) throw error;
+      // Only an empty file has no byte in the range.
+      if (status === 416) return 'same records';
+      return status === 404 ? 'nothing' : 'unknown';
+    }
+  }
+
+  /** Returns false if the key exists and must not be replaced. */
+  async #put(key: string, content: Uint8Array, fingerprint: Fingerprint, replaces: boolean): Promise<boolean> {
+    const isConditional = !replaces && this.#hasConditions;
+    const command = new PutObjectCommand({
+      ...this.#common,
+      Key: key,
+      Body: content,
+      ContentMD5: createHash('md5').update(content).digest('base64'),
+      Metadata: { [FINGERPRINT]: fingerprint.text },
+      ...(isConditional && { IfNoneMatch: '*' }),
+    });
+    try {
+      await this.#client.send(command, { abortSignal: this.#signal });
+      return true;
+    } catch (error) {
+      const status = (error as Failure).$metadata?.httpStatusCode;
+      if (status === 412) return false;
+      if (status !== 501 || !isConditional) throw error;
+      this.#hasConditions = false;
+      return this.#put(key, content, fingerprint, replaces);
+    }
   }
 }
 

@@ -34,7 +34,9 @@ export function jsonFormat(options: Options): Format<Uint8Array> {
 }
 
 export function byteArrayFormat(options: Options): Format<Uint8Array> {
-  const separator = Buffer.from(options['format.bytearray.separator'].replaceAll('\\n', '\n'));
+  const separator = Buffer.from(
+    options['format.bytearray.separator'].replaceAll('\\n', '\n').replaceAll('\\r', '\r').replaceAll('\\t', '\t'),
+  );
   return linesFormat(options, options['format.bytearray.extension'], ({ value }) => {
     if (typeof value !== 'string' && !(value instanceof Uint8Array))
       throw new DataError('ByteArrayFormat needs bytes or a string as value. Set value.converter=ByteArrayConverter');
@@ -56,7 +58,7 @@ function linesFormat(options: Options, extension: string, encode: (record: SinkR
         },
         finish() {
           const content = Buffer.concat([...chunks, ...rows]);
-          return isCompressed ? promisify(gzip)(content) : content;
+          return isCompressed ? promisify(gzip)(content, { level: options['s3.compression.level'] }) : content;
         },
       };
     },

@@ -1,6 +1,17 @@
 /** The keys of files: `<topics.dir>/<topic>/<directory of the partitioner>/<topic>+<partition>+<first offset><extension>`. */
-import { ConfigError, DataError, isDataObject, memberOf, simpleDateFormat, textOf, type Data, type SinkRecord } from '@millrace/connect';
+import {
+  ConfigError,
+  DataError,
+  isDataObject,
+  memberOf,
+  simpleDateFormat,
+  textOf,
+  type Data,
+  type Schema,
+  type SinkRecord,
+} from '@millrace/connect';
 import { simpleName, type Options } from './options.js';
+import { fieldSchema } from './projection.js';
 
 export interface Place {
   readonly directory: string;
@@ -17,8 +28,16 @@ const DAY_MS = 86_400_000;
 /** The limit of S3. */
 const MAX_KEY_BYTES = 1_024;
 const DAILY_FORMAT = "'year'=YYYY/'month'=MM/'day'=dd";
+const NANOS_PER_MS = 1_000_000n;
+const nanosPerUnit = new Map([
+  ['io.debezium.time.Date', BigInt(DAY_MS) * NANOS_PER_MS],
+  ['io.debezium.time.MicroTimestamp', 1_000n],
+  ['io.debezium.time.NanoTimestamp', 1n],
+]);
 
 export class Layout {
+  /** Whether the time of a record decides about its directory. */
+  readonly isByTime: boolean;
   readonly #options: Options;
   readonly #extension: string;
   readonly #zone: Intl.DateTimeFormat;
@@ -33,6 +52,7 @@ export class Layout {
     } catch {
       throw new ConfigError(`timezone=${options.timezone}: expected a name such as UTC or Europe/Berlin`);
     }
+    this.isByTime = !['DefaultPartitioner', 'FieldPartitioner'].includes(simpleName(options['partitioner.class']));
     this.#partitioner = this.#choosePartitioner();
   }
 
@@ -75,6 +95,8 @@ export class Layout {
   #byTime(pattern: string, durationMs: number): Partitioner {
     if (/[^YyMdHms\W\d_]/.test(pattern.replaceAll(/'[^']*'/g, '')))
       throw new ConfigError(`path.format=${pattern}: expected the letters Y, M, d, H, m and s, and other text in single quotes`);
+    if (pattern.replaceAll(/'[^']*'/g, '').includes('MMM'))
+      throw new ConfigError(`path.format=${pattern}: names of months are not supported, use MM`);
     // The patterns are those of Joda-Time, where Y is the ordinary year.
     const format = simpleDateFormat(pattern.replaceAll(/'[^']*'|Y/g, (token) => (token === 'Y' ? 'y' : token)).replaceAll(/^\/|\/$/g, ''));
     return (_record, timeMs) => format.format(new Date(Math.floor(this.#localMs(timeMs) / durationMs) * durationMs));
@@ -86,11 +108,12 @@ export class Layout {
     return timeMs + (sign === '+' ? 1 : -1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
   }
 
-  #timeOf({ timestamp, value }: SinkRecord, nowMs: number): number {
+  #timeOf({ timestamp, value, valueSchema }: SinkRecord, nowMs: number): number {
     const { 'timestamp.extractor': extractor, 'timestamp.field': field } = this.#options;
     if (extractor === 'Wallclock') return nowMs;
     const time = extractor === 'Record' ? timestamp : fieldAt(value, field);
-    const timeMs = millisecondsOf(time);
+    const schema = extractor === 'Record' ? null : field.split('.').reduce<Schema | null | undefined>(fieldSchema, valueSchema);
+    const timeMs = millisecondsOf(time, schema?.name);
     if (!Number.isNaN(timeMs)) return timeMs;
     const source = extractor === 'Record' ? 'The timestamp' : `The field ${field}`;
     throw new DataError(
@@ -100,7 +123,9 @@ export class Layout {
 }
 
 /** NaN if the value is not a time. Text without a zone is UTC, so that all workers agree. */
-function millisecondsOf(time: Data): number {
+function millisecondsOf(time: Data, type: string | null | undefined): number {
+  if (typeof time === 'bigint' || (typeof time === 'number' && Number.isInteger(time)))
+    return new Date(Number((BigInt(time) * (nanosPerUnit.get(type ?? '') ?? NANOS_PER_MS)) / NANOS_PER_MS)).getTime();
   if (typeof time === 'number' || time instanceof Date) return new Date(time).getTime();
   if (typeof time !== 'string' || !/^\d{4}-\d\d-\d\d(?:T|$)/.test(time)) return Number.NaN;
   return Date.parse(/T[\d:.]+$/.test(time) ? `${time}Z` : time);

@@ -1,5 +1,5 @@
 /** The options of Confluent's connector for S3. */
-import { ConfigError, type Config, type OptionsOf, type SinkContext } from '@millrace/connect';
+import type { OptionsOf, SinkContext } from '@millrace/connect';
 
 export const options = {
   's3.bucket.name': { type: 'STRING', check: 'non-empty string', importance: 'HIGH', doc: 'The bucket, which must exist.' },
@@ -28,15 +28,34 @@ export const options = {
   's3.ssea.name': { type: 'STRING', default: '', importance: 'LOW', doc: 'The encryption on the server: `AES256` or `aws:kms`.' },
   's3.sse.kms.key.id': { type: 'STRING', default: '', importance: 'LOW', doc: 'The key for `aws:kms`.' },
   's3.acl.canned': { type: 'STRING', default: '', importance: 'LOW', doc: 'The ACL of the files, such as `bucket-owner-full-control`.' },
+  'enable.conditional.writes': {
+    type: 'BOOLEAN',
+    default: true,
+    doc: 'Whether the task fails instead of replacing a file that has other records.',
+  },
 
   'format.class': {
     type: 'STRING',
     default: 'io.confluent.connect.s3.format.json.JsonFormat',
-    validate: (value: unknown): string | null => classProblem(value, ['JsonFormat', 'ParquetFormat', 'ByteArrayFormat']),
+    validate: (value: unknown): string | null => classProblem(value, ['JsonFormat', 'AvroFormat', 'ParquetFormat', 'ByteArrayFormat']),
     importance: 'HIGH',
-    doc: 'The format of the files: `JsonFormat`, `ParquetFormat` or `ByteArrayFormat`, with or without the Java package.',
+    doc: 'The format of the files: `JsonFormat`, `AvroFormat`, `ParquetFormat` or `ByteArrayFormat`, with or without the Java package.',
   },
   's3.compression.type': { type: 'STRING', default: 'none', check: '[none, gzip]', doc: 'The compression of JSON and bytes.' },
+  's3.compression.level': {
+    type: 'INT',
+    default: -1,
+    check: '[-1,...,9]',
+    importance: 'LOW',
+    doc: 'The level of gzip. -1 is its default.',
+  },
+  'avro.codec': { type: 'STRING', default: 'null', check: '[null, deflate, snappy]', doc: 'The compression of Avro.' },
+  'connect.meta.data': {
+    type: 'BOOLEAN',
+    default: true,
+    importance: 'LOW',
+    doc: 'Whether Avro schemas have properties such as `connect.name`.',
+  },
   'parquet.codec': { type: 'STRING', default: 'snappy', check: '[none, snappy, gzip]', doc: 'The compression of Parquet.' },
   'json.decimal.format': {
     type: 'STRING',
@@ -55,9 +74,9 @@ export const options = {
   'schema.compatibility': {
     type: 'STRING',
     default: 'NONE',
-    check: '(case insensitive) [NONE]',
+    check: '(case insensitive) [NONE, BACKWARD, FORWARD, FULL]',
     importance: 'LOW',
-    doc: 'Each change of the schema begins a new file.',
+    doc: 'Which records are converted to the schema of the open file: older ones (`BACKWARD`, `FULL`) or newer ones (`FORWARD`).',
   },
   'behavior.on.null.values': {
     type: 'STRING',
@@ -89,6 +108,19 @@ export const options = {
     default: -1,
     check: '[-1,...]',
     doc: 'Files are uploaded at each multiple of this interval on the clock, also without new records. -1 turns it off.',
+  },
+  'rotate.file.on.partition.change': {
+    type: 'BOOLEAN',
+    default: true,
+    importance: 'LOW',
+    doc: 'With `rotate.interval.ms` and a partitioner by time: whether a record for another directory ends the open file.',
+  },
+  'partitioner.max.open.files': {
+    type: 'INT',
+    default: -1,
+    check: '[-1,...]',
+    importance: 'LOW',
+    doc: 'The files of a partition are uploaded before there are more than this. -1 means 500.',
   },
 
   'topics.dir': { type: 'STRING', default: 'topics', doc: 'The directory that has a directory for each topic.' },
@@ -132,21 +164,6 @@ export const options = {
 
 export type Options = OptionsOf<typeof options>;
 export type Context = SinkContext<typeof options>;
-
-/** Ignoring these options of Confluent's connector would drop data, or store it with the wrong protection. */
-const unsupported = [
-  'store.kafka.keys',
-  'store.kafka.headers',
-  's3.sse.customer.key',
-  's3.credentials.provider.sts.role.arn',
-  's3.proxy.url',
-];
-
-/** @throws ConfigError that names each of these options that is set */
-export function refuseUnsupported(config: Config): void {
-  const names = unsupported.filter((name) => !['', 'false'].includes(config[name] ?? ''));
-  if (names.length > 0) throw new ConfigError(`The S3 sink does not support ${names.join(', ')}`);
-}
 
 /** The name of a Java class without its package. */
 export function simpleName(className: string): string {

@@ -19,12 +19,23 @@ interface ColumnType {
   readonly convert: Convert;
 }
 
-/** The most that Spark, Trino and DuckDB support. It fits into 16 bytes. */
+/** The most that Spark, Trino and DuckDB support. A column has more only if its schema asks for them. */
 const DECIMAL_DIGITS = 38;
-const decimalLimit = 10n ** BigInt(DECIMAL_DIGITS);
+/** The limit of PostgreSQL. */
+const MAX_DECIMAL_DIGITS = 1_000;
 const BYTES_PER_VALUE = 8;
 /** Ends the walk through a recursive schema, which Parquet cannot express. */
 const MAX_DEPTH = 64;
+/** Debezium's times are whole numbers, from columns without a time zone. */
+const debeziumTimes = new Map<string | null, Omit<Element, 'name'>>([
+  ['io.debezium.time.Date', { type: 'INT32', converted_type: 'DATE' }],
+  ['io.debezium.time.Time', { type: 'INT32', logical_type: { type: 'TIME', unit: 'MILLIS', isAdjustedToUTC: false } }],
+  ['io.debezium.time.MicroTime', { type: 'INT64', logical_type: { type: 'TIME', unit: 'MICROS', isAdjustedToUTC: false } }],
+  ['io.debezium.time.NanoTime', { type: 'INT64', logical_type: { type: 'TIME', unit: 'NANOS', isAdjustedToUTC: false } }],
+  ['io.debezium.time.Timestamp', { type: 'INT64', logical_type: { type: 'TIMESTAMP', unit: 'MILLIS', isAdjustedToUTC: false } }],
+  ['io.debezium.time.MicroTimestamp', { type: 'INT64', logical_type: { type: 'TIMESTAMP', unit: 'MICROS', isAdjustedToUTC: false } }],
+  ['io.debezium.time.NanoTimestamp', { type: 'INT64', logical_type: { type: 'TIMESTAMP', unit: 'NANOS', isAdjustedToUTC: false } }],
+]);
 
 /** @param path the names from the root to this column @throws DataError if Parquet has no such type */
 export function columnOf(schema: Schema, path: readonly string[]): Column {
@@ -39,13 +50,15 @@ export function columnOf(schema: Schema, path: readonly string[]): Column {
       const converted = value === null ? undefined : convert(value, size);
       if (converted !== undefined) return converted;
       const expected =
-        element.scale === undefined ? schema.type : `a decimal of at most ${DECIMAL_DIGITS} digits with scale ${element.scale}`;
+        element.scale === undefined ? schema.type : `a decimal of at most ${element.precision} digits with scale ${element.scale}`;
       throw new DataError(`${path.join('.')} is ${textOf(value).slice(0, 100)}: expected ${expected}`);
     },
   };
 }
 
 function logicalType(schema: Schema, path: readonly string[]): ColumnType | null {
+  const annotated = debeziumTimes.get(schema.name);
+  if (annotated?.type === schema.type.toUpperCase()) return { ...plainType(schema, path), element: annotated };
   const time = (bits: number, annotation: NonNullable<Element['converted_type']>): ColumnType => {
     const { element, convert } = integerType(bits);
     return {
@@ -58,7 +71,7 @@ function logicalType(schema: Schema, path: readonly string[]): ColumnType | null
   };
   switch (schema.name) {
     case logicalNames.decimal:
-      return decimalType(Number(schema.parameters?.['scale']), path);
+      return decimalType(schema, path);
     case logicalNames.date:
       return time(32, 'DATE');
     case logicalNames.time:
@@ -111,11 +124,16 @@ function integerType(bits: number): ColumnType {
   };
 }
 
-function decimalType(scale: number, path: readonly string[]): ColumnType {
-  if (!Number.isInteger(scale) || scale < 0 || scale > DECIMAL_DIGITS)
-    throw new DataError(`${path.join('.')} has the scale ${scale}: expected 0 to ${DECIMAL_DIGITS}`);
+function decimalType({ parameters }: Schema, path: readonly string[]): ColumnType {
+  // Parquet has no negative scales. Such values are whole numbers.
+  const scale = Math.max(0, Number(parameters?.['scale']));
+  const precision = Math.max(DECIMAL_DIGITS, scale, Number(parameters?.['connect.decimal.precision'] ?? 0));
+  if (!Number.isInteger(scale) || !Number.isInteger(precision) || precision > MAX_DECIMAL_DIGITS)
+    throw new DataError(`${path.join('.')} has the precision ${precision} and scale ${scale}: expected at most ${MAX_DECIMAL_DIGITS}`);
+  const decimalLimit = 10n ** BigInt(precision);
+  const length = Math.ceil((decimalLimit.toString(2).length + 1) / 8);
   return {
-    element: { type: 'FIXED_LEN_BYTE_ARRAY', type_length: 16, converted_type: 'DECIMAL', precision: DECIMAL_DIGITS, scale },
+    element: { type: 'FIXED_LEN_BYTE_ARRAY', type_length: length, converted_type: 'DECIMAL', precision, scale },
     convert(value) {
       const [, whole, fraction = ''] = /^([+-]?\d+)(?:\.(\d*))?$/.exec(textOf(value)) ?? [];
       if (whole === undefined || fraction.length > scale) return undefined;

@@ -7,9 +7,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Schema, SinkRecord } from '@millrace/connect';
 import type { Bucket } from './bucket.js';
+import { Fingerprint } from './fingerprint.js';
 import type { FileWriter, Format } from './format.js';
-import type { Layout } from './layout.js';
+import type { Layout, Place } from './layout.js';
 import type { Options } from './options.js';
+import { isProjectable, project } from './projection.js';
 
 interface Span {
   readonly firstOffset: number;
@@ -17,7 +19,10 @@ interface Span {
   readonly rotationMs: number;
   readonly schema: Schema | null;
   /** By directory. `content` is kept for the next attempt. */
-  readonly files: Map<string, { readonly key: string; readonly writer: FileWriter; content?: Uint8Array }>;
+  readonly files: Map<
+    string,
+    { readonly key: string; readonly writer: FileWriter; readonly fingerprint: Fingerprint; content?: Uint8Array }
+  >;
   records: number;
   bytes: number;
 }
@@ -43,9 +48,11 @@ export class PartitionFiles {
   /** @throws DataError, and then nothing has changed */
   append(record: SinkRecord, nowMs: number): void {
     const { valueSchema: schema, offset } = record;
-    const row = this.#format.encode(record);
-    const { directory, key, timeMs } = this.#layout.placeOf(record, nowMs);
-    if (this.#open !== null && !this.#fits(this.#open, schema, timeMs)) this.#endSpan();
+    const place = this.#layout.placeOf(record, nowMs);
+    const { directory, key, timeMs } = place;
+    const fitted = this.#open === null || this.#endsBefore(this.#open, place) ? null : this.#withSchema(record, this.#open.schema);
+    const row = this.#format.encode(fitted ?? record);
+    if (this.#open !== null && fitted === null) this.#endSpan();
     this.#open ??= {
       firstOffset: offset,
       firstTimeMs: timeMs,
@@ -56,8 +63,11 @@ export class PartitionFiles {
       bytes: 0,
     };
     const span = this.#open;
-    if (!span.files.has(directory)) span.files.set(directory, { key, writer: this.#format.create(schema) });
-    span.files.get(directory)!.writer.append(row);
+    if (!span.files.has(directory))
+      span.files.set(directory, { key, writer: this.#format.create(span.schema), fingerprint: new Fingerprint() });
+    const file = span.files.get(directory)!;
+    file.writer.append(row);
+    file.fingerprint.add(record, row);
     span.records++;
     span.bytes += row.byteLength;
     this.#nextOffset = offset + 1;
@@ -72,7 +82,7 @@ export class PartitionFiles {
       const { files } = this.#complete[0]!;
       for (const [directory, file] of files) {
         file.content ??= await file.writer.finish();
-        await bucket.upload(file.key, file.content);
+        await bucket.upload(file.key, file.content, file.fingerprint);
         files.delete(directory);
       }
       this.#complete.shift();
@@ -84,9 +94,23 @@ export class PartitionFiles {
     return (this.#complete[0] ?? this.#open)?.firstOffset ?? Math.max(offset, this.#nextOffset);
   }
 
-  #fits(span: Span, schema: Schema | null, timeMs: number): boolean {
-    const intervalMs = this.#options['rotate.interval.ms'];
-    return (intervalMs <= 0 || timeMs - span.firstTimeMs < intervalMs) && isDeepStrictEqual(schema, span.schema);
+  #endsBefore(span: Span, { directory, timeMs }: Place): boolean {
+    const {
+      'rotate.interval.ms': intervalMs,
+      'rotate.file.on.partition.change': rotates,
+      'partitioner.max.open.files': maxFiles,
+    } = this.#options;
+    const isNew = !span.files.has(directory);
+    if (isNew && span.files.size === maxFiles) return true;
+    return intervalMs > 0 && (timeMs - span.firstTimeMs >= intervalMs || (isNew && rotates && this.#layout.isByTime));
+  }
+
+  /** Null if the record needs a new file. The schemas of earlier spans must not count, because a restarted task does not know them. */
+  #withSchema(record: SinkRecord, target: Schema | null): SinkRecord | null {
+    const { valueSchema: source, value } = record;
+    if (isDeepStrictEqual(source, target)) return record;
+    if (source === null || target === null || !isProjectable(source, target, this.#options['schema.compatibility'])) return null;
+    return { ...record, valueSchema: target, value: project(value, source, target) };
   }
 
   #endSpan(): void {

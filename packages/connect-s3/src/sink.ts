@@ -1,18 +1,20 @@
 /** Collects the records of each partition in memory, and uploads them as files. */
-import { DataError, defineSink, type SinkConnector, type SinkRecord, type SinkTask } from '@millrace/connect';
+import { ConfigError, DataError, defineSink, type SinkConnector, type SinkRecord, type SinkTask } from '@millrace/connect';
 import type { Bucket } from './bucket.js';
 import { byteArrayFormat, jsonFormat, type Format } from './format.js';
 import { Layout } from './layout.js';
-import { options, refuseUnsupported, simpleName, type Context, type Options } from './options.js';
+import { options, simpleName, type Context, type Options } from './options.js';
 import { PartitionFiles } from './partition-files.js';
+import { unsupported } from './unsupported.js';
 
 /** The sink with the name, options and file names of Confluent's connector. */
 export const s3Sink: SinkConnector = defineSink({
   name: 'io.confluent.connect.s3.S3SinkConnector',
   version: '0.1.0',
   options,
+  unsupported,
+  check,
   async open(context) {
-    refuseUnsupported(context.config);
     const format = await formatOf(context.options);
     // Loaded on first use, with the driver: most workers have no connector for S3.
     const loaded = await import('./bucket.js');
@@ -20,8 +22,19 @@ export const s3Sink: SinkConnector = defineSink({
   },
 });
 
+function check(given: Options): void {
+  if ((given['aws.access.key.id'] === '') !== (given['aws.secret.access.key'] === ''))
+    throw new ConfigError('Set both aws.access.key.id and aws.secret.access.key, or neither');
+  if (given['s3.sse.kms.key.id'] !== '' && !given['s3.ssea.name'].startsWith('aws:kms'))
+    throw new ConfigError('s3.sse.kms.key.id needs s3.ssea.name=aws:kms');
+  if (given['s3.compression.type'] !== 'none' && simpleName(given['format.class']) === 'AvroFormat')
+    throw new ConfigError('s3.compression.type does not work with AvroFormat: set avro.codec');
+  void new Layout(given, '');
+}
+
 async function formatOf(given: Options): Promise<Format> {
   const name = simpleName(given['format.class']);
+  if (name === 'AvroFormat') return (await import('./avro-format.js')).avroFormat(given);
   if (name === 'ParquetFormat') return (await import('./parquet-format.js')).parquetFormat(given);
   return name === 'JsonFormat' ? jsonFormat(given) : byteArrayFormat(given);
 }

@@ -8,3 +8,6 @@ export {
   type JsonTextOptions,
 } from './json-text/json-text.js';
 export { parseRegistered } from './json-text/parse-registered.js';
+export { AvroOutput } from './avro/avro-bytes.js';
+export { avroTypeOptions } from './avro/avro-options.js';
+export { avroWriter } from './avro/write-avro.js';

@@ -1,0 +1,102 @@
+/**
+ * Avro's object container files, with the schemas that `AvroConverter` registers.
+ *
+ *     "Obj" 1 | map of metadata | marker | (number of rows | number of bytes | compressed rows | marker)…
+ */
+import { createHash } from 'node:crypto';
+import { crc32, deflateRawSync } from 'node:zlib';
+import { DataError, jsonText, type Data, type Schema } from '@millrace/connect';
+import { avroWriterOf } from '@millrace/connect-schema-registry/internal';
+import { parseSchema } from '@millrace/schema';
+import { AvroOutput, avroTypeOptions, avroWriter } from '@millrace/serde/internal';
+import { snappyCompress } from 'hyparquet-writer/src/snappy.js';
+import type { FileWriter, Format } from './format.js';
+import type { Options } from './options.js';
+
+interface Encoder {
+  readonly schemaText: string;
+  encode(value: Data): Uint8Array;
+}
+
+const BLOCK_BYTES = 64 * 1024;
+const typeOptions = avroTypeOptions({ long: 'auto', logicalTypes: 'none', unions: 'named' });
+const output = new AvroOutput(BLOCK_BYTES);
+
+export function avroFormat(options: Options): Format<Uint8Array> {
+  const encoders = new WeakMap<Schema, Encoder>();
+  const encoderOf = (schema: Schema | null): Encoder => {
+    if (schema === null) throw new DataError('It has no schema. Use Avro, Protobuf, JSON Schema, or JSON with schemas.enable=true');
+    if (!encoders.has(schema)) encoders.set(schema, compile(schema, options['connect.meta.data']));
+    return encoders.get(schema)!;
+  };
+  return {
+    extension: '.avro',
+    encode({ valueSchema, value }) {
+      try {
+        return encoderOf(valueSchema).encode(value);
+      } catch (error) {
+        throw new DataError(`The value cannot be written as Avro: ${(error as Error).message}`, { cause: error });
+      }
+    },
+    create: (schema) => containerOf(encoderOf(schema).schemaText, options['avro.codec']),
+  };
+}
+
+function compile(schema: Schema, hasMetadata: boolean): Encoder {
+  // Files have no records without a value, and query engines expect a record at the top, not a union.
+  const writer = avroWriterOf({ ...schema, isOptional: false }, { hasMetadata, keepsNull: true });
+  const schemaText = jsonText(writer.avro);
+  const write = avroWriter(parseSchema('AVRO', { schema: schemaText }).type, typeOptions);
+  return { schemaText, encode: (value) => bytesOf(() => write(output, writer.write(value))) };
+}
+
+function containerOf(schemaText: string, codec: string): FileWriter<Uint8Array> {
+  const header = bytesOf(() => {
+    output.bytes(Buffer.from('Obj\u0001'));
+    output.long(2);
+    for (const text of ['avro.schema', schemaText, 'avro.codec', codec]) output.text(text);
+    output.long(0);
+  });
+  const parts = [header];
+  const rows: Uint8Array[] = [];
+  let bytes = 0;
+  const endBlock = (): void => {
+    const content = compress(Buffer.concat(rows), codec);
+    parts.push(
+      bytesOf(() => {
+        output.long(rows.length);
+        output.long(content.length);
+        output.bytes(content);
+      }),
+    );
+    rows.length = 0;
+    bytes = 0;
+  };
+  return {
+    append(row) {
+      if (bytes >= BLOCK_BYTES) endBlock();
+      rows.push(row);
+      bytes += row.length;
+    },
+    finish() {
+      endBlock();
+      // Like a random marker, a digest does not occur in the rows. Unlike it, it gives repeated records the same file.
+      const marker = parts.reduce((hash, part) => hash.update(part), createHash('md5')).digest();
+      return Buffer.concat(parts.flatMap((part) => [part, marker]));
+    },
+  };
+}
+
+function compress(rows: Buffer, codec: string): Uint8Array {
+  if (codec === 'null') return rows;
+  if (codec === 'deflate') return deflateRawSync(rows);
+  const checksum = Buffer.alloc(4);
+  checksum.writeUInt32BE(crc32(rows));
+  return Buffer.concat([snappyCompress(rows), checksum]);
+}
+
+function bytesOf(write: () => void): Uint8Array {
+  output.start(0);
+  write();
+  return output.finish(0);
+}

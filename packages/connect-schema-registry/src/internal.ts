@@ -1,0 +1,2 @@
+/** What only Millrace's own packages need. It may change in any release. */
+export { writerOf as avroWriterOf } from './avro-writer.js';
