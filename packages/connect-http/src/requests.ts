@@ -1,5 +1,6 @@
 /** Requests as both connectors send them: the URL, the login, the headers, and which failures are worth another attempt. */
 import { ConfigError, RetriableError, type OptionsOf, type TaskContext } from '@millrace/connect';
+import { readBody, textOfBody, type Body } from './body.js';
 
 /** Returns what is wrong with `http.url`. */
 export function urlProblem(value: unknown): string | null {
@@ -33,6 +34,13 @@ export const requestOptions = {
   'oauth2.client.secret': { type: 'PASSWORD', default: null, doc: 'The secret for it.' },
   'oauth2.client.scope': { type: 'STRING', default: null, importance: 'LOW', doc: 'The scope of the token.' },
   'http.timeout': { type: 'INT', default: 30, check: '[1,...]', importance: 'LOW', doc: 'How many seconds a response may take.' },
+  'http.max.response.bytes': {
+    type: 'INT',
+    default: 67_108_864,
+    check: '[1,...,500000000]',
+    importance: 'LOW',
+    doc: 'A larger response fails the source. The sink ignores the rest of it.',
+  },
   'retry.backoff.ms': {
     type: 'INT',
     default: 3_000,
@@ -44,6 +52,12 @@ export const requestOptions = {
 /** The target refuses the content of this request, and may accept others. */
 export class RefusedError extends Error {
   override readonly name = 'RefusedError';
+  readonly status: number;
+
+  constructor(message: string, status: number) {
+    super(message);
+    this.status = status;
+  }
 }
 
 class LoginError extends Error {}
@@ -72,34 +86,12 @@ export class Requests {
 
   /** @throws ConfigError */
   constructor(context: Context) {
-    const { options } = context;
-    const needs = {
-      none: [],
-      static: ['http.headers.authorization'],
-      oauth2: ['oauth2.access.token.url', 'oauth2.client.id', 'oauth2.client.secret'],
-    };
-    const type = options['http.authorization.type'] as keyof typeof needs;
-    for (const name of needs[type] as (keyof typeof options)[])
-      if (options[name] === null) throw new ConfigError(`${name} is not set, but http.authorization.type=${type} needs it`);
-    const additional = options['http.headers.additional'].map((header) => /^([^:\s]+):\s*(.*)$/.exec(header) ?? [header]);
-    const wrong = additional.findIndex(([, name]) => name === undefined);
-    // The item is not quoted, because it is usually the rest of a secret that has a comma.
-    if (wrong >= 0) throw new ConfigError(`http.headers.additional: item ${wrong + 1} is not name:value. A value cannot contain a comma`);
     this.#context = context;
-    this.#headers = {
-      ...Object.fromEntries(additional.map(([, name, value]) => [name!, value!])),
-      ...(type === 'static' && { authorization: options['http.headers.authorization']! }),
-    };
-    // fetch would fail for ever, with the value in its message.
-    const badName = additional.findIndex(([, name]) => !/^[\w!#$%&'*+.^`|~-]+$/.test(name!));
-    if (badName >= 0)
-      throw new ConfigError(`http.headers.additional: the name of item ${badName + 1} has a character that HTTP does not allow`);
-    const invalid = Object.entries(this.#headers).find(([, value]) => /[^\t -~\x80-\xff]/.test(value));
-    if (invalid !== undefined) throw new ConfigError(`The header ${invalid[0]} has a character that HTTP does not allow`);
+    this.#headers = headersOf(context.options);
   }
 
-  /** Returns the text of the response. @throws RetriableError after a wait, RefusedError, or an Error if no request can succeed */
-  async send(request: Request): Promise<string> {
+  /** Returns the body of the response. @throws RetriableError after a wait, RefusedError, or an Error if no request can succeed */
+  async send(request: Request): Promise<Body> {
     if (this.#context.options['http.authorization.type'] !== 'oauth2') return this.#fetch(request, {});
     const isNew = this.#token === null;
     try {
@@ -120,20 +112,20 @@ export class Requests {
     const scope = options['oauth2.client.scope'];
     const url = options['oauth2.access.token.url']!;
     const form = new URLSearchParams({ grant_type: 'client_credentials', ...(scope !== null && { scope }) });
-    const text = await this.#fetch(
+    const body = await this.#fetch(
       { url, method: 'POST', body: Buffer.from(form.toString()), contentType: 'application/x-www-form-urlencoded' },
       { authorization: `Basic ${login}` },
     ).catch((error: Error) => {
       // Many servers refuse a wrong secret with 400. No record is to blame for it.
       throw error instanceof RefusedError ? new LoginError(error.message) : error;
     });
-    const { access_token: value, expires_in: seconds = 0 } = tokenOf(text);
+    const { access_token: value, expires_in: seconds = 0 } = tokenOf(body);
     if (value === undefined) throw new LoginError(`${withoutQuery(url)} returned no access_token`);
     this.#token = { value, goodUntilMs: nowMs + seconds * 1_000 - TOKEN_MARGIN_MS };
     return value;
   }
 
-  async #fetch({ url, method, body, contentType = null }: Request, login: Readonly<Record<string, string>>): Promise<string> {
+  async #fetch({ url, method, body, contentType = null }: Request, login: Readonly<Record<string, string>>): Promise<Body> {
     const { options, signal, platform } = this.#context;
     const headers = { ...this.#headers, ...login, ...(contentType !== null && { 'content-type': contentType }) };
     const what = `${method} ${withoutQuery(url)}`;
@@ -147,7 +139,7 @@ export class Requests {
     signal.addEventListener('abort', stop);
     if (signal.aborted) stop();
     let response: Response;
-    let text: string;
+    let received: Body;
     try {
       response = await fetch(url, {
         method,
@@ -157,7 +149,7 @@ export class Requests {
         signal: request.signal,
         ...(body !== undefined && { body }),
       });
-      text = await response.text();
+      received = await readBody(response, options['http.max.response.bytes']);
     } catch (error) {
       const { message, cause } = error as Error;
       return this.#later(`${what}: ${cause instanceof Error ? cause.message : message}`, null);
@@ -165,22 +157,53 @@ export class Requests {
       deadline.cancel();
       signal.removeEventListener('abort', stop);
     }
-    if (response.ok) return text;
-    const problem = `${what} returned ${response.status}: ${text.slice(0, MAX_SHOWN)}`;
-    const isTemporary = response.status >= 500 || [408, 425, 429].includes(response.status);
+    if (response.ok || (response.status === 304 && method === 'GET')) return received;
+    const problem = `${what} returned ${response.status}: ${received.bytes.toString('utf8', 0, MAX_SHOWN)}`;
+    const isTemporary = response.status >= 500 || [408, 421, 423, 425, 429].includes(response.status);
     if (isTemporary) return this.#later(problem, response.headers.get('retry-after'));
-    if ([401, 403, 407].includes(response.status)) throw new LoginError(problem);
+    if ([401, 402, 403, 407].includes(response.status)) throw new LoginError(problem);
     // Skipping would drop all records.
     if (response.status < 400) throw new Error(`${problem.trim()} Redirects are not followed: change the URL`);
-    throw new RefusedError(problem);
+    throw new RefusedError(problem, response.status);
   }
 
   async #later(message: string, retryAfter: string | null): Promise<never> {
     const { options, sleep } = this.#context;
-    const waitMs = retryAfter !== null && /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1_000 : options['retry.backoff.ms'];
+    const given = retryAfter ?? '';
+    const askedMs = /^\d+$/.test(given) ? Number(given) * 1_000 : Date.parse(given) - this.#context.platform.clock.now();
+    const waitMs = askedMs >= 0 ? askedMs : options['retry.backoff.ms'];
     await sleep(Math.min(waitMs, LONGEST_WAIT_MS));
     throw new RetriableError(message);
   }
+}
+
+/** The headers of each request. @throws ConfigError */
+export function headersOf(options: Context['options']): Readonly<Record<string, string>> {
+  const needs = {
+    none: [],
+    static: ['http.headers.authorization'],
+    oauth2: ['oauth2.access.token.url', 'oauth2.client.id', 'oauth2.client.secret'],
+  };
+  const type = options['http.authorization.type'] as keyof typeof needs;
+  for (const name of needs[type] as (keyof typeof options)[])
+    if (options[name] === null) throw new ConfigError(`${name} is not set, but http.authorization.type=${type} needs it`);
+  if (type === 'none' && (options['http.headers.authorization'] || options['oauth2.access.token.url']))
+    throw new ConfigError('A login is set, but http.authorization.type=none would not send it: expected static or oauth2');
+  const additional = options['http.headers.additional'].map((header) => /^([^:\s]+):\s*(.*)$/.exec(header) ?? [header]);
+  const wrong = additional.findIndex(([, name]) => name === undefined);
+  // The item is not quoted, because it is usually the rest of a secret that has a comma.
+  if (wrong >= 0) throw new ConfigError(`http.headers.additional: item ${wrong + 1} is not name:value. A value cannot contain a comma`);
+  const headers: Record<string, string> = {
+    ...Object.fromEntries(additional.map(([, name, value]) => [name!, value!])),
+    ...(type === 'static' && { authorization: options['http.headers.authorization']! }),
+  };
+  // fetch would fail for ever, with the value in its message.
+  const badName = additional.findIndex(([, name]) => !/^[\w!#$%&'*+.^`|~-]+$/.test(name!));
+  if (badName >= 0)
+    throw new ConfigError(`http.headers.additional: the name of item ${badName + 1} has a character that HTTP does not allow`);
+  const invalid = Object.entries(headers).find(([, value]) => /[^\t -~\x80-\xff]/.test(value));
+  if (invalid !== undefined) throw new ConfigError(`The header ${invalid[0]} has a character that HTTP does not allow`);
+  return headers;
 }
 
 interface Token {
@@ -188,9 +211,9 @@ interface Token {
   readonly expires_in?: number;
 }
 
-function tokenOf(text: string): Token {
+function tokenOf(body: Body): Token {
   try {
-    return (JSON.parse(text) as Token | null) ?? {};
+    return (JSON.parse(textOfBody(body)) as Token | null) ?? {};
   } catch {
     return {};
   }

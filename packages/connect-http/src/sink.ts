@@ -11,7 +11,8 @@ import {
   type SinkRecord,
   type SinkTask,
 } from '@millrace/connect';
-import { RefusedError, requestOptions, Requests, urlProblem } from './requests.js';
+import { headersOf, RefusedError, requestOptions, Requests, urlProblem } from './requests.js';
+import { unsupported } from './unsupported.js';
 
 const options = {
   'http.url': {
@@ -34,6 +35,13 @@ const options = {
     check: '[ignore, delete, fail]',
     doc: 'What happens to records without a value. `delete` sends a DELETE to the URL.',
   },
+  'decimal.format': {
+    type: 'STRING',
+    default: 'NUMERIC',
+    check: '(case insensitive) [BASE64, NUMERIC]',
+    importance: 'LOW',
+    doc: 'The form of decimals in JSON.',
+  },
   'batching.enabled': { type: 'BOOLEAN', default: false, importance: 'HIGH', doc: 'Whether a request can have several records.' },
   'batch.max.size': { type: 'INT', default: 500, check: '[1,...,1000000]', doc: 'How many records a request has at most.' },
   'batch.prefix': { type: 'STRING', default: '', doc: 'What comes before the first record of a batch, such as `[`.' },
@@ -45,14 +53,23 @@ export const httpSink: SinkConnector = defineSink({
   name: 'io.aiven.kafka.connect.http.HttpSinkConnector',
   version: '0.1.0',
   options,
+  unsupported,
+  check(given) {
+    headersOf(given);
+    if (given['batching.enabled'] && given['http.url'].includes('${key}'))
+      throw new ConfigError('http.url has ${key}, so batching.enabled must be false');
+  },
   open: (context) => new HttpSink(context),
 });
 
-const data = new JsonData({ isNumeric: true, usesDefaults: true });
+const notFound = new Set([404, 410]);
+/** These refuse the method or a header, which all requests share. */
+const wrongRequest = new Set([405, 406, 411, 415, 417, 426, 428, 431]);
 
 class HttpSink implements SinkTask {
   readonly #context: SinkContext<typeof options>;
   readonly #requests: Requests;
+  readonly #data: JsonData;
   readonly #isPerKey: boolean;
   /** Records that were sent before another one of the same call failed. The worker puts all of them again. */
   readonly #sent = new WeakSet<SinkRecord>();
@@ -62,7 +79,7 @@ class HttpSink implements SinkTask {
     this.#context = context;
     this.#requests = new Requests(context);
     this.#isPerKey = given['http.url'].includes('${key}');
-    if (given['batching.enabled'] && this.#isPerKey) throw new ConfigError('http.url has ${key}, so batching.enabled must be false');
+    this.#data = new JsonData({ isNumeric: given['decimal.format'].toUpperCase() === 'NUMERIC', usesDefaults: true });
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -100,7 +117,10 @@ class HttpSink implements SinkTask {
     if (behavior === 'ignore') return;
     await this.#try([record], async () => {
       if (behavior === 'fail') throw new DataError('The record has no value, and behavior.on.null.values=fail');
-      await this.#requests.send({ url: this.#urlOf(record), method: 'DELETE' });
+      await this.#requests.send({ url: this.#urlOf(record), method: 'DELETE' }).catch((error: unknown) => {
+        // A repeated DELETE finds nothing.
+        if (!(error instanceof RefusedError && notFound.has(error.status))) throw error;
+      });
     });
   }
 
@@ -110,16 +130,27 @@ class HttpSink implements SinkTask {
       await send();
     } catch (error) {
       if (!(error instanceof RefusedError || error instanceof DataError)) throw error;
-      for (const record of records) await this.#context.skip(record, error as Error);
+      if (error instanceof RefusedError && this.#refusesAll(error.status))
+        throw new Error(`${error.message.trim()} Check http.url, http.method and the headers`, { cause: error });
+      if (records.length > 1) {
+        // Halving the batch finds the record that is to blame.
+        await this.#send(records.slice(0, records.length >> 1));
+        return this.#send(records.slice(records.length >> 1));
+      }
+      await this.#context.skip(records[0]!, error as Error);
     }
     for (const record of records) this.#sent.add(record);
+  }
+
+  #refusesAll(status: number): boolean {
+    return wrongRequest.has(status) || (notFound.has(status) && !this.#isPerKey && !this.#context.options['http.url'].includes('${topic}'));
   }
 
   #urlOf({ topic, key, keySchema }: SinkRecord): string {
     const url = this.#context.options['http.url'].replaceAll('${topic}', () => segmentOf(topic));
     if (!this.#isPerKey) return url;
     if (key === null) throw new DataError('The record has no key for ${key} in http.url');
-    const text = typeof key === 'string' ? key : jsonText(data.toJson(keySchema, key));
+    const text = typeof key === 'string' ? key : jsonText(this.#data.toJson(keySchema, key));
     return url.replaceAll('${key}', () => segmentOf(text));
   }
 
@@ -132,7 +163,7 @@ class HttpSink implements SinkTask {
     } = this.#context.options;
     const bodies = records.map(({ value, valueSchema }) => {
       if (value instanceof Uint8Array) return value;
-      return Buffer.from(typeof value === 'string' ? value : jsonText(data.toJson(valueSchema, value)));
+      return Buffer.from(typeof value === 'string' ? value : jsonText(this.#data.toJson(valueSchema, value)));
     });
     if (!isBatching) return bodies[0]!;
     const between = Buffer.from(unescaped(separator));

@@ -1,15 +1,19 @@
 /** Asks a URL again and again, and writes the JSON objects of each response as records. */
 import {
   defineSource,
+  JsonData,
   jsonText,
-  parseJson,
   RetriableError,
   type Data,
   type OptionTable,
   type SourceConnector,
   type SourceRecord,
 } from '@millrace/connect';
-import { requestOptions, Requests, urlProblem, withoutQuery } from './requests.js';
+import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
+import { textOfBody } from './body.js';
+import { compareOffsets, type Offset } from './offsets.js';
+import { headersOf, requestOptions, Requests, urlProblem, withoutQuery } from './requests.js';
+import { unsupported } from './unsupported.js';
 
 const isPointer = (value: unknown): string | null =>
   value === '' || String(value).startsWith('/') ? null : 'expected a JSON pointer such as /data/items';
@@ -31,6 +35,12 @@ const options = {
     importance: 'HIGH',
     doc: 'Where the records are in the response, as a JSON pointer. Default: the response is a record, or a list of them.',
   },
+  'records.format': {
+    type: 'STRING',
+    default: 'json',
+    check: '[json, string]',
+    doc: '`json` gives values without a schema, whose fractions are 64-bit floats. `string` gives JSON text with all digits.',
+  },
   'offset.pointer': {
     type: 'STRING',
     default: null,
@@ -47,25 +57,32 @@ const options = {
   },
 } as const satisfies OptionTable;
 
-type Offset = string | number;
+const data = new JsonData({ isNumeric: true, usesDefaults: false });
 
 export const httpSource: SourceConnector = defineSource({
   name: 'millrace.http.HttpSourceConnector',
   version: '0.1.0',
   options,
+  unsupported,
+  check: (given) => void headersOf(given),
 
   async *read(context) {
     const { options: given, signal, sleep, offsetOf, logger } = context;
     const requests = new Requests(context);
     const partition = given['offset.pointer'] === null ? null : { url: withoutQuery(given['http.url']) };
     let last = (partition === null ? null : (offsetOf(partition)?.['offset'] ?? null)) as Offset | null;
+    let isPointerProven = false;
     while (!signal.aborted) {
       const url = given['http.url'].replaceAll('${offset}', () => encodeURIComponent(last ?? given['offset.initial']));
       try {
-        const records = recordsOf(await requests.send({ url, method: 'GET' }), given).filter(({ offset }) => isAfter(offset, last));
+        const items = itemsOf(textOfBody(await requests.send({ url, method: 'GET' })), given['records.pointer'], isPointerProven);
+        if (items === null && !isPointerProven)
+          logger.warn('the response has nothing at records.pointer', { pointer: given['records.pointer'] });
+        isPointerProven ||= items !== null && items.length > 0;
+        const records = recordsOf(items ?? [], given).filter(({ offset }) => isAfter(offset, last));
         const batch = records.map(({ value, key, offset }, index): SourceRecord => {
           // A restart continues after the offset, so it may only be stored with the last record that has it.
-          if (offset !== records[index + 1]?.offset) last = offset;
+          if (isAfter(records[index + 1]?.offset ?? null, offset)) last = offset;
           return { topic: given.topic, key, value, sourcePartition: partition, sourceOffset: last === null ? null : { offset: last } };
         });
         if (batch.length > 0) yield batch;
@@ -87,46 +104,63 @@ interface Found {
 }
 
 interface Pointers {
-  readonly 'records.pointer': string;
+  readonly 'records.format': string;
   readonly 'offset.pointer': string | null;
   readonly 'key.pointer': string | null;
 }
 
-/** The records of a response by their offsets, because many services return the newest first. */
-function recordsOf(text: string, pointers: Pointers): readonly Found[] {
+/** Null if the response lacks the pointer, because some services leave out an empty list. @throws Error if the pointer is wrong */
+function itemsOf(text: string, pointer: string, isPointerProven: boolean): readonly unknown[] | null {
+  if (text.trim() === '') return [];
   let json: unknown;
   try {
-    json = parseJson(text);
+    json = parseJsonKeepingDigits(text);
   } catch (error) {
     throw new Error(`The response is not JSON: ${text.slice(0, 200)}`, { cause: error });
   }
-  const records = at(json, pointers['records.pointer']) ?? [];
-  const found = (Array.isArray(records) ? (records as Data[]) : [records as Data]).map((value): Found => {
+  const items = at(json, pointer);
+  if (items === null) return [];
+  if (items !== undefined) return Array.isArray(items) ? items : [items];
+  const other = isPointerProven ? null : listPointerOf(json);
+  if (other === null) return null;
+  throw new Error(`records.pointer=${pointer}: the response has nothing there, but a list at "${other.slice(0, 200)}"`);
+}
+
+/** The pointer to the first list that is not empty. */
+function listPointerOf(json: unknown): string | null {
+  if (typeof json !== 'object' || json === null) return null;
+  if (Array.isArray(json)) return json.length > 0 ? '' : null;
+  for (const [name, member] of Object.entries(json)) {
+    const rest = listPointerOf(member);
+    if (rest !== null) return `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}${rest}`;
+  }
+  return null;
+}
+
+/** The records of a response by their offsets, because many services return the newest first. */
+function recordsOf(items: readonly unknown[], pointers: Pointers): readonly Found[] {
+  const found = items.map((value): Found => {
     const key = pointers['key.pointer'] === null ? null : at(value, pointers['key.pointer']);
     return {
-      value,
+      value: pointers['records.format'] === 'string' ? jsonText(value) : data.fromJson(null, value),
       key: typeof key === 'object' && key !== null ? jsonText(key) : ((key ?? null) as Data),
       offset: offsetOfRecord(value, pointers),
     };
   });
-  return pointers['offset.pointer'] === null
-    ? found
-    : found.toSorted((one, other) => Number(isAfter(one.offset, other.offset)) - Number(isAfter(other.offset, one.offset)));
+  return pointers['offset.pointer'] === null ? found : found.toSorted((one, other) => compareOffsets(one.offset!, other.offset!));
 }
 
 /** @throws Error if the record has none, because the source could not go on after it */
-function offsetOfRecord(value: Data, { 'offset.pointer': pointer }: Pointers): Offset | null {
+function offsetOfRecord(value: unknown, { 'offset.pointer': pointer }: Pointers): Offset | null {
   if (pointer === null) return null;
   const offset = at(value, pointer);
   if (typeof offset === 'number' || typeof offset === 'string') return offset;
-  if (typeof offset === 'bigint') return String(offset);
+  if (typeof offset === 'bigint' || offset instanceof JsonNumber) return offset.toString();
   throw new Error(`offset.pointer=${pointer}: expected a number or text in ${jsonText(value).slice(0, 200)}`);
 }
 
 function isAfter(offset: Offset | null, last: Offset | null): boolean {
-  if (offset === null || last === null) return true;
-  // IDs beyond 2^53 are text.
-  return [offset, last].every((one) => /^\d+$/.test(String(one))) ? BigInt(offset) > BigInt(last) : offset > last;
+  return offset === null || last === null || compareOffsets(offset, last) > 0;
 }
 
 /** The value that a JSON pointer names. */

@@ -12,6 +12,7 @@ import {
   type SourceRecord,
 } from '@millrace/connect';
 import { serveHttp } from '@millrace/platform';
+import { textOfBody } from './body.js';
 
 const options = {
   topic: { type: 'STRING', check: 'non-empty string', importance: 'HIGH', doc: 'The topic for the bodies of the requests.' },
@@ -132,21 +133,22 @@ class Inbox {
         this.#waiting.set(response, { ...recordOf(request, body, given), onDone });
         this.#wake();
       } catch (error) {
-        finish(400, `Expected JSON: ${(error as Error).message}`);
+        finish(400, `Expected ${given['webhook.format'] === 'json' ? 'JSON' : 'text'}: ${(error as Error).message}`);
       }
     });
   }
 }
 
-/** @throws SyntaxError */
+/** @throws Error if the body does not have the format */
 function recordOf(request: IncomingMessage, body: Buffer, given: Context['options']): SourceRecord {
   const format = given['webhook.format'];
+  const decoded = (): string => textOfBody({ bytes: body, contentType: headerOf(request, 'content-type'), isCut: false });
   const headers = given['webhook.headers'].map((key) => ({ key, schema: text, value: headerOf(request, key) }));
   return {
     topic: given.topic,
     key: headerOf(request, given['webhook.key.header'] ?? ''),
     valueSchema: format === 'json' ? null : format === 'string' ? text : bytes,
-    value: format === 'json' ? (parseJson(body.toString()) as Data) : format === 'string' ? body.toString() : body,
+    value: format === 'json' ? (parseJson(decoded()) as Data) : format === 'string' ? decoded() : body,
     headers: headers.filter(({ value }) => value !== null),
     sourcePartition: null,
     sourceOffset: null,

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import {
+  decimalSchema,
   readOptions,
   schemaOf,
   structOf,
@@ -12,6 +13,7 @@ import {
   type SourcePosition,
   type SourceRecord,
 } from '@millrace/connect';
+import { enforceRules } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { httpSink, httpSource } from '../src/index.js';
@@ -66,6 +68,7 @@ const record = (value: SinkRecord['value'], more: Partial<SinkRecord> = {}): Sin
 async function open(config: Record<string, string>) {
   const skipped: string[] = [];
   const context = contextOf(httpSink.options, { 'http.url': url, ...config });
+  enforceRules(httpSink, context.config);
   const skip = async (_record: SinkRecord, error: Error) => void skipped.push(error.message);
   return { sink: await httpSink.open({ ...context, skip }), skipped, waits: context.waits };
 }
@@ -182,6 +185,8 @@ test('the README names options that exist', () => {
 });
 
 test.each([
+  [{ 'http.proxy.host': 'proxy' }, 'http.proxy.host is not supported'],
+  [{ 'http.headers.authorization': 'a' }, 'would not send it'],
   [{ 'http.url': 'shop' }, 'http.url'],
   [{ 'http.url': 'https://me:secret@shop' }, 'expected a URL without a login'],
   [{ 'oauth2.access.token.url': 'shop/token' }, 'oauth2.access.token.url'],
@@ -250,8 +255,54 @@ test('errors do not have the query of the URL', async () => {
 
 test.each([
   [{}, { body: '<html>' }, 'The response is not JSON: <html>'],
+  [{ 'records.pointer': '/items' }, { body: '{"data":{"items":[1]}}' }, 'nothing there, but a list at "/data/items"'],
+  [{ 'http.max.response.bytes': '2' }, { body: '123' }, 'larger than http.max.response.bytes'],
+  [{}, { body: Buffer.from('"ä"', 'latin1') }, 'not text in the charset utf-8'],
   [{}, { status: 404, body: 'gone' }, 'returned 404: gone'],
   [{ 'offset.pointer': '/id' }, { body: '{"name":"a"}' }, 'offset.pointer=/id: expected a number or text in {"name":"a"}'],
 ])('the source fails with the reason: %j %j', async (config, response, message) => {
   await expect(read(config, [response])).rejects.toThrow(message);
+});
+
+test.each([
+  ['"2026-01-01T10:00:00Z"', '"2026-01-01T10:00:00.000000001Z"'],
+  ['"2026-10-25T02:30:00+02:00"', '"2026-10-25 02:10:00+01"'],
+  ['"Thu, 01 Jan 2026 10:00:00 GMT"', '"Fri, 02 Jan 2026 10:00:00 GMT"'],
+  ['1700000000.123456788', '1700000000.123456789'],
+  ['"9.5"', '"10.25"'],
+  ['"-2"', '"-1"'],
+  ['"12e4"', '"1300"'],
+])('the offset %s comes before %s', async (...offsets) => {
+  const [first, second] = offsets.map((at) => `{"at":${at}}`);
+  const batches = await read({ 'offset.pointer': '/at', 'records.format': 'string' }, [{ body: first }, { body: `[${second},${first}]` }]);
+  expect(batches.flat().map(({ value }) => value)).toEqual([first, second]);
+});
+
+test('the source goes on after responses without records, and obeys the charset', async () => {
+  const latin = { body: Buffer.from('{"items":["ä"]}', 'latin1'), headers: { 'content-type': 'application/json; charset=ISO-8859-1' } };
+  const batches = await read({ 'records.pointer': '/items' }, [
+    { status: 204 },
+    { status: 304 },
+    {},
+    { body: '{}' },
+    latin,
+    { body: '{"links":[1]}' },
+  ]);
+  expect(batches.flat().map(({ value }) => value)).toEqual(['ä']);
+});
+
+test('the sink accepts 404 for a DELETE, and blames no record for a wrong URL or method', async () => {
+  const { sink, skipped } = await open({ 'behavior.on.null.values': 'delete' });
+  for (const status of [404, 405]) {
+    replies.push({ status: 404 }, { status });
+    await expect(sink.put([record(null), record(1)])).rejects.toThrow(`POST ${url} returned ${status}: Check http.url`);
+  }
+  expect(skipped).toEqual([]);
+});
+
+test('the sink skips only the bad record of a batch, and keeps all digits', async () => {
+  const { sink, skipped } = await open({ 'batching.enabled': 'true' });
+  replies.push({ status: 422 }, { status: 422 });
+  await sink.put([record('bad'), record('1234.567890123456789012', { valueSchema: decimalSchema(18) }), record([NaN])]);
+  expect([received.at(-1).body, skipped.length]).toEqual(['1234.567890123456789012\n["NaN"]\n', 1]);
 });
