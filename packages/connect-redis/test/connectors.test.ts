@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { readOptions, type SinkRecord, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import { decimalSchema, readOptions, structOf, type SinkRecord, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import { enforceRules } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Connection } from '../src/connection.js';
@@ -31,6 +32,7 @@ function contextOf(table: Parameters<typeof readOptions>[0], given: Record<strin
 
 async function open(config: Record<string, string>) {
   const skipped: string[] = [];
+  enforceRules(redisSink, config);
   const skip = async (_record: SinkRecord, error: Error) => void skipped.push(error.message);
   return { sink: await redisSink.open({ ...contextOf(redisSink.options, config), skip }), skipped };
 }
@@ -49,6 +51,16 @@ test.each([
     [['MULTI'], ['DEL', 'orders:a'], ['HSET', 'orders:a', 'n', '1', 'list', '[1]'], ['EXEC']],
   ],
   ['JSONSET', record('a', { n: 1 }), [['JSON.SET', 'orders:a', '$', '{"n":1}']]],
+  ['HSET', record('a', { n: null }), [['DEL', 'orders:a']]],
+  ['HSET', record('a', { n: [NaN], text: '__debezium_unavailable_value' }), [['HSET', 'orders:a', 'n', '["NaN"]']]],
+  [
+    'SET',
+    { ...record('a', { n: '1234.567890123456789012' }), valueSchema: structOf({ n: decimalSchema(18) }) },
+    [['SET', 'orders:a', '{"n":1234.567890123456789012}']],
+  ],
+  ['RPUSH', record('a', 1), [['RPUSH', 'orders', 'a']]],
+  ['LPUSH', record('a', null), [['LREM', 'orders', '0', 'a']]],
+  ['DEL', record('a', 1), [['DEL', 'orders:a']]],
   ['XADD', record(null, { n: 1 }), [['XADD', 'orders', '*', 'n', '1']]],
   ['XADD', record('a', null), []],
   ['SADD', record('a', 1), [['SADD', 'orders', 'a']]],
@@ -97,7 +109,7 @@ test('a server that is away is tried again, and a refused login ends the task', 
 });
 
 test('a connection that was lost is replaced, and one without replies is given up', async () => {
-  const given = { 'redis.uri': uri, 'redis.username': null, 'redis.password': null };
+  const given = contextOf(redisSink.options, {});
   const connection = new Connection(given);
   const first = await connection.open();
   redis.replies.push('');
@@ -108,7 +120,7 @@ test('a connection that was lost is replaced, and one without replies is given u
   expect(await (await connection.open()).send(['GET', 'b'])).toBe('OK');
   connection.close();
 
-  const impatient = new Connection(given, 500);
+  const impatient = new Connection(contextOf(redisSink.options, { 'redis.timeout': '1' }));
   redis.replies.push('');
   await expect(async () => (await impatient.open()).send(['GET', 'c'])).rejects.toThrow();
   impatient.close();
@@ -147,6 +159,9 @@ test('the stream source goes on after the stored entry', async () => {
 
 test.each([
   [{ 'redis.uri': 'localhost:6379' }, 'expected redis://host:port'],
+  [{ 'redis.cluster': 'true' }, 'redis.cluster is not supported'],
+  [{ 'redis.cacert': 'ca.pem' }, 'need redis.tls=true'],
+  [{ 'redis.type': 'HASH', 'redis.command': 'SET' }, 'Set either'],
   [{ 'redis.command': 'GET' }, 'redis.command'],
   [{ 'redis.key': '' }, 'redis.key is empty, but redis.command=XADD needs it'],
 ])('wrong options are named: %j', async (config, message) => {
@@ -162,4 +177,16 @@ test('the README names options that exist', () => {
     expect(Object.keys(config).filter((option) => !(option in options))).toEqual([]);
     expect(readOptions(options, config)['redis.uri']).toBe('redis://localhost:6379');
   }
+});
+
+test('a reply without a code refuses the record, and a wrong server refuses none', async () => {
+  const { sink, skipped } = await open({ 'redis.type': 'JSON' });
+  redis.replies.push('-expected value at line 1\r\n');
+  await sink.put([record('a', '{')]);
+  for (const message of ["ERR unknown command 'JSON.SET'", 'MOVED 1 127.0.0.1:0']) {
+    redis.replies.push(`-${message}\r\n`);
+    await expect(sink.put([record('a', '1')])).rejects.toMatchObject({ name: 'Error', message });
+  }
+  expect(skipped).toEqual(['expected value at line 1']);
+  await sink.stop?.();
 });

@@ -39,6 +39,7 @@ export class FakeRedis {
   #respond(command: string[]): string {
     // What the client sends by itself.
     if (['CLIENT', 'HELLO', 'AUTH', 'SELECT'].includes(command[0]!)) return '+OK\r\n';
+    if (command[0] === 'XINFO') return '-NOPERM this user may only read\r\n';
     this.commands.push(command);
     return this.replies.shift() ?? (command[0] === 'EXEC' ? '*0\r\n' : '+OK\r\n');
   }

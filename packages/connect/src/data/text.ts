@@ -10,6 +10,8 @@ export function textOf(value: Data): string {
 }
 
 function plain(value: Data): unknown {
+  // JSON would turn them into null.
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (typeof value !== 'object' || value === null) return value;
   if (value instanceof Date || value instanceof Uint8Array) return textOf(value);
   if (Array.isArray(value)) return (value as readonly Data[]).map(plain);

@@ -1,0 +1,106 @@
+/** The commands for one record. */
+import {
+  DataError,
+  isDataObject,
+  JsonData,
+  jsonText,
+  logicalNames,
+  textOf,
+  type Data,
+  type Schema,
+  type SinkRecord,
+} from '@millrace/connect';
+import { isUnavailable } from '@millrace/connect/internal';
+import type { Command } from './connection.js';
+import { commandOf, isCollection, keyspaceOf, type Options } from './sink-options.js';
+
+type Argument = Command[number];
+type Member = readonly [name: Data, value: Data];
+
+const data = new JsonData({ isNumeric: true, usesDefaults: true });
+
+/** @throws DataError if the record does not fit the command */
+export function commandsOf(record: SinkRecord, given: Options): readonly Command[] {
+  const command = commandOf(given);
+  const space = keyspaceOf(given).replaceAll('${topic}', () => record.topic);
+  const prefix = space === '' ? '' : space + given['redis.separator'];
+  const key = isCollection(command) ? space : Buffer.concat([Buffer.from(prefix), Buffer.from(keyOf(record))]);
+  if (record.value === null || command === 'DEL') return removalOf(command, key, record);
+  const writes = command === 'HSET' ? hashCommands(key, membersOf(record.value), given) : [writeOf(command, key, record)];
+  const seconds = secondsToLive(record, given);
+  return seconds > 0 ? [...writes, ['EXPIRE', key, String(seconds)]] : writes;
+}
+
+function removalOf(command: string, key: Argument, record: SinkRecord): readonly Command[] {
+  if (command === 'XADD') return [];
+  if (command.endsWith('PUSH')) return [['LREM', key, '0', keyOf(record)]];
+  return [isCollection(command) ? [command === 'SADD' ? 'SREM' : 'ZREM', key, keyOf(record)] : ['DEL', key]];
+}
+
+function writeOf(command: string, key: Argument, record: SinkRecord): Command {
+  const { value, valueSchema } = record;
+  switch (command) {
+    case 'XADD': {
+      const fields = fieldsOf(membersOf(value));
+      if (fields.length === 0) throw new DataError('All fields of the value are null');
+      return ['XADD', key, '*', ...fields];
+    }
+    case 'ZADD':
+      return ['ZADD', key, scoreOf(record), keyOf(record)];
+    case 'SET':
+      return ['SET', key, contentOf(value, valueSchema)];
+    case 'JSONSET':
+      return ['JSON.SET', key, '$', contentOf(value, valueSchema)];
+    default:
+      return [command, key, keyOf(record)];
+  }
+}
+
+function hashCommands(key: Argument, members: readonly Member[], given: Options): readonly Command[] {
+  const known = members.filter(([, value]) => !isUnavailable(value));
+  const fields = fieldsOf(known);
+  const set = fields.length === 0 ? [] : [['HSET', key, ...fields]];
+  // Fields that the record does not have any more must go, unless a placeholder stands for a stored one or redis.type asks for a merge.
+  if (known.length === members.length && given['redis.type'] === '') return [['DEL', key], ...set];
+  const nulls = known.filter(([, value]) => value === null).map(([name]) => argumentOf(name));
+  return nulls.length === 0 ? set : [...set, ['HDEL', key, ...nulls]];
+}
+
+function secondsToLive({ headers }: SinkRecord, given: Options): number {
+  const text = argumentOf(headers.find(({ key }) => key === 'redis.key.ttl')?.value ?? -1).toString();
+  if (!/^-?\d{1,15}$/.test(text)) throw new DataError(`The header redis.key.ttl is ${text.slice(0, 100)}: expected whole seconds`);
+  return Number(text) > 0 ? Number(text) : given['redis.key.ttl'];
+}
+
+function scoreOf({ value, valueSchema }: SinkRecord): string {
+  if (typeof value === 'bigint' && BigInt(Number(value)) !== value)
+    throw new DataError(`Redis would round the score ${value}, because scores are 64-bit floats`);
+  if (typeof value === 'number' || typeof value === 'bigint' || valueSchema?.name === logicalNames.decimal) return textOf(value);
+  throw new DataError('ZADD needs a number as value, which is the score');
+}
+
+function keyOf({ key }: SinkRecord): Argument {
+  if (key === null) throw new DataError('The record has no key');
+  return argumentOf(key);
+}
+
+/** Text and bytes as they are, everything else as JSON. */
+function contentOf(value: Data, schema: Schema | null): string | Buffer {
+  if (value instanceof Uint8Array) return Buffer.from(value);
+  return typeof value === 'string' ? value : jsonText(data.toJson(schema, value));
+}
+
+function membersOf(value: Data): readonly Member[] {
+  if (value instanceof Map) return [...(value as ReadonlyMap<Data, Data>)];
+  if (!isDataObject(value)) throw new DataError('The value has no fields: use redis.command=SET, or a converter for JSON');
+  return Object.entries(value);
+}
+
+/** Names and values in turn, without the members that are null. */
+function fieldsOf(members: readonly Member[]): Argument[] {
+  return members.flatMap((member) => (member[1] === null ? [] : member.map(argumentOf)));
+}
+
+function argumentOf(value: Data): Argument {
+  return value instanceof Uint8Array ? Buffer.from(value) : textOf(value);
+}
