@@ -71,6 +71,8 @@ describe.skipIf(missing !== null)(titled('OpenSearch', missing), () => {
 
   // This test comes first, because the server starts faster with one index.
   test('stores each record once, although worker and server are killed', async () => {
+    // These versions are from an earlier topic, one below and one above the end of the new one.
+    for (const version of [100, 10 ** 9]) await call('PUT', `orders/_doc/${version % 7}?version=${version}&version_type=external`, {});
     await feedThroughCrashes(server, { search: { 'connector.class': 'OpensearchSink', 'connection.url': url } }, { id: 'not a number' });
     await call('PUT', 'orders/_settings', { max_result_window: orders.length + 1 });
     expect(Object.values(await documents('orders', orders.length + 1))).toEqual(orders);
