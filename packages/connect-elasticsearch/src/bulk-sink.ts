@@ -1,4 +1,4 @@
-/** Writes records with bulk requests, one request at a time. A `put` resolves when the server has stored its records. */
+/** Writes records with bulk requests, one request at a time. Only records that the server has stored are committed. */
 import { DataError, RetriableError, type DataObject, type SinkRecord, type SinkTask } from '@millrace/connect';
 import { actionOf, linesOf, type Action } from './action.js';
 import { Conflicts } from './conflicts.js';
