@@ -1,6 +1,6 @@
 /** The command line of the benchmarks. */
 
-export const allParts = ['limits', 'micro', 'produce', 'fetch', 'tls', 'latency', 'start', 'memory'] as const;
+export const allParts = ['limits', 'applications', 'micro', 'produce', 'fetch', 'tls', 'latency', 'start', 'memory'] as const;
 export type Part = (typeof allParts)[number];
 export const clusterParts = ['replication', 'catch-up', 'reassignment', 'controller'] as const;
 export type ClusterPart = (typeof clusterParts)[number];

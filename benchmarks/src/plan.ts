@@ -9,6 +9,8 @@ const PER_START_MS = 1000;
 const MIB = 1024 * 1024;
 const MICRO_TASKS = 20;
 const LIMITS = 30;
+const APPLICATIONS_ROUND_MS = 90_000;
+const QUICK_APPLICATIONS_MS = 15_000;
 const TLS_LOADS = 4;
 
 export interface PlannedPart {
@@ -28,6 +30,11 @@ function planned(part: Part, profile: Profile, targets: number): { what: string;
   switch (part) {
     case 'limits':
       return { what: 'memory, loopback, disk, CRC-32C', estimatedMs: LIMITS * profile.limitMs + (rates.length * profile.latencyMs) / 2 };
+    case 'applications':
+      return {
+        what: 'real clients, and beside Apache Kafka three times as long',
+        estimatedMs: rounds === 1 ? QUICK_APPLICATIONS_MS : rounds * APPLICATIONS_ROUND_MS,
+      };
     case 'micro':
       return { what: 'codec and batches in one process', estimatedMs: MICRO_TASKS * profile.microMs * 2 };
     case 'produce': {

@@ -9,7 +9,7 @@ import { formatNumber, formatTable } from './table.js';
 
 const MEGABYTE = 1e6;
 /** Times and memory. */
-const lowerIsBetter: ReadonlySet<string> = new Set(['ms', 'MB']);
+const lowerIsBetter: ReadonlySet<string> = new Set(['ms', 'µs', 'MB']);
 
 export interface Results {
   takenAt: string;
@@ -21,6 +21,8 @@ export interface Results {
   /** Names of the brokers, in the order of each row's cells. */
   targets: readonly string[];
   limits: MachineLimits;
+  /** The loads of applications start their own brokers. Null if they did not run. */
+  applications: Pick<Results, 'targets' | 'rows'> | null;
   micro: readonly MicroResult[];
   rows: readonly Row[];
 }

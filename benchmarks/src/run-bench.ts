@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { measureApplications } from './applications/measure-applications.js';
 import { type Address, ArgumentError, type BenchOptions } from './arguments.js';
 import { measureLimits } from './limits/measure-limits.js';
 import { LoadGenerator } from './load/load-generator.js';
@@ -25,7 +26,11 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
   const machine = describeMachine();
   await ensureAnswering('--broker', options.broker);
   await ensureAnswering('--compare', options.compare);
-  const parts = options.broker === null ? options.only : options.only.filter((part) => part !== 'start' && part !== 'tls');
+  // These parts start brokers of their own, so they would not measure the one that the user has named.
+  const leftOut = options.broker !== null ? ['applications', 'start', 'tls'] : options.compare !== null ? ['applications'] : [];
+  if (options.only.every((part) => leftOut.includes(part)))
+    throw new ArgumentError(`--only ${options.only.join()} starts its own brokers: leave out --broker and --compare`);
+  const parts = options.only.filter((part) => !leftOut.includes(part));
   const plan = planOf(parts, profile, options.compare === null ? 1 : 2);
   const seconds = Math.ceil(plan.reduce((sum, { estimatedMs }) => sum + estimatedMs, 0) / 1000);
   print(`Machine: ${machineLine(machine)}${options.warmPages ? ', with warm pages' : ''}`);
@@ -36,12 +41,15 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
     progress('limits of this machine');
     const limits = await measureLimits(generator, directory, profile);
     print(`${limitsTable(limits)}\n`);
+    const command = brokerCommand(options.source);
+    const run = { options, parts, profile, limits, generator, directory, command, progress };
+    const applications = parts.includes('applications') ? await measureApplications(run) : null;
+    if (applications !== null) print(`${brokersTable(applications.targets, applications.rows)}\n`);
     const micro = parts.includes('micro') ? measureMicro(profile.microMs) : [];
     if (micro.length > 0) print(`${microTable(micro)}\n`);
-    const command = brokerCommand(options.source);
-    const { targets, rows } = await measureBrokers({ options, parts, profile, limits, generator, directory, command, progress });
+    const { targets, rows } = await measureBrokers(run);
     if (rows.length > 0) print(`${brokersTable(targets, rows)}\n\n${NOTE}`);
-    const failed = failures(targets, rows);
+    const failed = [...failures(applications?.targets ?? [], applications?.rows ?? []), ...failures(targets, rows)];
     for (const line of failed) print(`failed: ${line}`);
     const broker = options.broker === null ? command.from : `${options.broker.host}:${options.broker.port}`;
     const results: Results = {
@@ -52,6 +60,7 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
       warmPages: options.warmPages,
       targets,
       limits,
+      applications,
       micro,
       rows,
     };

@@ -44,8 +44,11 @@ describe('the command line', () => {
     [['--json'], '--json needs a value'],
     [['--json='], '--json needs a value'],
     [['--quick=yes'], '--quick takes no value'],
-    [['--only', 'produce,consume'], '--only: "consume" is not one of limits, micro, produce, fetch, tls, latency, start, memory'],
-    [['--only', 'produce,'], '--only: "" is not one of limits, micro, produce, fetch, tls, latency, start, memory'],
+    [
+      ['--only', 'produce,consume'],
+      '--only: "consume" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory',
+    ],
+    [['--only', 'produce,'], '--only: "" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory'],
     [['--compare', 'kafka'], '--compare: "kafka" is not an address (host:port)'],
     [['--compare', 'kafka:0'], '--compare: "kafka:0" is not an address (host:port)'],
     [['--compare', 'kafka:70000'], '--compare: "kafka:70000" is not an address (host:port)'],

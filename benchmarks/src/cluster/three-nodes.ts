@@ -39,9 +39,13 @@ export function millraceProgram({ nodeArguments }: BrokerCommand): ClusterProgra
   };
 }
 
+export function apacheJars(): string {
+  return process.env['MILLRACE_KAFKA_JARS'] ?? fileURLToPath(new URL('../../../tests/.cache/kafka', import.meta.url));
+}
+
 /** Null without the jars of Apache Kafka in MILLRACE_KAFKA_JARS or `tests/.cache/kafka`. */
 export function apacheProgram(heap: string, formatArguments: readonly string[] = []): ClusterProgram | null {
-  const jars = process.env['MILLRACE_KAFKA_JARS'] ?? fileURLToPath(new URL('../../../tests/.cache/kafka', import.meta.url));
+  const jars = apacheJars();
   const names = existsSync(jars) ? readdirSync(jars) : [];
   const version = names.map((name) => /^kafka_2\.13-(.*)\.jar$/.exec(name)?.[1]).find((found) => found !== undefined);
   if (version === undefined) return null;
@@ -56,7 +60,7 @@ export function apacheProgram(heap: string, formatArguments: readonly string[] =
 }
 
 /** Starts a new cluster in this directory. */
-export async function startCluster(program: ClusterProgram, directory: string): Promise<RunningCluster> {
+export async function startCluster(program: ClusterProgram, directory: string, settings: readonly string[] = []): Promise<RunningCluster> {
   const ports = await freePorts(2 * NODES);
   const voters = Array.from({ length: NODES }, (_, index) => `${index + 1}@${HOST}:${ports[NODES + index]}`).join(',');
   rmSync(directory, { recursive: true, force: true });
@@ -64,7 +68,7 @@ export async function startCluster(program: ClusterProgram, directory: string): 
     const path = join(directory, `node-${index + 1}`);
     mkdirSync(path, { recursive: true });
     const file = join(path, 'server.properties');
-    writeFileSync(file, properties(index + 1, ports[index]!, ports[NODES + index]!, voters, join(path, 'data')));
+    writeFileSync(file, properties(index + 1, ports[index]!, ports[NODES + index]!, voters, join(path, 'data')) + settings.join('\n'));
     return program.start(file, ports[index]!);
   });
   const started = await Promise.allSettled(starting);

@@ -1,0 +1,98 @@
+/** Loads as applications make them: idempotent producers with acks=all and keys, and a group that reads at the same time. */
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { Admin } from '@millrace/admin';
+import { untilServed } from '../cluster/cluster-topic.js';
+import type { RunningBroker } from '../macro/millrace-process.js';
+import { processorMs } from '../macro/resident-memory.js';
+import { type Application, type Job, type JobResult, RECORD_BYTES } from './application.js';
+
+export const FIXED_RATE = 10_000;
+const CLIENTS = 2;
+const truststore = fileURLToPath(new URL('../../../packages/key-stores/test/stores/ca.pem', import.meta.url));
+
+/** One node or three. Each partition has a replica on each. */
+export interface Brokers {
+  readonly name: string;
+  readonly nodes: readonly RunningBroker[];
+  readonly directory: string;
+}
+
+export interface Load {
+  readonly name: string;
+  readonly partitions: number;
+  readonly codec: Job['codec'];
+  readonly usesTls: boolean;
+}
+
+export type Timing = Pick<Job, 'warmupMs' | 'durationMs'>;
+
+export const usualLoad: Load = { name: '100 partitions', partitions: 100, codec: 'none', usesTls: false };
+export const loads: readonly Load[] = [
+  usualLoad,
+  { ...usualLoad, name: '1 partition', partitions: 1 },
+  { ...usualLoad, name: 'LZ4', codec: 'lz4' },
+  { ...usualLoad, name: 'zstd', codec: 'zstd' },
+  { ...usualLoad, name: 'TLS', usesTls: true },
+  { ...usualLoad, name: '1,000 partitions', partitions: 1000 },
+];
+
+/** Runs the load at the fixed rate, and then at the highest. */
+export function runLoad(application: Application, brokers: Brokers, load: Load, timing: Timing): Promise<Record<string, number>> {
+  return onNewTopic(brokers, load, timing, async (job) => {
+    const { acknowledged, processor, p50, p99 } = await measured(application, brokers, { ...job, rate: FIXED_RATE });
+    const { megabytes } = await measured(application, brokers, { ...job, backlog: acknowledged });
+    return { megabytes, processor, p50, p99 };
+  });
+}
+
+/** One consumer reads a backlog that the page cache does not have. It needs GNU's `dd`. */
+export function runCatchUp(application: Application, brokers: Brokers, timing: Timing): Promise<Record<string, number>> {
+  return onNewTopic(brokers, usualLoad, timing, async (job) => {
+    const { acknowledged } = await measured(application, brokers, { ...job, consumers: 0 });
+    for (let partition = 0; partition < usualLoad.partitions; partition++) {
+      const segment = join(brokers.directory, 'data', `${job.topic}-${partition}`, '00000000000000000000.log');
+      execFileSync('dd', [`of=${segment}`, 'oflag=nocache', 'conv=nocreat,notrunc,fdatasync', 'count=0', 'status=none']);
+    }
+    const reading = { ...job, producers: 0, consumers: 1, warmupMs: 0, backlog: acknowledged };
+    const { megabytes, processor } = await measured(application, brokers, reading);
+    return { megabytes, processor };
+  });
+}
+
+/** Adds the MB/s of values, and the microseconds of the brokers' processor time for each record. */
+async function measured(
+  application: Application,
+  { nodes }: Brokers,
+  job: Job,
+): Promise<JobResult & { megabytes: number; processor: number }> {
+  const edges: number[] = [];
+  const result = await application.run(job, () => edges.push(nodes.reduce((sum, { pid }) => sum + (processorMs(pid) ?? NaN), 0)));
+  const { records, elapsedMs } = result;
+  return { ...result, megabytes: (records * RECORD_BYTES) / elapsedMs / 1000, processor: ((edges[1]! - edges[0]!) * 1000) / records };
+}
+
+async function onNewTopic<T>(
+  { nodes }: Brokers,
+  { partitions, codec, usesTls }: Load,
+  timing: Timing,
+  run: (job: Job) => Promise<T>,
+): Promise<T> {
+  const { address, tlsPort } = nodes[0]!;
+  const topic = `bench-${randomUUID()}`;
+  const admin = new Admin({ bootstrapServers: `${address.host}:${address.port}`, logLevel: 'error' });
+  try {
+    const [created] = await admin.createTopics([{ topic, partitions, replicationFactor: nodes.length }]);
+    if (created?.error) throw created.error;
+    await untilServed(admin, topic, partitions);
+    const broker = `${address.host}:${usesTls ? tlsPort : address.port}`;
+    const clients = { producers: CLIENTS, consumers: Math.min(CLIENTS, partitions) };
+    const result = await run({ ...timing, ...clients, broker, topic, codec, truststore: usesTls ? truststore : '', rate: 0, backlog: 0 });
+    await admin.deleteTopics([topic]);
+    return result;
+  } finally {
+    await admin.close();
+  }
+}
