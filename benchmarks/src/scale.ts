@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
+import { Producer } from '@millrace/producer';
 import { LoadGenerator } from './load/load-generator.js';
 import { describeMachine, machineLine } from './machine.js';
 import { ratesOf } from './macro/bench.js';
@@ -20,6 +21,8 @@ const SHORT_ROUNDS = 21;
 const shortRound = { warmupMs: 50, durationMs: 150 } as const;
 const CREATED_PARTITIONS = 2_000;
 const SMALL_BATCHES = 100_000;
+const BACKLOG = 4_000_000;
+const SINGLE_RECORDS = 3_000;
 const MEMBERS = 1_000;
 const GROUP_LIMIT_MS = 120_000;
 const load = { kind: 'produce', connections: 4, acks: 1, inFlight: IN_FLIGHT, warmupMs: 300, durationMs: 1_000 } as const;
@@ -46,6 +49,39 @@ async function partitions({ broker, generator }: Node): Promise<void> {
   await timed(broker, `${CREATED_PARTITIONS} partitions are created and served`, () =>
     createTopic(broker.address, 'new', CREATED_PARTITIONS),
   );
+}
+
+/** A backlog in all partitions, and then single records while all other partitions are idle. */
+async function reading({ broker, bootstrapServers }: Node): Promise<void> {
+  const topics = [1, 1_000].map((count) => ({ name: `read-${count}`, count }));
+  const producer = new Producer({ bootstrapServers, lingerMs: 0 });
+  const value = Buffer.alloc(100);
+  for (const { name, count } of topics) {
+    await createTopic(broker.address, name, count);
+    for (let list = 0; list < BACKLOG / 1_000; list++)
+      await producer.sendBatch(
+        name,
+        Array.from({ length: 1_000 }, () => ({ partition: list % count, value })),
+      );
+  }
+  const outcomes = await inTurns(topics, ROUNDS, async ({ name: topic, count }) => {
+    const reader = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest' });
+    const all = Array.from({ length: count }, (_, partition) => ({ topic, partition }));
+    reader.assign(all);
+    await reader.position(all[0]!);
+    let startedMs = performance.now();
+    for (let read = 0; read < BACKLOG;) for (const record of await reader.poll()) read += record.value!.length / value.length;
+    const backlog = BACKLOG / (performance.now() - startedMs);
+    while ((await reader.poll({ timeoutMs: 200 })).count > 0);
+    startedMs = performance.now();
+    for (let sent = 0; sent < SINGLE_RECORDS; sent++) await Promise.all([reader.poll(), producer.send({ topic, partition: 0, value })]);
+    const single = SINGLE_RECORDS / (performance.now() - startedMs);
+    await reader.close();
+    return { backlog, single };
+  });
+  await producer.close();
+  const [backlog, single] = ['backlog', 'single'].map((name) => (medianOf(outcomes[1]!, name) / medianOf(outcomes[0]!, name)).toFixed(2));
+  console.log(`a consumer of 1,000 partitions over one: backlog ${backlog}, single records ${single}`);
 }
 
 async function batches({ broker, generator, bootstrapServers }: Node): Promise<void> {
@@ -144,7 +180,7 @@ async function withNode(work: (node: Node) => Promise<void>): Promise<void> {
   }
 }
 
-const parts = new Map(Object.entries({ partitions, batches, members, nodes }));
+const parts = new Map(Object.entries({ partitions, consumer: reading, batches, members, nodes }));
 const chosen = process.argv.length > 2 ? process.argv.slice(2) : [...parts.keys()];
 if (chosen.every((name) => parts.has(name))) {
   console.log(`Machine: ${machineLine(describeMachine())}`);

@@ -27,6 +27,7 @@ import { abortable, checkHealth, checkSignal, onAbort, signalOf, TimeSlice } fro
 import type { Measurement } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { closeTimeoutMs, pollSettings, waitForFarewell, type CloseOptions, type PollOptions, type PollSettings } from './call-options.js';
+import { Assignment } from './assignment.js';
 import { ChangeSignal } from './change-signal.js';
 import { Commits } from './commits.js';
 import { memberReadings, PollMetrics, RebalanceMetrics } from './consumer-metrics.js';
@@ -54,7 +55,7 @@ const LOOP_BODY_WAIT_MS = 1_000;
 export class Consumer implements AsyncIterable<ConsumerRecord> {
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
-  readonly #assigned = new Map<string, PartitionState>();
+  readonly #assigned = new Assignment();
   /** The part of the subscription that `run` has added. */
   readonly #retryTopics = new Set<string>();
   readonly #changed: ChangeSignal;

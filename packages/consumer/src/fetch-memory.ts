@@ -2,8 +2,9 @@
  * Keeps what a consumer has fetched ahead within `fetchMaxBytes`, whatever the number of partitions and brokers. A response counts whole
  * until its last record is done, because records are views of it.
  */
+import type { Assignment } from './assignment.js';
 import type { ConsumerSettings } from './consumer-options.js';
-import type { FetchedResponse, PartitionState } from './partition-state.js';
+import type { FetchedResponse } from './partition-state.js';
 
 /** What `run` has to do with memory. */
 export interface MemoryUser {
@@ -17,11 +18,11 @@ export class FetchMemory {
   /** Null unless `run` is on. */
   runner: MemoryUser | null = null;
   readonly #settings: ConsumerSettings;
-  readonly #assigned: ReadonlyMap<string, PartitionState>;
+  readonly #assigned: Assignment;
   /** The sizes of the fetches in flight, by broker. */
   readonly #reserved = new Map<number, number>();
 
-  constructor(settings: ConsumerSettings, assigned: ReadonlyMap<string, PartitionState>) {
+  constructor(settings: ConsumerSettings, assigned: Assignment) {
     this.#settings = settings;
     this.#assigned = assigned;
   }
@@ -55,8 +56,10 @@ export class FetchMemory {
 
   #usedBytes(): number {
     const responses = new Set<FetchedResponse | null>();
-    for (const { fetched, fetchedIn, isProcessing, polledFrom } of this.#assigned.values()) {
-      if (fetched !== null) responses.add(fetchedIn);
+    let last: FetchedResponse | null = null;
+    for (const { fetched, fetchedIn, isProcessing, polledFrom } of this.#assigned.holding) {
+      // The partitions of a response follow each other.
+      if (fetched !== null && fetchedIn !== last) responses.add((last = fetchedIn));
       if (isProcessing) responses.add(polledFrom);
     }
     let bytes = 0;
@@ -67,14 +70,12 @@ export class FetchMemory {
 
   /** The application waits for records, and can get none of those that are here. */
   #isStarved(): boolean {
-    for (const { fetched, isPaused, isProcessing } of this.#assigned.values())
-      if (fetched !== null && !isPaused && !isProcessing) return false;
-    return this.runner?.hasCapacity ?? true;
+    return this.#assigned.ready.size === 0 && (this.runner?.hasCapacity ?? true);
   }
 
   /** These records are fetched again when they are needed. */
   #dropUnusable(): void {
-    for (const state of this.#assigned.values()) if (state.isPaused) state.fetched = null;
+    for (const state of this.#assigned.holding) if (state.isPaused) state.fetched = null;
     this.runner?.dropDelayed();
   }
 }

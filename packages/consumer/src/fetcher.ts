@@ -8,17 +8,20 @@ import {
   ZERO_TOPIC_ID,
   type BrokerNode,
   type ClientMetrics,
+  type ClusterView,
+  type FetchTarget,
   type NetworkClient,
 } from '@millrace/network-client';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import type { FetchResponse } from '@millrace/protocol/messages/fetch';
+import type { Assignment } from './assignment.js';
+import { BrokerFetches } from './broker-fetches.js';
 import type { ChangeSignal } from './change-signal.js';
 import { PolledRecords } from './consumer-record.js';
 import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';
 import { FetchMetrics } from './consumer-metrics.js';
 import { FetchMemory } from './fetch-memory.js';
 import { fetchApi, fetchRequestOf, LAST_VERSION_BY_NAME } from './fetch-request.js';
-import { FetchSession, type FetchTarget } from '@millrace/network-client';
 import { FetchedRecords } from './fetched-records.js';
 import type { FetchedResponse, PartitionState } from './partition-state.js';
 import { PositionValidator } from './position-validator.js';
@@ -35,25 +38,23 @@ export class Fetcher {
   readonly memory: FetchMemory;
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
-  readonly #assigned: ReadonlyMap<string, PartitionState>;
+  readonly #assigned: Assignment;
   readonly #changed: ChangeSignal;
   readonly #retryTopics: ReadonlySet<string>;
-  readonly #sessions = new Map<number, FetchSession>();
-  readonly #busy = new Set<number>();
+  readonly #brokers = new Map<number, BrokerFetches>();
   readonly #metrics: FetchMetrics;
   readonly #validator: PositionValidator;
-  /** When each broker got its last request. If memory is short, the one that has waited longest comes first. */
-  readonly #sentAtMs = new Map<number, number>();
   /** The failure of a partition is void after a seek, and when the partition is gone. */
   #failure: { readonly error: Error; readonly state?: PartitionState; readonly position?: number } | null = null;
   #isRefreshing = false;
-  /** The partition that `collect` begins with, so that none starves. */
-  #turn = 0;
+  /** The places of all partitions hold as long as these metadata, and until the first read replica expires. */
+  #placedView: ClusterView | null = null;
+  #placedUntilMs = Infinity;
 
   constructor(
     client: NetworkClient,
     settings: ConsumerSettings,
-    assigned: ReadonlyMap<string, PartitionState>,
+    assigned: Assignment,
     changed: ChangeSignal,
     metrics: ClientMetrics,
     retryTopics: ReadonlySet<string>,
@@ -83,39 +84,69 @@ export class Fetcher {
   /** Sends a request to each broker that has none in flight, for the partitions that need records. */
   fetch(): void {
     const nowMs = this.#client.platform.clock.monotonic();
-    const byNode = new Map<BrokerNode, PartitionState[]>();
-    const unvalidated: PartitionState[] = [];
-    let isLeaderUnknown = false;
-    let withRecords = 0;
-    for (const state of this.#assigned.values()) {
-      if (state.fetched !== null && !state.isPaused && !state.isProcessing) withRecords++;
-      if (!this.#needsRecords(state) || state.fetchingFrom !== null || state.isValidating || state.notBeforeMs > nowMs) continue;
-      const node = this.#nodeToRead(state, nowMs);
-      if (node === undefined) {
-        isLeaderUnknown = true;
-        this.#failIfRefused(state);
-      } else if (!this.#validator.isValid(state)) unvalidated.push(state);
-      else if (!this.#busy.has(node.nodeId)) {
-        const states = byNode.get(node);
-        if (states === undefined) byNode.set(node, [state]);
-        else states.push(state);
-      }
-    }
-    if (isLeaderUnknown) this.#refresh();
+    this.#placeChanged(nowMs);
     this.#metrics.follow();
-    if (unvalidated.length > 0) this.#validator.validate(unvalidated);
-    for (const [node, states] of byNode)
-      if (states.length < withRecords && nowMs - (this.#sentAtMs.get(node.nodeId) ?? -Infinity) < GATHER_MS) byNode.delete(node);
-    if (byNode.size === 0) return;
-    const nodes = [...byNode.keys()].sort((one, other) => (this.#sentAtMs.get(one.nodeId) ?? 0) - (this.#sentAtMs.get(other.nodeId) ?? 0));
-    for (const [index, maxBytes] of this.memory.reserve(nodes.map(({ nodeId }) => nodeId)).entries()) {
-      const node = nodes[index]!;
-      const states = byNode.get(node)!;
-      if (states.length * this.#settings.maxPartitionFetchBytes > maxBytes)
-        states.sort((one, other) => one.fetchedAtMs - other.fetchedAtMs);
-      this.#sentAtMs.set(node.nodeId, nowMs);
-      void this.#fetchFrom(node, states, maxBytes);
+    const due: BrokerFetches[] = [];
+    for (const broker of this.#brokers.values()) {
+      const { size } = broker.targets;
+      const isGathering = size < this.#assigned.ready.size && nowMs - broker.sentAtMs < GATHER_MS;
+      if (!broker.isBusy && size > 0 && !isGathering) due.push(broker);
     }
+    if (due.length === 0) return;
+    due.sort((one, other) => one.sentAtMs - other.sentAtMs);
+    for (const [index, maxBytes] of this.memory.reserve(due.map(({ node }) => node.nodeId)).entries()) {
+      due[index]!.sentAtMs = nowMs;
+      void this.#fetchFrom(due[index]!, maxBytes);
+    }
+  }
+
+  /** Decides where the changed partitions are fetched. One that has to wait stays among the changed ones. */
+  #placeChanged(nowMs: number): void {
+    const { changed } = this.#assigned;
+    const { view } = this.#client.metadata;
+    if (view !== this.#placedView || nowMs >= this.#placedUntilMs) {
+      for (const state of this.#assigned.values()) changed.add(state);
+      this.#placedView = view;
+      this.#placedUntilMs = Infinity;
+    }
+    const unvalidated: PartitionState[] = [];
+    for (const state of changed) {
+      if (!this.#isAssigned(state)) this.#place(state, null);
+      else if (!this.#needsRecords(state)) state.fetchingFrom?.delete(state.key);
+      else {
+        this.#place(state, this.#sourceOf(state, nowMs, unvalidated));
+        if (state.fetchingFrom === null) continue;
+      }
+      changed.delete(state);
+    }
+    if (unvalidated.length > 0) this.#validator.validate(unvalidated);
+  }
+
+  /** Returns null if the partition has to wait. */
+  #sourceOf(state: PartitionState, nowMs: number, unvalidated: PartitionState[]): BrokerFetches | null {
+    if (state.isValidating || state.notBeforeMs > nowMs) return null;
+    const node = this.#nodeToRead(state, nowMs);
+    if (node === undefined) {
+      this.#failIfRefused(state);
+      this.#refresh();
+    } else if (this.#validator.isValid(state)) return this.#broker(node);
+    else unvalidated.push(state);
+    return null;
+  }
+
+  #place(state: PartitionState, broker: BrokerFetches | null): void {
+    if (state.fetchingFrom !== broker) state.fetchingFrom?.delete(state.key);
+    state.fetchingFrom = broker;
+    if (broker === null) return;
+    this.#placedUntilMs = Math.min(this.#placedUntilMs, state.readReplica?.untilMs ?? Infinity);
+    broker.set(state.key, {
+      topic: state.topic,
+      topicId: this.#topicId(state.topic),
+      partition: state.partition,
+      fetchOffset: state.position,
+      leaderEpoch: this.#client.metadata.view.partition(state.topic, state.partition)?.leaderEpoch ?? -1,
+      maxBytes: this.#settings.maxPartitionFetchBytes,
+    });
   }
 
   /** Returns up to `maxRecords` fetched records and moves the positions past them. @throws a failure that a retry would not cure */
@@ -126,23 +157,18 @@ export class Fetcher {
       if (state === undefined || (this.#isAssigned(state) && state.position === position)) throw error;
     }
     const records = new PolledRecords();
-    const states = [...this.#assigned.values()];
-    const first = this.#turn;
-    for (let index = 0; index < states.length && records.length < maxRecords; index++) {
-      const at = (first + index) % states.length;
-      // A partition with records left comes first next time, so that its batch is finished before another is decoded.
-      this.#turn = this.#drain(states[at]!, records, maxRecords) ? at : at + 1;
-    }
+    // A partition with records left stays first, so that its batch is finished before another is decoded.
+    for (const state of this.#assigned.ready) if (this.#drain(state, records, maxRecords)) break;
     return records;
   }
 
   /** Closes the fetch sessions at the brokers. Waits at most `timeoutMs`. */
   async close(timeoutMs: number): Promise<void> {
     await Promise.all(
-      [...this.#sessions].map(async ([nodeId, session]) => {
+      [...this.#brokers].map(async ([nodeId, { session, isBusy }]) => {
         const node = this.#client.metadata.view.brokers.get(nodeId);
         const request = session.closing();
-        if (node === undefined || request === null || this.#busy.has(nodeId)) return;
+        if (node === undefined || request === null || isBusy) return;
         if (this.#client.pool.openedConnection(node, CHANNEL)?.throttledMs !== 0) return;
         const message = fetchRequestOf(request, this.#settings, 0, 0);
         await this.#client.send(node, fetchApi, message, { channel: CHANNEL, timeoutMs }).catch(() => {}); // the broker drops it in time
@@ -152,8 +178,7 @@ export class Fetcher {
 
   /** True if the partition has fetched records left. */
   #drain(state: PartitionState, records: PolledRecords, maxRecords: number): boolean {
-    const { fetched } = state;
-    if (fetched === null || state.isPaused || state.isProcessing) return false;
+    const fetched = state.fetched!;
     const before = records.length;
     state.polledFrom = state.fetchedIn;
     try {
@@ -208,33 +233,30 @@ export class Fetcher {
     return view.leader(state.topic, state.partition);
   }
 
-  async #fetchFrom(node: BrokerNode, states: PartitionState[], maxBytes: number): Promise<void> {
-    const session = this.#session(node.nodeId);
-    this.#busy.add(node.nodeId);
-    for (const state of states) state.fetchingFrom = node;
+  async #fetchFrom(broker: BrokerFetches, maxBytes: number): Promise<void> {
+    const { node, session } = broker;
+    broker.isBusy = true;
     try {
       const connection = await this.#client.connection(node, CHANNEL);
-      // While the connection was opened, a partition may have been revoked, paused or moved by a seek, or got another leader.
-      const fetches = this.#fetchesOf(node, states);
-      if (fetches.size === 0) return;
-      const topicNames = new Map<string, string>();
-      for (const { topicId, topic } of fetches.values()) topicNames.set(topicId, topic);
-      const request = session.request(fetches);
-      const hasIds = !topicNames.has(ZERO_TOPIC_ID);
+      // While the connection was opened, a partition may have been revoked, paused or moved by a seek, or got another leader. A former
+      // leader is a follower in the new epoch: it would serve the fetch, and a log that ends before the position would reset the position.
+      this.#placeChanged(this.#client.platform.clock.monotonic());
+      if (broker.targets.size === 0) return;
+      const request = broker.nextRequest();
+      const hasIds = !broker.topicNames.has(ZERO_TOPIC_ID);
       const timeoutMs = this.#client.settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs;
       const response = await connection.send(fetchApi, fetchRequestOf(request, this.#settings, this.#maxWaitMs(), maxBytes), {
         timeoutMs,
         ...(hasIds ? {} : { maxVersion: LAST_VERSION_BY_NAME }),
       });
-      if (session.onResponse(response.errorCode, response.sessionId)) this.#take(response, node, fetches, topicNames);
-      else this.#onSessionOver(response.errorCode, states);
+      if (session.onResponse(response.errorCode, response.sessionId)) this.#take(response, broker);
+      else this.#onSessionOver(response.errorCode, this.#statesAt(broker));
     } catch (error) {
       session.onFailure();
-      this.#onRequestFailure(error as Error, states);
+      this.#onRequestFailure(error as Error, this.#statesAt(broker));
     } finally {
-      this.#busy.delete(node.nodeId);
+      broker.isBusy = false;
       this.memory.release(node.nodeId);
-      for (const state of states) state.fetchingFrom = null;
       this.#changed.raise();
     }
   }
@@ -245,41 +267,18 @@ export class Fetcher {
    */
   #maxWaitMs(): number {
     const { fetchMaxWaitMs } = this.#settings;
-    for (const { topic, fetched, isPaused } of this.#assigned.values())
+    for (const { topic, fetched, isPaused } of this.#assigned.holding)
       if (fetched !== null && !isPaused && !this.#retryTopics.has(topic)) return Math.min(fetchMaxWaitMs, BACKLOG_WAIT_MS);
     return fetchMaxWaitMs;
   }
 
-  /**
-   * Only partitions that are still read from this node. A former leader is a follower in the new epoch: it would serve the fetch, and a
-   * log that ends before the position would reset the position.
-   */
-  #fetchesOf({ nodeId }: BrokerNode, states: readonly PartitionState[]): Map<string, FetchTarget> {
-    const fetches = new Map<string, FetchTarget>();
-    const nowMs = this.#client.platform.clock.monotonic();
-    for (const state of states) {
-      if (!this.#needsRecords(state) || !this.#isAssigned(state) || this.#nodeToRead(state, nowMs)?.nodeId !== nodeId) continue;
-      if (!this.#validator.isValid(state)) continue;
-      fetches.set(state.key, {
-        topic: state.topic,
-        topicId: this.#topicId(state.topic),
-        partition: state.partition,
-        fetchOffset: state.position,
-        leaderEpoch: this.#client.metadata.view.partition(state.topic, state.partition)?.leaderEpoch ?? -1,
-        maxBytes: this.#settings.maxPartitionFetchBytes,
-      });
-    }
-    return fetches;
+  #statesAt(broker: BrokerFetches): PartitionState[] {
+    return [...this.#assigned.values()].filter(({ key }) => broker.targets.has(key));
   }
 
-  #take(
-    response: Decoded<FetchResponse>,
-    node: BrokerNode,
-    fetches: ReadonlyMap<string, FetchTarget>,
-    topicNames: ReadonlyMap<string, string>,
-  ): void {
+  #take(response: Decoded<FetchResponse>, broker: BrokerFetches): void {
+    const { node, session, topicNames } = broker;
     const memory: FetchedResponse = { bytes: 0 };
-    const nowMs = this.#client.platform.clock.monotonic();
     for (const topic of response.responses) {
       const name = topic.topic === '' ? topicNames.get(topic.topicId) : topic.topic;
       for (const partition of topic.partitions) {
@@ -287,16 +286,18 @@ export class Fetcher {
         if (name === undefined) continue;
         const key = partitionKey(name, partition.partitionIndex);
         const state = this.#assigned.get(key);
+        const target = session.requested(key);
         // After a seek or a new assignment the records belong to another position: returning them would skip or repeat records.
-        if (state?.fetchingFrom !== node || state.position !== fetches.get(key)?.fetchOffset) continue;
+        if (state?.fetchingFrom !== broker || state.position !== target?.fetchOffset) continue;
+        this.#assigned.changed.add(state);
         if (partition.currentLeader.leaderId >= 0) {
           const { leaderId, leaderEpoch } = partition.currentLeader;
           this.#client.metadata.learnLeader(state.topic, state.partition, leaderId, leaderEpoch, response.nodeEndpoints);
         }
         if (partition.errorCode !== ErrorCode.NONE) this.#onPartitionError(state, partition.errorCode);
-        else if (this.#keep(state, partition, node, fetches.get(key)!)) {
+        else if (this.#keep(state, partition, node, target)) {
           state.fetchedIn = memory;
-          state.fetchedAtMs = nowMs;
+          broker.delete(key);
         }
       }
     }
@@ -408,6 +409,7 @@ export class Fetcher {
   #delay(state: PartitionState): void {
     const { platform, settings } = this.#client;
     state.notBeforeMs = platform.clock.monotonic() + settings.retryBackoffMs;
+    this.#assigned.changed.add(state);
     platform.timers.schedule(settings.retryBackoffMs, () => this.#changed.raise(), { keepAlive: false });
   }
 
@@ -442,12 +444,10 @@ export class Fetcher {
     return this.#client.metadata.view.topics.get(topic)?.topicId ?? ZERO_TOPIC_ID;
   }
 
-  #session(nodeId: number): FetchSession {
-    let session = this.#sessions.get(nodeId);
-    if (session === undefined) {
-      session = new FetchSession();
-      this.#sessions.set(nodeId, session);
-    }
-    return session;
+  #broker(node: BrokerNode): BrokerFetches {
+    let broker = this.#brokers.get(node.nodeId);
+    if (broker === undefined) this.#brokers.set(node.nodeId, (broker = new BrokerFetches(node)));
+    broker.node = node;
+    return broker;
   }
 }

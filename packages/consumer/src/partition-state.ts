@@ -1,5 +1,6 @@
 /** The state of an assigned partition. A partition that is assigned again gets a new object. */
-import { partitionKey, type BrokerNode } from '@millrace/network-client';
+import { partitionKey } from '@millrace/network-client';
+import type { BrokerFetches } from './broker-fetches.js';
 import type { AutoOffsetReset } from './consumer-options.js';
 import type { FetchedRecords } from './fetched-records.js';
 
@@ -14,7 +15,7 @@ const MAX_EPOCH_STARTS = 16;
 export class PartitionState {
   readonly topic: string;
   readonly partition: number;
-  /** The result of `partitionKey`. Each fetch looks up every partition, and a new text would be hashed each time. */
+  /** The result of `partitionKey`. A new text would be hashed for each lookup. */
   readonly key: string;
   /** The next offset that `poll` returns; -1 while it is not known. */
   position = -1;
@@ -29,26 +30,25 @@ export class PartitionState {
   epochStarts: { readonly epoch: number; readonly offset: number }[] = [];
   /** The ID of the topic that the position belongs to; null before the first response. */
   topicId: string | null = null;
-  isPaused = false;
-  /** Records of this partition are being processed by `run`: `poll` returns no others until that has ended. */
-  isProcessing = false;
   /** Where to begin if the position is not known; null: at the committed offset. */
   reset: AutoOffsetReset | null = null;
   /** The next fetch must wait until then, after a failure. */
   notBeforeMs = 0;
-  /** The node that a fetch is in flight to, or null. */
-  fetchingFrom: BrokerNode | null = null;
+  /** The only broker whose responses count, or null. */
+  fetchingFrom: BrokerFetches | null = null;
   /** The replica that the leader named for this consumer's rack (KIP-392); null: fetch from the leader. */
   readReplica: { readonly nodeId: number; readonly untilMs: number } | null = null;
-  fetched: FetchedRecords | null = null;
   /** The response that `fetched` came in, and that of the last polled records. */
   fetchedIn: FetchedResponse | null = null;
   polledFrom: FetchedResponse | null = null;
-  /** When records came last. A response can be too small for all partitions, so those that have waited longest come first. */
-  fetchedAtMs = 0;
   highWatermark = -1;
   lastStableOffset = -1;
   logStartOffset = -1;
+  /** Set while the partition is assigned. It runs after a seek, and after a change of the fields below. */
+  onChange: ((state: PartitionState) => void) | null = null;
+  #isPaused = false;
+  #isProcessing = false;
+  #fetched: FetchedRecords | null = null;
 
   constructor(topic: string, partition: number) {
     this.topic = topic;
@@ -58,6 +58,34 @@ export class PartitionState {
 
   get hasPosition(): boolean {
     return this.position >= 0;
+  }
+
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
+  set isPaused(value: boolean) {
+    this.#isPaused = value;
+    this.onChange?.(this);
+  }
+
+  /** Records of this partition are being processed by `run`: `poll` returns no others until that has ended. */
+  get isProcessing(): boolean {
+    return this.#isProcessing;
+  }
+
+  set isProcessing(value: boolean) {
+    this.#isProcessing = value;
+    this.onChange?.(this);
+  }
+
+  get fetched(): FetchedRecords | null {
+    return this.#fetched;
+  }
+
+  set fetched(value: FetchedRecords | null) {
+    this.#fetched = value;
+    this.onChange?.(this);
   }
 
   /** Moves the position and drops the records fetched for the old one. */

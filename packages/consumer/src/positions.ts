@@ -10,6 +10,7 @@ import {
   type NetworkClient,
 } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
+import type { Assignment } from './assignment.js';
 import type { ChangeSignal } from './change-signal.js';
 import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';
@@ -18,7 +19,7 @@ import type { PartitionState } from './partition-state.js';
 export class Positions {
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
-  readonly #assigned: ReadonlyMap<string, PartitionState>;
+  readonly #assigned: Assignment;
   readonly #changed: ChangeSignal;
   readonly #membership: () => GroupMembership | null;
   readonly #retryTopics: ReadonlySet<string>;
@@ -28,7 +29,7 @@ export class Positions {
   constructor(
     client: NetworkClient,
     settings: ConsumerSettings,
-    assigned: ReadonlyMap<string, PartitionState>,
+    assigned: Assignment,
     changed: ChangeSignal,
     membership: () => GroupMembership | null,
     retryTopics: ReadonlySet<string>,
@@ -49,7 +50,7 @@ export class Positions {
       throw failure;
     }
     const missing: PartitionState[] = [];
-    for (const state of this.#assigned.values()) if (!state.hasPosition && !this.#inLookup.has(state)) missing.push(state);
+    for (const state of this.#assigned.withoutPosition) if (!this.#inLookup.has(state)) missing.push(state);
     if (missing.length === 0) return;
     for (const state of missing) this.#inLookup.add(state);
     this.#find(missing)

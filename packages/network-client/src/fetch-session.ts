@@ -40,38 +40,33 @@ export class FetchSession {
       this.#kept = new Map(wanted);
       return { sessionId: this.#sessionId, sessionEpoch: INITIAL_EPOCH, targets: [...wanted.values()], forgotten: [] };
     }
+    return this.requestChanges(wanted, [...wanted.keys(), ...[...this.#kept.keys()].filter((key) => !wanted.has(key))]);
+  }
+
+  /**
+   * The same as `request`, without a look at the other partitions.
+   * @param changed the keys that were added to `wanted`, changed or removed since the last request
+   */
+  requestChanges(wanted: ReadonlyMap<string, FetchTarget>, changed: Iterable<string>): SessionRequest {
+    if (this.#epoch === INITIAL_EPOCH) return this.request(wanted);
     const targets: FetchTarget[] = [];
     const forgotten: FetchTarget[] = [];
-    wanted.forEach((target, key) => {
+    for (const key of changed) {
+      const target = wanted.get(key);
       const kept = this.#kept.get(key);
-      if (isSame(kept, target)) return;
-      if (kept !== undefined && kept.topicId !== target.topicId) forgotten.push(kept);
-      targets.push(target);
-      this.#kept.set(key, target);
-    });
-    if (this.#kept.size > wanted.size) {
-      for (const [key, kept] of this.#kept) {
-        if (wanted.has(key)) continue;
-        forgotten.push(kept);
-        this.#kept.delete(key);
+      if (kept !== undefined && kept.topicId !== target?.topicId) forgotten.push(kept);
+      if (target === undefined) this.#kept.delete(key);
+      else if (!isSame(kept, target)) {
+        targets.push(target);
+        this.#kept.set(key, target);
       }
     }
     return { sessionId: this.#sessionId, sessionEpoch: this.#epoch, targets, forgotten };
   }
 
-  /**
-   * The same as `request`, without a look at the other partitions.
-   * @param changed keys of `wanted`. Apart from their values, it must be as in the last request.
-   */
-  requestChanges(wanted: ReadonlyMap<string, FetchTarget>, changed: Iterable<string>): SessionRequest {
-    if (this.#epoch === INITIAL_EPOCH) return this.request(wanted);
-    const targets: FetchTarget[] = [];
-    for (const key of changed) {
-      const target = wanted.get(key)!;
-      if (!isSame(this.#kept.get(key), target)) targets.push(target);
-      this.#kept.set(key, target);
-    }
-    return { sessionId: this.#sessionId, sessionEpoch: this.#epoch, targets, forgotten: [] };
+  /** What the last request fetches of this partition. */
+  requested(key: string): FetchTarget | undefined {
+    return this.#kept.get(key);
   }
 
   /** The request that closes the session, or null if there is none. */

@@ -1,0 +1,47 @@
+/** What a consumer fetches from one broker. A partition stays here until something changes, so an idle one costs a request nothing. */
+import { FetchSession, ZERO_TOPIC_ID, type BrokerNode, type FetchTarget, type SessionRequest } from '@millrace/network-client';
+
+export class BrokerFetches {
+  node: BrokerNode;
+  readonly session: FetchSession = new FetchSession();
+  /** Whether a request is in flight. */
+  isBusy = false;
+  /** If memory is short, the broker that has waited longest comes first. */
+  sentAtMs: number = -Number.MAX_VALUE;
+  /** By their IDs, at least for the topics of the last request. */
+  readonly topicNames: Map<string, string> = new Map();
+  /** A response can be too small for all partitions, so those that have waited longest come first. */
+  readonly #targets = new Map<string, FetchTarget>();
+  readonly #changed = new Set<string>();
+  #hasNewTopic = false;
+
+  constructor(node: BrokerNode) {
+    this.node = node;
+  }
+
+  /** By the key of their partition. */
+  get targets(): ReadonlyMap<string, FetchTarget> {
+    return this.#targets;
+  }
+
+  set(key: string, target: FetchTarget): void {
+    this.#targets.set(key, target);
+    this.#changed.add(key);
+    this.#hasNewTopic ||= !this.topicNames.has(target.topicId);
+  }
+
+  delete(key: string): void {
+    if (this.#targets.delete(key)) this.#changed.add(key);
+  }
+
+  nextRequest(): SessionRequest {
+    if (this.#hasNewTopic || this.topicNames.has(ZERO_TOPIC_ID)) {
+      this.topicNames.clear();
+      for (const { topicId, topic } of this.#targets.values()) this.topicNames.set(topicId, topic);
+      this.#hasNewTopic = false;
+    }
+    const request = this.session.requestChanges(this.#targets, this.#changed);
+    this.#changed.clear();
+    return request;
+  }
+}
