@@ -200,3 +200,30 @@ test('a record of the largest size and of great age becomes a whole dead letter 
   const { value: letter } = await reader.records().next();
   expect([letter!.value!.length, letter!.timestamp >= startMs]).toEqual([1_925, true]);
 });
+
+test('awaits onWritten, and fails the pipeline if it rejects', async () => {
+  await using producer = kafka.producer();
+  const seen: string[] = [];
+  const onWritten = async (chunk: string): Promise<void> => {
+    await new Promise(setImmediate);
+    if (chunk === 'b') throw new Error('down');
+    seen.push(chunk);
+  };
+  await expect(pipeline(Readable.from(['a', 'b', 'c']), producerStream(producer, { topic: 'noted', onWritten }))).rejects.toThrow('down');
+  expect(seen).toEqual(['a']);
+});
+
+test('lets the event loop turn between slow calls of a serializer and of onWritten', async () => {
+  const turned: boolean[] = [];
+  let hasTurned = true;
+  const work = (): Uint8Array => {
+    turned.push(hasTurned);
+    hasTurned = false;
+    setImmediate(() => (hasTurned = true));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 8);
+    return new Uint8Array(1);
+  };
+  await using producer = kafka.producer({ valueSerializer: { serialize: work } });
+  await pipeline(Readable.from(['a', 'b', 'c', 'd']), producerStream(producer, { topic: 'noted', onWritten: work }));
+  expect(turned).toEqual(Array.from({ length: 8 }, () => true));
+});

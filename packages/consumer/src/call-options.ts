@@ -1,5 +1,5 @@
 /** The options of single calls, which all consumers have. */
-import { checkedNumber, checkOptionNames, type SignalOptions } from '@millrace/network-client';
+import { checkedNumber, checkOptionNames, valueText, type SignalOptions } from '@millrace/network-client';
 import { checkSignal, onAbort } from '@millrace/network-client/internal';
 import type { Timers } from '@millrace/platform';
 
@@ -15,6 +15,13 @@ export interface CloseOptions {
   timeoutMs?: number;
   /** Ends the wait as `timeoutMs` does: the consumer disconnects, and `close` resolves. */
   signal?: AbortSignal | undefined;
+}
+
+export type GroupMembershipOperation = 'default' | 'leave_group' | 'remain_in_group';
+
+export interface ConsumerCloseOptions extends CloseOptions {
+  /** Whether the member leaves its group, or keeps its partitions until its session ends (KIP-1092). By default only a static one stays. */
+  groupMembershipOperation?: GroupMembershipOperation;
 }
 
 export interface PollSettings {
@@ -38,6 +45,20 @@ export function closeTimeoutMs(options: CloseOptions): number {
   checkOptionNames<CloseOptions>('close', options, { timeoutMs: {}, signal: {} }, '{ timeoutMs: 5000 }');
   checkSignal('close', options.signal);
   return checkedNumber('close: timeoutMs', options.timeoutMs ?? 30_000, 0);
+}
+
+/** @throws TypeError or RangeError */
+export function closeSettings(options: ConsumerCloseOptions): [timeoutMs: number, operation: GroupMembershipOperation] {
+  checkOptionNames<ConsumerCloseOptions>(
+    'close',
+    options,
+    { timeoutMs: {}, signal: {}, groupMembershipOperation: {} },
+    '{ timeoutMs: 5000 }',
+  );
+  const { groupMembershipOperation: operation = 'default', ...others } = options;
+  if (!['default', 'leave_group', 'remain_in_group'].includes(operation))
+    throw new TypeError(`close: groupMembershipOperation=${valueText(operation)}: expected 'default', 'leave_group' or 'remain_in_group'`);
+  return [closeTimeoutMs(others), operation];
 }
 
 /** Resolves when `farewell` has ended, after `timeoutMs`, or when the signal is aborted. */

@@ -26,14 +26,23 @@ import {
 import { abortable, checkHealth, checkSignal, onAbort, signalOf, TimeSlice } from '@millrace/network-client/internal';
 import type { Measurement } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import { closeTimeoutMs, pollSettings, waitForFarewell, type CloseOptions, type PollOptions, type PollSettings } from './call-options.js';
 import { Assignment } from './assignment.js';
+import {
+  closeSettings,
+  pollSettings,
+  waitForFarewell,
+  type ConsumerCloseOptions,
+  type GroupMembershipOperation,
+  type PollOptions,
+  type PollSettings,
+} from './call-options.js';
 import { ChangeSignal } from './change-signal.js';
 import { Commits } from './commits.js';
 import { memberReadings, PollMetrics, RebalanceMetrics } from './consumer-metrics.js';
 import { consumerSettings, type ConsumerOptions, type ConsumerSettings } from './consumer-options.js';
 import { ConsumerRecords, PolledRecords, type ConsumerRecord, type PollProgress } from './consumer-record.js';
 import { Fetcher } from './fetcher.js';
+import { listenerProblems } from './group/assigned-partitions.js';
 import { ClassicMembership } from './group/classic-membership.js';
 import { ConsumerGroupMembership } from './group/consumer-group-membership.js';
 import type { GroupMembership, MembershipOwner } from './group/group-membership.js';
@@ -51,6 +60,8 @@ import { partitionsOf, TopicRefresher } from './topic-refresher.js';
 const LONGEST_SLEEP_MS = 1_000;
 /** How long `close` waits for the body of a `for await` loop. It cannot wait until the end, because the body may await `close`. */
 const LOOP_BODY_WAIT_MS = 1_000;
+/** The broker logs the reason of a rebalance. */
+const MAX_REASON_LENGTH = 255;
 
 export class Consumer implements AsyncIterable<ConsumerRecord> {
   readonly #client: NetworkClient;
@@ -91,6 +102,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#client = new NetworkClient(clientSettings(options, 'millrace-consumer'));
     this.#client.metadata.allowAutoTopicCreation = this.#settings.allowAutoCreateTopics;
     this.#changed = new ChangeSignal(this.#client.platform.timers);
+    for (const problem of listenerProblems(this.#settings.rebalanceListener)) this.#client.platform.logger.warn(problem);
     this.#slice = new TimeSlice(this.#client.platform);
     feeds.set(this, this.#newFeed());
     const chosen = (): Iterable<PartitionState> => (this.#subscription.kind === 'partitions' ? this.#assigned.values() : []);
@@ -186,6 +198,17 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       this.#assigned.clear();
       await left;
     }
+  }
+
+  /** Lets a classic group rebalance at the next poll (KIP-568), such as after the data of your own assignor has changed. */
+  enforceRebalance(reason: string = 'the application enforced a rebalance'): void {
+    this.#ensureOpen('enforceRebalance');
+    if (typeof reason !== 'string') throw new TypeError('enforceRebalance: expected the reason as a string');
+    if (this.#groupTopics() === null) throw new TypeError('enforceRebalance: subscribe to topics first');
+    if (!(this.#membership instanceof ClassicMembership))
+      throw new TypeError("enforceRebalance: requires groupProtocol 'classic'; in other groups the broker decides");
+    this.#membership.onSubscriptionChange(reason.slice(0, MAX_REASON_LENGTH));
+    this.#changed.raise();
   }
 
   /** The partitions assigned now. */
@@ -452,8 +475,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** Commits if `enableAutoCommit` is on, leaves the group unless the member is static, and disconnects. */
-  close(options: CloseOptions = {}): Promise<void> {
-    this.#closing ??= this.#close(closeTimeoutMs(options));
+  close(options: ConsumerCloseOptions = {}): Promise<void> {
+    this.#closing ??= this.#close(...closeSettings(options));
     void this.#closing.finally(onAbort(checkSignal('close', options?.signal), () => this.#hurry.abort()));
     return this.#closing;
   }
@@ -616,9 +639,9 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     );
   }
 
-  async #close(timeoutMs: number): Promise<void> {
+  async #close(timeoutMs: number, operation: GroupMembershipOperation): Promise<void> {
     this.#changed.raise();
-    await waitForFarewell(this.#client.platform.timers, this.#farewell(timeoutMs), timeoutMs, this.#hurry.signal);
+    await waitForFarewell(this.#client.platform.timers, this.#farewell(timeoutMs, operation), timeoutMs, this.#hurry.signal);
     this.#membership?.stop();
     if (!this.#hurry.signal.aborted) await this.#metrics.finish();
     this.#client.close();
@@ -626,7 +649,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#changed.raise();
   }
 
-  async #farewell(timeoutMs: number): Promise<void> {
+  async #farewell(timeoutMs: number, operation: GroupMembershipOperation): Promise<void> {
     const { clock } = this.#client.platform;
     const untilMs = clock.monotonic() + Math.min(LOOP_BODY_WAIT_MS, timeoutMs / 2);
     const isAtWork = (): boolean => this.#handed.isInLoopBody && this.#handed.current !== null;
@@ -638,8 +661,10 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     } catch (error) {
       this.#client.platform.logger.warn('the rebalance listener failed while closing', { error: (error as Error).message });
     }
+    // With KIP-848, a static member that stays must say so, or the coordinator refuses its successor.
+    const isSilent = operation === 'remain_in_group' && this.#settings.groupInstanceId === null;
     await Promise.all([
-      this.#membership?.leave('the consumer is being closed'),
+      isSilent ? undefined : this.#membership?.leave('the consumer is being closed', operation === 'leave_group'),
       this.#fetcher.close(this.#client.settings.retryBackoffMaxMs),
     ]);
   }

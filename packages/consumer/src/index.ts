@@ -1,6 +1,6 @@
 /** A Kafka consumer. */
 export { assignors, type Assignor, type AssignorName, type GroupMember } from './assignors/index.js';
-export type { CloseOptions, PollOptions } from './call-options.js';
+export type { CloseOptions, ConsumerCloseOptions, GroupMembershipOperation, PollOptions } from './call-options.js';
 export { Consumer } from './consumer.js';
 export {
   consumerOptionTable,

@@ -308,3 +308,35 @@ test('names what is missing for a call', async () => {
   await expect(consumer.poll()).rejects.toThrow('subscribe to topics or assign partitions first');
   await consumer.close();
 });
+
+test('enforceRebalance joins once more, and needs a subscription in a classic group', async () => {
+  const { world, consumer, pollFor, seen } = group();
+  await world.run(async () => {
+    await pollFor(1_000);
+    consumer.enforceRebalance('new weights');
+    await pollFor(1_000);
+  });
+  expect(seen('JoinGroup')).toBe(2);
+  const other = new Consumer({
+    bootstrapServers: 'broker:9092',
+    platform: world.simulation.node('other').platform,
+    groupId: 'g',
+    groupProtocol: 'consumer',
+  });
+  expect(() => other.enforceRebalance()).toThrow('subscribe to topics first');
+  other.subscribe('t');
+  expect(() => other.enforceRebalance()).toThrow("requires groupProtocol 'classic'");
+});
+
+test.each([
+  [{ onPartitionsRevoked() {} }, ['rebalanceListener.onPartitionsRevoked is never called: name it onRevoked']],
+  [{ onAssign() {} }, ['rebalanceListener.onAssign is never called: name it onAssigned']],
+  [() => {}, ['rebalanceListener is never called: expected an object with onAssigned, onRevoked, onLost']],
+  [{ onRevoked() {}, flush() {} }, []],
+])('warns of the parts of the listener %o that are never called', (rebalanceListener, expected) => {
+  const warnings: string[] = [];
+  const { platform } = new GroupWorld(1, 1).simulation.node('other');
+  const logger = { ...platform.logger, warn: (message: string) => void warnings.push(message) };
+  void new Consumer({ bootstrapServers: 'broker:9092', platform: { ...platform, logger }, rebalanceListener });
+  expect(warnings).toEqual(expected);
+});

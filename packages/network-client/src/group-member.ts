@@ -175,15 +175,15 @@ export class GroupMember {
     await this.#heartbeat(LEAVING_CHANNEL).catch(() => {});
   }
 
-  /** Leaves the group; a static member stays in it. Never throws: without a LeaveGroup the session ends by itself. */
-  async leave(reason: string, timeoutMs?: number): Promise<void> {
+  /** Leaves the group; a static member stays, unless `isForGood`. Never throws: without a LeaveGroup the session ends by itself. */
+  async leave(reason: string, timeoutMs?: number, isForGood: boolean = false): Promise<void> {
     this.#stopHeartbeats();
     const memberId = this.#memberId;
     this.#departures++;
     this.#generation = NO_GENERATION;
     this.#memberId = '';
     this.#needsJoin = true;
-    await this.#sendLeave(memberId, reason, timeoutMs);
+    await this.#sendLeave(memberId, reason, timeoutMs, isForGood);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -195,9 +195,9 @@ export class GroupMember {
     this.#stopHeartbeats();
   }
 
-  async #sendLeave(memberId: string, reason: string, timeoutMs?: number): Promise<void> {
+  async #sendLeave(memberId: string, reason: string, timeoutMs?: number, isForGood: boolean = false): Promise<void> {
     const { groupId, groupInstanceId } = this.#options;
-    if (memberId === '' || groupInstanceId !== null) return;
+    if (memberId === '' || (groupInstanceId !== null && !isForGood)) return;
     await this.#client
       .sendToCoordinator(
         'group',

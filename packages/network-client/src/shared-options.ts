@@ -10,7 +10,8 @@ type ClientKind = 'producer' | 'consumer' | 'shareConsumer' | 'admin';
 export const optionNames: Readonly<Record<ClientKind, readonly string[]>> = {
   producer: words(`acks enableIdempotence lingerMs batchSize maxRequestSize compression compressionLevel deliveryTimeoutMs retries
     maxInFlightRequestsPerConnection bufferMemory maxBlockMs metadataMaxIdleMs partitioner partitionerIgnoreKeys
-    partitionerAdaptivePartitioningEnable keySerializer valueSerializer onError transactionalId transactionTimeoutMs`),
+    partitionerAdaptivePartitioningEnable partitionerAvailabilityTimeoutMs keySerializer valueSerializer onError transactionalId
+    transactionTimeoutMs`),
   consumer: words(`groupId groupInstanceId groupProtocol groupRemoteAssignor autoOffsetReset enableAutoCommit autoCommitIntervalMs
     sessionTimeoutMs heartbeatIntervalMs maxPollIntervalMs fetchMinBytes fetchMaxWaitMs fetchMaxBytes maxPartitionFetchBytes maxPollRecords
     isolationLevel partitionAssignors allowAutoCreateTopics excludeInternalTopics clientRack checkCrcs defaultApiTimeoutMs rebalanceListener

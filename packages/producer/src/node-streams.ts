@@ -1,14 +1,15 @@
 /** A producer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
 import { Writable } from 'node:stream';
 import { checkedNumber, checkOptionNames, valueText } from '@millrace/network-client';
-import { checkSignal } from '@millrace/network-client/internal';
+import { checkSignal, TimeSlice } from '@millrace/network-client/internal';
+import { nodeClock, nodeTimers } from '@millrace/platform';
 import type { ProducerRecord, RecordMetadata } from './producer-record.js';
 
 export interface ProducerStreamOptions<Chunk> {
   /** The topic of chunks that name none: strings, bytes, `{ key, value }`, and the records of a consumer. */
   readonly topic?: string;
-  /** Called in the order of the chunks, when a chunk and all before it are acknowledged. */
-  readonly onWritten?: (chunk: Chunk, metadata: RecordMetadata) => void;
+  /** Called in the order of the chunks, when a chunk and all before it are acknowledged. A promise is awaited. */
+  readonly onWritten?: (chunk: Chunk, metadata: RecordMetadata) => unknown;
   /** The number of chunks that may wait for the broker. Default 1000. */
   readonly highWaterMark?: number;
   /** Destroys the stream with an AbortError. */
@@ -33,12 +34,19 @@ export function producerStream<Chunk = any>(producer: RecordSender, options: Pro
   const { topic, onWritten = () => {} } = options;
   if (typeof onWritten !== 'function')
     throw new TypeError(`producerStream: onWritten: expected a function, but got ${valueText(onWritten)}`);
+  const slice = new TimeSlice({ clock: nodeClock(), timers: nodeTimers() });
   const send = async (chunks: readonly Chunk[]): Promise<void> => {
     const records = chunks.map((chunk) => recordOf(chunk, topic));
-    const outcomes = await Promise.allSettled(records.map((record) => producer.send(record as never)));
-    for (const [index, outcome] of outcomes.entries()) {
+    // Serializers and `onWritten` are users' code, and a consumer in the same pipeline must go on with its heartbeats.
+    const sent: Promise<PromiseSettledResult<RecordMetadata>[]>[] = [];
+    for (const record of records) {
+      if (slice.isOver) await slice.next();
+      sent.push(Promise.allSettled([producer.send(record as never)]));
+    }
+    for (const [index, outcome] of (await Promise.all(sent)).flat().entries()) {
       if (outcome.status === 'rejected') throw outcome.reason;
-      onWritten(chunks[index]!, outcome.value);
+      if (slice.isOver) await slice.next();
+      await onWritten(chunks[index]!, outcome.value);
     }
   };
   return new Writable({

@@ -50,6 +50,8 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   partitionerIgnoreKeys?: boolean;
   /** Fewer records without a key go to partitions whose batches pile up. Default true. */
   partitionerAdaptivePartitioningEnable?: boolean;
+  /** With adaptive partitioning, records without a key avoid a partition whose next batch is overdue by this long. Default 0: never. */
+  partitionerAvailabilityTimeoutMs?: number;
   /** Turns keys into bytes. Default: strings become UTF-8, bytes and null stay. */
   keySerializer?: Serializer<K> | Serde<K>;
   /** Turns values into bytes. Default: strings become UTF-8, bytes and null stay. */
@@ -139,6 +141,11 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     default: true,
     about: 'Fewer records without a key go to partitions whose batches pile up (KIP-794).',
   },
+  partitionerAvailabilityTimeoutMs: {
+    type: 'number',
+    default: 0,
+    about: 'With adaptive partitioning, records without a key avoid a partition whose next batch is overdue by this long. 0: never.',
+  },
   keySerializer: {
     type: 'Serializer<K>',
     kafka: 'key.serializer',
@@ -184,6 +191,7 @@ export interface ProducerSettings {
   metadataMaxIdleMs: number;
   ignoresKeys: boolean;
   isAdaptive: boolean;
+  availabilityTimeoutMs: number;
   requestTimeoutMs: number;
   /** Null without transactions. */
   transactionalId: string | null;
@@ -242,6 +250,7 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
     maxBlockMs: number('maxBlockMs'),
     metadataMaxIdleMs: number('metadataMaxIdleMs'),
     ignoresKeys: boolean('partitionerIgnoreKeys'),
+    availabilityTimeoutMs: number('partitionerAvailabilityTimeoutMs'),
     isAdaptive: boolean('partitionerAdaptivePartitioningEnable'),
     transactionalId,
     transactionTimeoutMs: number('transactionTimeoutMs'),

@@ -494,8 +494,17 @@ export class Producer<K = Data, V = Data> {
     if (this.#partitioner !== undefined) return this.#partitioner(topic.name, key, value, count);
     if (key !== null && !this.#settings.ignoresKeys) return partitionForKey(key, count);
     if (topic.sticky.mustSwitch(count))
-      topic.sticky.switch(count, this.#partitionsWithLeader(topic.name), this.#settings.isAdaptive ? topic.queues : []);
+      topic.sticky.switch(count, this.#availablePartitions(topic), this.#settings.isAdaptive ? topic.queues : []);
     return topic.sticky.add(size);
+  }
+
+  #availablePartitions({ name, queues }: TopicQueues): number[] {
+    const led = this.#partitionsWithLeader(name);
+    const { isAdaptive, availabilityTimeoutMs, lingerMs } = this.#settings;
+    if (!isAdaptive || availabilityTimeoutMs === 0) return led;
+    const oldestMs = this.#client.platform.clock.monotonic() - lingerMs - availabilityTimeoutMs;
+    const moving = led.filter((partition) => (queues[partition]?.waiting[0]?.createdMs ?? Infinity) >= oldestMs);
+    return moving.length > 0 ? moving : led;
   }
 
   #partitionsWithLeader(topic: string): number[] {

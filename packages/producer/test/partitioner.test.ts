@@ -1,4 +1,5 @@
 import { Simulation } from '@millrace/platform/simulated';
+import { ErrorCode } from '@millrace/protocol';
 import { expect, test } from 'vitest';
 import { StickyPartition } from '../src/partitioner.js';
 import { ProducerWorld } from './producer-world.js';
@@ -36,3 +37,24 @@ test.each([
   const partitions = (await world.run(() => producer.sendBatch('t', records))).map(({ partition }) => partition);
   expect([new Set(partitions).size, new Set(partitions.slice(0, 10)).size]).toEqual([count, 1]);
 });
+
+test.each([
+  [0, [0, 1, 2]],
+  [50, [0, 2]],
+])(
+  'with partitionerAvailabilityTimeoutMs %i and partition 1 stuck, records go to %j',
+  async (partitionerAvailabilityTimeoutMs, expected) => {
+    const world = new ProducerWorld(40, 3);
+    const producer = world.producer({ partitionerAvailabilityTimeoutMs, batchSize: 200, retryBackoffMs: 1_000 });
+    world.fault = (_, partition) => (partition === 1 && world.simulation.timeMs < 2_000 ? ErrorCode.NOT_ENOUGH_REPLICAS : undefined);
+    const written = await world.run(async () => {
+      void producer.send({ topic: 't', partition: 1, value: 'stuck' });
+      await new Promise<void>((resolve) => void world.simulation.node('timer').platform.timers.schedule(500, resolve));
+      return producer.sendBatch(
+        't',
+        Array.from({ length: 50 }, () => ({ value: 'x'.repeat(99) })),
+      );
+    });
+    expect(new Set(written.map(({ partition }) => partition))).toEqual(new Set(expected));
+  },
+);

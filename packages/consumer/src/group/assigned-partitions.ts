@@ -67,3 +67,14 @@ export class AssignedPartitions {
     for (const { topic, partition } of partitions) this.#states.delete(partitionKey(topic, partition));
   }
 }
+
+/** A listener may be any object, so other members are no error. But one with Java's names would silently miss its last chance to commit. */
+export function listenerProblems(listener: RebalanceListener): string[] {
+  const names = ['onAssigned', 'onRevoked', 'onLost'] as const;
+  if (typeof listener !== 'object' && names.every((name) => listener[name] === undefined))
+    return [`rebalanceListener is never called: expected an object with ${names.join(', ')}`];
+  return names.flatMap((name) => {
+    const other = [name.replace('on', 'onPartitions'), name.slice(0, -1), name.slice(0, -2)].find((one) => one in listener);
+    return other === undefined || name in listener ? [] : [`rebalanceListener.${other} is never called: name it ${name}`];
+  });
+}

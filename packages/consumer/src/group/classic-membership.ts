@@ -151,8 +151,8 @@ export class ClassicMembership implements GroupMembership {
     this.#last = { partitions: [], generation: -1 };
   }
 
-  leave(reason: string): Promise<void> {
-    return this.#member.leave(reason);
+  leave(reason: string, isForGood?: boolean): Promise<void> {
+    return this.#member.leave(reason, undefined, isForGood);
   }
 
   stop(): void {

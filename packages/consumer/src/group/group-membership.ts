@@ -32,7 +32,8 @@ export interface GroupMembership {
   onOffsetError(errorCode: number, committer: Committer): Promise<boolean>;
   /** Commits and gives up all partitions, before `leave`. @throws what the rebalance listener throws */
   release(): Promise<void>;
-  leave(reason: string): Promise<void>;
+  /** A static member keeps its partitions until its session ends, unless it leaves for good. */
+  leave(reason: string, isForGood?: boolean): Promise<void>;
   /** Ends the heartbeats without leaving. */
   stop(): void;
 }

@@ -115,7 +115,7 @@ export class HeartbeatMember<Assignment> {
   }
 
   /** Leaves the group; a static member keeps its place in it until its session ends. Never throws: the session ends by itself. */
-  leave(): Promise<void> {
+  leave(isForGood: boolean = false): Promise<void> {
     this.stop();
     this.#departures++;
     this.#epoch = JOINING;
@@ -126,7 +126,7 @@ export class HeartbeatMember<Assignment> {
       this.#isKnown = false;
       const { groupId, groupInstanceId } = this.#options;
       await this.#options
-        .send(this.memberId, groupInstanceId === null ? LEAVING : LEAVING_FOR_NOW)
+        .send(this.memberId, groupInstanceId === null || isForGood ? LEAVING : LEAVING_FOR_NOW)
         .catch((error: Error) => this.#client.platform.logger.debug('could not leave the group', { group: groupId, error: error.message }));
     };
     this.#last = this.#last.then(leave);

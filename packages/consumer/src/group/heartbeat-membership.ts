@@ -93,9 +93,9 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
     await (this.member.takeLost() ? this.partitions.lose() : this.partitions.revoke(states));
   }
 
-  leave(): Promise<void> {
+  leave(_reason: string, isForGood?: boolean): Promise<void> {
     this.forget();
-    return this.member.leave();
+    return this.member.leave(isForGood);
   }
 
   stop(): void {
