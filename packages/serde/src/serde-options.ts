@@ -96,7 +96,12 @@ export interface SerdeSettings {
   readonly clock: Clock;
 }
 
+/** Texts, such as those of environment variables, that would switch an option the other way. */
+const misreadTexts = { autoRegister: 'false', compatibilityStrict: 'false', validate: 'false', useLatestVersion: 'true' };
+
 export function serdeSettings(options: SerdeOptions): SerdeSettings {
+  for (const [name, text] of Object.entries(misreadTexts))
+    if (Reflect.get(options, name) === text) throw new TypeError(`${name}: expected true or false, got the text '${text}'`);
   const { registry, part = 'value', subjectName = topicNameStrategy, rules = {}, cacheSize = 1_000, clock = nodeClock() } = options;
   if (typeof registry !== 'object' || registry === null || typeof registry.schemaById !== 'function')
     throw new TypeError(`registry: expected a SchemaRegistryClient, got ${valueText(registry)}`);

@@ -32,3 +32,7 @@ test.each(Object.entries(serializers))('%s suggests autoRegister for its misspel
       `${name}(): unknown option '${given}'. Did you mean 'autoRegister'?`,
     );
 });
+
+test.each([{ autoRegister: 'false' }, { useLatestVersion: 'true' }, { validate: 'false' }])('refuses the text in %j', (options) => {
+  expect(() => jsonSerializer({ registry, schema: {}, ...options })).toThrow('expected true or false, got the text');
+});
