@@ -46,8 +46,8 @@ export function addGuard(
     if (request.routeOptions.url === '/api/login' || request.routeOptions.url === '/api/login/openid') return;
     const user = await logins.userOf(request);
     if (user === null) throw new ConsoleError(401, 'LOGIN_REQUIRED', 'Log in to use the console.');
-    checkRole(request, user, isReadOnly);
     request.user = user;
+    if (isChange(request)) checkRole(request, user, isReadOnly);
     readDotNames(request);
   });
 }
@@ -73,8 +73,11 @@ function checkOrigin(request: FastifyRequest): void {
     );
 }
 
-function checkRole({ method, routeOptions: { url } }: FastifyRequest, { name, role }: ConsoleUser, isReadOnly: boolean): void {
-  if (method === 'GET' || method === 'HEAD' || (method === 'POST' && harmless.has(url))) return;
+export function isChange({ method, routeOptions: { url } }: FastifyRequest): boolean {
+  return method !== 'GET' && method !== 'HEAD' && !(method === 'POST' && harmless.has(url));
+}
+
+function checkRole({ routeOptions: { url } }: FastifyRequest, { name, role }: ConsoleUser, isReadOnly: boolean): void {
   if (isReadOnly) throw new ConsoleError(403, 'READ_ONLY', 'The console is in read-only mode and changes nothing.');
   const needed: Role = administration.test(url ?? '') ? 'admin' : 'editor';
   if (role !== 'admin' && role !== needed)

@@ -67,7 +67,10 @@ export class Logins {
     if (!this.#hasLogin) return { name: null, role: this.#isReadOnly ? 'viewer' : 'admin' };
     const { authorization } = request.headers;
     if (authorization !== undefined) return this.#check(nameOf(authorization), authorization, request.ip);
-    const token = cookieOf(request, 'session');
+    return this.userOfSession(cookieOf(request, 'session'));
+  }
+
+  userOfSession(token: string): ConsoleUser | null {
     const session = this.#sessions.get(token);
     if (session === undefined) return null;
     this.#sessions.delete(token);

@@ -82,7 +82,7 @@ function pathsBelow(name: string, paths: readonly FieldPath[]): readonly FieldPa
 
 /** Protobuf's JSON writes `card_number` as `cardNumber`. */
 function plainName(name: string): string {
-  return name.toLowerCase().replaceAll(/[._-]/g, '');
+  return name.normalize().toLowerCase().replaceAll(/[._-]/g, '');
 }
 
 /** `*` stands for any characters. */

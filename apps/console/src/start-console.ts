@@ -6,6 +6,7 @@ import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { fastify, type FastifyInstance } from 'fastify';
 import { createSecureContext } from 'node:tls';
 import type { ConsoleSettings } from './api.js';
+import { addAudit, type AuditEvent } from './audit.js';
 import { ClusterWatch } from './cluster-watch.js';
 import { ConnectWorker } from './connect-worker.js';
 import { addErrors } from './errors.js';
@@ -62,6 +63,8 @@ export interface ConsoleOptions {
   openId?: string | undefined;
   /** The text of a JSON file that says which fields of records are hidden from which roles; see README.md. Default: none. */
   masks?: string | undefined;
+  /** Called for each login, change and read of records. */
+  onAudit?: ((event: AuditEvent) => void) | undefined;
   /** For HTTPS: a private key and the chain of its certificate, as PEM text. */
   certificate?: string | undefined;
   /** Names under which browsers may reach the console, besides localhost and IP addresses. */
@@ -99,9 +102,14 @@ export interface Services {
 
 /** A value may be larger than its record was: `max.message.bytes` is 1 MiB, and JSON escapes need room. */
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
+/** Flags of the tool whose options have other names. Ignoring one would leave the console without that protection. */
+const protections = { readOnly: 'isReadOnly', openid: 'openId', tlsCertificate: 'certificate', audit: 'onAudit' } as const;
 
 /** Connects to the cluster when the first page needs it. @throws if the port is in use, or if a login is missing */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
+  for (const [flag, name] of Object.entries(protections))
+    if (Reflect.get(options, flag) && options[name] === undefined)
+      throw new TypeError(`startConsole: unknown option '${flag}'. Did you mean '${name}'?`);
   const { bootstrapServers, schemaRegistryUrl, connectUrl, host = '127.0.0.1', port = 8080 } = options;
   const { metricsUrls = [], isReadOnly = false, users, certificate } = options;
   const provider = options.openId === undefined ? null : new OpenIdProvider(openIdSettings(options.openId));
@@ -116,7 +124,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     );
   const clock = nodeClock();
   const logins = new Logins({
-    users: users === undefined ? null : Users.parse(users),
+    users: users === undefined ? null : usersOf(users),
     hasOpenId: provider !== null,
     clock,
     random: nodeRandom(),
@@ -162,6 +170,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   });
   addErrors(server, bootstrapServers);
   addGuard(server, { isReadOnly, allowedHosts, logins });
+  if (options.onAudit !== undefined) addAudit(server, clock, options.onAudit);
   addLoginRoutes(server, logins, provider, certificate !== undefined);
   server.get('/api/settings', ({ user: { name, role } }): ConsoleSettings => ({
     bootstrapServers,
@@ -199,6 +208,14 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     throw error;
   }
   return { url, stop: close, [Symbol.asyncDispose]: close };
+}
+
+function usersOf(text: string): Users {
+  try {
+    return Users.parse(text);
+  } catch (error) {
+    throw new TypeError(`the users, ${(error as Error).message}`, { cause: error });
+  }
 }
 
 /** @throws TypeError if the text has no key or no certificate, or if they do not fit together */

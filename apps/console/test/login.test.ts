@@ -154,3 +154,7 @@ test('serves HTTPS, and sends its cookie over nothing else', async () => {
   expect(cookie).toContain('; Secure');
   await expect(start({ certificate: cert })).rejects.toThrow('expected PEM text with a private key and its certificate');
 });
+
+test('does not start unprotected if an option has the name of its flag', async () => {
+  await expect(start({ readOnly: true })).rejects.toThrow("unknown option 'readOnly'. Did you mean 'isReadOnly'?");
+});

@@ -596,3 +596,17 @@ test.each([900, 390])('a screen of %d pixels shows every page without scrolling 
     expect([address, await page.evaluate(cut)]).toEqual([address, 0]);
   }
 });
+
+test('a phone reaches the pages that its bar has no room for, and wraps long names in sentences', async () => {
+  await using admin = new Admin({ bootstrapServers: demo.cluster.bootstrapServers, logLevel: 'silent' });
+  await admin.alterConsumerGroupOffsets('long_name_'.repeat(9), [{ topic: 'reminders', partition: 0, offset: 0 }]);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto('/topics/reminders/groups');
+  await see('long_name_');
+  await press('Delete');
+  expect(await page.locator('.dialog p', { hasText: 'long_name_' }).evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
+  await press('Cancel');
+  await press('More');
+  await page.getByRole('option', { name: 'Transactions' }).click();
+  await see('invoices-1');
+});

@@ -23,6 +23,7 @@ interface ConsoleFlags {
   port: number;
   allowedHost?: string[];
   readOnly?: true;
+  audit?: true;
 }
 
 export const webConsoleTool: Tool = {
@@ -63,12 +64,13 @@ export const webConsoleTool: Tool = {
         host,
         port,
         allowedHosts: allowedHost,
+        onAudit: flags.audit && ((event) => io.out(JSON.stringify(event))),
         isReadOnly: readOnly === true,
       });
     } catch (error) {
-      throw new ToolError(`The console did not start: ${startProblem(error, '--port')}`);
+      throw new ToolError(`The console did not start: ${withFileName(startProblem(error, '--port'), flags)}`);
     }
-    io.out(`The console of ${servers} is on ${running.url}. Ctrl-C stops it.`);
+    io[flags.audit ? 'err' : 'out'](`The console of ${servers} is on ${running.url}. Ctrl-C stops it.`);
     if (isOpen && tlsCertificate === undefined)
       io.err('Passwords and records reach the console unencrypted. Add --tls-certificate, or let only a proxy with HTTPS reach it.');
     await interrupted;
@@ -96,6 +98,7 @@ function consoleCommand(io: ToolIo): Command {
     .option('--masks <file>', 'hide fields of records: JSON such as [{"topics":["orders"],"fields":["value.email"],"roles":["viewer"]}]')
     .option('--hash-password', 'read a password from standard input, print it as the users file should have it, and end')
     .option('--tls-certificate <file>', 'serve HTTPS, with the private key and the certificate chain in this PEM file')
+    .option('--audit', 'print a line of JSON for each login, change and read of records')
     .option('--read-only', 'refuse all changes');
 }
 
@@ -104,6 +107,18 @@ export function streamsOption(): Option {
     '--streams <url>',
     'a Streams instance for the console, such as http://:token@localhost:7070; may be given several times',
   );
+}
+
+/** The console gets only the texts of the files, so its errors name them by their purpose. */
+function withFileName(problem: string, { users, masks, openid, tlsCertificate }: ConsoleFlags): string {
+  const files = {
+    'the users': users,
+    'the masks': masks,
+    'the settings of OpenID Connect': openid,
+    'the certificate for HTTPS': tlsCertificate,
+  };
+  const [purpose = '', file] = Object.entries(files).find(([start]) => problem.startsWith(start)) ?? [];
+  return file === undefined ? problem : `${purpose} in ${file}${problem.slice(purpose.length)}`;
 }
 
 function startProblem(error: unknown, portFlag: string): string {

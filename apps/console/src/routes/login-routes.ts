@@ -1,5 +1,5 @@
 /** Logging in and out, with a password or at an OpenID provider. These routes need no login themselves. */
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { LoginChoices } from '../api.js';
 import { cookieOf, setCookie } from '../cookies.js';
 import { ConsoleError } from '../errors.js';
@@ -18,6 +18,14 @@ const MAX_PROBLEM_CHARS = 400;
 
 export function addLoginRoutes(server: FastifyInstance, logins: Logins, provider: OpenIdProvider | null, hasCertificate: boolean): void {
   const isSecure = hasCertificate || provider?.settings.consoleUrl?.protocol === 'https:';
+  const noteUser = (request: FastifyRequest, token: string): void => {
+    const user = logins.userOfSession(token);
+    if (user !== null) request.user = user;
+  };
+  const beginSession = (reply: FastifyReply, token: string): void => {
+    noteUser(reply.request, token);
+    setCookie(reply, 'session', token, { isSecure });
+  };
 
   server.get('/api/login', (request, reply): LoginChoices => {
     const problem = cookieOf(request, 'problem');
@@ -29,11 +37,12 @@ export function addLoginRoutes(server: FastifyInstance, logins: Logins, provider
     const { name, password } = request.body;
     if (typeof name !== 'string' || typeof password !== 'string')
       throw new ConsoleError(400, 'WRONG_REQUEST', 'expected name and password');
-    setCookie(reply, 'session', await logins.withPassword(name, password, request.ip), { isSecure });
+    beginSession(reply, await logins.withPassword(name, password, request.ip));
     return {};
   });
 
   server.delete('/api/login', { bodyLimit: MAX_LOGIN_BYTES }, (request, reply) => {
+    noteUser(request, cookieOf(request, 'session'));
     logins.end(cookieOf(request, 'session'));
     setCookie(reply, 'session', '', { isSecure, maxAgeS: 0 });
     return {};
@@ -63,7 +72,7 @@ export function addLoginRoutes(server: FastifyInstance, logins: Logins, provider
     setCookie(reply, 'openid', '', { isSecure, maxAgeS: 0 });
     const callback = callbackOf(request);
     callback.search = new URL(request.url, callback).search;
-    setCookie(reply, 'session', logins.ofProvider(await provider.finish(callback, { state, nonce, verifier })), { isSecure });
+    beginSession(reply, logins.ofProvider(await provider.finish(callback, { state, nonce, verifier })));
     return reply.redirect(ownPage(page), 303);
   });
 }

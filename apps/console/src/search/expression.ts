@@ -18,6 +18,16 @@ interface Node {
 
 const TIMESTAMP = 'google.protobuf.Timestamp';
 const MAX_MESSAGE_CHARS = 200;
+const typeNames = {
+  string: 'a text',
+  bool: 'true or false',
+  [TIMESTAMP]: 'a timestamp',
+  int: 'a number',
+  double: 'a number',
+  decimal: 'a number',
+  list: 'a list',
+  map: 'an object',
+};
 
 const patterns = new PatternCache((pattern) => {
   const problem = patternSizeProblem(pattern);
@@ -48,6 +58,7 @@ const environment = new Environment({ homogeneousAggregateLiterals: false })
   .registerFunction('int(decimal): int', ({ digits, scale }: Decimal) => digits / 10n ** BigInt(scale))
   .registerFunction('string(decimal): string', String)
   .registerFunction(`timestamp(${TIMESTAMP}): ${TIMESTAMP}`, (time: Date) => time)
+  .registerFunction('checkedList(dyn, dyn): dyn', checkedList)
   .registerOperator('-decimal', ({ digits, scale }: Decimal) => new Decimal(-digits, scale));
 addNumberOperators();
 addUnlikeTypes();
@@ -57,11 +68,12 @@ export function expressionFilter(expression: string): ExpressionFilter {
   const nodes = nodesOf(parsed(expression).ast);
   if (nodes.some(({ op, args }) => (op === 'rcall' || op === 'call') && (args as unknown[])[0] === 'matches'))
     throw new FilterError('matches() is not available. Use regex(), such as value.name.regex("^a.*z$")');
-  const evaluate = parsed(withExactNumbers(expression, nodes));
-  const check = evaluate.check();
+  const exact = withExactNumbers(expression, nodes);
+  const check = parsed(exact).check();
   if (!check.valid) throw new FilterError(check.error?.message ?? 'the expression is wrong');
   if (check.type !== 'bool' && check.type !== 'dyn')
     throw new FilterError(`the expression returns ${check.type}, but a filter must return true or false`);
+  const evaluate = parsed(withCheckedLists(exact));
   const uses = new Set(nodes.flatMap(({ op, args }) => (op === 'id' ? [args] : [])));
   return ({ partition, offset, timestamp, size, key, value, headers }) => {
     const variables = {
@@ -115,6 +127,49 @@ function withExactNumbers(expression: string, nodes: readonly Node[]): string {
   return exact;
 }
 
+/** The library's `in` passes by the operators that note unlike types, so `a in b` becomes `a in checkedList(a, b)`. */
+function withCheckedLists(expression: string): string {
+  const textOf = ({ start, end }: Node): string => expression.slice(start, end);
+  const insertions = nodesOf(parsed(expression).ast).flatMap(({ op, args }) => {
+    if (op !== 'in') return [];
+    const [item, list] = args as [Node, Node];
+    if (!isWhole(textOf(item)) || !isWhole(textOf(list))) return [];
+    return [
+      { at: list.start, text: ` checkedList(${textOf(item)}, ` },
+      { at: list.end, text: ')' },
+    ];
+  });
+  return insertions
+    .toSorted((left, right) => right.at - left.at)
+    .reduce((result, { at, text }) => result.slice(0, at) + text + result.slice(at), expression);
+}
+
+/** The range of a node leaves out a parenthesis at its edge, as in `a + b) * 2`. */
+function isWhole(text: string): boolean {
+  try {
+    environment.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function checkedList(item: unknown, list: unknown): unknown {
+  if (item === null || !Array.isArray(list)) return list;
+  const name = typeNameOf(item);
+  const others = list.filter((one) => one !== null).map(typeNameOf);
+  if (others.length > 0 && !others.includes(name)) unlikeTypes = `${name} is compared with ${others[0]}`;
+  return list;
+}
+
+function typeNameOf(value: unknown): string {
+  if (typeof value === 'string') return typeNames.string;
+  if (typeof value === 'boolean') return typeNames.bool;
+  if (typeof value !== 'object' || value instanceof Decimal) return typeNames.decimal;
+  if (value instanceof Date) return typeNames[TIMESTAMP];
+  return Array.isArray(value) ? typeNames.list : typeNames.map;
+}
+
 /** JSON does not tell 2 from 2.0, so all kinds of numbers work together, unlike in plain CEL. */
 function addNumberOperators(): void {
   const kinds = ['int', 'double', 'decimal'];
@@ -134,15 +189,7 @@ function addNumberOperators(): void {
 }
 
 function addUnlikeTypes(): void {
-  const names = {
-    string: 'a text',
-    bool: 'true or false',
-    [TIMESTAMP]: 'a timestamp',
-    int: 'a number',
-    double: 'a number',
-    decimal: 'a number',
-  };
-  const types = Object.entries(names);
+  const types = Object.entries(typeNames);
   for (const [index, [left, leftName]] of types.entries())
     for (const [right, rightName] of types.slice(index + 1).filter(([, name]) => name !== leftName))
       environment.registerOperator(`dyn<${left}> == ${right}`, () => {

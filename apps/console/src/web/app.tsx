@@ -25,7 +25,7 @@ import { Page, State } from './parts.js';
 import { Search } from './search.js';
 import { applyTheme, currentTheme, type Theme } from './theme.js';
 
-/** On a phone there is room for the first ones. The search finds the others. */
+/** On a phone there is room for the first ones. "More" opens the search, which lists the others first. */
 const places: readonly { text: string; href: string; icon: IconName; isSecondary?: boolean }[] = [
   { text: 'Overview', href: '/', icon: 'overview' },
   { text: 'Topics', href: '/topics', icon: 'topics' },
@@ -146,6 +146,9 @@ function Side({ section = '', onSearch }: { section: string | undefined; onSearc
             <Icon name={icon} /> {text}
           </Link>
         ))}
+        <button type="button" className="more" onClick={onSearch}>
+          <Icon name="more" /> More
+        </button>
       </nav>
       <footer>
         {isReadOnly && bootstrapServers !== '' && <span>Read-only</span>}

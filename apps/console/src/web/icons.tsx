@@ -13,6 +13,7 @@ const paths = {
   streams: 'M2 4h2c3 0 2 4 5 4h5M2 12h2c3 0 2-4 5-4M11.500 5.500 14 8l-2.500 2.500',
   transactions: 'M3 5.500h9.500L10 3M13 10.500H3.500L6 13',
   access: 'M4 7.500h8v5.500H4zM5.500 7.500V5.300a2.500 2.500 0 0 1 5 0v2.200',
+  more: 'M3 8h.5M7.750 8h.5M12.500 8h.5',
   close: 'M4 4l8 8M12 4l-8 8',
   plus: 'M8 3.500v9M3.500 8h9',
 } as const;

@@ -54,8 +54,7 @@ const brokerColumns = (leaderId: number | undefined): readonly Column<BrokerRow>
     by: ({ usableBytes }) => usableBytes,
     show: ({ usableBytes, totalBytes }) => (
       <>
-        {bytes(usableBytes)}
-        {usableBytes !== null && totalBytes !== null && <span className="muted"> of {bytes(totalBytes)}</span>}
+        {bytes(usableBytes)} {usableBytes !== null && totalBytes !== null && <span className="muted">of {bytes(totalBytes)}</span>}
       </>
     ),
   },

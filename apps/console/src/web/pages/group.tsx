@@ -184,14 +184,14 @@ function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: () => v
             {group.members.length === 1 ? 'it' : 'them'} first: a running consumer would overwrite the new offsets.
           </p>
         )}
+        <Field label="Topic">
+          <select value={topic} onChange={(event) => setTopic(event.target.value)}>
+            {group.topics.map((name) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        </Field>
         <div className="fields">
-          <Field label="Topic">
-            <select value={topic} onChange={(event) => setTopic(event.target.value)}>
-              {group.topics.map((name) => (
-                <option key={name}>{name}</option>
-              ))}
-            </select>
-          </Field>
           <Field label="Continue">
             <select
               value={to}

@@ -92,7 +92,7 @@ function Versions({ details: { subject, compatibility, versions } }: { details: 
                 [
                   'Topic',
                   <Link href={path('topics', topic.name)} title={topic.name}>
-                    records
+                    show records
                   </Link>,
                 ] as const,
               ]),
