@@ -40,12 +40,22 @@ function otherOptions(settings: Settings): ClientOptions {
     }),
     requestTimeoutMs: settings.int('request.timeout.ms'),
     connectTimeoutMs: settings.long('socket.connection.setup.timeout.ms'),
+    ...(settings.isGiven('socket.connection.setup.timeout.max.ms') && {
+      connectTimeoutMaxMs: timerMs(settings, 'socket.connection.setup.timeout.max.ms'),
+    }),
+    connectionsMaxIdleMs: settings.long('connections.max.idle.ms') <= 0 ? -1 : timerMs(settings, 'connections.max.idle.ms'),
+    ...(settings.isGiven('enable.metrics.push') && { enableMetricsPush: settings.boolean('enable.metrics.push') }),
     retryBackoffMs: settings.long('retry.backoff.ms'),
     retryBackoffMaxMs: settings.long('retry.backoff.max.ms'),
     reconnectBackoffMs: settings.long('reconnect.backoff.ms'),
     reconnectBackoffMaxMs: settings.long('reconnect.backoff.max.ms'),
     metadataMaxAgeMs: settings.long('metadata.max.age.ms'),
   };
+}
+
+/** Files for Java often have the largest long for "never", which no timer can hold. */
+export function timerMs(settings: Settings, name: string): number {
+  return Math.min(settings.long(name), 2 ** 31 - 1);
 }
 
 function loginOf(settings: Settings): SaslLogin | null {

@@ -18,6 +18,7 @@ const files = {
   'broken.avsc': BROKEN,
   'common.proto': 'syntax = "proto3"; message Money { int64 units = 1; }',
   'paid.proto': PROTO,
+  'empty.avsc': '\n',
   'x.txt': '"int"',
   'bad.avsc': '{"type":"recor"}',
 };
@@ -171,7 +172,8 @@ describe('millrace schema', () => {
     [['register', 's'], "missing required argument 'file'"],
     [['register', 's', 'x.txt'], 'give --type AVRO, JSON or PROTOBUF'],
     [['register', 's', 'nowhere.avsc'], 'nowhere.avsc: no such file'],
-    [['register', 's', 'bad.avsc'], 'bad.avsc: Invalid schema'],
+    [['register', 's', 'bad.avsc'], 'bad.avsc: Invalid schema: '],
+    [['register', 's', 'empty.avsc'], 'empty.avsc, line 1: expected a schema, but the file is empty'],
     [['register', 's', 'one.avsc', '--reference', 'x'], '--reference x: expected name=subject:version'],
     [['register', 's', 'one.avsc', '--type', 'XML'], 'Allowed choices are AVRO, JSON, PROTOBUF'],
     [['import', 'one.avsc'], 'one.avsc:1: expected a line of `millrace schema export`'],

@@ -77,7 +77,9 @@ export async function withTransfer(
 
 /** A producer that writes each record once and in order, whatever the properties say. The caller closes it. */
 export function copyingProducer({ platform, properties }: Transfer): Producer {
-  const settings = clientSettings(producerTable, { ...producerDefaults, ...properties, acks: 'all', 'enable.idempotence': 'true' });
+  // Each record names its partition.
+  const { 'partitioner.class': _, ...used } = properties;
+  const settings = clientSettings(producerTable, { ...producerDefaults, ...used, acks: 'all', 'enable.idempotence': 'true' });
   return new Producer({ ...producerOptions(settings), platform });
 }
 

@@ -102,6 +102,7 @@ export function consumerOptions(settings: Settings): ConsumerOptions {
     allowAutoCreateTopics: settings.boolean('allow.auto.create.topics'),
     clientRack: settings.string('client.rack'),
     checkCrcs: settings.boolean('check.crcs'),
+    excludeInternalTopics: settings.boolean('exclude.internal.topics'),
     defaultApiTimeoutMs: settings.int('default.api.timeout.ms'),
   };
 }

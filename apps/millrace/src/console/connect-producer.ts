@@ -2,7 +2,7 @@
 import { producerTable, type Settings } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import { Producer, type ProducerOptions } from '@millrace/producer';
-import { clientOptions, clientSettings } from '../client-settings.js';
+import { clientOptions, clientSettings, timerMs } from '../client-settings.js';
 import { ToolError } from '../tool.js';
 import type { ProducerPort } from './ports.js';
 export { watchConnections } from '../connection-watch.js';
@@ -43,5 +43,30 @@ export function producerOptions(settings: Settings): ProducerOptions {
     maxInFlightRequestsPerConnection: settings.int('max.in.flight.requests.per.connection'),
     bufferMemory: settings.long('buffer.memory'),
     maxBlockMs: settings.long('max.block.ms'),
+    metadataMaxIdleMs: timerMs(settings, 'metadata.max.idle.ms'),
+    partitionerAdaptivePartitioningEnable: settings.boolean('partitioner.adaptive.partitioning.enable'),
+    partitionerAvailabilityTimeoutMs: timerMs(settings, 'partitioner.availability.timeout.ms'),
+    ...partitioning(settings),
+  };
+}
+
+/** Ignoring a class would put records in other partitions than those of the application that has it. */
+function partitioning(settings: Settings): Pick<ProducerOptions, 'partitioner' | 'partitionerIgnoreKeys'> {
+  const className = settings.text('partitioner.class') ?? '';
+  const name = className.replace(/^org\.apache\.kafka\.clients\.producer\.(internals\.)?/, '');
+  if (name === '') return { partitionerIgnoreKeys: settings.boolean('partitioner.ignore.keys') };
+  if (name === 'DefaultPartitioner') return {};
+  if (name === 'UniformStickyPartitioner') return { partitionerIgnoreKeys: true };
+  if (name !== 'RoundRobinPartitioner')
+    throw new ToolError(
+      `partitioner.class=${className}: the tools run no Java classes. Use RoundRobinPartitioner, or remove the setting to partition by key.`,
+    );
+  const last = new Map<string, number>();
+  return {
+    partitioner: (topic, _key, _value, count) => {
+      const partition = ((last.get(topic) ?? -1) + 1) % count;
+      last.set(topic, partition);
+      return partition;
+    },
   };
 }

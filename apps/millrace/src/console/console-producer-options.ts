@@ -16,7 +16,7 @@ import {
   type CommonOptions,
 } from '../command.js';
 import type { ToolIo } from '../io.js';
-import { evidentSchemaType } from '../schema/schema-type.js';
+import { evidentSchemaType, readSchemaFile } from '../schema/schema-type.js';
 import { ToolError } from '../tool.js';
 import { readerSettings, type ReaderSettings } from './line-reader.js';
 import { plainSerializers } from './serializers.js';
@@ -178,7 +178,7 @@ function registryFlags(
   const url = flags.schemaRegistry ?? properties['schema.registry.url'];
   const schemaOf = (part: 'key' | 'value', format: string | undefined, path: string | undefined): SchemaFlags | null => {
     const file = path ?? properties[`${part}.schema.file`];
-    const text = file === undefined ? properties[`${part}.schema`] : io.readText(file);
+    const text = file === undefined ? properties[`${part}.schema`] : readSchemaFile(io, file);
     const id = properties[`${part}.schema.id`];
     const isAsked = text !== undefined || id !== undefined || (part === 'value' && (url !== undefined || ofReader !== null));
     if (plainFormats.includes(format ?? '') || (format === undefined && !isAsked)) return null;

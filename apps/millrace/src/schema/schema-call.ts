@@ -3,7 +3,7 @@ import { allSchemaTypes, type SchemaReference, type SchemaType } from '@millrace
 import type { SchemaRegistryClient, SchemaToRegister } from '@millrace/serde/registry';
 import type { ToolIo } from '../io.js';
 import { ToolError } from '../tool.js';
-import { evidentSchemaType } from './schema-type.js';
+import { evidentSchemaType, readSchemaFile } from './schema-type.js';
 
 const INVALID_SCHEMA = 42_201;
 
@@ -46,7 +46,7 @@ export function versionOf(text: string): number | 'latest' {
 
 /** Reads a schema from a file, with the references from the flags. */
 export function schemaOfFile({ flags, io }: SchemaCall, path: string): SchemaToRegister {
-  const schema = io.readText(path);
+  const schema = readSchemaFile(io, path);
   const schemaType = flags.type === undefined ? typeByName(path, schema) : allSchemaTypes.find((type) => type === flags.type);
   if (schemaType === undefined)
     throw new ToolError(`${path}: the file name does not show the type of the schema; give --type AVRO, JSON or PROTOBUF`);
@@ -58,7 +58,9 @@ export function schemaOfFile({ flags, io }: SchemaCall, path: string): SchemaToR
 export function naming(file: string | undefined): (error: unknown) => never {
   return (error) => {
     const isInvalid = file !== undefined && (error as { errorCode?: unknown }).errorCode === INVALID_SCHEMA;
-    throw isInvalid ? new ToolError(`${file}: ${(error as Error).message}`) : error;
+    if (!isInvalid) throw error;
+    // The registry repeats the whole schema before the cause.
+    throw new ToolError(`${file}: ${(error as Error).message.replace(/^Invalid schema .*, details: /s, 'Invalid schema: ')}`);
   };
 }
 

@@ -1,4 +1,6 @@
 import type { SchemaType } from '@millrace/schema';
+import type { ToolIo } from '../io.js';
+import { ToolError } from '../tool.js';
 
 const onlyInJsonSchema = ['$schema', '$ref', 'properties', 'required', 'oneOf', 'anyOf', 'allOf'];
 
@@ -17,4 +19,11 @@ export function evidentSchemaType(path: string | undefined, text: string): Schem
   const type = 'type' in root && typeof root.type === 'string' ? root.type : '';
   if (/^(record|enum|fixed|map|int|long|float|double|bytes)$/.test(type)) return 'AVRO';
   return /^(object|integer|number)$/.test(type) || onlyInJsonSchema.some((word) => word in root) ? 'JSON' : undefined;
+}
+
+/** A registry takes an empty schema for the latest one, so the file of a failed export would pass for a success. */
+export function readSchemaFile(io: ToolIo, path: string): string {
+  const text = io.readText(path);
+  if (text.trim() === '') throw new ToolError(`${path}, line 1: expected a schema, but the file is empty`);
+  return text;
 }
