@@ -2,6 +2,7 @@
 import { logOptions, StartCancelledError, startNode, type StartNodeOptions } from '@millrace/broker';
 import { problemText, type BrokerConfig } from '@millrace/config';
 import { nodePlatform, type Platform } from '@millrace/platform';
+import { fetchAfterLookup } from '@millrace/platform/internal';
 import { parseArguments, usage, type BrokerArguments } from './arguments.js';
 import { formatNew } from './format-new.js';
 import { loadSettings } from './load-settings.js';
@@ -102,7 +103,15 @@ export async function recordValidation(
   const { SchemaValidator } = await import('@millrace/serde/validation');
   try {
     // No retries: the next record tries again.
-    const registry = new SchemaRegistryClient({ urls, clock, timers, random, maxRetries: 0, requestTimeoutMs: 10_000 });
+    const registry = new SchemaRegistryClient({
+      urls,
+      clock,
+      timers,
+      random,
+      fetch: fetchAfterLookup,
+      maxRetries: 0,
+      requestTimeoutMs: 10_000,
+    });
     return { recordValidator: new SchemaValidator({ registry, clock }) };
   } catch (error) {
     throw new TypeError(`confluent.schema.registry.url: ${(error as Error).message}`, { cause: error });

@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import type { SignedTokenRules, TokenRules, UnsecuredTokenRules } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
+import { fetchAfterLookup } from '@millrace/platform/internal';
 import { type AcceptedToken, TokenRefused } from '@millrace/protocol/sasl';
 import { decodeText } from '@millrace/text/decode-text';
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTPayload, jwtVerify, type JWTVerifyGetKey, UnsecuredJWT } from 'jose';
@@ -161,7 +162,7 @@ class RemoteKeys implements IssuerKeys {
     const { jwksUrl, retryBackoffMs, retryBackoffMaxMs } = this.#rules;
     this.#triedMs = clock.monotonic();
     try {
-      const response = await fetch(jwksUrl, { signal: AbortSignal.timeout(FETCH_TIMEOUT_MS) });
+      const response = await fetchAfterLookup(jwksUrl, { signal: AbortSignal.timeout(FETCH_TIMEOUT_MS) });
       if (!response.ok) throw new Error(`status ${response.status}`);
       this.#keys = createLocalJWKSet((await response.json()) as JSONWebKeySet);
       this.#fetchedMs = clock.monotonic();

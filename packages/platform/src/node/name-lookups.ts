@@ -80,3 +80,19 @@ export const sharedLookup: LookupFunction = (host, options, done) => {
     (error: NodeJS.ErrnoException) => done(error, ''),
   );
 };
+
+/** `fetch` has no option `lookup`, and starts one for each connection. So requests wait here until the name server has responded. */
+export async function fetchAfterLookup(url: string, init: RequestInit = {}, lookups: NameLookups = ofProcess): Promise<Response> {
+  const { signal } = init;
+  signal?.throwIfAborted();
+  await new Promise<unknown>((resolve, reject) => {
+    const abort = (): void => reject(signal?.reason as Error);
+    signal?.addEventListener('abort', abort);
+    lookups
+      .addresses(new URL(url).hostname.replaceAll(/[[\]]/g, ''))
+      .finally(() => signal?.removeEventListener('abort', abort))
+      // An unknown name is a response too, and a proxy may know it.
+      .then(resolve, (error: NodeJS.ErrnoException) => (error.code === 'ENOTFOUND' ? resolve(null) : reject(error)));
+  });
+  return fetch(url, init);
+}

@@ -1,6 +1,7 @@
 /** Forwards a request to the leader and returns the leader's response unchanged. */
 import http from 'node:http';
 import https from 'node:https';
+import { sharedLookup } from '@millrace/platform/internal';
 import type { FastifyRequest } from 'fastify';
 import { forwardingFailed } from '../core/registry-error.js';
 import type { Identity } from '../election/sr-protocol.js';
@@ -47,7 +48,7 @@ function send({ scheme, host, port }: Identity, request: FastifyRequest, options
   // Use the same request ID as this instance's response, so that the logs of both instances match.
   headers['x-request-id'] ??= request.id;
   return new Promise((resolve, reject) => {
-    const target = { host, port, method: request.method, path: request.originalUrl, headers };
+    const target = { host, port, method: request.method, path: request.originalUrl, headers, lookup: sharedLookup };
     const outgoing = scheme === 'https' ? https.request({ ...target, ...options.tls }) : http.request(target);
     outgoing.setTimeout(options.connectTimeoutMs, () => outgoing.destroy(new Error(`${host}:${port} did not respond in time`)));
     outgoing.once('socket', (socket) => {

@@ -1,0 +1,2 @@
+/** For the packages of Millrace only. */
+export { fetchAfterLookup, sharedLookup } from './node/name-lookups.js';
