@@ -29,7 +29,9 @@ export async function formatNew(platform: Platform, config: BrokerConfig, machin
   if (fresh.length === 0) return;
   const hasQuorum = !fresh.includes(config.metadataLogDir);
   const initialVoters = hasQuorum ? 'none' : await votersOf(platform, config, machine, signal);
-  const clusterId = existing ?? given ?? (initialVoters === 'standalone' && config.isBroker ? platform.random.uuid() : DEFAULT_CLUSTER_ID);
+  // Other nodes can join a controller that is known by more than a loopback address, and they take the default ID.
+  const staysAlone = initialVoters === 'standalone' && config.isBroker && config.bootstrapServers.every(({ host }) => isLoopback(host));
+  const clusterId = existing ?? given ?? (staysAlone ? platform.random.uuid() : DEFAULT_CLUSTER_ID);
   format(platform, config, { clusterId, initialVoters, credentials: hasQuorum ? [] : await credentialsOf(platform, config, machine) });
   platform.logger.info('formatted new directories', { directories: fresh, clusterId, beginsQuorum: initialVoters !== 'none' });
 }
@@ -87,7 +89,6 @@ async function votersOf(
 }
 
 async function isOwn({ host, port }: Address, config: BrokerConfig, machine: Machine): Promise<boolean> {
-  const isLoopback = (address: string): boolean => address === 'localhost' || address === '::1' || address.startsWith('127.');
   const endpoints = [...config.controllerListeners, ...config.advertisedControllerListeners];
   if (endpoints.some((own) => own.host === host && own.port === port)) return true;
   // With the port 0, no address can name this node, and it cannot be a member of a cluster.
@@ -100,6 +101,10 @@ async function isOwn({ host, port }: Address, config: BrokerConfig, machine: Mac
   const matches = (address: string): boolean => own.includes(address) || (isWildcard && isLoopback(address));
   // The name of a service has the addresses of all its nodes.
   return addresses.some(matches) && addresses.every((address) => matches(address) || isLoopback(address));
+}
+
+function isLoopback(address: string): boolean {
+  return address === 'localhost' || address === '::1' || address.startsWith('127.');
 }
 
 async function anyListens({ network, clock, timers }: Platform, addresses: readonly Address[], signal: AbortSignal): Promise<boolean> {

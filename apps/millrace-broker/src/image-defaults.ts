@@ -9,6 +9,7 @@ const otherDirectories: Readonly<Record<string, readonly string[]>> = {
   '/var/lib/kafka/data': ['/var/lib/kafka/data', '/var/lib/kafka'],
   '/bitnami/kafka/data': ['/bitnami/kafka/data', '/bitnami/kafka', '/bitnami'],
   '/tmp/kafka-logs': ['/tmp/kafka-logs'],
+  '/tmp/kraft-combined-logs': ['/tmp/kraft-combined-logs'],
 };
 /** With one of these the node is meant for a cluster. The settings of a single node would make it a cluster of its own. */
 const ofClusters = ['process.roles', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers', 'zookeeper.connect'];

@@ -56,6 +56,7 @@ describe('the data directory', () => {
   test.each([
     [[], {}, '/var/lib/millrace/data'],
     [['/var/lib/kafka/data'], {}, '/var/lib/kafka/data'],
+    [['/tmp/kraft-combined-logs'], {}, '/tmp/kraft-combined-logs'],
     [['/bitnami'], {}, '/bitnami/kafka/data'],
     [['/var/lib/kafka/data'], formatted, '/var/lib/millrace/data'],
   ])('with the volumes %j and the files %j is %s', async (mounts, files, directory) => {
@@ -202,6 +203,18 @@ describe('formatting a controller without static voters', () => {
     ['kafka:9093,other:9093', ['other'], 'joins'],
   ])('with the bootstrap servers %s, of which %j run, it %s', async (bootstrap, running, expected) => {
     expect(await outcome(bootstrap, running)).toBe(expected);
+  });
+
+  test.each([
+    ['kafka:9093', true],
+    ['localhost:9093', false],
+  ])('the first controller at %s takes the cluster ID that joining nodes take: %s', async (bootstrap, isDefault) => {
+    const machine = machineOf({ ...node, KAFKA_CONTROLLER_QUORUM_VOTERS: '', KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: bootstrap });
+    const { config } = await load(machine);
+    const platform = { ...nodePlatform({ log: { level: 'silent' } }), files: memoryFiles() };
+    await formatNew(platform, config, machine, new AbortController().signal);
+    const written = Buffer.from(platform.files.readAll(`${config.metadataLogDir}/meta.properties`));
+    expect(written.includes('cluster.id=5L6g3nShT-eMCtK--X86sw')).toBe(isDefault);
   });
 
   test('formats a directory again whose cluster ID is empty', async () => {
