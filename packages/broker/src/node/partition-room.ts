@@ -40,18 +40,38 @@ export function withinRoom<Request, Response>(
 
 type Wanted = CreateTopicsRequest['topics'][number] | CreatePartitionsRequest['topics'][number];
 
+/** Replicas that the controller places count against the room of all brokers, so that adding a broker makes room. */
 function beyondLimit(node: BrokerServices, topics: readonly Wanted[], limit: number): Set<Wanted> {
   const { image } = node;
   const brokers = Math.max(1, image.brokers.size);
   let replicas = replicaCount(image);
+  let held: Map<number, number> | undefined;
+  const heldBy = (id: number): number => (held ??= countByBroker(replicaLists(image))).get(id) ?? 0;
   const refused = new Set<Wanted>();
   for (const topic of topics) {
     const added = newReplicas(node, topic, brokers);
+    if (added === 0) continue;
+    const assigned = countByBroker((topic.assignments ?? []).map(({ brokerIds }) => brokerIds));
+    const after = Array.from(assigned, ([id, count]) => [id, heldBy(id) + count] as const);
+    const isBeyond = replicas + added > limit * brokers || after.some(([, count]) => count > limit);
     // Groups and transactions must work also on a full cluster.
-    if (added > 0 && replicas + added > limit * brokers && !isInternalTopic(topic.name)) refused.add(topic);
-    else replicas += added;
+    if (isBeyond && !isInternalTopic(topic.name)) refused.add(topic);
+    else {
+      replicas += added;
+      for (const [id, count] of after) held?.set(id, count);
+    }
   }
   return refused;
+}
+
+function* replicaLists({ topics }: MetadataImage): Generator<readonly number[]> {
+  for (const { partitions } of topics.byId.values()) for (const { replicas } of partitions) yield replicas;
+}
+
+function countByBroker(lists: Iterable<readonly number[]>): Map<number, number> {
+  const counts = new Map<number, number>();
+  for (const ids of lists) for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1);
+  return counts;
 }
 
 /** 0 for what the controller refuses for another reason. */
