@@ -1,6 +1,7 @@
 /** `millrace health --can-stop`. */
 import { type CheckedPartition, stopProblem } from '@millrace/broker/internal';
 import type { AdminPort, ClusterNode } from './admin-port.js';
+import { nodesAt } from './cluster.js';
 import { ToolError } from './tool.js';
 
 const TOPICS_AT_ONCE = 50;
@@ -34,8 +35,7 @@ export async function checkCanStop(admin: AdminPort, node: number | string, skip
 
 /** A guess could allow stopping the wrong node, so the address must be the advertised one. */
 function idOf(address: string, nodes: readonly ClusterNode[]): number {
-  const plain = (text: string): string => text.replace(/^localhost:/, '127.0.0.1:').replaceAll(/[[\]]/g, '');
-  const matching = nodes.filter(({ host, port }) => plain(`${host}:${port}`) === plain(address));
+  const matching = nodesAt(address, nodes);
   if (matching.length !== 1)
     throw new ToolError(`${address} is not the advertised address of one broker. Name the node: --can-stop <node-id>`);
   return matching[0]!.id;

@@ -1,6 +1,6 @@
 /** The address of the cluster, and an admin client for it. The client is loaded on first use, so that `--help` stays fast. */
 import type { ConnectOptions, Platform } from '@millrace/platform';
-import type { AdminPort } from './admin-port.js';
+import type { AdminPort, ClusterNode } from './admin-port.js';
 import { propertiesFile, type CommonOptions } from './command.js';
 import type { ToolIo } from './io.js';
 import { ToolError } from './tool.js';
@@ -63,6 +63,12 @@ export async function withAdmin<T>(
   } finally {
     await admin.close();
   }
+}
+
+/** The nodes that advertise this address. */
+export function nodesAt(address: string, nodes: readonly ClusterNode[]): ClusterNode[] {
+  const plain = (text: string): string => text.replace(/^localhost:/, '127.0.0.1:').replaceAll(/[[\]]/g, '');
+  return nodes.filter(({ host, port }) => plain(`${host}:${port}`) === plain(address));
 }
 
 function onFirstBroker(platform: Platform): Platform {

@@ -15,6 +15,11 @@ test('follows the quorum and the in-sync replicas of a cluster, as its pages do'
     const io = { ...fakeIo(), out: (line: string) => lines.push(line), err: (line: string) => lines.push(line) };
     return `${await runTool([name, '--bootstrap-server', address, ...args], io)} ${lines.at(-1)}`;
   };
+  const ofController = (node: typeof first) =>
+    runTool(
+      ['health', '--bootstrap-controller', `127.0.0.1:${node!.running!.controllerListeners[0]!.port}`, '--timeout', '2000'],
+      fakeIo(),
+    );
   const page = async (path: string) => {
     const response = await fetch(`http://127.0.0.1:${first!.running!.metricsPort}${path}`);
     return `${response.status} ${(await response.text()).trim()}`;
@@ -23,6 +28,7 @@ test('follows the quorum and the in-sync replicas of a cluster, as its pages do'
   await tool('topics', '--create', '--topic', 'orders', '--partitions', '1', '--replication-factor', '3');
   await eventually(() => tool('health')).toMatch(/^0 healthy: /);
   await eventually(() => tool('health', '--can-stop')).toBe('0 node 1 can stop');
+  for (const node of cluster.nodes) await expect.poll(() => ofController(node), { timeout: 60_000 }).toBe(0);
   await eventually(() => page('/can-stop')).toBe('200 can stop');
   await eventually(() => tool('health', '--can-stop', '9')).toBe(`1 do not stop: ${address}: the cluster has no running node 9`);
 
@@ -35,6 +41,7 @@ test('follows the quorum and the in-sync replicas of a cluster, as its pages do'
   second!.kill();
   await eventually(() => page('/ready')).toBe('503 not ready: the node has no contact with a leader of the quorum');
   await eventually(() => tool('health', '--timeout', '500')).toMatch(/^1 unhealthy: .*the broker reaches no leader of the quorum/);
+  await expect.poll(() => ofController(first), { timeout: 60_000 }).toBe(1);
   expect(await page('/health')).toBe('200 healthy');
   first!.kill();
 });
@@ -44,4 +51,16 @@ test('passes without the permission to describe the quorum', async () => {
   const denial = Object.assign(new Error('denied'), { name: 'CLUSTER_AUTHORIZATION_FAILED' });
   await checkHealth(fakeAdmin({ fail: { describeMetadataQuorum: denial } }), io);
   expect(io.printed()).toMatch(/^healthy: /);
+});
+
+test('names the leader of the quorum, and fails for a fenced broker while others are live', async () => {
+  const nodes = [1, 2].map((id) => ({ id, host: `kafka-${id}`, port: 9092, isFenced: id === 2 }));
+  const admin = {
+    describeCluster: async (options) => ({ clusterId: 'c', controllerId: 1, nodes: options?.includeFencedBrokers ? nodes : [nodes[0]] }),
+    describeMetadataQuorum: async () => ({ leaderId: 7 }),
+  };
+  const io = fakeIo();
+  await checkHealth(admin as never, io, false, 'kafka-1:9092');
+  expect(io.printed()).toContain('healthy: cluster c, controller 7, one broker');
+  await expect(checkHealth(admin as never, io, false, 'kafka-2:9092')).rejects.toThrow('the broker is fenced');
 });

@@ -24,23 +24,24 @@ export const describeCluster: AnyHandler = handler({
     const endpointType = context.apiVersion === 0 ? BROKERS : request.endpointType;
     if (endpointType !== (onController ? CONTROLLERS : BROKERS)) return wrongEndpoint(endpointType, onController);
     const brokers = onController ? controllers(node, context) : requestedBrokers(node, request, context);
+    const controllerId = onController ? node.quorum.leaderId : anyBroker(node, brokers);
     return {
       throttleTimeMs: 0,
       errorCode: ErrorCode.NONE,
       errorMessage: null,
       endpointType,
       clusterId: node.clusterId,
-      controllerId: onController ? node.quorum.leaderId : anyBroker(node, brokers),
+      // After a long time without a leader the node names none, which health checks can see without ACLs.
+      controllerId: node.quorum.msWithoutLeader > MAX_ELECTION_MS ? -1 : controllerId,
       brokers,
       clusterAuthorizedOperations: context.access.operationsOnCluster(request.includeClusterAuthorizedOperations),
     };
   },
 });
 
-/** Every broker forwards requests to the controller. After a long time without one it names none, which health checks without ACLs can see. */
-function anyBroker({ quorum, platform }: BrokerServices, brokers: readonly DescribeClusterResponseDescribeClusterBroker[]): number {
-  const brokerId = brokers[platform.random.below(brokers.length)]?.brokerId ?? -1;
-  return quorum.msWithoutLeader > MAX_ELECTION_MS ? -1 : brokerId;
+/** Every broker forwards requests to the controller. */
+function anyBroker({ platform }: BrokerServices, brokers: readonly DescribeClusterResponseDescribeClusterBroker[]): number {
+  return brokers[platform.random.below(brokers.length)]?.brokerId ?? -1;
 }
 
 function requestedBrokers(
