@@ -167,7 +167,7 @@ test.each(['classic', 'consumer'] as const)(
       { groupId: 'billing', protocol: groupProtocol, reason: 'a member left' },
     ]);
     expect(linesOf('group member removed')).toMatchObject([{ ...member, reason: 'a member left' }]);
-    expect(linesOf('set offsets')).toEqual([]);
+    expect([linesOf('set offsets'), linesOf('remove member')]).toEqual([[], []]);
   },
 );
 
@@ -180,4 +180,18 @@ test('names a transaction that timed out', async () => {
     .poll(() => linesOf('transaction aborted'), soon)
     .toMatchObject([{ transactionalId: 'payouts', reason: 'it timed out', timeoutMs: 500 }]);
   await producer.close().catch(() => {});
+});
+
+test('names who removed a member, and who aborted a transaction by hand', async () => {
+  const { kafka, linesOf } = await world();
+  const [admin, producer] = [kafka.admin(), kafka.producer()];
+  const consumer = kafka.consumer({ groupId: 'billing', groupProtocol: 'classic', autoOffsetReset: 'earliest' });
+  await producer.send({ topic: 'orders', value: 'one' });
+  consumer.subscribe('orders');
+  await consumer.poll({ timeoutMs: 60_000 });
+  await admin.removeMembersFromConsumerGroup('billing', 'all');
+  await admin.abortTransaction({ topic: 'orders', partition: 0, producerId: 77, producerEpoch: 0, coordinatorEpoch: 0 });
+  await Promise.allSettled([admin.close(), producer.close(), consumer.close()]);
+  expect(linesOf('remove member')).toEqual([{ groupId: 'billing', memberId: expect.stringMatching(/^deploy-/), ...who }]);
+  expect(linesOf('abort transaction')).toEqual([{ producerId: 77, topic: 'orders', partitions: [0], ...who }]);
 });

@@ -9,8 +9,6 @@ export class AuditFile {
   readonly #path: string;
   readonly #maxBytes: number;
   readonly #maxFiles: number;
-  /** Null after a failure. The next line opens it again. */
-  #file: File | null = null;
   #isClosed = false;
 
   /** @throws StartError if the file cannot be opened */
@@ -20,8 +18,13 @@ export class AuditFile {
     this.#maxBytes = config.long('millrace.audit.log.max.bytes');
     this.#maxFiles = config.int('millrace.audit.log.max.files');
     this.logger = this.#loggerWith({ nodeId: config.nodeId });
+    if (/^\/(?:dev\/(?!shm\/)|proc\/)/.test(path))
+      throw new StartError(
+        `millrace.audit.log.file=${path}: expected a regular file. For JSON in the output of the node, set millrace.log.json=true`,
+      );
     try {
-      this.#open();
+      // A pipe can be opened, but not synced or written at a position.
+      this.#withFile((file) => file.syncSync());
     } catch (error) {
       throw new StartError(`millrace.audit.log.file: ${(error as Error).message}`, { cause: error });
     }
@@ -29,8 +32,7 @@ export class AuditFile {
 
   close(): void {
     this.#isClosed = true;
-    this.#attempt(() => this.#file?.syncSync());
-    this.#release();
+    this.#attempt(() => this.#withFile((file) => file.syncSync()));
   }
 
   #loggerWith(inherited: LogFields): Logger {
@@ -54,43 +56,41 @@ export class AuditFile {
       step();
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      this.#release();
       this.#platform.logger.error('cannot write the audit log', { error });
     }
   }
 
   #append(line: Uint8Array): void {
-    // Another program may have moved or emptied the file.
-    if (!this.#platform.files.exists(this.#path)) this.#release();
-    let file = this.#file ?? this.#open();
-    if (file.size() > 0 && file.size() + line.length > this.#maxBytes) file = this.#roll();
-    const end = file.size();
-    try {
-      for (let done = 0; done < line.length;) done += file.writeSync(line, done, line.length - done, end + done);
-    } catch (error) {
-      // Half a line would also spoil the next one.
-      file.truncate(end);
-      throw error;
-    }
+    const size = this.#platform.files.stat(this.#path)?.size ?? 0;
+    if (size > 0 && size + line.length > this.#maxBytes) this.#roll();
+    this.#withFile((file) => {
+      const end = file.size();
+      try {
+        for (let done = 0; done < line.length;) done += file.writeSync(line, done, line.length - done, end + done);
+      } catch (error) {
+        // Half a line would also spoil the next one.
+        file.truncate(end);
+        throw error;
+      }
+    });
   }
 
-  #open(): File {
+  /** The file does not stay open, because a program such as logrotate may replace it at any time. */
+  #withFile(use: (file: File) => void): void {
     const { files } = this.#platform;
     const directory = /^(.+)[/\\]/.exec(this.#path)?.[1];
     if (directory !== undefined) files.makeDirectory(directory);
-    return (this.#file = files.open(this.#path, 'create'));
+    const file = files.open(this.#path, 'create');
+    try {
+      use(file);
+    } finally {
+      file.close();
+    }
   }
 
-  #roll(): File {
+  #roll(): void {
     const { files } = this.#platform;
     const pathOf = (age: number): string => (age === 0 ? this.#path : `${this.#path}.${age}`);
-    this.#release();
     for (let age = this.#maxFiles - 2; age >= 0; age--) if (files.exists(pathOf(age))) files.rename(pathOf(age), pathOf(age + 1));
-    return this.#open();
-  }
-
-  #release(): void {
-    this.#file?.close();
-    this.#file = null;
   }
 }

@@ -4,7 +4,7 @@ import { ErrorCode, errorName } from '@millrace/protocol';
 import type { OffsetCommitRequest } from '@millrace/protocol/messages/offset-commit';
 import { shortened } from './log-event.js';
 import { type RepeatedLines, shows } from './repeated-lines.js';
-import { changesOf, OFFSET_COMMIT } from './requested-changes.js';
+import { changesOf, isRoutine, OFFSET_COMMIT } from './requested-changes.js';
 
 export interface ChangingClient {
   readonly user: string;
@@ -36,8 +36,9 @@ export class ChangeLog {
   }
 
   /** Whether to pass this request to `record` with its response. Call it once for each request. */
-  wants(apiKey: number, request: unknown, { connection }: ChangingClient): boolean {
+  wants(apiKey: number, request: unknown, { clientId, connection }: ChangingClient): boolean {
     if (changesOf[apiKey] === undefined || !this.#changes.some((logger) => shows(logger, 'info'))) return false;
+    if (isRoutine(apiKey, request, clientId)) return false;
     if (apiKey !== OFFSET_COMMIT) return (request as { validateOnly?: boolean }).validateOnly !== true;
     return (request as OffsetCommitRequest).memberId === '' && connection !== undefined && this.#commitsRarely(connection);
   }

@@ -1,11 +1,15 @@
 /** Counts lines that repeat instead of printing them, so that a client in a loop can neither fill the disk nor bury other lines. */
 import type { LogFields, Logger, Timer, Timers } from '@millrace/platform';
+import { crc32c } from '@millrace/protocol';
 
 const PERIOD_MS = 60_000;
 const PRINTED_PER_PERIOD = 3;
-/** The oldest line beyond this number is forgotten, and so is every line that is longer than a key. */
+/** The oldest line beyond this number is forgotten. */
 const MAX_LINES = 1000;
+/** A longer line is known by its length and checksum. */
 const MAX_KEY_LENGTH = 4000;
+/** The last repetition is kept until it is printed, so longer lines are not counted. The longest names of a request fit. */
+const MAX_LINE_LENGTH = 24_000;
 
 interface Repeated {
   count: number;
@@ -51,9 +55,10 @@ export class RepeatedLines {
   }
 
   #isNews(text: string, report: Repeated['report']): boolean {
-    if (this.#isClosed || text.length > MAX_KEY_LENGTH) return true;
+    if (this.#isClosed || text.length > MAX_LINE_LENGTH) return true;
     // A client that connects again has another port.
-    const key = text.replaceAll(/(?<=[\da-f\]]):\d{4,5}\b/g, '');
+    const whole = text.replaceAll(/(?<=[\da-f\]]):\d{4,5}\b/g, '');
+    const key = whole.length > MAX_KEY_LENGTH ? `${whole.length} ${crc32c(Buffer.from(whole))}` : whole;
     let line = this.#lines.get(key);
     if (line === undefined) {
       const [oldest] = this.#lines.keys();

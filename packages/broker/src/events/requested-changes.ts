@@ -28,9 +28,11 @@ import type { DeleteTopicsResponse } from '@millrace/protocol/messages/delete-to
 import type { ElectLeadersRequest, ElectLeadersResponse } from '@millrace/protocol/messages/elect-leaders';
 import type { ExpireDelegationTokenResponse } from '@millrace/protocol/messages/expire-delegation-token';
 import type { IncrementalAlterConfigsRequest } from '@millrace/protocol/messages/incremental-alter-configs';
+import type { LeaveGroupRequest, LeaveGroupResponse } from '@millrace/protocol/messages/leave-group';
 import type { OffsetCommitRequest, OffsetCommitResponse } from '@millrace/protocol/messages/offset-commit';
 import type { OffsetDeleteRequest, OffsetDeleteResponse } from '@millrace/protocol/messages/offset-delete';
 import type { UpdateFeaturesRequest, UpdateFeaturesResponse } from '@millrace/protocol/messages/update-features';
+import type { WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@millrace/protocol/messages/write-txn-markers';
 
 export interface Change {
   /** Such as `delete topic`. */
@@ -49,6 +51,8 @@ export type Describe = (request: never, response: never) => Change[];
 
 export const CREATE_TOPICS = 19;
 export const OFFSET_COMMIT = 8;
+const LEAVE_GROUP = 13;
+const WRITE_TXN_MARKERS = 27;
 const BROKER_LOGGER = 8;
 const resourceNames: Readonly<Record<number, string>> = { 2: 'topic', 4: 'broker', 8: 'broker-logger', 16: 'client-metrics', 32: 'group' };
 const operationNames = ['set', 'delete', 'append', 'subtract'];
@@ -69,6 +73,12 @@ export const changesOf: Readonly<Record<number, Describe>> = {
       );
     });
   },
+  [LEAVE_GROUP]: ({ groupId }: LeaveGroupRequest, response: LeaveGroupResponse) =>
+    unlessRefused('remove member', response, { groupId }, () =>
+      (response.members ?? []).map((result) =>
+        change('remove member', result, { groupId, memberId: result.memberId || null, instanceId: result.groupInstanceId }),
+      ),
+    ),
   [CREATE_TOPICS]: (request: CreateTopicsRequest, { topics }: CreateTopicsResponse) => {
     const requested = byKey(request.topics, ({ name }) => name);
     return topics.map((result) => {
@@ -90,6 +100,13 @@ export const changesOf: Readonly<Record<number, Describe>> = {
       const [wanted, results] = [byKey(requested.get(name)?.partitions ?? [], indexOf), byKey(partitions, indexOf)];
       const offsetOf = (index: number) => Math.max(results.get(index)!.lowWatermark, wanted.get(index)?.offset ?? -1);
       return byError('delete records', { topic: name }, partitions, 'beforeOffsets', offsetOf);
+    });
+  },
+  [WRITE_TXN_MARKERS]: (request: WriteTxnMarkersRequest, { markers }: WriteTxnMarkersResponse) => {
+    const requested = byKey(request.markers, ({ producerId }) => producerId);
+    return markers.flatMap(({ producerId, topics }) => {
+      const action = requested.get(producerId)?.transactionResult === true ? 'commit transaction' : 'abort transaction';
+      return topics.flatMap(({ name, partitions }) => byError(action, { producerId, topic: name }, partitions));
     });
   },
   30: ({ creations }: CreateAclsRequest, { results }: CreateAclsResponse) =>
@@ -201,6 +218,14 @@ export const changesOf: Readonly<Record<number, Describe>> = {
     ),
   94: ({ controllerId }: { controllerId: number }, result: Result) => [change('unregister controller', result, { controllerId })],
 };
+
+/** Administrators use the same requests as a member that leaves, and as a coordinator that ends a transaction. */
+export function isRoutine(apiKey: number, request: unknown, clientId: string): boolean {
+  if (apiKey === WRITE_TXN_MARKERS) return /^broker-\d+(?:-txn-marker-sender)?$/.test(clientId);
+  if (apiKey !== LEAVE_GROUP) return false;
+  const { members = [] } = request as LeaveGroupRequest;
+  return members.length <= 1 && members.every(({ memberId, reason }) => memberId !== '' && reason?.includes('by an admin') !== true);
+}
 
 function change(action: string, { errorCode = ErrorCode.NONE, errorMessage = null }: Result, fields: LogFields): Change {
   return { action, fields, errorCode, errorMessage };

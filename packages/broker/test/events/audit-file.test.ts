@@ -33,3 +33,19 @@ test('names the setting if the file cannot be opened', () => {
   platform.files.makeDirectory('/audit');
   expect(() => new AuditFile(platform, config, '/audit')).toThrow(/^millrace\.audit\.log\.file: .*\/audit/);
 });
+
+test('continues in the file that another program has put in its place', () => {
+  const files = memoryFiles();
+  const audit = new AuditFile({ ...nodePlatform(), files }, config, '/audit/log');
+  audit.logger.info('first');
+  files.rename('/audit/log', '/audit/old');
+  files.open('/audit/log', 'create').close();
+  audit.logger.info('second');
+  audit.close();
+  const eventIn = (path: string) => JSON.parse(Buffer.from(files.readAll(path)).toString()).event;
+  expect([eventIn('/audit/old'), eventIn('/audit/log')]).toEqual(['first', 'second']);
+});
+
+test('refuses a device, to which no line could be written', () => {
+  expect(() => new AuditFile({ ...nodePlatform(), files: memoryFiles() }, config, '/dev/stdout')).toThrow('expected a regular file');
+});

@@ -40,3 +40,10 @@ test('shortens what a client has chosen', () => {
   const { name, list } = shortened({ name: 'x'.repeat(30_000), list: Array(250).fill(1) }) as { name: string; list: unknown[] };
   expect([name.length, list.length, list.at(-1)]).toEqual([1001, 201, '50 more']);
 });
+
+test('counts lines with the longest names, and keeps apart those that differ', () => {
+  const { repeats, logger, lines } = world();
+  for (const end of 'aaaaaaaaaab') logger.info('x'.repeat(16_000) + end);
+  repeats.close();
+  expect(lines().map((line) => line.replace(/^INFO x+/, ''))).toEqual(['a', 'a', 'a', 'b', 'a (repeated=7)']);
+});
