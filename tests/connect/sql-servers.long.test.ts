@@ -133,6 +133,17 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     ]);
   });
 
+  test('lets a cascade end before it writes the next row', async () => {
+    await sql(
+      database,
+      'CREATE TABLE codes (id int PRIMARY KEY, code text UNIQUE, parent text REFERENCES codes (code) ON UPDATE CASCADE)',
+      "INSERT INTO codes VALUES (1, 'a')",
+    );
+    const sink = await driveSink(database, 'codes');
+    await sink.put(record(1, { code: 'b', parent: null }), record(2, { code: 'a', parent: null }), record(3, { code: 'c', parent: 'a' }));
+    expect(await sql(database, 'SELECT parent FROM codes WHERE id = 3')).toEqual(['a']);
+  });
+
   test('has a value for NaN, for two dimensions and for infinity', async () => {
     const query = "SELECT 'NaN'::numeric(5, 2) a, '{{1},{2}}'::int[] b, 1.5::numeric c, 'infinity'::timestamptz d, '01:00+02'::timetz e";
     const [found] = await driveSource({ ...database, source: defineJdbcSource([database.dialect]) }, { mode: 'bulk', query }).poll();

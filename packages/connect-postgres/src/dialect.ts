@@ -38,6 +38,8 @@ export const postgresDialect: Dialect = {
       AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')`,
   primaryKey: `SELECT attname FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey[0:indnkeyatts - 1])
     WHERE indisprimary AND indrelid = to_regclass(format('%I.%I', $2::text, $1::text)) ORDER BY array_position(indkey, attnum)`,
+  lateEffects: `SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass($1) AND NOT tgisinternal
+    UNION ALL SELECT 1 FROM pg_constraint WHERE conrelid = to_regclass($1) AND confrelid = conrelid AND confupdtype IN ('c', 'n', 'd')`,
   columnType,
   onConflict,
 };

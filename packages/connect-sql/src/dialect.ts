@@ -38,6 +38,8 @@ export interface Dialect {
   readonly catalog?: string;
   /** A query for the names in a primary key, in order. Its parameters are table and schema. */
   readonly primaryKey: string;
+  /** A query that finds a row if triggers or cascades of a table run only at the end of a statement. Its parameter is the quoted name. */
+  readonly lateEffects?: string;
   /** The type of a new column for this cell. */
   columnType(cell: Cell, isKey: boolean): string;
   /** The end of an INSERT that makes it update the other columns if the key exists. All names are quoted. */

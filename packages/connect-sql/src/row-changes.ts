@@ -68,8 +68,8 @@ export function keyText(key: Cells): string {
   return Array.from(key.values(), documentOf).join();
 }
 
-function truncation({ 'truncate.enabled': isEnabled }: SinkSettings): RowChange | null {
-  if (isEnabled === null)
+function truncation({ 'truncate.enabled': isEnabled, 'delete.enabled': deletes, 'pk.mode': mode }: SinkSettings): RowChange | null {
+  if (isEnabled === null && deletes && mode === 'record_key')
     throw new Error('the source table was truncated. Set truncate.enabled=true to delete all rows, or false to keep them');
   return isEnabled ? { key: noCells, row: null, unchanged: [], isNew: false } : null;
 }
@@ -78,7 +78,7 @@ function deletion(record: SinkRecord, settings: SinkSettings): RowChange | null 
   const { 'delete.enabled': isEnabled, 'pk.mode': mode, flavor } = settings;
   if (!isEnabled && flavor === 'confluent')
     throw new Error('the record deletes a row. Set delete.enabled=true and pk.mode=record_key, or filter such records out');
-  if (!isEnabled || mode === 'none' || mode === 'kafka') return null;
+  if (!isEnabled || (mode !== 'record_key' && flavor !== 'debezium')) return null;
   const before = mode === 'record_value' ? eventCells(record, 'before', settings) : noCells;
   return before === null ? null : { key: keyOf(record, before, settings), row: null, unchanged: [], isNew: false };
 }

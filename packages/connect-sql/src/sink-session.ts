@@ -94,6 +94,7 @@ export class SinkSession {
       return [{ ...change, table: this.#tables.get(name)! }];
     });
     const [first, last] = [changes[0], changes.at(-1)!];
-    return first?.row === null && last.row !== null && first.table === last.table ? [{ ...last, formerKey: first.key }] : changes;
+    if (first?.row !== null || last.row === null || first.table !== last.table) return changes;
+    return [...last.key.keys()].every((name) => first.key.has(name)) ? [{ ...last, formerKey: first.key }] : changes;
   }
 }

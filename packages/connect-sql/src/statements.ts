@@ -72,7 +72,7 @@ class Run {
     const { key, row, table } = change;
     const limit = Math.min(row === null ? MAX_DELETIONS : MAX_PARAMETERS / row.size, this.#target.settings['batch.size']);
     if (table !== this.#first.table || (row === null) !== (this.#action === 'delete') || this.#action === 'update') return false;
-    if (this.#rows.length + 1 > limit || !isWhole(change) || !isWhole(this.#first)) return false;
+    if (!table.isBatchable || this.#rows.length + 1 > limit || !isWhole(change) || !isWhole(this.#first)) return false;
     if (!hasExactly(key, this.#keys) || !hasExactly(row ?? key, this.#fields)) return false;
     if (this.#action === 'upsert' && this.#written.add(keyText(key)).size === this.#rows.length) return false;
     this.#rows.push(row ?? key);

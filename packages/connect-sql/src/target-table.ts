@@ -47,6 +47,8 @@ function checkName(name: string): void {
 export class TargetTable {
   /** Quoted. */
   readonly name: string;
+  /** Whether one statement for several rows has the same effect as one for each. */
+  isBatchable = true;
   readonly #target: Target;
   /** By folded name. Null unless the table is known to exist. */
   #columns: Map<string, Column> | null = null;
@@ -129,6 +131,8 @@ export class TargetTable {
     try {
       const columns = await columnsOf(connection, this.name);
       this.#columns = new Map(columns.map((column) => [dialect.folded(column.name), column]));
+      if (dialect.lateEffects !== undefined)
+        this.isBatchable = (await connection.query(dialect.lateEffects, [this.name])).rows.length === 0;
     } catch (error) {
       if (!dialect.isMissingTable(error)) throw error;
       this.#columns = null;
