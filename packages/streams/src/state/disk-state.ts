@@ -8,7 +8,7 @@ import type { Files, Platform } from '@millrace/platform';
 import type { Database, RootDatabase } from 'lmdb';
 import { StreamsError } from '../streams-error.js';
 import type { Entries, Entry } from './entries.js';
-import { SortedMap } from './sorted-map.js';
+import { sortedByText } from './sorted-map.js';
 import { keyBytes, keyText } from './state-store.js';
 
 type OpenDatabase = (typeof import('lmdb'))['open'];
@@ -205,7 +205,7 @@ export class TaskState {
 class DiskEntries implements Entries {
   readonly progress = { latestMs: -1, sequence: 0 };
   readonly #database: Database<Buffer, Buffer>;
-  readonly #changes = new SortedMap<string, Entry | null>();
+  readonly #changes = sortedByText<Entry | null>();
   #dropsBefore: string | null = null;
   unwrittenBytes = 0;
 

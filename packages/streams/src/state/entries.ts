@@ -1,5 +1,6 @@
 /** The content of a state store: bytes with a time, in the order of their keys. In memory, or on disk (see disk-state.ts). */
-import { SortedMap } from './sorted-map.js';
+import { sortedByText } from './sorted-map.js';
+import { keyBytes, keyText } from './state-store.js';
 
 export interface Entry {
   readonly bytes: Uint8Array;
@@ -23,37 +24,78 @@ export interface Entries {
   deleteBefore(high: string): void;
 }
 
+/** Up to this length, a string takes no more of the heap than a Buffer with its own memory. */
+const MAX_TEXT_BYTES = 160;
+
+/** An entry in memory. */
+interface Cell {
+  content: string | Uint8Array;
+  timestamp: number;
+  /** The number of scans that began before the cell was made. A later scan can still read the cell, which then must not change. */
+  readonly scans: number;
+}
+
 export class MemoryEntries implements Entries {
   readonly progress = { latestMs: -1, sequence: 0 };
-  readonly #entries = new SortedMap<string, Entry>();
+  readonly #cells = sortedByText<Cell>();
+  #scans = 0;
+  /** An aggregation reads a key and then writes it. With many keys, each search of the tree misses the processor's caches. */
+  #lastKey: string | null = null;
+  #lastCell: Cell | undefined = undefined;
 
   get size(): number {
-    return this.#entries.size;
+    return this.#cells.size;
   }
 
   get(key: string): Entry | undefined {
-    return this.#entries.get(key);
+    if (key !== this.#lastKey) {
+      this.#lastKey = key;
+      this.#lastCell = this.#cells.get(key);
+    }
+    return this.#lastCell === undefined ? undefined : entryOf(this.#lastCell);
   }
 
   set(key: string, entry: Entry | null): void {
-    if (entry === null) this.#entries.delete(key);
-    else this.#entries.set(key, entry);
+    if (entry !== null && this.#lastCell?.scans === this.#scans && key === this.#lastKey) {
+      this.#lastCell.content = contentOf(entry.bytes);
+      this.#lastCell.timestamp = entry.timestamp;
+      return;
+    }
+    this.#lastKey = key;
+    this.#lastCell = entry === null ? undefined : { content: contentOf(entry.bytes), timestamp: entry.timestamp, scans: this.#scans };
+    if (this.#lastCell === undefined) this.#cells.delete(key);
+    else this.#cells.set(key, this.#lastCell);
   }
 
   list(low: string, high: string): [string, Entry][] {
-    return this.#entries.getRange(low, high);
+    return this.#cells.getRange(low, high).map(([key, cell]) => [key, entryOf(cell)]);
   }
 
   *scan(low: string | undefined, high: string | undefined): IterableIterator<[string, Entry]> {
+    this.#scans++;
     // A copy costs little, because it shares its nodes, and lets callers change the store meanwhile.
-    for (const pair of this.#entries.clone().entries(low)) {
-      if (high !== undefined && pair[0] >= high) return;
-      yield pair;
+    for (const [key, cell] of this.#cells.clone().entries(low)) {
+      if (high !== undefined && key >= high) return;
+      yield [key, entryOf(cell)];
     }
   }
 
   deleteBefore(high: string): void {
-    const first = this.#entries.minKey();
-    if (first !== undefined && first < high) this.#entries.deleteRange(first, high, false);
+    this.#lastKey = null;
+    const first = this.#cells.minKey();
+    if (first !== undefined && first < high) this.#cells.deleteRange(first, high, false);
   }
+}
+
+/** A value is often a small part of Node's pool of buffers or of a response, and would keep all of that in memory. */
+function contentOf(bytes: Uint8Array): Cell['content'] {
+  if (bytes.length <= MAX_TEXT_BYTES) return keyText(bytes);
+  if (2 * bytes.length >= bytes.buffer.byteLength) return bytes;
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  copy.set(bytes);
+  return copy;
+}
+
+function entryOf({ content, timestamp }: Cell): Entry {
+  return { bytes: typeof content === 'string' ? keyBytes(content) : content, timestamp };
 }

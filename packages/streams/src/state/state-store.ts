@@ -69,6 +69,12 @@ export function keyText(bytes: Uint8Array): string {
   return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)).toString('latin1');
 }
 
+/** Up to this length, a loop is faster than the call of native code. */
+const MAX_LOOPED_BYTES = 32;
+
 export function keyBytes(text: string): Buffer {
-  return Buffer.from(text, 'latin1');
+  if (text.length > MAX_LOOPED_BYTES) return Buffer.from(text, 'latin1');
+  const bytes = Buffer.allocUnsafe(text.length);
+  for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index);
+  return bytes;
 }

@@ -133,7 +133,8 @@ export class TimeSegments {
   }
 
   #textOf(key: string, time: number, rest: string): string {
-    return longText(Math.floor(time / this.#segmentMs)) + key + longText(time) + rest;
+    // With +, the string would be a tree of its parts, which takes more memory and is slower to compare.
+    return [longText(Math.floor(time / this.#segmentMs)), key, longText(time), rest].join('');
   }
 
   *#segments(first: number, last: number): IterableIterator<string> {
