@@ -28,7 +28,7 @@ export interface RecordContext {
 export interface Processor<K = unknown, V = unknown> {
   /** It may return a promise. The record is done when that has settled, and only then is its offset committed. */
   process(record: StreamRecord<K, V>): unknown;
-  /** Called when the task is closed. */
+  /** Called when the task is closed. A promise is not awaited. */
   close?(): void;
 }
 

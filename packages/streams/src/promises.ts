@@ -1,5 +1,6 @@
 /** Where functions of the application may return promises, and what happens where they may not. */
 import { isPromise } from '@millrace/network-client';
+import { checkFunction } from './arguments.js';
 import { StreamsError } from './streams-error.js';
 
 export type MaybePromise<T> = T | PromiseLike<T>;
@@ -34,6 +35,7 @@ export function synchronous<Parameters extends unknown[], Result>(
   what: string,
   call: (...parameters: Parameters) => Result,
 ): (...parameters: Parameters) => Result {
+  checkFunction(what, call);
   return (...parameters) => immediate(what, call(...parameters));
 }
 

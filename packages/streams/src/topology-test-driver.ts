@@ -3,7 +3,10 @@
  * processed to its end before the next one. That happens before `pipeInput` returns, unless a function or a serde returns a promise: then await it.
  */
 import { SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';
+import { checkOptionNames, valueText } from '@millrace/network-client';
 import { prepareSerdes } from './runtime/prepare-serdes.js';
+import { continuesAfter, deadLetterOf } from './runtime/record-failures.js';
+import { streamsOptionTable } from './runtime/streams-options.js';
 import type { KeyValueStore, ValueAndTimestamp } from './state/key-value-store.js';
 import { DEFAULT_CACHE_MAX_BYTES, RecordCache } from './state/record-cache.js';
 import type { SessionStore } from './state/session-store.js';
@@ -12,7 +15,7 @@ import type { VersionedKeyValueStore } from './state/versioned-store.js';
 import type { WindowStore } from './state/window-store.js';
 import { plainKeyValueStore, plainWindowStore } from './state/without-timestamps.js';
 import { StreamsError } from './streams-error.js';
-import type { LateRecordHandler } from './task/failed-record.js';
+import type { FailedRecord, FailedRecordHandler, LateRecordHandler } from './task/failed-record.js';
 import { StreamTask, topicName, type OutputRecord, type TaskOptions } from './task/stream-task.js';
 import { TestInputTopic, TestOutputTopic, type Completion, type WrittenRecord } from './test-topics.js';
 import type { SourceNode, Topology } from './topology/topology.js';
@@ -29,7 +32,14 @@ export interface TestDriverOptions {
   commitsEachRecord?: boolean;
   /** As in `StreamsOptions`. */
   onLateRecord?: LateRecordHandler;
+  /** As in `StreamsOptions`. */
+  onFailedRecord?: FailedRecordHandler | undefined;
+  /** As in `StreamsOptions`. */
+  deadLetterTopic?: string | undefined;
 }
+
+/** A test may pass the options of its application. */
+const optionNames = { ...streamsOptionTable, initialWallClockTimeMs: {}, commitsEachRecord: {} };
 
 /** Work that yields a promise whenever it must wait. */
 type Steps = Generator<PromiseLike<unknown>, void, void>;
@@ -52,12 +62,14 @@ export class TopologyTestDriver {
   #isPrepared = false;
 
   constructor(topology: Topology, options: TestDriverOptions = {}) {
+    checkOptionNames<object>('TopologyTestDriver', options, optionNames, '{ cacheMaxBytes: 0 }');
     const {
       applicationId = 'test',
       initialWallClockTimeMs = 0,
       cacheMaxBytes = DEFAULT_CACHE_MAX_BYTES,
       commitsEachRecord = true,
     } = options;
+    if (!(cacheMaxBytes >= 0)) throw new RangeError(`cacheMaxBytes=${valueText(cacheMaxBytes)}: expected a number ≥ 0`);
     this.#topology = topology;
     this.#applicationId = applicationId;
     this.#wallClockTimeMs = initialWallClockTimeMs;
@@ -68,7 +80,7 @@ export class TopologyTestDriver {
       );
       return [...topology.nodes.values()].filter((node) => members.has(node));
     };
-    const common: Omit<TaskOptions, 'nodes' | 'globalStores'> = {
+    const common: Omit<TaskOptions, 'nodes' | 'globalStores' | 'onFailed'> = {
       applicationId,
       taskId: '0_0',
       partition: 0,
@@ -78,12 +90,21 @@ export class TopologyTestDriver {
       openEntries: null,
       systemTimeMs: () => this.#wallClockTimeMs,
       emitIntervalMs: 0,
-      onFailed: null,
       onLate: options.onLateRecord,
       warn: () => {},
     };
-    this.#globalTask = new StreamTask({ ...common, nodes: nodesOf(true), globalStores: new Map() });
-    this.#task = new StreamTask({ ...common, nodes: nodesOf(false), globalStores: this.#globalTask.stores });
+    this.#globalTask = new StreamTask({
+      ...common,
+      nodes: nodesOf(true),
+      globalStores: new Map(),
+      onFailed: this.#failureHandler(options, true),
+    });
+    this.#task = new StreamTask({
+      ...common,
+      nodes: nodesOf(false),
+      globalStores: this.#globalTask.stores,
+      onFailed: this.#failureHandler(options, false),
+    });
     for (const [task, isGlobal] of [[this.#globalTask, true] as const, [this.#task, false] as const]) {
       task.start();
       for (const source of nodesOf(isGlobal))
@@ -177,6 +198,17 @@ export class TopologyTestDriver {
     } finally {
       this.close();
     }
+  }
+
+  /** As in an application, the records of global tables make no dead letters. */
+  #failureHandler({ onFailedRecord, deadLetterTopic: topic }: TestDriverOptions, isGlobal: boolean): TaskOptions['onFailed'] {
+    if (onFailedRecord === undefined && topic === undefined) return null;
+    return (failed: FailedRecord) => {
+      if (!continuesAfter(failed, onFailedRecord)) return false;
+      if (topic !== undefined && !isGlobal)
+        this.#send({ topic, partition: undefined, timestamp: this.#wallClockTimeMs, ...deadLetterOf(failed) });
+      return true;
+    };
   }
 
   #hasTimestamps(store: string): boolean {

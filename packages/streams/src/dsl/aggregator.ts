@@ -1,5 +1,6 @@
 /** What all aggregations of streams have in common: their nodes, stores and repartition topics. */
 import type { Serde } from '@millrace/serialization';
+import { valueText } from '@millrace/network-client';
 import {
   type EmitStrategy,
   SessionAggregate,
@@ -75,6 +76,7 @@ export class Aggregator<K, V> {
   ): KTable<KOut, VOut> {
     const { graph, key, value } = this.#flow;
     const store = tableStoreOptions(graph, prefix, options, { key });
+    graph.optionUses.add('an aggregation', 'windowed', options);
     const name = graph.nameOr(options.name, prefix);
     let { node, sources } = this.#flow;
     if (this.#options.needsRepartition) {
@@ -124,8 +126,10 @@ export function timeWindowParts<K, V, VOut>(
   windows: FixedWindows,
   emitStrategy: EmitStrategy = 'onWindowUpdate',
 ): MakeParts<K, V, Windowed<K>, VOut> {
-  const { graceMs } = windows;
   const isSliding = windows instanceof SlidingWindows;
+  if (!isSliding && typeof windows?.windowsFor !== 'function')
+    throw new TypeError(`windowedBy(): expected windows such as TimeWindows.ofSize('5m'), got ${valueText(windows)}`);
+  const { graceMs } = windows;
   const windowSizeMs = isSliding ? windows.timeDifferenceMs : windows.sizeMs;
   const neededMs = (isSliding ? 2 : 1) * windowSizeMs + graceMs;
   const isFinal = emitStrategy === 'onWindowClose';

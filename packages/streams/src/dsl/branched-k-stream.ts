@@ -1,3 +1,5 @@
+import { checkOptionNames } from '@millrace/network-client';
+import { checkFunction } from '../arguments.js';
 import { synchronous } from '../promises.js';
 import { addProcessor, KStream, passOn } from './k-stream.js';
 import type { Named } from './options.js';
@@ -44,7 +46,10 @@ export class BranchedKStream<K, V> {
     return this.#branches;
   }
 
-  #add({ name, to }: BranchOptions<K, V>, index: number): void {
+  #add(options: BranchOptions<K, V>, index: number): void {
+    checkOptionNames<BranchOptions<K, V>>('a branch', options, { name: {}, to: {} }, "{ name: 'large' }");
+    const { name, to } = options;
+    if (to !== undefined) checkFunction('a branch: to', to);
     const { flow } = this.#source;
     const child = `${this.#name}${name ?? index}`;
     this.#children.push(child);

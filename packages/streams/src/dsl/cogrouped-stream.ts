@@ -78,6 +78,7 @@ export class CogroupedKStream<K, VOut> {
     const graph = this.#graph;
     const [first, ...others] = [...this.#groups.keys()];
     const store = tableStoreOptions(graph, 'COGROUPKSTREAM-AGGREGATE-', options, { key: first!.flow.key });
+    graph.optionUses.add('an aggregation', 'windowed', options);
     const parents = [...this.#groups.keys()].map(({ flow, grouping }) =>
       grouping.needsRepartition
         ? graph.add(flow.node, repartition(graph, grouping.repartitionName ?? store.name, { ...erased(flow), canMerge: true }))

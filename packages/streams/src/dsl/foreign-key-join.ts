@@ -26,6 +26,7 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
   options: Materialized<K, VOut> & TableJoined<K, KForeign>,
 ): KTable<K, VOut> {
   const { graph } = table.flow;
+  graph.optionUses.add('a join by foreign key', 'tableJoined', options);
   other.operator.sendOldValues(true);
   table.operator.sendOldValues(true);
   const nameOf = (prefix: string, suffix: string): string => graph.nameOr(options.name, prefix, suffix);

@@ -1,4 +1,5 @@
 /** A table that is grouped by a new key. Aggregations also take back the values that a group has lost. */
+import { checkFunction } from '../arguments.js';
 import { TableAggregate, type Change } from '../operators/table.js';
 import { synchronous, type NoPromise } from '../promises.js';
 import { long, now, serdeOf, wrapping, writeNow } from '../serdes.js';
@@ -33,6 +34,8 @@ export class KGroupedTable<K, V> {
   }
 
   reduce(adder: (aggregate: V, value: V) => V, subtractor: (aggregate: V, value: V) => V, options: Materialized<K, V> = {}): KTable<K, V> {
+    checkFunction('reduce() of a table: the adder', adder);
+    checkFunction('reduce() of a table: the subtractor', subtractor);
     return this.#aggregate(
       'KTABLE-REDUCE-',
       { value: this.#flow.value, ...defined(options) },

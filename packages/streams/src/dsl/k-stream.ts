@@ -1,6 +1,7 @@
 /** A stream of records. Each operator returns a new stream or table, and adds a node to the topology. */
-import { isPromise } from '@millrace/network-client';
+import { isPromise, valueText } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
+import { checkedList, checkedPair } from '../arguments.js';
 import { joinBuffer } from '../operators/join-buffer.js';
 import { joinWindow, selfJoin, StreamJoin, unjoinedKey, unjoinedValues } from '../operators/stream-join.js';
 import { calling, collected, withCallOptions, type CallingOptions, type Many } from '../operators/stateless.js';
@@ -20,7 +21,6 @@ import { KGroupedStream } from './k-grouped-stream.js';
 import { KTable } from './k-table.js';
 import {
   checkConcurrent,
-  checkOperatorOptions,
   refuseOptions,
   tableStore,
   tableStoreOptions,
@@ -108,9 +108,10 @@ export class KStream<K, V> {
   }
 
   /** A key that is undefined becomes null. */
-  selectKey<KOut>(mapper: ((key: K, value: V) => KOut) & NoPromise<KOut>, { name }: Named = {}): KStream<KOut, V> {
+  selectKey<KOut>(mapper: ((key: K, value: V) => KOut) & NoPromise<KOut>, options: Named = {}): KStream<KOut, V> {
+    this.flow.graph.optionUses.add('selectKey()', 'named', options);
     const { graph, value, sources } = this.flow;
-    const added = graph.nameOr(name, 'KSTREAM-KEY-SELECT-');
+    const added = graph.nameOr(options.name, 'KSTREAM-KEY-SELECT-');
     const node = addProcessor(this.flow, added, keySelector('selectKey()', mapper), { changesKey: true });
     return new KStream<KOut, V>({ graph, name: added, node, key: undefined, value, sources }, true);
   }
@@ -121,13 +122,13 @@ export class KStream<K, V> {
     options: Concurrent = {},
   ): KStream<KOut, VOut> {
     return this.#then<readonly [KOut, VOut], KOut, VOut>('map()', 'KSTREAM-MAP-', options, {
-      call: withCallOptions(mapper, options.concurrency),
-      emit: (context, record, pair) => context.forward(withPair('map(): a part of the pair that the mapper', record, pair)),
+      call: withCallOptions('map()', mapper, options.concurrency),
+      emit: (context, record, pair) => context.forward(withPair('map()', record, pair)),
     });
   }
 
   mapValues<VOut>(mapper: (value: V, key: K, options: CallOptions) => MaybePromise<VOut>, options: Concurrent = {}): KStream<K, VOut> {
-    const call = withCallOptions(mapper, options.concurrency);
+    const call = withCallOptions('mapValues()', mapper, options.concurrency);
     return this.#thenValues<VOut, VOut>('mapValues()', 'KSTREAM-MAPVALUES-', options, {
       call: (key, value, given) => call(value, key, given),
       emit: (context, { key, timestamp, headers }, value) => context.forward({ key, value, timestamp, headers }),
@@ -139,33 +140,38 @@ export class KStream<K, V> {
     mapper: (key: K, value: V, options: CallOptions) => Many<readonly [KOut, VOut]>,
     options: Concurrent = {},
   ): KStream<KOut, VOut> {
-    const call = withCallOptions(mapper, options.concurrency);
+    const call = withCallOptions('flatMap()', mapper, options.concurrency);
     return this.#then<Iterable<readonly [KOut, VOut]>, KOut, VOut>('flatMap()', 'KSTREAM-FLATMAP-', options, {
       call: (key, value, given) => collected(call(key, value, given)),
       emit: (context, record, pairs) => {
-        for (const pair of pairs) context.forward(withPair('flatMap(): a part of the list that the mapper', record, pair));
+        for (const pair of checkedList('flatMap()', pairs)) context.forward(withPair('flatMap()', record, pair));
       },
     });
   }
 
   flatMapValues<VOut>(mapper: (value: V, key: K, options: CallOptions) => Many<VOut>, options: Concurrent = {}): KStream<K, VOut> {
-    const call = withCallOptions(mapper, options.concurrency);
+    const call = withCallOptions('flatMapValues()', mapper, options.concurrency);
     return this.#thenValues<Iterable<VOut>, VOut>('flatMapValues()', 'KSTREAM-FLATMAPVALUES-', options, {
       call: (key, value, given) => collected(call(value, key, given)),
       emit: (context, { key, timestamp, headers }, values) => {
-        for (const value of values)
-          context.forward({ key, value: awaited('flatMapValues(): a part of the list that the mapper', value), timestamp, headers });
+        for (const value of checkedList('flatMapValues()', values))
+          context.forward({ key, value: awaited('flatMapValues()', value), timestamp, headers });
       },
     });
   }
 
   foreach(action: (key: K, value: V, options: CallOptions) => unknown, options: Concurrent = {}): void {
-    this.#calling('foreach()', 'KSTREAM-FOREACH-', options, { call: withCallOptions(action, options.concurrency), emit: () => {} });
+    this.#calling('foreach()', 'KSTREAM-FOREACH-', options, {
+      call: withCallOptions('foreach()', action, options.concurrency),
+      emit: () => {},
+    });
   }
 
   /** Prints each record as `[label]: key, value`, for debugging. The default label is the name of the previous operator. */
-  print({ name, label = this.flow.name }: Named & { label?: string } = {}): void {
-    addProcessor<K, V, never, never>(this.flow, this.flow.graph.nameOr(name, 'KSTREAM-PRINTER-'), () => ({
+  print(options: Named & { label?: string } = {}): void {
+    const { label = this.flow.name, ...named } = options;
+    this.flow.graph.optionUses.add('print()', 'named', named);
+    addProcessor<K, V, never, never>(this.flow, this.flow.graph.nameOr(named.name, 'KSTREAM-PRINTER-'), () => ({
       process: ({ key, value }) => console.log('[%s]: %s,', label, key, value),
     }));
   }
@@ -173,20 +179,22 @@ export class KStream<K, V> {
   /** Calls `action` for each record and passes the record on. */
   peek(action: (key: K, value: V, options: CallOptions) => unknown, options: Concurrent = {}): KStream<K, V> {
     const added = this.#calling<unknown, K, V>('peek()', 'KSTREAM-PEEK-', options, {
-      call: withCallOptions(action, options.concurrency),
+      call: withCallOptions('peek()', action, options.concurrency),
       emit: (context, record) => context.forward(record),
     });
     return new KStream({ ...this.flow, ...added }, this.#needsRepartition);
   }
 
   /** Splits the stream: each record goes to the first branch whose predicate is true. */
-  split({ name }: Named = {}): BranchedKStream<K, V> {
-    return new BranchedKStream(this, this.#needsRepartition, this.flow.graph.nameOr(name, 'KSTREAM-BRANCH-'));
+  split(options: Named = {}): BranchedKStream<K, V> {
+    this.flow.graph.optionUses.add('split()', 'named', options);
+    return new BranchedKStream(this, this.#needsRepartition, this.flow.graph.nameOr(options.name, 'KSTREAM-BRANCH-'));
   }
 
-  merge(other: KStream<K, V>, { name }: Named = {}): KStream<K, V> {
+  merge(other: KStream<K, V>, options: Named = {}): KStream<K, V> {
+    this.flow.graph.optionUses.add('merge()', 'named', options);
     const { graph, node, sources } = this.flow;
-    const merged = graph.nameOr(name, 'KSTREAM-MERGE-');
+    const merged = graph.nameOr(options.name, 'KSTREAM-MERGE-');
     const write = new GraphNode(merged, (topology, parents) => void topology.addProcessor(merged, passOn, ...parents), { isMerge: true });
     graph.add([node, other.flow.node], write);
     const flow = {
@@ -202,7 +210,7 @@ export class KStream<K, V> {
 
   /** Writes the records to a topic and reads them again, so that equal keys are in the same partition. */
   repartition(given: Repartitioned<K, V> = {}): KStream<K, V> {
-    checkOperatorOptions('repartition()', given);
+    this.flow.graph.optionUses.add('repartition()', 'repartitioned', given);
     const { name, key, value, partitions, partitioner } = given;
     const { graph, node } = this.flow;
     const serdes = { key: key ?? this.flow.key, value: value ?? this.flow.value };
@@ -218,7 +226,7 @@ export class KStream<K, V> {
 
   /** Writes the records to a topic, or to the one that the function returns for each record. */
   to(topic: string | TopicNameExtractor<K, V>, given: Produced<K, V> = {}): void {
-    checkOperatorOptions('to()', given);
+    this.flow.graph.optionUses.add('to()', 'produced', given);
     refuseOptions('to()', given, { partitions: 'create the topic with this number of partitions' });
     const { name, key, value, partitioner } = given;
     const { graph, node, key: keySerde, value: valueSerde } = this.flow;
@@ -256,7 +264,7 @@ export class KStream<K, V> {
     options: Grouped<KOut, V> | undefined,
   ): KGroupedStream<KOut, V>;
   groupBy<KOut>(mapper: (key: K, value: V) => KOut | undefined, options: Grouped<KOut, V> = {}): KGroupedStream<KOut, V> {
-    checkOperatorOptions('groupBy()', options);
+    this.flow.graph.optionUses.add('groupBy()', 'grouped', options);
     const { graph, sources } = this.flow;
     const name = graph.nameOr(options.name, 'KSTREAM-KEY-SELECT-');
     const node = addProcessor(this.flow, name, keySelector('groupBy()', mapper), { changesKey: true });
@@ -265,7 +273,7 @@ export class KStream<K, V> {
   }
 
   groupByKey(options: Grouped<K, V> = {}): KGroupedStream<K, V> {
-    checkOperatorOptions('groupByKey()', options);
+    this.flow.graph.optionUses.add('groupByKey()', 'grouped', options);
     const flow = { ...this.flow, key: options.key ?? this.flow.key, value: options.value ?? this.flow.value };
     return new KGroupedStream(flow, { needsRepartition: this.#needsRepartition, repartitionName: options.name });
   }
@@ -323,6 +331,7 @@ export class KStream<K, V> {
     windows: JoinWindows,
     options: StreamJoined<K, V, VOther> = {},
   ): KStream<K, VOut> {
+    if (!(other instanceof KStream)) throw new TypeError('outerJoin() of a stream: expected another stream. For a table, use leftJoin()');
     return this.#joinStream<VOther, VOut>(other, synchronous('outerJoin(): the joiner', joiner), windows, options, {
       left: true,
       right: true,
@@ -360,7 +369,7 @@ export class KStream<K, V> {
     options: Concurrent,
   ): KStream<K, V> {
     const added = this.#calling<unknown, K, V>(operator, 'KSTREAM-FILTER-', options, {
-      call: withCallOptions(predicate, options.concurrency),
+      call: withCallOptions(operator, predicate, options.concurrency),
       emit: (context, record, result) => {
         if (Boolean(result) === kept) context.forward(record);
       },
@@ -417,7 +426,10 @@ export class KStream<K, V> {
       const [joiner, options] = rest as [Joiner, Joined<K, V>?];
       return this.#joinTable(other, checked(joiner), options ?? {}, isOuter.left);
     }
+    if (!(other instanceof GlobalKTable))
+      throw new TypeError(`${operator}: expected a stream, a table or a global table, got ${valueText(other)}`);
     const [selector, joiner, options] = rest as [(key: K, value: V) => unknown, Joiner, Named?];
+    this.flow.graph.optionUses.add(`${operator} with a global table`, 'named', options ?? {});
     const { graph, key, sources } = this.flow;
     const name = graph.nameOr(options?.name, 'KSTREAM-LEFTJOIN-');
     const join = checked(joiner);
@@ -436,7 +448,7 @@ export class KStream<K, V> {
     options: Joined<K, V>,
     isLeft: boolean,
   ): KStream<K, VOut> {
-    checkOperatorOptions('the options of a join', options);
+    this.flow.graph.optionUses.add('the options of a join', 'joined', options);
     if (this.#needsRepartition)
       return this.#repartitionForJoin(options.name ?? this.flow.name, options).#joinTable(table, joiner, options, isLeft);
     const { graph } = this.flow;
@@ -468,7 +480,9 @@ export class KStream<K, V> {
     options: StreamJoined<K, V, VOther>,
     isOuter: { left: boolean; right: boolean },
   ): KStream<K, VOut> {
-    checkOperatorOptions('the options of a join', options);
+    this.flow.graph.optionUses.add('the options of a join', 'streamJoined', options);
+    if (typeof windows?.beforeMs !== 'number')
+      throw new TypeError(`a join of two streams: expected windows such as JoinWindows.ofTimeDifference('5m'), got ${valueText(windows)}`);
     refuseOptions('a join of two streams', options, {
       gracePeriod: 'use withGrace() of the windows',
       retention: 'the windows decide that',
@@ -572,15 +586,17 @@ function keySelector<K, V, KOut>(operator: string, mapper: (key: K, value: V) =>
   });
 }
 
-function withPair<K, V>(what: string, { timestamp, headers }: StreamRecord, pair: readonly [K, V]): StreamRecord<K, V> {
-  const [key, value] = awaited(what, pair);
+function withPair<K, V>(operator: string, { timestamp, headers }: StreamRecord, pair: readonly [K, V]): StreamRecord<K, V> {
+  const [key, value] = checkedPair(operator, awaited(operator, pair));
   // A missing key is null, as in Java.
-  return { key: awaited(what, key) ?? (null as K), value: awaited(what, value), timestamp, headers };
+  return { key: awaited(operator, key) ?? (null as K), value: awaited(operator, value), timestamp, headers };
 }
 
 /** Only the whole result of a mapper is awaited. @throws UnexpectedPromise */
-function awaited<T>(what: string, part: T): T {
+function awaited<T>(operator: string, part: T): T {
   if (!isPromise(part)) return part;
   part.then(undefined, () => {}); // the error below says what to do
-  throw new UnexpectedPromise(`${what} returned is a promise. Await it inside the mapper, or use Promise.all`);
+  throw new UnexpectedPromise(
+    `${operator}: a part of what the mapper returned is a promise. Await it inside the mapper, or use Promise.all`,
+  );
 }

@@ -1,4 +1,5 @@
 /** A table: the latest value of each key. */
+import { checkChoice } from '../arguments.js';
 import { Suppressed, suppressBuffer, TableSuppress } from '../operators/suppress.js';
 import { TableJoinMerge, TableJoinSide } from '../operators/table-joins.js';
 import { TableMap, tableRepartition, type Change, type TableFunction, type TableOperator } from '../operators/table.js';
@@ -9,16 +10,7 @@ import { milliseconds } from '../windows.js';
 import { joinByForeignKey } from './foreign-key-join.js';
 import { KGroupedTable } from './k-grouped-table.js';
 import { addProcessor, copartition, KStream, type Flow } from './k-stream.js';
-import {
-  checkOperatorOptions,
-  isMaterialized,
-  tableStore,
-  tableStoreOptions,
-  type Grouped,
-  type Materialized,
-  type Named,
-  type TableJoined,
-} from './options.js';
+import { isMaterialized, tableStore, tableStoreOptions, type Grouped, type Materialized, type Named, type TableJoined } from './options.js';
 import { GraphNode } from './topology-graph.js';
 
 export class KTable<K, V> {
@@ -46,31 +38,19 @@ export class KTable<K, V> {
 
   /** Keeps the keys whose values fit. The others are deleted from the result. */
   filter(predicate: (key: K, value: V) => boolean, options: Materialized<K, V> = {}): KTable<K, V> {
-    return this.#map(
-      'KTABLE-FILTER-',
-      (key, value) => (immediate('filter() of a table: the predicate', predicate(key, value)) ? value : null),
-      options,
-      true,
-    );
+    const checked = synchronous('filter() of a table: the predicate', predicate);
+    return this.#map('KTABLE-FILTER-', (key, value) => (checked(key, value) ? value : null), options, true);
   }
 
   filterNot(predicate: (key: K, value: V) => boolean, options: Materialized<K, V> = {}): KTable<K, V> {
-    return this.#map(
-      'KTABLE-FILTER-',
-      (key, value) => (immediate('filterNot() of a table: the predicate', predicate(key, value)) ? null : value),
-      options,
-      true,
-    );
+    const checked = synchronous('filterNot() of a table: the predicate', predicate);
+    return this.#map('KTABLE-FILTER-', (key, value) => (checked(key, value) ? null : value), options, true);
   }
 
   /** `mapper` does not get deletions. If it returns null, the key is deleted from the result. */
   mapValues<VOut>(mapper: ((value: V, key: K) => VOut | null) & NoPromise<VOut>, options: Materialized<K, VOut> = {}): KTable<K, VOut> {
-    return this.#map<VOut>(
-      'KTABLE-MAPVALUES-',
-      (key, value) => immediate('mapValues() of a table: the mapper', mapper(value, key)),
-      options,
-      false,
-    );
+    const checked = synchronous('mapValues() of a table: the mapper', mapper);
+    return this.#map<VOut>('KTABLE-MAPVALUES-', (key, value) => checked(value, key), options, false);
   }
 
   /**
@@ -92,10 +72,12 @@ export class KTable<K, V> {
   toStream(options: Named & { tombstones: 'keep' }): KStream<K, V | null>;
   /** With `tombstones: 'drop'`, deletions are left out. Without the option, they are records with the value null, which the type does not show. */
   toStream(options?: Named & { tombstones?: 'drop' }): KStream<K, V>;
-  toStream({ name, tombstones = 'keep' }: Named & { tombstones?: 'keep' | 'drop' } = {}): KStream<K, V> | KStream<K, V | null> {
-    if (tombstones !== 'keep' && tombstones !== 'drop')
-      throw new TypeError(`toStream(): tombstones=${String(tombstones)}: expected 'keep' or 'drop'`);
-    const added = this.flow.graph.nameOr(name, 'KTABLE-TOSTREAM-');
+  toStream(options: Named & { tombstones?: 'keep' | 'drop' } = {}): KStream<K, V> | KStream<K, V | null> {
+    if (typeof options === 'function') throw new TypeError('toStream(): expected options. For another key, use toStream().selectKey()');
+    const { tombstones = 'keep', ...named } = options;
+    checkChoice('toStream(): tombstones', tombstones, ['keep', 'drop']);
+    this.flow.graph.optionUses.add('toStream()', 'named', named);
+    const added = this.flow.graph.nameOr(named.name, 'KTABLE-TOSTREAM-');
     const node = addProcessor<K, Change<V>, K, V>(
       this.flow,
       added,
@@ -129,7 +111,7 @@ export class KTable<K, V> {
 
   /** Groups the table by a new key, to aggregate it. */
   groupBy<KOut, VOut>(selector: (key: K, value: V) => readonly [KOut, VOut], options: Grouped<KOut, VOut> = {}): KGroupedTable<KOut, VOut> {
-    checkOperatorOptions('groupBy()', options);
+    this.flow.graph.optionUses.add('groupBy()', 'grouped', options);
     const { graph, sources } = this.flow;
     const name = graph.nameOr(options.name, 'KTABLE-SELECT-');
     const node = addProcessor(this.flow, name, tableRepartition(synchronous('groupBy() of a table: the selector', selector)));
@@ -182,6 +164,7 @@ export class KTable<K, V> {
   #joinEither(other: unknown, rest: unknown[], isLeft: boolean): KTable<K, unknown> {
     type Joiner = (left: V | null, right: unknown) => unknown;
     const operator = isLeft ? 'leftJoin()' : 'join()';
+    if (!(other instanceof KTable)) throw new TypeError(`${operator} of a table: expected another table`);
     // The overloads have checked the arguments.
     if (typeof rest[1] === 'function') {
       const [foreignKeyOf, join, options] = rest as [(value: V, key: K) => unknown, Joiner, Materialized<K, unknown>?];
@@ -215,7 +198,7 @@ export class KTable<K, V> {
     options: Materialized<K, VOut>,
     { isFilter, stores }: { isFilter: boolean; stores: readonly string[] },
   ): KTable<K, VOut> {
-    checkOperatorOptions('the options of a table', options);
+    this.flow.graph.optionUses.add('the options of a table', 'materialized', options);
     const { graph, sources } = this.flow;
     const name = graph.nameOr(options.name, prefix);
     const key = options.key ?? this.flow.key;

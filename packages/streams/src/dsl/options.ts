@@ -140,7 +140,7 @@ export function tableStoreOptions<K, V>(
   options: Materialized<K, V>,
   inherited: { key?: Serde<K> | undefined; value?: Serde<V> | undefined },
 ): TableStoreOptions<K, V> {
-  checkOperatorOptions('the options of a table', options);
+  graph.optionUses.add('the options of a table', 'materialized', options);
   const { store, key, value, historyRetention, logging, logConfig, caching = true } = options;
   return {
     name: store ?? graph.storeName(prefix),

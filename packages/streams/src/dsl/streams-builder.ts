@@ -1,4 +1,5 @@
 /** Builds a topology from streams and tables. */
+import { isRegExp, valueText } from '@millrace/network-client';
 import { storeView, TableSource } from '../operators/table.js';
 import type { ProcessorSupplier } from '../processor.js';
 import type { StoreBuilder } from '../state/state-store.js';
@@ -7,7 +8,7 @@ import type { TopicPattern, Topology, TopologyOptions } from '../topology/topolo
 import { GlobalKTable } from './global-k-table.js';
 import { KStream } from './k-stream.js';
 import { KTable } from './k-table.js';
-import { checkOperatorOptions, tableStore, tableStoreOptions, type Consumed, type Materialized } from './options.js';
+import { tableStore, tableStoreOptions, type Consumed, type Materialized } from './options.js';
 import { repartition } from './repartition.js';
 import { GraphNode, TopologyGraph, type BuildOptions } from './topology-graph.js';
 
@@ -20,7 +21,9 @@ export class StreamsBuilder {
 
   /** Reads topics. Without serdes, keys are text and values JSON. */
   stream<K = string, V = unknown>(topics: string | readonly string[] | TopicPattern, options: Consumed<K, V> = {}): KStream<K, V> {
-    checkOperatorOptions('stream()', options);
+    this.#graph.optionUses.add('stream()', 'consumed', options);
+    if (isRegExp(topics) || (typeof topics !== 'string' && Object(topics) !== topics))
+      throw new TypeError(`stream(): expected a topic, a list of topics or { pattern }, got ${valueText(topics)}`);
     const graph = this.#graph;
     const read = typeof topics === 'string' ? [topics] : 'pattern' in topics ? topics : [...topics];
     const streamOf = 'pattern' in read ? [String(read.pattern)] : read;
@@ -34,6 +37,7 @@ export class StreamsBuilder {
   table<K = string, V = unknown>(topic: string, options: Consumed<K, V> & Materialized<K, V> = {}): KTable<K, V> {
     const graph = this.#graph;
     const store = tableStoreOptions(graph, `${topic}-`, options, {});
+    graph.optionUses.add('the options of a table', 'consumed', options);
     const source = graph.nameOr(options.name, 'KSTREAM-SOURCE-', '-source');
     const name = graph.nameOr(options.name, 'KTABLE-SOURCE-');
     const operator = new TableSource<K, V>(store.name, options.store !== undefined);
@@ -56,6 +60,7 @@ export class StreamsBuilder {
     if (options.historyRetention !== undefined) throw new TopologyError('GlobalTables cannot be versioned.');
     const graph = this.#graph;
     const store = tableStoreOptions(graph, `${topic}-`, options, {});
+    graph.optionUses.add('the options of a table', 'consumed', options);
     const source = graph.nameOr(options.name, 'KSTREAM-SOURCE-', '-source');
     const processor = graph.nameOr(options.name, 'KTABLE-SOURCE-');
     const { supplier } = new TableSource<K, V>(store.name, true);
@@ -81,6 +86,7 @@ export class StreamsBuilder {
     options: Consumed<K, V> = {},
   ): this {
     const graph = this.#graph;
+    graph.optionUses.add('addGlobalStore()', 'consumed', options);
     const source = graph.nameOr(options.name, 'KSTREAM-SOURCE-', '-source');
     const processor = graph.nameOr(options.name, 'KTABLE-SOURCE-');
     const write: ConstructorParameters<typeof GraphNode>[1] = (topology) =>

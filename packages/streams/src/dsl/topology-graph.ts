@@ -3,8 +3,11 @@
  * topics have these names, so that a program finds its state again, also the state that a Java program has written.
  */
 import type { Serde } from '@millrace/serialization';
+import { checkOptionNames } from '@millrace/network-client';
+import { checkChoice } from '../arguments.js';
 import { StreamsError, TopologyError } from '../streams-error.js';
 import { Topology, type TopologyOptions } from '../topology/topology.js';
+import { OptionUses } from './option-uses.js';
 
 /** What the optimizer and `suppress` need to know about a node. */
 export interface NodeTraits {
@@ -76,6 +79,7 @@ export interface BuildOptions {
 export class TopologyGraph {
   readonly root: GraphNode = new GraphNode('root', () => {});
   readonly topology: Topology;
+  readonly optionUses: OptionUses = new OptionUses();
   #index = 0;
   #priority = 0;
   /** Nodes that change the key, with the repartitions of their results. */
@@ -121,6 +125,9 @@ export class TopologyGraph {
     options: BuildOptions,
     createRepartition: (topic: string, key: Serde<unknown> | undefined, value: Serde<unknown> | undefined) => GraphNode,
   ): Topology {
+    checkOptionNames<BuildOptions>('build()', options, { topologyOptimization: {} }, "{ topologyOptimization: 'all' }");
+    checkChoice('build(): topologyOptimization', options.topologyOptimization, ['none', 'all']);
+    this.optionUses.check();
     this.#mergeSources();
     if (options.topologyOptimization === 'all') {
       for (const { traits } of this.#tableSources) traits.tableSource!.restoresFromSource = true;

@@ -1,5 +1,6 @@
 /** The operators that call one function for each record. It may return a promise. */
 import { isPromise } from '@millrace/network-client';
+import { checkFunction } from '../arguments.js';
 import type { ProcessorContext, ProcessorSupplier, StreamRecord } from '../processor.js';
 import { Continuation, type CallOptions, type MaybePromise } from '../promises.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
@@ -32,9 +33,11 @@ export function calling<K, V, Result, KOut, VOut>({
  * optional third parameter would get them.
  */
 export function withCallOptions<First, Second, Result>(
+  operator: string,
   call: (first: First, second: Second, options: CallOptions) => Result,
   concurrency: number | undefined,
 ): typeof call {
+  checkFunction(operator, call);
   const isAsync = String((call as { [Symbol.toStringTag]?: string })[Symbol.toStringTag]).startsWith('Async');
   if (call.length >= 3 || isAsync || concurrency !== undefined) return call;
   return (first, second) => (call as (first: First, second: Second) => Result)(first, second);

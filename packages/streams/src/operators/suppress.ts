@@ -1,7 +1,9 @@
 /** Holds back the changes of a table: until their window closes, or for some time. Only the last change of a key is passed on. */
 import type { RecordHeader } from '@millrace/protocol';
 import type { Serde } from '@millrace/serialization';
-import { SortedMap } from '../state/sorted-map.js';
+import { checkOptionNames, valueText } from '@millrace/network-client';
+import { checkChoice } from '../arguments.js';
+import { sortedByText } from '../state/sorted-map.js';
 import type { ProcessorSupplier, RecordContext } from '../processor.js';
 import { concat, ints, longs, now, viewOf, writeNow } from '../serdes.js';
 import type { ValueAndTimestamp } from '../state/key-value-store.js';
@@ -39,14 +41,25 @@ export const Suppressed: {
   /** At most one result for each key in this time. The earliest ones are passed on early if the limits do not suffice. */
   untilTimeLimit(wait: Duration, options?: SuppressOptions & { whenFull?: 'emit' | 'fail' }): Suppressed;
 } = {
-  untilWindowCloses: (options = {}) => ({ untilWindowCloses: true, waitMs: 0, whenFull: 'fail', options }),
-  untilTimeLimit: (wait, { whenFull = 'emit', ...options } = {}) => ({
-    untilWindowCloses: false,
-    waitMs: milliseconds('wait', wait),
-    whenFull,
-    options,
-  }),
+  untilWindowCloses: (options = {}) => {
+    checkSuppressOptions('untilWindowCloses()', options, ['fail']);
+    return { untilWindowCloses: true, waitMs: 0, whenFull: 'fail', options };
+  },
+  untilTimeLimit: (wait, given = {}) => {
+    checkSuppressOptions('untilTimeLimit()', given, ['emit', 'fail']);
+    const { whenFull = 'emit', ...options } = given;
+    return { untilWindowCloses: false, waitMs: milliseconds('wait', wait), whenFull, options };
+  },
 };
+
+/** With a misspelt limit, the buffer would have none. @throws TypeError or RangeError */
+function checkSuppressOptions(caller: string, options: SuppressOptions & { whenFull?: string }, whenFull: readonly string[]): void {
+  const names = { name: {}, maxRecords: {}, maxBytes: {}, whenFull: {}, logging: {}, logConfig: {}, caching: {} };
+  checkOptionNames<typeof options>(caller, options, names, '{ maxRecords: 1000 }');
+  checkChoice(`${caller}: whenFull`, options.whenFull, whenFull);
+  for (const limit of ['maxRecords', 'maxBytes'] as const)
+    if (!((options[limit] ?? 0) >= 0)) throw new RangeError(`${caller}: ${limit}=${valueText(options[limit])}: expected a number ≥ 0`);
+}
 
 type Bytes = Uint8Array | null;
 
@@ -64,7 +77,7 @@ export class SuppressBuffer<K, V> implements StateStore {
   readonly #key: Serde<K>;
   readonly #value: Serde<V>;
   /** The keys begin with the time. */
-  readonly #byTime = new SortedMap<string, Buffered>();
+  readonly #byTime = sortedByText<Buffered>();
   readonly #times = new Map<string, number>();
   readonly #dirty = new Set<string>();
   bytes = 0;

@@ -3,6 +3,7 @@
  * others compute a value from the table before them.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { checkedPair } from '../arguments.js';
 import type { Processor, ProcessorContext, ProcessorSupplier, StreamRecord } from '../processor.js';
 import type { KeyValueStore, ValueAndTimestamp } from '../state/key-value-store.js';
 import type { VersionedKeyValueStore } from '../state/versioned-store.js';
@@ -230,6 +231,7 @@ export function tableRepartition<K, V, KOut, VOut>(
       if (!value.isLatest) return;
       const pairOf = (part: V | null): readonly [KOut, VOut] | null => {
         const pair = part === null ? null : select(key, part);
+        if (pair !== null) checkedPair('groupBy() of a table', pair);
         return pair === null || pair[0] === null || pair[0] === undefined || pair[1] === null ? null : pair;
       };
       const next = pairOf(value.newValue);

@@ -40,6 +40,7 @@ export class GlobalStores {
       emitIntervalMs: 0,
       onFailed: this.#failures.canSkip ? (failed) => this.#failures.isSkipped(failed) : null,
       backOff: (error, attempts, signal) => this.#failures.backOff(error, attempts, signal),
+      onMistake: (message, fields) => platform.logger.warn(message, fields),
       warn: (message, fields) => platform.logger.warn(message, fields),
     });
     this.#task.start();

@@ -302,7 +302,9 @@ export class KafkaStreams {
     return found;
   }
 
-  #viewed<Store>(kind: StoreKind, name: string, { includesStandbys = false }: QueryOptions): ViewedStore<Store> {
+  #viewed<Store>(kind: StoreKind, name: string, options: QueryOptions): ViewedStore<Store> {
+    checkOptionNames<QueryOptions>(kind, options, { includesStandbys: {} }, '{ includesStandbys: true }');
+    const { includesStandbys = false } = options;
     const subtopology = this.#subtopologyOf(name);
     const builder = this.topology.stores.get(name)!;
     if (storeKind(builder) !== kind) throw new StreamsError(`${kind}('${name}'): this store needs ${storeKind(builder)}('${name}')`);

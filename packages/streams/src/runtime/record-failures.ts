@@ -3,7 +3,7 @@ import { ErrorCode } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
 import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
 import { immediate } from '../promises.js';
-import { isPassing, type FailedRecord } from '../task/failed-record.js';
+import { isPassing, type FailedRecord, type FailedRecordHandler } from '../task/failed-record.js';
 import type { OutputRecord, RecordCollector } from '../task/stream-task.js';
 import type { StreamsSettings } from './streams-options.js';
 
@@ -38,7 +38,7 @@ export class RecordFailures {
 
   isSkipped(failed: FailedRecord): boolean {
     const { onFailedRecord, deadLetterTopic } = this.#settings;
-    if (!this.canSkip || (immediate('onFailedRecord', onFailedRecord?.(failed)) ?? 'continue') !== 'continue') return false;
+    if (!this.canSkip || !continuesAfter(failed, onFailedRecord)) return false;
     const { phase, taskId, processor, topic, partition, offset, error } = failed;
     const fields = { phase, taskId, processor, topic, partition, offset, error: error.message };
     this.#platform.logger.warn('skipped a record that cannot be processed', fields);
@@ -80,8 +80,8 @@ export class RecordFailures {
   #sendDeadLetter(topic: string, failed: FailedRecord): void {
     // With the time of an old record, retention would delete it at once.
     const place = { topic, partition: undefined, timestamp: this.#platform.clock.now() };
-    const { key, value } = failed;
-    const whole: OutputRecord = { ...place, key, value, headers: [...failed.headers, ...errorHeaders(failed, MAX_ERROR_CHARACTERS)] };
+    const { key } = failed;
+    const whole: OutputRecord = { ...place, ...deadLetterOf(failed) };
     const sendShort = (): boolean => {
       const headers = [...errorHeaders(failed, SHORT_ERROR_CHARACTERS), header('omitted', 'true')];
       this.#send({ ...place, key: key !== null && key.length <= SHORT_ERROR_CHARACTERS ? key : null, value: null, headers });
@@ -90,6 +90,14 @@ export class RecordFailures {
     if (recordBytes(whole) > this.#settings.maxRecordBytes) sendShort();
     else this.#send(whole, sendShort);
   }
+}
+
+export function continuesAfter(failed: FailedRecord, handler: FailedRecordHandler | null | undefined): boolean {
+  return (immediate('onFailedRecord', handler?.(failed)) ?? 'continue') === 'continue';
+}
+
+export function deadLetterOf(failed: FailedRecord): Pick<OutputRecord, 'key' | 'value' | 'headers'> {
+  return { key: failed.key, value: failed.value, headers: [...failed.headers, ...errorHeaders(failed, MAX_ERROR_CHARACTERS)] };
 }
 
 /** The size of a batch with only this record. */

@@ -84,6 +84,7 @@ export class TaskInstance {
       onFailed: failures.canSkip ? onFailed : null,
       onLate: settings.onLateRecord,
       onDropped: () => metrics.dropped.record(1),
+      onMistake: (message, fields) => platform.logger.warn(message, { taskId: this.id, ...fields }),
       backOff: (error, attempts, signal) => failures.backOff(error, attempts, signal),
       emitIntervalMs: 1_000,
       punctuate: (punctuator) => metrics.punctuate(punctuator),

@@ -11,6 +11,7 @@ import {
   type StoreFlushListener,
   type StoreOptions,
 } from './state-store.js';
+import { checkStoreOptions } from './store-options.js';
 import { StoredEntries } from './stored-entries.js';
 
 export interface ValueAndTimestamp<V> {
@@ -110,6 +111,7 @@ export interface KeyValueStoreOptions<K, V> extends StoreOptions {
 
 /** A store for processors. */
 export function keyValueStore<K, V>(options: KeyValueStoreOptions<K, V>): StoreBuilder<KeyValueStore<K, V>> {
+  checkStoreOptions(options);
   const build = (context: StoreContext): KeyValueStore<K, V> =>
     new EntriesKeyValueStore(options, context, plain(options.value, context), 0);
   return { ...commonParts(options), name: options.name, retentionMs: null, build };
@@ -117,6 +119,7 @@ export function keyValueStore<K, V>(options: KeyValueStoreOptions<K, V>): StoreB
 
 /** A store that remembers the timestamp of each value, as tables do. */
 export function timestampedKeyValueStore<K, V>(options: KeyValueStoreOptions<K, V>): StoreBuilder<KeyValueStore<K, ValueAndTimestamp<V>>> {
+  checkStoreOptions(options);
   const build = (context: StoreContext): KeyValueStore<K, ValueAndTimestamp<V>> =>
     new EntriesKeyValueStore(options, context, timestamped(options.value, context), TIMESTAMP_BYTES);
   return { ...commonParts(options), hasTimestamps: true, name: options.name, retentionMs: null, build };

@@ -11,6 +11,7 @@ import {
   type StoreFlushListener,
   type StoreOptions,
 } from './state-store.js';
+import { checkStoreOptions } from './store-options.js';
 import { longText, textLong, TimeSegments, type WindowReaders } from './time-segments.js';
 
 export interface ReadOnlySessionStore<K, V> {
@@ -123,6 +124,7 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
 }
 
 export function sessionStore<K, V>(options: SessionStoreOptions<K, V>): StoreBuilder<SessionStore<K, V>> {
+  checkStoreOptions(options, 'retentionMs');
   const { name, retentionMs } = options;
   return { ...commonParts(options), isSession: true, name, retentionMs, build: (context) => new SegmentedSessionStore(options, context) };
 }

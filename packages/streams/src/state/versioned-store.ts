@@ -7,6 +7,7 @@ import type { Entry } from './entries.js';
 import { commonParts, timestamped, type ValueAndTimestamp } from './key-value-store.js';
 import { KeyedStore } from './keyed-store.js';
 import { keyBytes, keyText, type StateStore, type StoreBuilder, type StoreContext, type StoreOptions } from './state-store.js';
+import { checkStoreOptions } from './store-options.js';
 import { StoredEntries } from './stored-entries.js';
 import { longText, segmentLengthMs, textLong } from './time-segments.js';
 
@@ -177,6 +178,7 @@ class SegmentedVersionedStore<K, V> extends KeyedStore<K, ValueAndTimestamp<V>> 
 
 /** A store that keeps the earlier values of each key. It has no cache. */
 export function versionedKeyValueStore<K, V>(options: VersionedKeyValueStoreOptions<K, V>): StoreBuilder<VersionedKeyValueStore<K, V>> {
+  checkStoreOptions(options, 'historyRetentionMs');
   const { name, historyRetentionMs } = options;
   const build = (context: StoreContext): VersionedKeyValueStore<K, V> => new SegmentedVersionedStore(options, context);
   return { ...commonParts(options), name, retentionMs: null, historyRetentionMs, build };

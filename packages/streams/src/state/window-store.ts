@@ -11,6 +11,7 @@ import {
   type StoreFlushListener,
   type StoreOptions,
 } from './state-store.js';
+import { checkStoreOptions } from './store-options.js';
 import { intText, textInt, textLong, TimeSegments, type WindowReaders } from './time-segments.js';
 
 export interface ReadOnlyWindowStore<K, V> {
@@ -133,6 +134,7 @@ class SegmentedWindowStore<K, V> extends KeyedStore<K, V> implements WindowStore
 
 /** A window store for processors and joins. */
 export function windowStore<K, V>(options: WindowStoreOptions<K, V>): StoreBuilder<WindowStore<K, V>> {
+  checkStoreOptions(options, 'retentionMs', 'windowSizeMs');
   const { name, value, retentionMs } = options;
   const build = (context: StoreContext): WindowStore<K, V> => new SegmentedWindowStore(options, context, plain(value, context), 0);
   return { ...commonParts(options), name, retentionMs, build };
@@ -147,6 +149,7 @@ export function windowTableStore<K, V>(
   options: WindowStoreOptions<K, V>,
   readers: WindowReaders,
 ): StoreBuilder<WindowStore<K, ValueAndTimestamp<V>>> {
+  checkStoreOptions(options, 'retentionMs', 'windowSizeMs');
   const { name, value, retentionMs } = options;
   const build = (context: StoreContext): WindowStore<K, ValueAndTimestamp<V>> =>
     new SegmentedWindowStore(options, context, timestamped(value, context), TIMESTAMP_BYTES, readers);

@@ -1,5 +1,5 @@
 /** Turns the records of a sink into bytes, with their partition and the headers that their serializers add. */
-import { isPromise } from '@millrace/network-client';
+import { isPromise, valueText } from '@millrace/network-client';
 import type { RecordHeader } from '@millrace/protocol';
 import type { StreamRecord } from '../processor.js';
 import { immediate } from '../promises.js';
@@ -49,7 +49,10 @@ export class SinkWriter {
 
   #chooseTopic(record: StreamRecord): string {
     const choose = this.#sink.topic as Exclude<SinkNode['topic'], string>;
-    return this.#options.nameOnBrokers(immediate(`to(): the function that chooses the topic of ${this.#sink.name}`, choose(record)));
+    const topic = choose(record);
+    if (typeof topic === 'string') return this.#options.nameOnBrokers(topic);
+    const what = `to(): the function that chooses the topic of ${this.#sink.name}`;
+    throw new TypeError(`${what} returned ${valueText(immediate(what, topic))}: expected the name of a topic`);
   }
 
   async #retried(first: Promise<Written>, again: () => Written | Promise<Written>): Promise<Written> {

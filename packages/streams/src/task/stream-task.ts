@@ -6,6 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { isPromise } from '@millrace/network-client';
+import { checkChoice, checkFunction } from '../arguments.js';
 import type { Punctuation, PunctuationType, RecordContext, StreamRecord } from '../processor.js';
 import { Continuation, immediate, UnexpectedPromise } from '../promises.js';
 import { MemoryEntries } from '../state/entries.js';
@@ -15,6 +16,7 @@ import { StreamsError, TasksLost } from '../streams-error.js';
 import type { SinkNode, Topology, TopologyNode } from '../topology/topology.js';
 import { milliseconds, type Duration } from '../windows.js';
 import { errorOf, isDenied, isPassing, type FailedRecord, type LateRecord, type Retry } from './failed-record.js';
+import { completed, isComplete } from './forwarded-record.js';
 import { nodesBefore } from './node-order.js';
 import { NodeCalls, PendingCalls, type Call, type Origin } from './pending-calls.js';
 import { Punctuations } from './punctuations.js';
@@ -44,6 +46,7 @@ class RunningNode extends NodeCalls {
   /** Finds the call of a concurrent processor after an `await`. */
   trace: AsyncLocalStorage<Call> | null = null;
   before: ReadonlySet<string> | null = null;
+  hasStrayRecords = false;
 
   constructor(name: string, kind: TopologyNode['kind'], concurrency = 1) {
     super(name, kind === 'sink' ? SINK_CONCURRENCY : concurrency);
@@ -126,6 +129,10 @@ export class StreamTask {
       if (node.kind === 'sink') running.processor = this.#sinkProcessor(node, running);
       if (node.kind !== 'processor') continue;
       running.processor = immediate(`the supplier of ${node.name}`, node.supplier(this.#contextOf(running, node.stores)));
+      checkFunction(
+        `process() of what the supplier of ${node.name} returned`,
+        (running.processor as { process?: unknown } | undefined)?.process,
+      );
       if (running.isConcurrent && running.processor.usesContinuations !== true) running.trace = new AsyncLocalStorage();
     }
     this.#late.processor = { process: (record) => this.#options.onLate?.(record as LateRecord) };
@@ -258,7 +265,15 @@ export class StreamTask {
 
   close(): void {
     try {
-      for (const { processor } of this.#nodes.values()) processor.close?.();
+      for (const { name, processor } of this.#nodes.values()) {
+        const closed: unknown = processor.close?.();
+        const { onMistake } = this.#options;
+        // An unhandled rejection would end the process in the middle of a rebalance.
+        if (isPromise(closed) && onMistake !== undefined)
+          closed.then(undefined, (error: unknown) =>
+            onMistake('close() of a processor has failed', { processor: name, error: errorOf(error).message }),
+          );
+      }
     } finally {
       this.abort();
       for (const { cache } of this.#caches) cache.close();
@@ -460,6 +475,7 @@ export class StreamTask {
       },
       forward: (record, child) => {
         const call = node.size === 0 ? null : this.#waitingCall(node);
+        if (call === null && !this.#isInside && current.record === nothing) this.#onStrayRecord(node);
         if (call === null) return this.#forward(node, record, child);
         call.outputs.push(() => this.#forward(node, record, child));
         this.#onProgress();
@@ -495,8 +511,18 @@ export class StreamTask {
     };
   }
 
-  #forward(node: RunningNode, record: StreamRecord, childName?: string): void {
+  #onStrayRecord(node: RunningNode): void {
+    if (node.hasStrayRecords || this.#isAborted) return;
+    node.hasStrayRecords = true;
+    this.#options.onMistake?.(
+      'forward() was called after its record was done, so a crash can lose the result: return the promise from process()',
+      { processor: node.name },
+    );
+  }
+
+  #forward(node: RunningNode, given: StreamRecord, childName?: string): void {
     const before = this.#current.record;
+    const record = isComplete(given) ? given : completed(node.name, given, before);
     const { timestamp, headers } = record;
     if (timestamp !== before.timestamp || headers !== before.headers)
       this.#current.record = { timestamp, headers, metadata: before.metadata };
@@ -513,6 +539,8 @@ export class StreamTask {
   #schedule(node: RunningNode, interval: Duration, type: PunctuationType, punctuator: (timestamp: number) => unknown): Punctuation {
     const intervalMs = milliseconds('interval', interval);
     if (intervalMs < 1) throw new RangeError(`interval=${interval}: expected at least 1 ms`);
+    checkChoice('schedule(): type', type, ['stream-time', 'wall-clock-time']);
+    checkFunction('schedule(): the punctuator', punctuator);
     const { punctuate = (work) => work() } = this.#options;
     const call = (timestamp: number): void => punctuate(() => this.#punctuate(node, timestamp, () => punctuator(timestamp)));
     if (type === 'stream-time') return this.#streamTime.schedule(0, intervalMs, call);

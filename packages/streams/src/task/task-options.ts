@@ -70,6 +70,8 @@ export interface TaskOptions {
   readonly onLate?: LateRecordHandler | undefined;
   /** Counts a record that went to `onLate`. */
   readonly onDropped?: () => void;
+  /** Reports a mistake of a processor that has no caller to throw to. */
+  readonly onMistake?: (message: string, fields: Readonly<Record<string, string>>) => void;
   /** Resolves when a serde should try again after a passing failure. Default: it does not. */
   readonly backOff?: (error: Error, attempts: number, signal: AbortSignal) => Promise<void>;
   /** Called when a promise has settled, so that the task may have work again. */

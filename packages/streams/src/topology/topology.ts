@@ -5,6 +5,7 @@
 import type { AutoOffsetReset } from '@millrace/consumer';
 import { checkedNumber, checkOptionNames, isRegExp, valueText } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
+import { checkFunction } from '../arguments.js';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';
 import { checkSerdes, defaultSerdes, type DefaultSerdes } from '../serdes.js';
 import type { StoreBuilder } from '../state/state-store.js';
@@ -146,6 +147,7 @@ export class Topology {
     }
     const { key = this.defaultSerdes.key, value = this.defaultSerdes.value, timestampExtractor, offsetReset } = options;
     checkSerdes(`source ${name} (${pattern?.source ?? names.join(', ')})`, options);
+    if (timestampExtractor !== undefined) checkFunction(`source ${name}: timestampExtractor`, timestampExtractor);
     if (offsetReset !== undefined) checkOffsetReset(`source ${name}: offsetReset`, offsetReset);
     const node = {
       kind: 'source',
@@ -162,6 +164,7 @@ export class Topology {
   addProcessor<KIn, VIn, KOut, VOut>(name: string, supplier: ProcessorSupplier<KIn, VIn, KOut, VOut>, ...parents: string[]): this {
     this.#ensureNew(name);
     this.#ensureParents('Processor', name, parents);
+    checkFunction(`the supplier of ${name}`, supplier);
     this.nodes.set(name, { kind: 'processor', name, parents, stores: new Set(), supplier: supplier as ProcessorSupplier });
     return this;
   }
@@ -179,6 +182,9 @@ export class Topology {
     this.#ensureParents('Sink', name, parents);
     checkSerdes(typeof topic === 'string' ? `sink ${name} (${topic})` : `sink ${name}`, options);
     const { key = this.defaultSerdes.key, value = this.defaultSerdes.value, partitioner } = options;
+    if (typeof topic !== 'string' && typeof topic !== 'function')
+      throw new TypeError(`sink ${name}: expected a topic, or a function that returns one, got ${valueText(topic)}`);
+    if (partitioner !== undefined) checkFunction(`sink ${name}: partitioner`, partitioner);
     const node = { kind: 'sink', name, parents, topic: topic as string | TopicNameExtractor } as const;
     const serdes = { key: key as Serde<unknown>, value: value as Serde<unknown> };
     this.nodes.set(name, { ...node, ...serdes, partitioner: partitioner as StreamPartitioner | undefined });

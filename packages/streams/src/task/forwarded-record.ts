@@ -1,0 +1,20 @@
+/** Records that the processors of an application make themselves. */
+import { isDate, valueText } from '@millrace/network-client/options';
+import type { RecordContext, StreamRecord } from '../processor.js';
+
+export function isComplete({ key, timestamp, headers }: StreamRecord): boolean {
+  return key !== undefined && Number.isSafeInteger(timestamp) && Array.isArray(headers);
+}
+
+/** A missing key is null. Time and headers default to those of the current record, and a time is read as that of an extractor. @throws TypeError */
+export function completed(processor: string, record: Partial<StreamRecord>, current: RecordContext): StreamRecord {
+  const refusal = (expected: string, given: unknown): TypeError =>
+    new TypeError(`forward() of ${processor}: expected ${expected}, got ${valueText(given)}`);
+  if (typeof record !== 'object' || !('value' in record)) throw refusal('a record such as { ...record, value }', record);
+  const { key = null, value, headers = current.headers } = record;
+  const time: unknown = record.timestamp ?? current.timestamp;
+  const timestamp = isDate(time) || typeof time === 'number' || typeof time === 'bigint' ? Math.floor(Number(time)) : Number.NaN;
+  if (!Number.isSafeInteger(timestamp)) throw refusal('a timestamp in milliseconds since the epoch', time);
+  if (!Array.isArray(headers)) throw refusal('headers as a list of { key, value }', headers);
+  return { key, value, timestamp, headers };
+}
