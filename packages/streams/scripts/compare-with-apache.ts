@@ -16,7 +16,7 @@ try {
       const { verdict, records, difference } = await compare(apache, program);
       verdicts.set(verdict, (verdicts.get(verdict) ?? 0) + 1);
       written += records;
-      if (difference !== null) console.log(`${program.name}: ${difference}\n`);
+      if (verdict === 'different' || (count === 1 && difference !== null)) console.log(`${program.name}: ${difference}\n`);
       if (count === 1) console.log(JSON.stringify(program));
     }
     if (seed % 500 === 0) console.error(`at seed ${seed}`);

@@ -10,7 +10,13 @@ const javaFailures = [
 ];
 
 export interface Comparison {
-  readonly verdict: 'equal' | 'equal if Java keeps closed windows' | 'refused by both' | 'known failure of Java' | 'different';
+  readonly verdict:
+    | 'equal'
+    | 'equal if Java keeps closed windows'
+    | 'optimized otherwise after a merge'
+    | 'refused by both'
+    | 'known failure of Java'
+    | 'different';
   /** The number of records that the program has written here. */
   readonly records: number;
   readonly difference: string | null;
@@ -23,11 +29,24 @@ export async function compare(apache: ApacheDriver, program: Program): Promise<C
   const records = Object.values(ours.topics ?? {}).reduce((sum, { length }) => sum + length, 0);
   if (ours.error !== undefined && theirs.error !== undefined)
     return { verdict: 'refused by both', records, difference: `${ours.error} / ${theirs.error}` };
-  if (ours.error === undefined && javaFailures.some((start) => theirs.error?.startsWith(start)))
+  if (ours.error === undefined && theirs.error !== undefined && isKnownFailure(program, theirs.error))
     return { verdict: 'known failure of Java', records, difference: null };
   if (differenceOf(ours, theirs) === null) return { verdict: 'equal', records, difference: null };
   const difference = differenceOf(ours, await apache.run({ ...program, keepsWindows: true }));
+  const optimizesMerge = program.optimization === 'all' && program.steps.some(([operator]) => operator === 'merge');
+  if (optimizesMerge && difference?.startsWith('topology') === true) {
+    const { verdict } = await compare(apache, { ...program, optimization: 'none' });
+    if (verdict.startsWith('equal')) return { verdict: 'optimized otherwise after a merge', records, difference };
+  }
   return { verdict: difference === null ? 'equal if Java keeps closed windows' : 'different', records, difference };
+}
+
+/** Each is listed in docs/guides/streams-for-java.md. */
+function isKnownFailure({ steps, optimization }: Program, error: string): boolean {
+  if (error.includes('suppress() is only supported for non-versioned')) return steps.some(([operator]) => operator === 'cogroup');
+  // A repartition topic that has moved before a branch gives the other branch the classes of its serde.
+  if (error.includes('IntNode cannot be cast to class java.lang.Long')) return optimization === 'all';
+  return javaFailures.some((start) => error.startsWith(start));
 }
 
 /** The first line of the topology that differs, or the first such record of each topic. */

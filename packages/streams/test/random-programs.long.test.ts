@@ -4,6 +4,8 @@ import { compare } from './compare-programs.js';
 import { randomPrograms } from './random-programs.js';
 
 const SEEDS = 300;
+/** An optimized join of a stream with itself, whose window ends before the time 0. */
+const SELF_JOIN_SEED = 2_912;
 const missing = missingApache();
 
 test.skipIf(missing !== null)(
@@ -13,10 +15,11 @@ test.skipIf(missing !== null)(
     let compared = 0;
     const apache = startApache();
     try {
-      for (let seed = 1; seed <= SEEDS; seed++) {
+      for (const seed of [...Array.from({ length: SEEDS }, (_, index) => index + 1), SELF_JOIN_SEED]) {
         for (const program of randomPrograms(seed)) {
           const { verdict, records, difference } = await compare(apache, program);
-          if (verdict === 'different') differences.push(`${program.name}: ${difference}`);
+          if (verdict === 'different' || verdict === 'optimized otherwise after a merge')
+            differences.push(`${program.name}: ${difference}`);
           else if (verdict.startsWith('equal') && records > 0) compared++;
         }
       }

@@ -145,7 +145,9 @@ class ProgramWriter {
 
   #afterTable(flow: Flow): Flow {
     const computed = (operator: string, name: string): Flow => {
-      const options = { ...this.#store(flow.windows === undefined), ...windowedKeys(flow) };
+      const store = this.#store(flow.windows === undefined);
+      // With serdes but no store, Java forgets that the table has versions; see docs/guides/streams-for-java.md.
+      const options = { ...(flow.historyMs !== undefined && store.materialized === true ? {} : store), ...windowedKeys(flow) };
       return this.#add(flow, { ...flow, historyMs: options.store === undefined ? flow.historyMs : options.history }, [
         operator,
         name,

@@ -247,7 +247,10 @@ function keyChangerOf(node: GraphNode): GraphNode | null {
   return ancestorOf(node, ({ traits }) => traits.changesKey === true || traits.changesValue === true) === changer ? changer : null;
 }
 
-/** The node itself or the ancestor that matches; the one that is found last, as in Kafka Streams. */
+/**
+ * The node itself or the ancestor that matches. Of several parents, the last one decides. Kafka 4.4 takes the first match, but that would
+ * take repartition topics away from running applications, with their unread records.
+ */
 function ancestorOf(node: GraphNode, matches: (node: GraphNode) => boolean): GraphNode | null {
   if (matches(node)) return node;
   let found: GraphNode | null = null;

@@ -39,9 +39,9 @@ export function selfJoin<K, V, VOut>(
         const emit = (left: V, right: V, time: number): void =>
           context.forward({ ...record, value: join(key, left, right), timestamp: Math.max(timestamp, time) });
         let hasEmittedSelf = timestamp <= streamTimeMs - sizeMs - graceMs + 1;
-        for (const [time, other] of window.fetchRange(key, Math.max(0, timestamp - beforeMs), timestamp + afterMs))
+        for (const [time, other] of window.fetchRange(key, Math.max(0, timestamp - beforeMs), Math.max(0, timestamp + afterMs)))
           emit(value, other, time);
-        for (const [time, other] of window.fetchRange(key, Math.max(0, timestamp - afterMs), timestamp + beforeMs)) {
+        for (const [time, other] of window.fetchRange(key, Math.max(0, timestamp - afterMs), Math.max(0, timestamp + beforeMs))) {
           if (time > timestamp && !hasEmittedSelf) {
             hasEmittedSelf = true;
             emit(value, value, timestamp);
