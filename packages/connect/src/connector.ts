@@ -45,6 +45,8 @@ export interface SourceRecord extends Partial<Omit<ConnectRecord, 'topic' | 'off
   /** Null if the source cannot continue after a restart. */
   readonly sourcePartition: SourcePosition | null;
   readonly sourceOffset: SourcePosition | null;
+  /** Stores the offset and writes nothing, for a source that has moved on without finding data. The topic does not matter. */
+  readonly isOffsetOnly?: boolean;
   /** With `transaction.boundary=connector`: this is the last record of its transaction. An aborted one stores only its offsets. */
   readonly endsTransaction?: 'commit' | 'abort';
   /** Called when Kafka has the record (true), or when it was dropped, skipped or aborted (false). Not called if the task ends before. */

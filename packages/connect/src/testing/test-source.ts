@@ -53,7 +53,7 @@ export class SourceUnderTest {
     while (taken.length < count) {
       const { done, value: record } = await records.next();
       if (done === true) throw new Error(`${this.#connector.name} has ended after ${taken.length} of ${count} records`);
-      const transformed = conversion.transform(connectRecordOf(record), progress);
+      const transformed = record.isOffsetOnly === true ? null : conversion.transform(connectRecordOf(record), progress);
       if (transformed !== null) {
         conversion.encode(transformed, progress);
         taken.push(transformed);

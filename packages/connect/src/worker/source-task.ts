@@ -148,8 +148,9 @@ export class SourceTask implements Task {
         const batch = await this.#nextBatch(batches);
         if (batch.length === 0) continue;
         metrics.batchMs.record(platform.clock.monotonic() - startMs);
-        metrics.received.record(batch.length);
-        metrics.active.record(this.#submitted.pending + batch.length);
+        const count = batch.reduce((sum, record) => sum + Number(record.isOffsetOnly !== true), 0);
+        metrics.received.record(count);
+        metrics.active.record(this.#submitted.pending + count);
         this.#passed = 0;
         await (this.#transactions === null ? this.#sendAll(batch) : this.#sendTogether(batch, this.#transactions));
         metrics.passed.record(this.#passed);
@@ -271,6 +272,7 @@ export class SourceTask implements Task {
 
   /** Null if the record is dropped or skipped. */
   #encode(record: SourceRecord): EncodedRecord | null | Promise<EncodedRecord | null> {
+    if (record.isOffsetOnly === true) return null;
     return this.#errors.run(record, () => {
       const transformed = this.#conversion.transform(connectRecordOf(record), this.#errors.progress);
       if (transformed === null) return null;
