@@ -5,7 +5,7 @@ import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsear
 import { httpSink, httpSource, webhookSource } from '@millrace/connect-http';
 import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
 import { mysqlDialect, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
-import { postgresCdcSource, postgresDialect, postgresSink, postgresSource } from '@millrace/connect-postgres';
+import { debeziumPostgresSource, postgresCdcSource, postgresDialect, postgresSink, postgresSource } from '@millrace/connect-postgres';
 import { redisSink, redisStreamSource } from '@millrace/connect-redis';
 import { s3Sink } from '@millrace/connect-s3';
 import { avroConverter, jsonSchemaConverter, protobufConverter } from '@millrace/connect-schema-registry';
@@ -22,6 +22,7 @@ export const builtInConnectors: readonly Connector[] = [
   httpSink,
   httpSource,
   postgresCdcSource,
+  debeziumPostgresSource,
   postgresSink,
   postgresSource,
   mysqlSink,

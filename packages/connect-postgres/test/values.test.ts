@@ -3,7 +3,7 @@ import { parseJson } from '@millrace/connect';
 import { documentOf } from '@millrace/connect-sql';
 import { expect, test } from 'vitest';
 import { postgresDialect } from '../src/dialect.js';
-import { typeOf } from '../src/values.js';
+import { typeOf } from '../src/column-types.js';
 
 const MICROS = 0.000_001;
 
@@ -19,7 +19,7 @@ test.each([
   [20, -1, '9223372036854775807', 9_223_372_036_854_775_807n, 'bigint', 9_223_372_036_854_775_807n],
   [1007, -1, '{1,NULL,3}', [1, null, 3], 'integer[]', [1, null, 3]],
 ])('type %i with modifier %i: %s', (typeOid, typeMod, text, data, type, json) => {
-  const { schema, read } = typeOf({ typeOid, typeMod }, true, 'precise');
+  const { schema, read } = typeOf(typeOid, typeMod);
   expect(read(text)).toEqual(data);
   expect(postgresDialect.columnType({ schema, value: null }, false)).toBe(type);
   expect(parseJson(documentOf({ schema, value: read(text) }))).toEqual(json);

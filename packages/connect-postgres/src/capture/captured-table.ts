@@ -1,0 +1,213 @@
+/** Rows and changes of one table as records in Debezium's format. */
+import {
+  ConfigError,
+  DataError,
+  schemaOf,
+  type ConnectHeader,
+  type Data,
+  type DataObject,
+  type Field,
+  type Schema,
+  type SourceRecord,
+} from '@millrace/connect';
+import type { TableName } from '@millrace/connect-sql';
+import { UnfitValue, type CapturedColumn, type Row } from './columns.js';
+import { fullName, type Filters } from './filters.js';
+import type { Masks } from './masks.js';
+import { fieldName, schemaName, topicName } from './names.js';
+import type { CaptureOptions } from './options.js';
+import { placeholderOf } from './placeholders.js';
+
+/** A record without its place in the source. */
+export type Change = Omit<SourceRecord, 'sourcePartition' | 'sourceOffset'>;
+
+/** `r` is a row of a snapshot; `c`, `u`, `d` and `t` are an insert, an update, a delete and a truncation. */
+export type Operation = 'r' | 'c' | 'u' | 'd' | 't';
+
+/** Wraps rows in values. A `Moment` is what the database knows about the time and place of a change. */
+export interface Envelope<Moment> {
+  readonly headers: readonly ConnectHeader[];
+  schemaOf(name: string, row: Schema): Schema;
+  valueOf(table: TableName, op: Operation, before: Data, after: Data, moment: Moment): DataObject;
+}
+
+export interface TableRules<Moment> {
+  readonly options: CaptureOptions;
+  readonly filters: Filters;
+  readonly masks: Masks;
+  readonly envelope: Envelope<Moment>;
+  /** Whether a table without a key gets tombstones too. */
+  readonly hasKeylessTombstones: boolean;
+  warn(message: string): void;
+}
+
+export interface TableShape {
+  readonly name: TableName;
+  /** The partitioned tables above it, whose filters and masks for columns apply too. */
+  readonly aliases: readonly TableName[];
+  readonly columns: readonly CapturedColumn[];
+  readonly key: readonly string[];
+}
+
+type Member = CapturedColumn & { readonly field: string; readonly placeholder: Data };
+
+export class CapturedTable<Moment> {
+  readonly name: TableName;
+  /** The columns in values. */
+  readonly members: readonly Member[];
+  readonly #topic: string;
+  readonly #rules: TableRules<Moment>;
+  readonly #key: Struct;
+  readonly #row: Struct;
+  /** The key of deletes that lack a column of the usual key. */
+  #loggedKey: Struct | null = null;
+  readonly #envelopes = new Map<Schema, Schema>();
+
+  /** @throws ConfigError */
+  constructor({ name, aliases, columns, key }: TableShape, rules: TableRules<Moment>) {
+    const { options, filters, masks } = rules;
+    this.name = name;
+    this.#rules = rules;
+    this.#topic = topicName(options, options['topic.prefix'], name.schema, name.table);
+    const tables = [name, ...aliases].map(fullName);
+    const namesOf = (column: string): string[] => tables.map((table) => `${table}.${column}`);
+    const memberOf = (column: CapturedColumn): Member => ({
+      ...column,
+      field: fieldName(options, column.name),
+      placeholder: column.forNull ?? placeholderOf(column.schema, options['unavailable.value.placeholder']),
+    });
+    this.members = columns
+      .filter((column) => filters.columns.has(...namesOf(column.name)))
+      .map((column) => memberOf(masks.apply(tables, column)));
+    if (new Set(this.members.map(({ field }) => field)).size < this.members.length)
+      throw new ConfigError(`Two columns of ${fullName(name)} get the same name: set field.name.adjustment.mode=avro_unicode`);
+    for (const column of key)
+      if (masks.hides(namesOf(column)) || namesOf(column).some(filters.columns.excludes))
+        rules.warn(
+          `${namesOf(column)[0]} is masked or excluded in values, but keys still have it. Choose another key with message.key.columns.`,
+        );
+    const keyColumns = key.flatMap((wanted) => columns.filter((column) => column.name === wanted));
+    this.#key = new Struct(keyColumns.map(memberOf), this.#named('Key'), false);
+    this.#row = new Struct(this.members, this.#named('Value'), true);
+  }
+
+  /** The columns that records need. */
+  get columns(): string[] {
+    return [...new Set([...this.members, ...this.#key.members].map(({ name }) => name))];
+  }
+
+  changesKey(before: Row | null, after: Row): boolean {
+    return before !== null && this.#key.members.some(({ name }) => before[name] !== undefined && before[name] !== after[name]);
+  }
+
+  /** The records of a change: an update of the key deletes one row and creates another. Deletes end with a tombstone. */
+  changes(op: Operation, before: Row | null, after: Row | null, moment: Moment): Change[] {
+    const { options } = this.#rules;
+    const isSkipped = (one: Operation): boolean => options['skipped.operations'].includes(one);
+    if (op === 'u' && this.changesKey(before, after!)) {
+      if (isSkipped('u')) return [];
+      const [oldKey, newKey] = [this.#keyOf(before), this.#keyOf(after)];
+      return [
+        ...(isSkipped('d') ? [] : this.#delete(before!, moment, { key: '__debezium.newkey', schema: newKey.keySchema, value: newKey.key })),
+        ...(isSkipped('c')
+          ? []
+          : [this.#change('c', null, after, moment, { key: '__debezium.oldkey', schema: oldKey.keySchema, value: oldKey.key })]),
+      ];
+    }
+    if (isSkipped(op)) return [];
+    if (op === 'd') return this.#delete(before!, moment, null);
+    if (
+      op === 'u' &&
+      options['skip.messages.without.change'] &&
+      before !== null &&
+      this.members.every(({ name }) => before[name] === after![name])
+    )
+      return [];
+    return [this.#change(op, before, after, moment, null)];
+  }
+
+  #delete(row: Row, moment: Moment, header: ConnectHeader | null): Change[] {
+    const change = this.#change('d', row, null, moment, header);
+    const hasTombstone = this.#rules.options['tombstones.on.delete'] && (change.key !== null || this.#rules.hasKeylessTombstones);
+    return hasTombstone ? [change, { ...change, valueSchema: null, value: null }] : [change];
+  }
+
+  #change(op: Operation, oldRow: Row | null, newRow: Row | null, moment: Moment, header: ConnectHeader | null): Change {
+    const { envelope } = this.#rules;
+    const before = oldRow && this.#read(oldRow, this.members, 'forUnlogged');
+    const after = newRow && this.#read(newRow, this.members, 'placeholder');
+    const row = this.#row.schemaFor(before, after);
+    let valueSchema = this.#envelopes.get(row);
+    if (valueSchema === undefined) this.#envelopes.set(row, (valueSchema = envelope.schemaOf(this.#named('Envelope'), row)));
+    const { keySchema, key } = this.#keyOf(newRow ?? oldRow);
+    const headers = header === null ? envelope.headers : [header, ...envelope.headers];
+    return { topic: this.#topic, keySchema, key, valueSchema, value: envelope.valueOf(this.name, op, before, after, moment), headers };
+  }
+
+  #keyOf(row: Row | null): { readonly keySchema: Schema | null; readonly key: Data } {
+    if (row === null || this.#key.members.length === 0) return { keySchema: null, key: null };
+    const struct = this.#key.members.every(({ name }) => name in row) ? this.#key : this.#loggedKeyOf(row);
+    const key = this.#read(row, struct.members, 'placeholder');
+    return { keySchema: struct.schemaFor(key, null), key };
+  }
+
+  /** A key with made-up values would delete another row in a copy. The logged columns identify the right one. */
+  #loggedKeyOf(row: Row): Struct {
+    this.#rules.warn(
+      `The database does not log the key of deleted rows of ${fullName(this.name)}, so deletes have the logged columns as their key. Log whole rows, or name these columns in message.key.columns.`,
+    );
+    return (this.#loggedKey ??= new Struct(
+      this.members.filter(({ name }) => name in row),
+      this.#named('Key'),
+      false,
+    ));
+  }
+
+  #read(row: Row, members: readonly Member[], missing: 'placeholder' | 'forUnlogged'): DataObject {
+    return Object.fromEntries(
+      members.map((member): [string, Data] => {
+        const text = row[member.name];
+        return [member.field, text === undefined ? member[missing] : text === null ? (member.forNull ?? null) : this.#value(member, text)];
+      }),
+    );
+  }
+
+  #value(member: Member, text: string): Data {
+    try {
+      return member.read(text);
+    } catch (error) {
+      const mode = this.#rules.options['event.converting.failure.handling.mode'];
+      const message = `${fullName(this.name)}.${member.name}: ${(error as Error).message}`;
+      if (!(error instanceof UnfitValue) || mode === 'fail') throw new DataError(message);
+      if (mode === 'warn') this.#rules.warn(`${message} Records have ${error.substitute === null ? 'null' : 'a substitute'} in its place.`);
+      return error.substitute;
+    }
+  }
+
+  #named(kind: string): string {
+    return schemaName(this.#rules.options, `${this.#topic}.${kind}`);
+  }
+}
+
+class Struct {
+  readonly members: readonly Member[];
+  readonly #required: readonly string[];
+  readonly #strict: Schema;
+  readonly #lenient: Schema;
+
+  constructor(members: readonly Member[], name: string, isOptional: boolean) {
+    const fields = members.map(({ field, schema }): Field => ({ name: field, schema }));
+    this.members = members;
+    this.#required = fields.flatMap((field) => (field.schema.isOptional ? [] : [field.name]));
+    this.#strict = schemaOf('struct', { name, isOptional, fields });
+    this.#lenient = {
+      ...this.#strict,
+      fields: fields.map((field) => ({ ...field, schema: { ...field.schema, isOptional: true, defaultValue: null } })),
+    };
+  }
+
+  /** A required column can be null in a change that is older than its constraint. Such a record has optional fields. */
+  schemaFor(one: DataObject | null, other: DataObject | null): Schema {
+    return this.#required.some((name) => one?.[name] === null || other?.[name] === null) ? this.#lenient : this.#strict;
+  }
+}

@@ -1,0 +1,93 @@
+/** Selects schemas, tables, columns and keys by patterns. A pattern matches a whole name, in any case, in linear time. */
+import { patternSizeProblem, translateJavaPattern } from '@millrace/config/internal';
+import { ConfigError, type Config } from '@millrace/connect';
+import type { TableName } from '@millrace/connect-sql';
+import { RE2JS } from 're2js';
+
+export type Matcher = (name: string) => boolean;
+
+export function fullName({ schema, table }: TableName): string {
+  return `${schema}.${table}`;
+}
+
+/** Null if the list is empty. Commas inside brackets belong to their pattern. @throws ConfigError */
+export function matcherOf(option: string, list: string | undefined): Matcher | null {
+  const patterns = patternsOf(list ?? '').map((pattern) => {
+    try {
+      const { source } = translateJavaPattern(pattern, 're2', { ignoresCase: true });
+      const problem = patternSizeProblem(source, Infinity, true);
+      if (problem !== null) throw new TypeError(problem);
+      return RE2JS.compile(source, RE2JS.CASE_INSENSITIVE);
+    } catch (error) {
+      throw new ConfigError(`${option}: cannot use the pattern ${pattern}: ${(error as Error).message}`);
+    }
+  });
+  return patterns.length === 0 ? null : (name) => patterns.some((pattern) => pattern.matches(name));
+}
+
+function patternsOf(list: string): string[] {
+  const patterns = [''];
+  let depth = 0;
+  for (const [token] of list.matchAll(/\\.|\[[^[\]]*\]|./gs)) {
+    if (token === '(' || token === '{') depth++;
+    if (token === ')' || token === '}') depth--;
+    if (token === ',' && depth <= 0) patterns.push('');
+    else patterns[patterns.length - 1] += token;
+  }
+  return patterns.map((pattern) => pattern.trim()).filter((pattern) => pattern !== '');
+}
+
+/** The options `<prefix>.include.list` and `<prefix>.exclude.list`, also under their names in Debezium 1. */
+export class NameFilter {
+  readonly #includes: Matcher;
+  readonly excludes: Matcher;
+
+  constructor(config: Config, prefix: string) {
+    const list = (ending: string): Matcher | null => matcherOf(`${prefix}.${ending}`, config[`${prefix}.${ending}`]);
+    const excluded = [list('exclude.list'), list('blacklist')];
+    this.#includes = list('include.list') ?? list('whitelist') ?? (() => true);
+    this.excludes = (name) => excluded.some((matches) => matches?.(name));
+  }
+
+  /** @param names all names of one thing: a column of a partition also goes by the name of the partitioned table */
+  has(...names: readonly string[]): boolean {
+    return names.some(this.#includes) && !names.some(this.excludes);
+  }
+}
+
+export class Filters {
+  readonly columns: NameFilter;
+  readonly #schemas: NameFilter;
+  readonly #tables: NameFilter;
+  readonly #keys: readonly { readonly table: Matcher; readonly column: Matcher }[];
+
+  /** @throws ConfigError */
+  constructor(config: Config) {
+    this.#schemas = new NameFilter(config, 'schema');
+    this.#tables = new NameFilter(config, 'table');
+    this.columns = new NameFilter(config, 'column');
+    const option = 'message.key.columns';
+    this.#keys = (config[option] ?? '').split(';').flatMap((entry) => {
+      if (entry.trim() === '') return [];
+      const [tables, columns = '', more] = entry.split(/(?<!\(\?):/);
+      const table = matcherOf(option, tables);
+      if (table === null || columns.trim() === '' || more !== undefined)
+        throw new ConfigError(`${option}: expected schema.table:column,column but found ${entry}`);
+      return patternsOf(columns).map((column) => ({ table, column: matcherOf(option, column)! }));
+    });
+  }
+
+  hasTable(name: TableName): boolean {
+    return this.#schemas.has(name.schema) && this.#tables.has(fullName(name));
+  }
+
+  excludesTable(name: TableName): boolean {
+    return this.#schemas.excludes(name.schema) || this.#tables.excludes(fullName(name));
+  }
+
+  /** The columns that `message.key.columns` names, in its order. Null if it names none. */
+  keyOf(name: TableName, columns: readonly string[]): string[] | null {
+    const key = new Set(this.#keys.flatMap(({ table, column }) => (table(fullName(name)) ? columns.filter(column) : [])));
+    return key.size === 0 ? null : [...key];
+  }
+}

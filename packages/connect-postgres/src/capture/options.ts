@@ -1,0 +1,126 @@
+/** Debezium's options that mean the same for every database. Nothing in this folder knows PostgreSQL. */
+import type { OptionsOf } from '@millrace/connect';
+
+export const captureOptions = {
+  'topic.prefix': {
+    type: 'STRING',
+    check: 'non-empty string',
+    importance: 'HIGH',
+    doc: 'The topics are `<prefix>.<schema>.<table>`. Must not change later.',
+  },
+  'topic.delimiter': { type: 'STRING', default: '.', doc: 'What stands between the parts of the name of a topic.' },
+  'schema.include.list': { type: 'LIST', default: '', doc: 'Patterns for the schemas to capture. Default: all schemas.' },
+  'schema.exclude.list': { type: 'LIST', default: '', doc: 'Patterns for schemas to leave out.' },
+  'table.include.list': {
+    type: 'LIST',
+    default: '',
+    importance: 'HIGH',
+    doc: 'Patterns for the tables to capture, as `schema.table`. Default: all tables.',
+  },
+  'table.exclude.list': { type: 'LIST', default: '', doc: 'Patterns for tables to leave out.' },
+  'column.include.list': {
+    type: 'LIST',
+    default: '',
+    doc: 'Patterns for the columns in values, as `schema.table.column`. Default: all columns.',
+  },
+  'column.exclude.list': { type: 'LIST', default: '', doc: 'Patterns for columns to leave out of values. Keys keep their columns.' },
+  'column.propagate.source.type': { type: 'LIST', default: '', doc: 'Patterns for columns whose schemas name their type in the database.' },
+  'datatype.propagate.source.type': { type: 'LIST', default: '', doc: 'The same by type, as `schema.table.type`.' },
+  'message.key.columns': { type: 'STRING', default: '', doc: 'Other keys than the primary keys, as patterns: `public.a:x,y;public.b:z`.' },
+  'tombstones.on.delete': { type: 'BOOLEAN', default: true, doc: 'Whether a tombstone follows each delete.' },
+  'skipped.operations': {
+    type: 'LIST',
+    default: 't',
+    doc: 'Operations to leave out: `c` (insert), `u` (update), `d` (delete), `t` (truncate), or `none`.',
+  },
+  'skip.messages.without.change': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Leaves out updates that change no captured column, if the database logs whole old rows.',
+  },
+  'schema.name.adjustment.mode': {
+    type: 'STRING',
+    default: 'none',
+    check: '[none, avro, avro_unicode]',
+    doc: 'Replaces what Avro forbids in the names of schemas: by `_`, or by `_uXXXX`.',
+  },
+  'field.name.adjustment.mode': {
+    type: 'STRING',
+    default: 'none',
+    check: '[none, avro, avro_unicode]',
+    doc: 'The same for the names of fields.',
+  },
+  'unavailable.value.placeholder': {
+    type: 'STRING',
+    default: '__debezium_unavailable_value',
+    check: 'non-empty string',
+    doc: 'Stands for a large value that an update did not change. Text, or `hex:` and bytes.',
+  },
+  'event.converting.failure.handling.mode': {
+    type: 'STRING',
+    default: 'warn',
+    check: '[fail, warn, skip]',
+    doc: 'For a value that its schema cannot hold, such as NaN in a decimal: fail, or write a substitute with or without a warning.',
+  },
+  'provide.transaction.metadata': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Writes the begin and end of each transaction to a topic, and numbers its changes.',
+  },
+  'topic.transaction': { type: 'STRING', default: 'transaction', doc: 'The name of that topic after the prefix.' },
+  'heartbeat.interval.ms': {
+    type: 'INT',
+    default: 0,
+    check: '[0,...]',
+    doc: 'How often a heartbeat is written. 0: never. Offsets advance without heartbeats too.',
+  },
+  'heartbeat.action.query': { type: 'STRING', default: null, doc: 'A statement that runs with each heartbeat.' },
+  'topic.heartbeat.prefix': { type: 'STRING', default: '__debezium-heartbeat', doc: 'Heartbeats go to `<this>.<topic.prefix>`.' },
+  'topic.heartbeat.name': { type: 'STRING', default: null, doc: 'Another topic for heartbeats.' },
+  'snapshot.mode': {
+    type: 'STRING',
+    default: 'initial',
+    check: '[initial, no_data, never, always, initial_only, when_needed]',
+    doc: 'When all rows are read. `initial`: at the first start. `no_data`, `never`: not at all. `always`: at each start. `initial_only`: once, and no changes follow. `when_needed`: also after a gap in the log.',
+  },
+  'snapshot.added.tables': {
+    type: 'BOOLEAN',
+    default: true,
+    doc: 'Reads the rows of tables that join the capture later. Debezium needs a signal for that.',
+  },
+  'snapshot.include.collection.list': {
+    type: 'LIST',
+    default: '',
+    doc: 'Patterns for the tables whose rows are read without a signal. Default: all captured tables.',
+  },
+  'snapshot.select.statement.overrides': { type: 'LIST', default: '', doc: 'Tables whose snapshot has its own query, as `schema.table`.' },
+  'snapshot.delay.ms': { type: 'LONG', default: 0, check: '[0,...]', doc: 'A pause before each snapshot.' },
+  'streaming.delay.ms': { type: 'LONG', default: 0, check: '[0,...]', doc: 'A pause after each snapshot.' },
+  'signal.data.collection': {
+    type: 'STRING',
+    default: null,
+    doc: 'The table for signals, as `schema.table`. Its first three columns are ID, type and data.',
+  },
+  'incremental.snapshot.chunk.size': {
+    type: 'INT',
+    default: 1024,
+    check: '[1,...]',
+    doc: 'The most rows that an incremental snapshot reads at once.',
+  },
+  'max.batch.size': { type: 'INT', default: 2048, check: '[1,...]', doc: 'The most rows or changes in one batch.' },
+  'max.queue.size': {
+    type: 'INT',
+    default: 8192,
+    check: '[1,...]',
+    doc: 'Reading pauses when this many rows or changes wait for the worker.',
+  },
+  'max.queue.size.in.bytes': { type: 'LONG', default: 0, check: '[0,...]', doc: 'The same in bytes. 0: 16 MiB.' },
+  'errors.max.retries': {
+    type: 'INT',
+    default: -1,
+    check: '[-1,...]',
+    doc: 'How often in a row the task connects again before it fails. -1: no limit.',
+  },
+} as const;
+
+export type CaptureOptions = OptionsOf<typeof captureOptions>;

@@ -1,0 +1,92 @@
+/** Builds the schemas and keys of a table, from the catalog or from its description in the log. */
+import type { TableName } from '@millrace/connect-sql';
+import type { Client } from 'pg';
+import { CapturedTable } from '../capture/captured-table.js';
+import { fullName } from '../capture/filters.js';
+import { capturedColumn } from '../types/column.js';
+import { findAttributes, findKeys, findTypes, type Attribute, type Keys, type Table } from './catalog.js';
+import type { Moment } from './envelope.js';
+import type { Relation } from './pgoutput.js';
+import type { Session } from './session.js';
+
+export interface Described {
+  readonly table: CapturedTable<Moment>;
+  readonly keys: Keys;
+  /** The columns in the keys of records. */
+  readonly key: readonly string[];
+}
+
+type Target = TableName & { readonly oid: number };
+
+export async function describeTable(session: Session, client: Client, table: Table): Promise<Described> {
+  const { hasColumn } = session.selection.limitsOf(table);
+  // The log has no generated columns. Debezium shows them in snapshots all the same.
+  const attributes = (await findAttributes(client, table.oid)).filter(
+    ({ name, isGenerated }) => hasColumn(name) && (session.setup.isDebezium || !isGenerated),
+  );
+  return describe(session, client, table, attributes, await findKeys(client, table.oid));
+}
+
+/** The catalog may be newer than the change, so it only adds what the log does not say. */
+export async function describeRelation(session: Session, relation: Relation, target: Target): Promise<Described> {
+  const { client } = session;
+  const [today, keys] = [await findAttributes(client, target.oid), await findKeys(client, target.oid)];
+  const logged = relation.identity === 'f' ? [] : relation.columns.flatMap(({ name, isIdentity }) => (isIdentity ? [name] : []));
+  const attributes = relation.columns.map((column): Attribute => {
+    const known = today.find(({ name }) => name === column.name);
+    return {
+      ...column,
+      isGenerated: false,
+      isRequired: known?.isRequired ?? logged.includes(column.name),
+      expression: known?.typeOid === column.typeOid ? known.expression : null,
+    };
+  });
+  if (target.oid !== relation.oid) {
+    const placeOf = (column: Attribute): number => today.findIndex(({ name }) => name === column.name);
+    return describe(
+      session,
+      client,
+      target,
+      attributes.toSorted((left, right) => placeOf(left) - placeOf(right)),
+      keys,
+    );
+  }
+  const inOrderOf = (index: readonly string[]): string[] => logged.toSorted((left, right) => index.indexOf(left) - index.indexOf(right));
+  return describe(session, client, target, attributes, {
+    unique: keys.unique,
+    primary: relation.identity === 'd' && logged.length > 0 ? inOrderOf(keys.primary) : keys.primary,
+    identity: relation.identity === 'i' ? inOrderOf(keys.identity) : [],
+  });
+}
+
+async function describe(session: Session, client: Client, name: Target, attributes: readonly Attribute[], keys: Keys): Promise<Described> {
+  const {
+    setup,
+    selection,
+    envelope,
+    server,
+    progress: { format },
+  } = session;
+  const { options, filters, masks, isDebezium } = setup;
+  const names = attributes.map((attribute) => attribute.name);
+  const indexes = format === 1 ? [keys.identity, keys.primary] : [keys.primary, keys.identity, isDebezium ? keys.unique : []];
+  const index = indexes.find((columns) => columns.length > 0 && columns.every((column) => names.includes(column))) ?? [];
+  const key = filters.keyOf(name, names) ?? (isDebezium ? index : names.filter((column) => index.includes(column)));
+  const types = await findTypes(client, attributes);
+  const columns = attributes.flatMap((attribute, place) => {
+    const isOptional = isDebezium ? !attribute.isRequired : !(index.includes(attribute.name) && key.includes(attribute.name));
+    // Without one of its columns, a key would stand for several rows.
+    const given = key.includes(attribute.name) ? { ...options, 'include.unknown.datatypes': true } : options;
+    const column = capturedColumn(
+      { ...attribute, type: types[place]!, isOptional },
+      { format, options: given, moneyScale: server.moneyScale },
+    );
+    if (column === null)
+      setup.warn(
+        `${fullName(name)}.${attribute.name} is left out because of its type ${types[place]!.declared}. Set include.unknown.datatypes=true to keep it.`,
+      );
+    return column ?? [];
+  });
+  const rules = { options, filters, masks, envelope, hasKeylessTombstones: isDebezium, warn: (message: string) => setup.warn(message) };
+  return { table: new CapturedTable({ name, aliases: selection.ancestorsOf(name.oid), columns, key }, rules), keys, key };
+}

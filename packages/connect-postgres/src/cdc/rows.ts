@@ -1,0 +1,78 @@
+/** Queries for the rows of a table, and their results in batches of limited size. */
+import { quoted } from '@millrace/connect-sql';
+import type { Client, QueryArrayConfig } from 'pg';
+import { emptyRow, type Row } from '../capture/columns.js';
+import { Inbox } from '../capture/inbox.js';
+import type { CaptureOptions } from '../capture/options.js';
+import { isTemporary } from '../connection.js';
+import type { Table } from './catalog.js';
+
+const READ_ONLY = '25006';
+
+export interface Statement {
+  readonly text: string;
+  readonly values: readonly string[];
+}
+
+export interface Range {
+  readonly conditions: readonly (string | null)[];
+  readonly order: readonly string[];
+  readonly after?: readonly string[] | null;
+  readonly upTo?: readonly string[] | null;
+  readonly isDescending?: boolean;
+  readonly limit?: number;
+}
+
+/** Tables that inherit from this one have topics and filters of their own. */
+export function sourceOf({ schema, table, isPartitioned }: Table): string {
+  return `${isPartitioned ? '' : 'ONLY '}${quoted(schema, table)}`;
+}
+
+export function selectRows(
+  table: Table,
+  columns: readonly string[],
+  { conditions, order, after, upTo, isDescending, limit }: Range,
+): Statement {
+  const values: string[] = [];
+  const list = (names: Iterable<string>, ending: string = ''): string => Array.from(names, (name) => quoted(name) + ending).join(', ');
+  const bound = (operator: string, key: readonly string[] | null = null): string | null =>
+    key && `(${list(order)}) ${operator} (${key.map((value) => `$${values.push(value)}`).join(', ')})`;
+  const where = [...conditions, bound('>', after), bound('<=', upTo)].flatMap((one) => (one === null ? [] : `(${one}\n)`)).join(' AND ');
+  const sorting = order.length === 0 ? '' : `ORDER BY ${list(order, isDescending === true ? ' DESC' : '')}`;
+  return {
+    text: `SELECT ${list(new Set([...columns, ...order]))} FROM ${sourceOf(table)} WHERE ${where || 'true'} ${sorting} LIMIT ${limit ?? 'ALL'}`,
+    values,
+  };
+}
+
+/** If the caller ends early, the remaining rows are read and dropped. */
+export async function* readRows(client: Client, options: CaptureOptions, { text, values }: Statement): AsyncGenerator<Row[], void> {
+  const { default: pg } = await import('pg');
+  const inbox = new Inbox<Row>(options, client.connection.stream);
+  // The extended protocol runs only one statement, so the text of a user cannot end the read-only transaction.
+  const query = new pg.Query<(string | null)[]>({ text, values: [...values], rowMode: 'array', queryMode: 'extended' } as QueryArrayConfig);
+  query.on('row', (texts, result) => {
+    const row = emptyRow();
+    for (const [index, { name }] of result!.fields.entries()) row[name] = texts[index];
+    inbox.add(row, sizeOf(row));
+  });
+  query.on('error', (error) => inbox.end(error));
+  query.on('end', () => inbox.end());
+  client.query(query);
+  try {
+    for (let rows = await inbox.take(); rows.length > 0; rows = await inbox.take()) yield rows;
+  } finally {
+    inbox.end();
+  }
+}
+
+export function sizeOf(row: Row): number {
+  let bytes = 0;
+  for (const name in row) bytes += 4 + Buffer.byteLength(row[name] ?? '');
+  return bytes;
+}
+
+/** The query of a signal that tries to write gets the same code as a write to a standby, but it never succeeds. */
+export function isOutage(error: unknown): boolean {
+  return isTemporary(error) && (error as { readonly code?: unknown }).code !== READ_ONLY;
+}

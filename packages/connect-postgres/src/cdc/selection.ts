@@ -1,0 +1,118 @@
+/** Which tables are captured and published at one moment, and to which topics the changes of partitions go. */
+import type { TableName } from '@millrace/connect-sql';
+import type { Client } from 'pg';
+import { fullName } from '../capture/filters.js';
+import { findTables, select, type Table } from './catalog.js';
+import type { Setup } from './setup.js';
+
+interface Publication {
+  readonly hasAllTables: boolean;
+  readonly isViaRoot: boolean;
+  /** The tables that were added by name. */
+  readonly named: readonly number[];
+}
+
+/** A row of `pg_publication_tables`. PostgreSQL 15 has added the last two. */
+interface Published {
+  readonly oid: number;
+  readonly attnames?: readonly string[] | null;
+  readonly rowfilter?: string | null;
+}
+
+export class Selection {
+  readonly tables: ReadonlyMap<number, Table>;
+  readonly publication: Publication | null;
+  /** The tables that have topics. */
+  readonly captured: ReadonlySet<Table>;
+  readonly #setup: Setup;
+  readonly #named: ReadonlySet<number>;
+  readonly #published: ReadonlyMap<number, Published>;
+  readonly #leaves = new Map<number, Table[]>();
+
+  static async read(client: Client, setup: Setup): Promise<Selection> {
+    const name = [setup.options['publication.name']];
+    const tables = await findTables(client);
+    const [publication = null] = await select<Publication>(
+      client,
+      `SELECT puballtables AS "hasAllTables", pubviaroot AS "isViaRoot", array(SELECT prrelid::int8 FROM pg_publication_rel WHERE prpubid = p.oid) AS named
+       FROM pg_publication p WHERE pubname = $1`,
+      name,
+    );
+    const published = await select<Published>(
+      client,
+      `SELECT c.oid::int8, p.* FROM pg_publication_tables p JOIN pg_namespace n ON nspname = schemaname
+       JOIN pg_class c ON relnamespace = n.oid AND relname = tablename WHERE pubname = $1`,
+      name,
+    );
+    return new Selection(setup, tables, publication, published);
+  }
+
+  private constructor(setup: Setup, tables: ReadonlyMap<number, Table>, publication: Publication | null, published: readonly Published[]) {
+    this.#setup = setup;
+    this.tables = tables;
+    this.publication = publication;
+    this.#named = new Set(publication?.named);
+    this.#published = new Map(published.map((one) => [one.oid, one]));
+    for (const table of tables.values())
+      for (const above of table.isPartitioned ? [] : this.ancestorsOf(table.oid)) {
+        if (!this.#leaves.has(above.oid)) this.#leaves.set(above.oid, []);
+        this.#leaves.get(above.oid)!.push(table);
+      }
+    this.captured = new Set([...tables.values()].filter((table) => this.targetOf(table) === table));
+  }
+
+  /** The partitioned tables above a table, nearest first. */
+  ancestorsOf(oid: number): Table[] {
+    const parent = this.tables.get(this.tables.get(oid)?.parent ?? 0);
+    return parent === undefined ? [] : [parent, ...this.ancestorsOf(parent.oid)];
+  }
+
+  /** The tables that hold the rows of this one. */
+  leavesOf(table: Table): readonly Table[] {
+    return table.isPartitioned ? (this.#leaves.get(table.oid) ?? []) : [table];
+  }
+
+  /** The table whose topic gets the changes of this one. Null if they are left out. */
+  targetOf<Given extends TableName & { readonly oid: number }>(table: Given): Given | Table | null {
+    const { options, filters } = this.#setup;
+    const line = [table, ...this.ancestorsOf(table.oid)];
+    const isViaRoot = options['publish.via.partition.root'] || this.publication?.isViaRoot === true;
+    // Excluding a partitioned table excludes its partitions, unless they have topics of their own.
+    if (isViaRoot) return filters.excludesTable(line.at(-1)!) ? null : (line.findLast((one) => filters.hasTable(one)) ?? null);
+    return filters.excludesTable(table) ? null : (line.find((one) => filters.hasTable(one)) ?? null);
+  }
+
+  /** Whether the server sends the changes of a table, under its name or under those of all its partitions. */
+  isPublished(table: Table): boolean {
+    if (this.#published.has(table.oid)) return true;
+    if (!table.isPartitioned) return false;
+    if (this.publication?.hasAllTables === true || [table, ...this.ancestorsOf(table.oid)].some(({ oid }) => this.#named.has(oid)))
+      return !this.publication!.isViaRoot;
+    const leaves = this.leavesOf(table);
+    return leaves.length > 0 && leaves.every((leaf) => this.#published.has(leaf.oid) || this.targetOf(leaf) === null);
+  }
+
+  /** The tables that the connector needs and the publication lacks. */
+  get missing(): Table[] {
+    const signals = this.#setup.options['signal.data.collection'];
+    return [...this.tables.values()].filter(
+      (table) => (this.captured.has(table) || fullName(table) === signals) && !this.isPublished(table),
+    );
+  }
+
+  /** What the publication lets out of a table. A snapshot must not show more. */
+  limitsOf(table: Table): { readonly condition: string | null; hasColumn(name: string): boolean } {
+    const whole = [table, ...this.ancestorsOf(table.oid)].map(({ oid }) => this.#published.get(oid)).find((one) => one !== undefined);
+    const leaves = this.leavesOf(table);
+    const parts = whole === undefined ? leaves.flatMap(({ oid }) => this.#published.get(oid) ?? []) : [whole];
+    const conditions = leaves.flatMap((leaf) => {
+      const part = this.#published.get(leaf.oid);
+      const filter = this.targetOf(leaf) === null || (part === undefined && parts.length > 0) ? 'false' : part?.rowfilter;
+      return filter ? [`(tableoid <> ${leaf.oid} OR ${filter})`] : [];
+    });
+    return {
+      condition: (whole === undefined ? conditions.join(' AND ') : whole.rowfilter) || null,
+      hasColumn: (name) => parts.every(({ attnames }) => attnames?.includes(name) ?? true),
+    };
+  }
+}

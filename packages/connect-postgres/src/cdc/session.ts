@@ -1,0 +1,103 @@
+/** The connections of a task, and what it knows while they last. After an error, a new session starts at the last offset that the worker got. */
+import type { OptionTable, SourceContext, SourcePosition, SourceRecord } from '@millrace/connect';
+import type { Client } from 'pg';
+import type { Change } from '../capture/captured-table.js';
+import { connect } from '../connection.js';
+import { select } from './catalog.js';
+import type { PostgresEnvelope } from './envelope.js';
+import type { Progress } from './progress.js';
+import { Selection } from './selection.js';
+import type { Setup } from './setup.js';
+
+export type Batches = AsyncGenerator<readonly SourceRecord[], void>;
+
+export interface Task {
+  readonly context: SourceContext<OptionTable>;
+  readonly setup: Setup;
+  readonly envelope: PostgresEnvelope;
+  readonly partition: SourcePosition;
+}
+
+/** Ends a session without being a failure. */
+export class StartAgain extends Error {}
+
+export class Session {
+  readonly context: Task['context'];
+  readonly setup: Setup;
+  readonly envelope: PostgresEnvelope;
+  readonly partition: SourcePosition;
+  /** `open` sets the next three, and the check of the slot the fourth. */
+  client!: Client;
+  server!: { readonly version: number; readonly moneyScale: number; readonly isStandby: boolean };
+  selection!: Selection;
+  progress!: Progress;
+  readonly #clients = new Set<Client>();
+  #isClosed = false;
+
+  constructor({ context, setup, envelope, partition }: Task) {
+    this.context = context;
+    this.setup = setup;
+    this.envelope = envelope;
+    this.partition = partition;
+  }
+
+  async open(): Promise<void> {
+    this.context.signal.addEventListener('abort', this.close);
+    this.client = await this.connect('queries');
+    // A server that shuts down ends this connection first. Then it waits until readers of slots have confirmed everything or have left.
+    this.client.on('end', this.close);
+    const query = `SELECT current_setting('server_version_num')::int AS version, scale(0::money::numeric) AS "moneyScale", pg_is_in_recovery() AS "isStandby"`;
+    this.server = (await select<Session['server']>(this.client, query))[0]!;
+    if (this.server.version >= 140_000) await this.client.query('SET idle_session_timeout = 0');
+    this.selection = await Selection.read(this.client, this.setup);
+  }
+
+  /** The connection ends with the session at the latest. */
+  async connect(purpose: 'queries' | 'snapshot' | 'replication'): Promise<Client> {
+    const { options, reader } = this.setup;
+    const settings = {
+      statement_timeout: purpose === 'queries' ? options['database.query.timeout.ms'] : 0,
+      // A new slot waits for the locks of all running transactions.
+      lock_timeout: purpose === 'replication' ? 0 : options['snapshot.lock.timeout.ms'],
+      idle_in_transaction_session_timeout: 0,
+      // Compiling a query of the catalog takes far longer than running it.
+      jit: 'off',
+    };
+    const client = await connect(options, {
+      options: Object.entries(settings)
+        .map(([name, value]) => `-c ${name}=${value}`)
+        .join(' '),
+      ...(purpose === 'replication' && { replication: 'database', application_name: reader }),
+    });
+    this.#clients.add(client);
+    client.on('end', () => this.#clients.delete(client));
+    if (this.#isClosed || this.context.signal.aborted) this.close();
+    return client;
+  }
+
+  readonly close = (): void => {
+    this.#isClosed = true;
+    this.context.signal.removeEventListener('abort', this.close);
+    for (const client of this.#clients) client.end().catch(() => {});
+    this.#clients.clear();
+  };
+
+  /**
+   * Gives the changes their offsets. Only the last one says that they are done.
+   * @param advance notes in the progress that they are
+   */
+  records(changes: readonly Change[], advance: () => void = () => {}): SourceRecord[] {
+    const before = changes.length > 1 ? this.progress.offset() : null;
+    advance();
+    return changes.map((change, index) => ({
+      ...change,
+      sourcePartition: this.partition,
+      sourceOffset: index < changes.length - 1 ? before : this.progress.offset(),
+    }));
+  }
+
+  /** Stores the progress without a record in a topic. */
+  checkpoint(): SourceRecord {
+    return { topic: '', isOffsetOnly: true, sourcePartition: this.partition, sourceOffset: this.progress.offset() };
+  }
+}

@@ -1,0 +1,149 @@
+/** Obeys signals, and reads the chunks of incremental snapshots. The end of the log is the watermark, so nothing is written to the database. */
+import type { SourceRecord } from '@millrace/connect';
+import type { Row } from '../capture/columns.js';
+import { fullName } from '../capture/filters.js';
+import { maxBytesOf } from '../capture/inbox.js';
+import type { Chunk, SnapshotJob } from '../capture/incremental-snapshot.js';
+import { parseSignal, type Signal } from '../capture/signals.js';
+import { select, type Table } from './catalog.js';
+import { describeTable, type Described } from './describe.js';
+import type { Tuple } from './pgoutput.js';
+import { parseLsn } from './progress.js';
+import { isOutage, readRows, selectRows, sizeOf, sourceOf } from './rows.js';
+import { Selection } from './selection.js';
+import type { Session } from './session.js';
+import { areVisible } from './visibility.js';
+
+/** More transactions than a server has connections cannot wait for their standby. */
+const MAX_RECENT = 10_000;
+const POLL_MS = 20;
+
+export class SignalledSnapshots {
+  readonly #session: Session;
+  /** Transactions whose changes are passed on, and which queries may not see yet. */
+  #recent: number[] = [];
+  #open: { readonly table: Described['table']; readonly watermark: bigint } | null = null;
+  #limit: number;
+
+  constructor(session: Session) {
+    this.#session = session;
+    this.#limit = session.setup.options['incremental.snapshot.chunk.size'];
+    session.progress.incremental.discard();
+  }
+
+  onTransaction(xid: number): void {
+    if (this.#recent.push(xid) === 2 * MAX_RECENT) this.#recent.splice(0, MAX_RECENT);
+  }
+
+  /** A wrong signal stays in the log for good, so it must not fail the task. */
+  async onSignal([id, type, data]: Tuple): Promise<void> {
+    const session = this.#session;
+    try {
+      const signal = parseSignal(type ?? '', data ?? '');
+      if (signal?.type === 'execute-snapshot') session.selection = await Selection.read(session.client, session.setup);
+      if (signal !== null) this.#obey(signal);
+    } catch (error) {
+      if (isOutage(error)) throw error;
+      session.context.logger.error('cannot obey a signal', { id, error: (error as Error).message });
+    }
+  }
+
+  #obey(signal: Signal): void {
+    const { progress, selection, context } = this.#session;
+    if (signal.type === 'log') return context.logger.info('got a signal', { message: signal.message });
+    if (signal.type === 'stop-snapshot') return progress.incremental.stop(({ table }) => signal.tables(table));
+    if (signal.type !== 'execute-snapshot') return progress.incremental.setPaused(signal.type === 'pause-snapshot');
+    const tables = [...selection.captured].filter((table) => signal.tables(fullName(table)));
+    if (tables.length === 0) throw new Error('data-collections matches no captured table');
+    if (!signal.isBlocking)
+      return progress.incremental.add(
+        tables.map(fullName).map((table) => ({ table, filter: signal.filterOf(table), surrogateKey: signal.surrogateKey })),
+      );
+    for (const table of tables) {
+      // A snapshot that waits already reads all rows, and a query must not narrow it.
+      if (progress.tables.of(table.oid) === 'pending') continue;
+      const query = signal.filterOf(fullName(table));
+      if (query !== null) progress.snapshot = { ...progress.snapshot, queries: { ...progress.snapshot.queries, [table.oid]: query } };
+      progress.tables.set(table.oid, 'pending');
+    }
+  }
+
+  /** Returns the open chunk once the log is read up to its watermark. Call it between transactions. */
+  closeChunk(): SourceRecord[] {
+    const session = this.#session;
+    const { incremental, position, lastCommit } = session.progress;
+    if (!incremental.isOpen || position.lsn < this.#open!.watermark) return [];
+    const committedMicros = Math.floor(session.context.platform.clock.now()) * 1_000;
+    const moment = {
+      lsn: position.lsn,
+      lastCommit,
+      xid: null,
+      committedMicros,
+      snapshot: 'incremental',
+      origin: null,
+      counts: null,
+    } as const;
+    const changes = incremental.rows.flatMap((row) => this.#open!.table.changes('r', null, row, moment));
+    return [...session.records(changes, () => incremental.close()), session.checkpoint()];
+  }
+
+  async openChunk(job: SnapshotJob): Promise<void> {
+    const { client, progress, selection, context } = this.#session;
+    if (!(await areVisible(client, this.#recent))) return context.sleep(POLL_MS);
+    this.#recent = [];
+    await client.query('BEGIN READ ONLY');
+    try {
+      const source = [...selection.captured].find((table) => fullName(table) === job.table);
+      if (source === undefined) throw new Error('the table is not captured');
+      // The lock of this query keeps the columns as they are.
+      await client.query(`SELECT FROM ${sourceOf(source)} LIMIT 0`);
+      const described = await describeTable(this.#session, client, source);
+      const chunk = await this.#read(job, source, described);
+      const [end] = await select<{ lsn: string }>(
+        client,
+        'SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END AS lsn',
+      );
+      this.#open = { table: described.table, watermark: parseLsn(end!.lsn) };
+      progress.incremental.open(chunk);
+      if (chunk.rest === null) context.logger.info('an incremental snapshot has read its last chunk', { table: job.table });
+    } catch (error) {
+      if (isOutage(error)) throw error;
+      context.logger.error('giving up an incremental snapshot', { table: job.table, error: (error as Error).message });
+      progress.incremental.stop((one) => one === job);
+    }
+    await client.query('ROLLBACK');
+  }
+
+  async #read(job: SnapshotJob, source: Table, { table, keys, key }: Described): Promise<Chunk> {
+    const {
+      client,
+      selection,
+      setup: { options },
+    } = this.#session;
+    const surrogate = job.surrogateKey === null ? [] : [job.surrogateKey];
+    const identity = [keys.identity, keys.primary, surrogate, key].find((columns) => columns.length > 0);
+    if (identity === undefined) throw new Error('the table has no key: name a unique column as surrogate-key, or take a blocking snapshot');
+    // The identity breaks ties, or a chunk could end between rows with the same surrogate key.
+    const order = [...new Set([...surrogate, ...identity])];
+    const keyOf = (row: Row): string[] => {
+      if (order.some((name) => row[name] === null))
+        throw new Error(`the key ${order.join(', ')} has NULL values: take a blocking snapshot`);
+      return order.map((name) => row[name]!);
+    };
+    const range = { conditions: [selection.limitsOf(source).condition, job.filter], order };
+    let { upTo } = job;
+    if (upTo === null)
+      for await (const [last] of readRows(client, options, selectRows(source, [], { ...range, isDescending: true, limit: 1 })))
+        upTo = keyOf(last!);
+    const [rows, limit]: [Row[], number] = [[], this.#limit];
+    let room = maxBytesOf(options);
+    for await (const batch of readRows(client, options, selectRows(source, table.columns, { ...range, after: job.after, upTo, limit })))
+      for (const row of batch) {
+        if (room <= 0) break;
+        rows.push(row);
+        room -= sizeOf(row);
+      }
+    this.#limit = room <= 0 ? rows.length : Math.min(limit * 2, options['incremental.snapshot.chunk.size']);
+    return { rows, identity, rest: room > 0 && rows.length < limit ? null : { ...job, upTo, after: keyOf(rows.at(-1)!) } };
+  }
+}

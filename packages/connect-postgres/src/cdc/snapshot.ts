@@ -1,0 +1,120 @@
+/** Reads the tables that wait for a snapshot. Rows come in the order of their primary keys, so that an interrupted snapshot can continue. */
+import type { Client } from 'pg';
+import type { Change } from '../capture/captured-table.js';
+import { completed, type Row } from '../capture/columns.js';
+import { fullName } from '../capture/filters.js';
+import { select, type Table } from './catalog.js';
+import { describeTable, type Described } from './describe.js';
+import type { Moment } from './envelope.js';
+import { isOutage, readRows, selectRows, sourceOf } from './rows.js';
+import { StartAgain, type Batches, type Session } from './session.js';
+import type { Snapshot } from './slot.js';
+
+interface Read {
+  readonly oid: number;
+  readonly table: Described['table'];
+  readonly order: readonly string[];
+  readonly row: Row;
+}
+
+const NO_SUCH_TABLE = '42P01';
+
+export async function* readSnapshot(session: Session, { client, lsn }: Snapshot, planned: readonly Table[]): Batches {
+  const { progress, setup, context } = session;
+  if (planned.length === 0) return await client.end();
+  const tables = planned.toSorted(
+    (left, right) => Number(right.oid === progress.snapshot.last?.oid) - Number(left.oid === progress.snapshot.last?.oid),
+  );
+  context.logger.info('reading all rows', { tables: tables.length });
+  // Sorting a large table would fill the disk of the server.
+  await client.query('SET LOCAL enable_sort = off');
+  if (setup.options['snapshot.locking.mode'] === 'shared') for (const table of tables) await lock(session, client, table);
+  const [next] = await select<{ xid: number }>(client, 'SELECT txid_snapshot_xmax(txid_current_snapshot()) AS xid');
+  progress.committedMicros = Math.floor(context.platform.clock.now()) * 1_000;
+  const moment = {
+    lsn,
+    lastCommit: progress.lastCommit,
+    xid: setup.isDebezium ? next!.xid : null,
+    committedMicros: progress.committedMicros,
+    origin: null,
+    counts: null,
+  };
+  /** One row is kept back, because its record says whether it is the last one. */
+  let held: Read | null = null;
+  let written: Read | null = null;
+  const finished: Table[] = [];
+  const replaceHeld = (read: Read | null): Change[] => {
+    const changes = held?.table.changes('r', null, held.row, { ...moment, snapshot: markOf(written, held, read) }) ?? [];
+    [written, held] = [held, read];
+    return changes;
+  };
+  const advance = (): void => {
+    const queries = { ...progress.snapshot.queries };
+    for (const table of finished.splice(0)) {
+      progress.tables.set(table.oid, session.selection.isPublished(table) ? 'followed' : 'ignored');
+      delete queries[table.oid];
+    }
+    const last = written !== null && written.oid === held?.oid && written.order.length > 0 ? written : undefined;
+    progress.snapshot = {
+      queries,
+      last: last && { oid: last.oid, columns: last.order.join(), key: last.order.map((name) => last.row[name]!) },
+    };
+  };
+  for (const table of tables) {
+    for await (const reads of readTable(session, client, table)) {
+      const changes = reads.flatMap(replaceHeld);
+      if (changes.length > 0) yield session.records(changes, advance);
+    }
+    finished.push(table);
+  }
+  await client.end();
+  yield [...session.records(replaceHeld(null), advance), session.checkpoint()];
+  context.logger.info('all rows are read');
+}
+
+function markOf(previous: Read | null, { oid }: Read, next: Read | null): Moment['snapshot'] {
+  if (next === null) return 'last';
+  if (previous === null) return 'first';
+  if (next.oid !== oid) return 'last_in_data_collection';
+  return previous.oid === oid ? 'true' : 'first_in_data_collection';
+}
+
+async function* readTable(session: Session, client: Client, source: Table): AsyncGenerator<Read[], void> {
+  const { setup, selection, progress } = session;
+  const { oid } = source;
+  const { last, queries } = progress.snapshot;
+  await lock(session, client, source);
+  const { table, keys, key } = await describeTable(session, client, source);
+  const own = queries?.[oid] ?? setup.queries.get(fullName(source));
+  // Offsets hold the last key, so it must be one that records show anyway.
+  const order = own === undefined && keys.primary.every((column) => key.includes(column)) ? keys.primary : [];
+  const after = last?.oid === oid && last.columns === order.join() ? last.key : null;
+  const statement =
+    own === undefined
+      ? selectRows(source, table.columns, { conditions: [selection.limitsOf(source).condition], order, after })
+      : { text: own, values: [] };
+  const nulls = Object.fromEntries(table.columns.map((name) => [name, null]));
+  const isSignalled = queries?.[oid] !== undefined;
+  if (isSignalled) await client.query('SAVEPOINT signal');
+  try {
+    for await (const rows of readRows(client, setup.options, statement))
+      yield rows.map((row) => ({ oid, table, order, row: own === undefined ? row : completed(row, nulls) }));
+  } catch (error) {
+    // Nobody can correct the query of a signal, so it must not fail the task.
+    if (!isSignalled || isOutage(error)) throw error;
+    session.context.logger.error('giving up a blocking snapshot', { table: fullName(source), error: (error as Error).message });
+  }
+  if (isSignalled) await client.query('ROLLBACK TO signal');
+}
+
+/** A table that was rewritten after the start of the snapshot looks empty in it, and queries know only the columns of today. */
+async function lock(session: Session, client: Client, table: Table): Promise<void> {
+  const changed = new StartAgain(`${fullName(table)} was altered during the snapshot`);
+  await client.query(`SELECT FROM ${sourceOf(table)} LIMIT 0`).catch((error: Error & { readonly code?: string }) => {
+    throw error.code === NO_SUCH_TABLE ? changed : error;
+  });
+  const query = `SELECT relname, relnamespace, relfilenode, array(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 ORDER BY attnum) AS columns
+    FROM pg_class c WHERE oid = ANY ($1) ORDER BY oid`;
+  const oids = [table, ...session.selection.leavesOf(table)].map(({ oid }) => oid);
+  if (JSON.stringify(await select(client, query, [oids])) !== JSON.stringify(await select(session.client, query, [oids]))) throw changed;
+}

@@ -1,0 +1,211 @@
+/** Turns the messages of a slot into records, and leaves out those that the progress has passed already. */
+import type { SourceRecord } from '@millrace/connect';
+import type { Change } from '../capture/captured-table.js';
+import { completed, emptyRow, type Row } from '../capture/columns.js';
+import { fullName } from '../capture/filters.js';
+import { TransactionCounts } from '../capture/metadata-records.js';
+import { describeRelation, type Described } from './describe.js';
+import { transactionId, type Moment } from './envelope.js';
+import { columnsToRead, withValues } from './large-values.js';
+import type { Relation, RowMessage, Tuple } from './pgoutput.js';
+import { isAfter, type Place, type Position } from './progress.js';
+import type { Received } from './replication-stream.js';
+import { sizeOf } from './rows.js';
+import { Selection } from './selection.js';
+import type { Session } from './session.js';
+import type { SignalledSnapshots } from './signalled-snapshots.js';
+import { waitUntilVisible } from './visibility.js';
+
+interface Open {
+  readonly committedMicros: number;
+  readonly counts: TransactionCounts | null;
+  origin: Moment['origin'];
+  position: Position;
+  place: Place;
+}
+
+interface Known {
+  readonly relation: Relation;
+  /** Null if the table is not captured. */
+  readonly described: Described | null;
+  readonly hasSignals: boolean;
+}
+
+const operations = { INSERT: 'c', UPDATE: 'u', DELETE: 'd' } as const;
+
+export class Transactions {
+  /** The size of the rows that were completed from their tables. The caller resets it. */
+  bytesRead = 0;
+  readonly #session: Session;
+  readonly #snapshots: SignalledSnapshots;
+  readonly #relations = new Map<number, Known>();
+  #open: Open | null = null;
+
+  constructor(session: Session, snapshots: SignalledSnapshots) {
+    this.#session = session;
+    this.#snapshots = snapshots;
+  }
+
+  get isOpen(): boolean {
+    return this.#open !== null;
+  }
+
+  /** The number of tables that the server has described, including dropped ones. */
+  get size(): number {
+    return this.#relations.size;
+  }
+
+  async read({ message, lsn }: Received): Promise<readonly SourceRecord[]> {
+    const { progress, setup, envelope } = this.#session;
+    switch (message.tag) {
+      case 'BEGIN': {
+        const { xid, commitLsn, committedMicros } = message;
+        const counts = setup.options['provide.transaction.metadata'] ? new TransactionCounts() : null;
+        this.#open = {
+          committedMicros,
+          counts,
+          origin: null,
+          position: { lsn: commitLsn, event: 0, extra: 1 },
+          place: { xid, lsn, count: 0, type: 'BEGIN' },
+        };
+        progress.committedMicros = committedMicros;
+        this.#snapshots.onTransaction(xid);
+        return this.#inside(this.#boundary('BEGIN', lsn));
+      }
+      case 'COMMIT':
+        return this.#end(this.#boundary('END', lsn), lsn);
+      case 'INSERT':
+      case 'UPDATE':
+      case 'DELETE':
+        this.#count(message.tag, lsn, true);
+        return this.#inside(await this.#change(message, lsn));
+      case 'TRUNCATE':
+        this.#count(message.tag, lsn, false);
+        return this.#inside(message.oids.flatMap((oid) => this.#truncation(this.#relations.get(oid)!, lsn)));
+      case 'MESSAGE': {
+        if (this.#open === null) progress.lastCommit = lsn;
+        const changes =
+          setup.messages?.has(message.prefix) === true ? [envelope.message(message.prefix, message.content, this.#moment(lsn))] : [];
+        if (this.#open === null) return this.#end(changes, lsn);
+        this.#count(message.tag, lsn, false);
+        return this.#inside(changes);
+      }
+      case 'relation':
+        await this.#learn(message);
+        return [];
+      case 'origin':
+        this.#open!.origin = message;
+        return [];
+      default:
+        if (message.tag === 'keepalive' && this.#open === null) progress.advanceTo(lsn);
+        return [];
+    }
+  }
+
+  /** Messages count also if they are left out, so that other settings do not move the positions. */
+  #count(type: string, lsn: bigint, isRow: boolean): void {
+    const open = this.#open!;
+    const { position, place } = open;
+    open.position = { lsn: position.lsn, event: position.event + Number(isRow), extra: isRow ? 0 : position.extra + 1 };
+    open.place = { xid: place.xid, lsn, count: lsn === place.lsn ? place.count + 1 : 1, type };
+  }
+
+  /** Debezium gives all records of a change the same offset, so its last change is repeated if it has several. */
+  #isNew(records: number): boolean {
+    const { position, place } = this.#open!;
+    const { takenOver, position: reached } = this.#session.progress;
+    if (!isAfter(position, reached)) return false;
+    if (takenOver?.xid !== place.xid) return true;
+    return place.lsn === takenOver.lsn ? place.count + Number(records > 1) > takenOver.count : place.lsn > takenOver.lsn;
+  }
+
+  #inside(changes: readonly Change[]): SourceRecord[] {
+    const { progress } = this.#session;
+    const { position, place } = this.#open!;
+    if (!isAfter(position, progress.position)) return [];
+    return this.#session.records(this.#isNew(changes.length) ? changes : [], () => {
+      progress.position = position;
+      progress.place = place;
+    });
+  }
+
+  #end(changes: readonly Change[], lsn: bigint): SourceRecord[] {
+    const { progress } = this.#session;
+    if (progress.takenOver?.xid === this.#open?.place.xid) progress.takenOver = null;
+    this.#open = null;
+    progress.lastCommit = lsn;
+    return lsn > progress.position.lsn ? this.#session.records(changes, () => progress.advanceTo(lsn)) : [];
+  }
+
+  #boundary(status: 'BEGIN' | 'END', lsn: bigint): Change[] {
+    const { counts, committedMicros } = this.#open!;
+    return counts === null
+      ? []
+      : [counts.record(this.#session.setup.options, status, transactionId(this.#moment(lsn)), Math.floor(committedMicros / 1_000))];
+  }
+
+  #moment(lsn: bigint): Moment {
+    const [open, { lastCommit, committedMicros }] = [this.#open, this.#session.progress];
+    return {
+      lsn,
+      lastCommit,
+      committedMicros,
+      xid: open?.place.xid ?? null,
+      snapshot: 'false',
+      origin: open?.origin ?? null,
+      counts: open?.counts ?? null,
+    };
+  }
+
+  async #change(message: RowMessage, lsn: bigint): Promise<Change[]> {
+    const session = this.#session;
+    const { relation, described, hasSignals } = this.#relations.get(message.oid)!;
+    if (hasSignals && message.tag === 'INSERT' && this.#isNew(1)) await this.#snapshots.onSignal(message.after!);
+    // Changes that were passed on already still count in the numbers of their transaction.
+    if (described === null || (this.#open!.counts === null && !this.#isNew(Infinity))) return [];
+    const before = message.before && rowOf(relation, message.before, message.isKeyOnly);
+    let after = message.after && rowOf(relation, message.after, false);
+    if (after !== null) {
+      if (before !== null && message.after!.includes(undefined)) after = completed(after, before);
+      const columns = columnsToRead(session, described, before, after);
+      if (columns.length > 0) {
+        after = await withValues(session, relation, described, after, columns, this.#open!.place.xid);
+        this.bytesRead += sizeOf(after);
+      }
+    }
+    const changes = described.table.changes(operations[message.tag], before, after, this.#moment(lsn));
+    session.progress.incremental.onChange(fullName(described.table.name), before, after, changes.length > 0);
+    return changes;
+  }
+
+  #truncation({ relation, described }: Known, lsn: bigint): Change[] {
+    if (described === null) return [];
+    const { progress, setup } = this.#session;
+    const { table } = described;
+    progress.incremental.discard(fullName(table.name));
+    // In the topic of its partitioned table, the truncation of one partition would remove the rows of all.
+    const changes = table.name === relation ? table.changes('t', null, null, this.#moment(lsn)) : [];
+    if (changes.length === 0) setup.warn(`${fullName(relation)} was truncated, and no record says so. See skipped.operations.`);
+    return changes;
+  }
+
+  async #learn(relation: Relation): Promise<void> {
+    const session = this.#session;
+    const { client, setup, progress } = session;
+    await waitUntilVisible(session, this.#open!.place.xid);
+    if (!session.selection.tables.has(relation.oid)) session.selection = await Selection.read(client, setup);
+    const target = session.selection.targetOf(relation);
+    if (target !== null) progress.incremental.discard(fullName(target));
+    // The table may get a captured name later, and then its topic lacks this change.
+    else if (progress.tables.of(relation.oid) === undefined) progress.tables.set(relation.oid, 'ignored');
+    const described = target && (await describeRelation(session, relation, target));
+    this.#relations.set(relation.oid, { relation, described, hasSignals: fullName(relation) === setup.options['signal.data.collection'] });
+  }
+}
+
+function rowOf({ columns }: Relation, values: Tuple, isKeyOnly: boolean): Row {
+  const row = emptyRow();
+  // A partition can log other columns than those that its partitioned table marks. The columns of an identity are never null.
+  for (const [index, { name }] of columns.entries()) if (!isKeyOnly || values[index] !== null) row[name] = values[index];
+  return row;
+}

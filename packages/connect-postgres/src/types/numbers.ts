@@ -1,0 +1,69 @@
+/** Decimals, money and bits. */
+import { decimalSchema, primitiveOf, schemaOf, structOf } from '@millrace/connect';
+import type { ValueType } from '@millrace/connect-sql';
+import { UnfitValue, withParameters } from '../capture/columns.js';
+import { named, plain } from './type.js';
+
+export const UNLIMITED = 2_147_483_647;
+const MOD_HEADER = 4;
+const notFinite: Readonly<Record<string, string>> = { NaN: 'NAN', Infinity: 'POSITIVE_INFINITY', '-Infinity': 'NEGATIVE_INFINITY' };
+const wholeDecimal = decimalSchema(0);
+
+export function digitsOf(mod: number): { readonly precision: number; readonly scale: number } | null {
+  return mod < MOD_HEADER ? null : { precision: (mod - MOD_HEADER) >> 16, scale: (((mod - MOD_HEADER) & 0x7ff) ^ 0x400) - 0x400 };
+}
+
+export function numericType(mod: number, mode: string): ValueType {
+  if (mode === 'double') return plain('float64', Number);
+  if (mode === 'string') return plain('string', (text) => notFinite[text] ?? text);
+  const digits = digitsOf(mod);
+  if (digits !== null) {
+    // A negative scale stands for zeros before the point.
+    const precision = String(digits.precision - Math.min(digits.scale, 0));
+    return { schema: withParameters(decimalSchema(Math.max(digits.scale, 0)), { 'connect.decimal.precision': precision }), read: finite };
+  }
+  return {
+    schema: structOf(
+      { scale: schemaOf('int32'), value: schemaOf('bytes') },
+      { name: 'io.debezium.data.VariableScaleDecimal', version: 1, doc: 'Variable scaled decimal' },
+    ),
+    read(text) {
+      const [whole = '', fraction = ''] = finite(text).split('.');
+      let scale = fraction.length;
+      while (fraction[scale - 1] === '0') scale--;
+      return { scale, value: primitiveOf(wholeDecimal, whole + fraction.slice(0, scale))!.value };
+    },
+  };
+}
+
+export function finite(text: string): string {
+  if (text in notFinite) throw new UnfitValue(`a decimal cannot be ${text}. Set decimal.handling.mode to string or double to keep it.`);
+  return text;
+}
+
+/** @param stored the digits after the point in the locale of the server, which also chooses the signs between the digits */
+export function moneyType(stored: number, scale: number, mode: string): ValueType {
+  const read = (text: string): string => rescaled(BigInt(text.replaceAll(/\D/g, '')), /[-(]/.test(text), stored, scale);
+  if (mode === 'double') return plain('float64', (text) => Number(read(text)));
+  return mode === 'string' ? plain('string', read) : { schema: decimalSchema(scale), read };
+}
+
+/** Rounds half away from zero, as PostgreSQL does. */
+export function rescaled(magnitude: bigint, isNegative: boolean, from: number, to: number): string {
+  const unit = 10n ** BigInt(from);
+  const digits = String((magnitude * 10n ** BigInt(to) + unit / 2n) / unit).padStart(to + 1, '0');
+  return (isNegative ? '-' : '') + (to === 0 ? digits : `${digits.slice(0, -to)}.${digits.slice(-to)}`);
+}
+
+/** The lowest byte comes first, and high bytes without a set bit are left out. */
+export function bitsType(mod: number): ValueType {
+  if (mod === 1) return plain('boolean', (text) => text === '1');
+  const read = (text: string): Uint8Array => {
+    const bits = text.replace(/^0+/, '');
+    return Uint8Array.from({ length: Math.ceil(bits.length / 8) }, (_byte, index) => {
+      const end = bits.length - index * 8;
+      return Number.parseInt(bits.slice(Math.max(0, end - 8), end), 2);
+    });
+  };
+  return named('data.Bits', 'bytes', read, { length: String(mod < 0 ? UNLIMITED : mod) });
+}

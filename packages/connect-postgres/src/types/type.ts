@@ -1,0 +1,56 @@
+/** A type of PostgreSQL, and the parts from which its mapping to Connect's data is made. */
+import { schemaOf, type Data, type SchemaType } from '@millrace/connect';
+import type { ValueType } from '@millrace/connect-sql';
+import { parse } from 'postgres-array';
+import { UnfitValue } from '../capture/columns.js';
+
+/** A domain is described by its base type. */
+export interface Type {
+  readonly oid: number;
+  /** The name in `pg_type`. Empty for enums and composites, whose names say nothing about their values. */
+  readonly name: string;
+  /** The name that the column was declared with. */
+  readonly declared: string;
+  /** -1 if the type has no parameters. */
+  readonly mod: number;
+  readonly isDomain: boolean;
+  readonly labels: readonly string[] | null;
+  readonly element: Type | null;
+}
+
+export function plain(type: SchemaType, read: ValueType['read']): ValueType {
+  return { schema: schemaOf(type), read };
+}
+
+export function named(
+  name: string,
+  type: SchemaType,
+  read: ValueType['read'],
+  parameters: Record<string, string> | null = null,
+): ValueType {
+  return { schema: schemaOf(type, { name: `io.debezium.${name}`, version: 1, parameters }), read };
+}
+
+/** @param hasNulls whether the schema lets elements be null */
+export function arrayOf(element: ValueType, type: Type, hasNulls: boolean = true): ValueType {
+  return {
+    schema: schemaOf('array', { valueSchema: { ...element.schema, isOptional: hasNulls } }),
+    read(text) {
+      // Only arrays of boxes have semicolons between their elements.
+      const nested: unknown[] = parse(type.name === 'box' ? text.replaceAll(/\([^;}]+/g, '"$&"').replaceAll(';', ',') : text);
+      let problem = Array.isArray(nested[0]) ? 'an array has several dimensions, but its schema has one.' : null;
+      const values = (nested.flat(Infinity) as (string | null)[]).map((one): Data => {
+        try {
+          return one === null ? null : element.read(one);
+        } catch (error) {
+          if (!(error instanceof UnfitValue)) throw error;
+          problem = error.message;
+          return error.substitute;
+        }
+      });
+      if (!hasNulls && values.includes(null)) throw new UnfitValue('the schema of this array does not allow NULL as an element.');
+      if (problem !== null) throw new UnfitValue(problem, values);
+      return values;
+    },
+  };
+}
