@@ -18,6 +18,8 @@ const java = ['-Xmx512m', ...quickJvm];
 
 test.skipIf(missing !== null)(titled("Apache's MirrorMaker and ours take over from each other", missing), async () => {
   const directory = mkdtempSync(join(tmpdir(), 'millrace-mirror-'));
+  // The compiler blocks this process, which would end the sessions of running brokers and workers.
+  const apache = withMovedClasses(directory, classPath);
   const [primary, backup] = [await startBroker(), await startBroker()];
   const producer = new Producer({ bootstrapServers: primary.bootstrapServers });
   const text = `
@@ -63,7 +65,6 @@ replication.factor = 1
     consumer.assign([{ topic: 'primary.orders', partition: 0 }]);
     await produceAndCompare(1_000);
 
-    const apache = withMovedClasses(directory, classPath);
     const translate = ['-cp', apache, join(import.meta.dirname, 'TranslateOffsets.java'), backup.bootstrapServers, 'primary', 'reader'];
     await expect.poll(() => succeed('java', [...java, ...translate]), { interval: 1_000 }).toBe('primary.orders-0 1000\n');
     await first.stop();

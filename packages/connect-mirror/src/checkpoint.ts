@@ -8,6 +8,8 @@ import { OffsetTranslation } from './offset-syncs.js';
 import { Clients, clusterOptions, ensureCompactedTopic, nameFilter, topicFilterOptions } from './options.js';
 import { decodeOffsetSync, encodeCheckpoint, type Checkpoint } from './records.js';
 import { replicationPolicy, type ReplicationPolicy } from './replication-policy.js';
+import { Chores } from './chores.js';
+import { check, patternProblems, unsupported } from './option-rules.js';
 
 const options = {
   ...clusterOptions,
@@ -19,6 +21,13 @@ const options = {
     importance: 'HIGH',
     doc: 'Groups to leave out, by name or pattern.',
   },
+  'refresh.groups.enabled': {
+    type: 'BOOLEAN',
+    default: true,
+    importance: 'LOW',
+    doc: 'Whether groups are followed that appear after the start.',
+  },
+  'emit.checkpoints.enabled': { type: 'BOOLEAN', default: true, importance: 'LOW', doc: 'Whether positions are translated at all.' },
   'emit.checkpoints.interval.seconds': {
     type: 'LONG',
     default: 60,
@@ -38,6 +47,13 @@ const options = {
     importance: 'LOW',
     doc: 'Whether the positions are also committed in the target cluster, for groups that have no members there.',
   },
+  'sync.group.offsets.interval.seconds': {
+    type: 'LONG',
+    default: 60,
+    check: '[1,...]',
+    importance: 'LOW',
+    doc: 'How often they are committed. The shorter of the two intervals applies to both.',
+  },
 } as const;
 
 type Context = SourceContext<typeof options>;
@@ -47,9 +63,13 @@ const POLL_TIMEOUT_MS = 200;
 export const mirrorCheckpoint: SourceConnector = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorCheckpointConnector',
   version: '4.4.0',
-  // MirrorMaker gives its whole file to each of its connectors.
-  otherSettings: /^/,
+  unsupported,
+  check(given, config) {
+    check(given, config);
+    return patternProblems(given, ['topics', 'topics.exclude', 'groups', 'groups.exclude']);
+  },
   options,
+  tasks: (given) => (given.enabled && given['emit.checkpoints.enabled'] ? [{}] : []),
   async *read(context) {
     const clients = new Clients(context);
     await using source = clients.admin('source');
@@ -65,12 +85,15 @@ class Checkpoints {
   readonly #target: Admin;
   readonly #consumer: Consumer;
   readonly #policy: ReplicationPolicy;
+  readonly #chores: Chores;
+  #groups: readonly string[] | null = null;
   readonly #translation = new OffsetTranslation();
   /** The last ones, by group and partition. */
   readonly #emitted = new Map<string, Checkpoint>();
 
   constructor(context: Context, source: Admin, target: Admin, consumer: Consumer) {
     this.#context = context;
+    this.#chores = new Chores(context);
     this.#source = source;
     this.#target = target;
     this.#consumer = consumer;
@@ -78,12 +101,13 @@ class Checkpoints {
   }
 
   async *read(): AsyncGenerator<readonly SourceRecord[]> {
-    const { options: given, signal, sleep, logger } = this.#context;
+    const { options: given, signal, sleep } = this.#context;
     const [source, target] = [given['source.cluster.alias'], given['target.cluster.alias']];
     const isInSource = given['offset-syncs.topic.location'] === 'source';
     const syncs = { topic: this.#policy.offsetSyncsTopic(isInSource ? target : source), partition: 0 };
     const topic = this.#policy.checkpointsTopic(source);
     using metrics = new MirrorMetrics(this.#context);
+    const syncSeconds = given['sync.group.offsets.enabled'] ? given['sync.group.offsets.interval.seconds'] : Infinity;
     let isPrepared = false;
     while (!signal.aborted) {
       try {
@@ -99,9 +123,9 @@ class Checkpoints {
         if (given['sync.group.offsets.enabled']) await this.#commit();
       } catch (error) {
         // A cluster that is away must not end the task.
-        if (!signal.aborted) logger.warn('cannot translate the positions of groups, trying again', { error: (error as Error).message });
+        this.#chores.warn('translate the positions of groups', error as Error);
       }
-      await sleep(given['emit.checkpoints.interval.seconds'] * 1_000);
+      await sleep(Math.min(syncSeconds, given['emit.checkpoints.interval.seconds']) * 1_000);
     }
   }
 
@@ -110,19 +134,15 @@ class Checkpoints {
     const { options: given } = this.#context;
     const isGroup = nameFilter(given.groups, given['groups.exclude']);
     const isTopic = nameFilter(given.topics, given['topics.exclude']);
-    const groups = (await this.#source.listConsumerGroups()).filter(({ groupId }) => isGroup(groupId));
-    const positions = await Promise.all(
-      groups.map(async ({ groupId }) =>
-        (await this.#source.listConsumerGroupOffsets(groupId)).map(({ topic, partition, offset, metadata }) => ({
-          group: groupId,
-          topic,
-          partition,
-          upstream: offset,
-          metadata,
-        })),
-      ),
-    );
-    return positions.flat().filter(({ topic, upstream }) => upstream >= 0 && isTopic(topic));
+    if (this.#groups === null || given['refresh.groups.enabled'])
+      this.#groups = (await this.#source.listConsumerGroups()).map(({ groupId }) => groupId).filter(isGroup);
+    const positions: Omit<Checkpoint, 'downstream'>[] = [];
+    const read = async (group: string): Promise<void> => {
+      for (const { topic, partition, offset, metadata } of await this.#source.listConsumerGroupOffsets(group))
+        positions.push({ group, topic, partition, upstream: offset, metadata });
+    };
+    await Promise.all(this.#groups.map((group) => this.#chores.attempt(`read the offsets of group ${group}`, () => read(group))));
+    return positions.filter(({ topic, upstream }) => upstream >= 0 && isTopic(topic));
   }
 
   async #translate(
@@ -133,7 +153,7 @@ class Checkpoints {
     const [end] = await this.#consumer.endOffsets([syncs]);
     while ((await this.#consumer.position(syncs)) < end!.offset && !this.#context.signal.aborted)
       for (const { key, value } of await this.#consumer.poll({ timeoutMs: POLL_TIMEOUT_MS }))
-        if (key !== null && value !== null) this.#translation.add(decodeOffsetSync(key, value));
+        if (key !== null && value !== null) this.#addSync(key, value);
     return positions.flatMap((position) => {
       const downstream = this.#translation.translate(position, position.upstream);
       if (downstream === null) return [];
@@ -149,6 +169,14 @@ class Checkpoints {
       this.#emitted.set(key, checkpoint);
       return [checkpoint];
     });
+  }
+
+  #addSync(key: Uint8Array, value: Uint8Array): void {
+    try {
+      this.#translation.add(decodeOffsetSync(key, value));
+    } catch (error) {
+      this.#chores.warn('read a record with the offsets of a copy', error as Error);
+    }
   }
 
   #record(topic: string, checkpoint: Checkpoint, metrics: MirrorMetrics): SourceRecord {
@@ -171,20 +199,21 @@ class Checkpoints {
     for (const group of groups) {
       const state = known.get(group);
       if (state !== undefined && state !== 'Empty' && state !== 'Dead') continue;
-      const committed = new Map(
-        (state === undefined ? [] : await this.#target.listConsumerGroupOffsets(group)).map(({ topic, partition, offset }) => [
-          partitionKey(topic, partition),
-          offset,
-        ]),
-      );
-      const newer = [...this.#emitted.values()]
-        .filter((checkpoint) => checkpoint.group === group)
-        .filter(({ topic, partition, downstream }) => downstream > (committed.get(partitionKey(topic, partition)) ?? -1));
-      if (newer.length > 0)
-        await this.#target.alterConsumerGroupOffsets(
-          group,
-          newer.map(({ topic, partition, downstream, metadata }) => ({ topic, partition, offset: downstream, metadata })),
-        );
+      await this.#chores.attempt(`commit the offsets of group ${group}`, () => this.#commitGroup(group));
     }
+  }
+
+  async #commitGroup(group: string): Promise<void> {
+    const committed = new Map(
+      (await this.#target.listConsumerGroupOffsets(group)).map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]),
+    );
+    const newer = [...this.#emitted.values()]
+      .filter((checkpoint) => checkpoint.group === group)
+      .filter(({ topic, partition, downstream }) => downstream > (committed.get(partitionKey(topic, partition)) ?? -1));
+    if (newer.length > 0)
+      await this.#target.alterConsumerGroupOffsets(
+        group,
+        newer.map(({ topic, partition, downstream, metadata }) => ({ topic, partition, offset: downstream, metadata })),
+      );
   }
 }

@@ -3,14 +3,16 @@ import { defineSource, type SourceConnector } from '@millrace/connect';
 import { Clients, clusterOptions, ensureCompactedTopic } from './options.js';
 import { encodeHeartbeat } from './records.js';
 import { HEARTBEATS_TOPIC } from './replication-policy.js';
+import { check, unsupported } from './option-rules.js';
 
 export const mirrorHeartbeat: SourceConnector = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorHeartbeatConnector',
   version: '4.4.0',
-  // MirrorMaker gives its whole file to each of its connectors.
-  otherSettings: /^/,
+  unsupported,
+  check: (options, config) => check(options, config),
   options: {
     ...clusterOptions,
+    'emit.heartbeats.enabled': { type: 'BOOLEAN', default: true, importance: 'LOW', doc: 'Whether heartbeats are written.' },
     'emit.heartbeats.interval.seconds': {
       type: 'LONG',
       default: 1,
@@ -20,6 +22,7 @@ export const mirrorHeartbeat: SourceConnector = defineSource({
     },
     'heartbeats.topic.replication.factor': { type: 'SHORT', default: 3, importance: 'LOW', doc: 'The replicas of the topic `heartbeats`.' },
   },
+  tasks: (options) => (options['emit.heartbeats.enabled'] ? [{}] : []),
   async *read(context) {
     const { options, signal, sleep, platform } = context;
     await using admin = new Clients(context).admin('target');

@@ -19,6 +19,7 @@ export interface RunningMirrorMaker extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
+const connectors = [mirrorSource, mirrorCheckpoint, mirrorHeartbeat];
 const clientSetting = /^(?:bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/;
 const kindOfClient = /^(?:producer|consumer|admin)\./;
 /** Settings of workers that may be given for all of them. */
@@ -44,7 +45,7 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
         workers.push(
           await startWorker({
             properties: workerProperties(config, source, target),
-            connectors: [mirrorSource, mirrorCheckpoint, mirrorHeartbeat],
+            connectors,
             start,
             ...(options.environment !== undefined && { environment: options.environment }),
             ...(options.platform !== undefined && { platform: options.platform }),
@@ -62,24 +63,32 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
 function connectorsOf(config: Config, source: string, target: string): Config[] {
   const pair = withPrefix(config, `${source}->${target}.`);
   const isOn = (name: string, fallback: string): boolean => (pair[name] ?? config[name] ?? fallback).trim().toLowerCase() === 'true';
+  const isEnabled = (pair['enabled'] ?? 'false').trim().toLowerCase() === 'true';
+  if (!isEnabled && !isOn('emit.heartbeats.enabled', 'true')) return [];
   const common: Config = {
-    ...Object.fromEntries(
-      Object.entries(config).filter(([name]) => !name.includes('->') && !workerSetting.test(name) && name !== 'clusters'),
-    ),
-    ...sideProperties(config, source, 'source'),
-    ...sideProperties(config, target, 'target'),
     'source.cluster.alias': source,
     'target.cluster.alias': target,
+    ...Object.fromEntries(Object.entries(config).filter(([name]) => isForConnectors(name, listOf(config['clusters'])))),
+    ...sideProperties(config, source, 'source'),
+    ...sideProperties(config, target, 'target'),
     ...pair,
   };
-  const isEnabled = (pair['enabled'] ?? 'false').trim().toLowerCase() === 'true';
   // Checkpoints and heartbeats may come twice, so the requirement is only for the records.
   const { 'exactly.once.support': _support, ...repeatable } = common;
-  return [
-    ...(isEnabled ? [mirrorSource] : []),
-    ...(isEnabled && isOn('emit.checkpoints.enabled', 'true') && isOn('emit.offset-syncs.enabled', 'true') ? [mirrorCheckpoint] : []),
-    ...(isOn('emit.heartbeats.enabled', 'true') ? [mirrorHeartbeat] : []),
-  ].map(({ name }) => ({ ...(name === mirrorSource.name ? common : repeatable), name: name.split('.').at(-1)!, 'connector.class': name }));
+  // A connector that is turned off is stored too, or it would go on with the config of an earlier start.
+  return connectors.map((connector) => ({
+    ...(connector === mirrorSource && isEnabled ? common : repeatable),
+    enabled: String(isEnabled && (connector !== mirrorCheckpoint || isOn('emit.offset-syncs.enabled', 'true'))),
+    name: connector.name.split('.').at(-1)!,
+    'connector.class': connector.name,
+  }));
+}
+
+/** The login of a third cluster must not be stored in the target of this pair. */
+function isForConnectors(name: string, clusters: readonly string[]): boolean {
+  if (connectors.some(({ options }) => Object.hasOwn(options, name))) return true;
+  const isOfCluster = clientSetting.test(name) || clusters.some((cluster) => name.startsWith(`${cluster}.`));
+  return !isOfCluster && !workerSetting.test(name) && !/->|^clusters$|^metrics\./.test(name);
 }
 
 /** `A.producer.acks` becomes `source.producer.acks`, and `A.bootstrap.servers` becomes `source.cluster.bootstrap.servers`. */

@@ -52,51 +52,77 @@ export class OffsetSyncs {
     }
   }
 
+  close(): Promise<void> {
+    this.flush();
+    return this.#producer.close();
+  }
+
   #write(sync: OffsetSync): void {
-    // The next entry says the same, so a lost one costs only precision.
     this.#producer.send({ topic: this.topic, partition: 0, ...encodeOffsetSync(sync) }).catch((error: Error) => {
+      // No further record may come, so the next flush has to replace the lost entry.
+      this.#progress.get(partitionKey(sync.topic, sync.partition))!.isPending = true;
       this.#logger.warn('cannot write the offsets of a copy', { topic: this.topic, error: error.message });
     });
   }
 }
 
-/** Entries that are remembered for each partition. Where the group is far behind, they are further apart. */
-const MAX_ENTRIES = 64;
+/** Entries at equal distances, as a steady copy writes them. A run takes the same memory however many it has. */
+interface Run {
+  readonly first: OffsetSync;
+  last: OffsetSync;
+  /** The distance between two entries, which is the same in both clusters. Infinity for a single entry. */
+  step: number;
+}
+
+/** Runs that are remembered for each partition. Where the group is far behind, there are gaps between them. */
+const MAX_RUNS = 64;
 
 /** Translates offsets with the entries of the topic. */
 export class OffsetTranslation {
   /** Newest first. */
-  readonly #entries = new Map<string, OffsetSync[]>();
+  readonly #runs = new Map<string, Run[]>();
 
   add(sync: OffsetSync): void {
     const key = partitionKey(sync.topic, sync.partition);
-    const entries = this.#entries.get(key) ?? [];
-    const [last] = entries;
-    // One of the topics was created again: older entries belong to the records of before.
-    if (last !== undefined && (sync.upstream < last.upstream || sync.downstream < last.downstream)) entries.length = 0;
-    if (entries[0]?.upstream !== sync.upstream) entries.unshift(sync);
-    if (entries.length > MAX_ENTRIES) removeLeastUseful(entries);
-    this.#entries.set(key, entries);
+    const runs = this.#runs.get(key) ?? [];
+    const [run] = runs;
+    if (run !== undefined) {
+      const [step, downstreamStep] = [sync.upstream - run.last.upstream, sync.downstream - run.last.downstream];
+      // One of the topics was created again: older entries belong to the records of before.
+      if (step < 0 || downstreamStep < 0) runs.length = 0;
+      else if (step === 0) return;
+      else if (step === downstreamStep && (run.step === step || run.step === Infinity)) {
+        run.last = sync;
+        run.step = step;
+        return;
+      }
+    }
+    runs.unshift({ first: sync, last: sync, step: Infinity });
+    if (runs.length > MAX_RUNS) removeLeastUseful(runs);
+    this.#runs.set(key, runs);
   }
 
   /** The position in the copy for a position in the source; null if it is not known. It may be too low, but never too high. */
   translate({ topic, partition }: TopicPartition, upstream: number): number | null {
-    const found = this.#entries.get(partitionKey(topic, partition))?.find((sync) => sync.upstream <= upstream);
-    if (found === undefined) return null;
-    return found.downstream + (found.upstream === upstream ? 0 : 1);
+    const run = this.#runs.get(partitionKey(topic, partition))?.find(({ first }) => first.upstream <= upstream);
+    if (run === undefined) return null;
+    const within = Math.min(upstream, run.last.upstream) - run.first.upstream;
+    const toEntry = within - (within % run.step);
+    return run.first.downstream + toEntry + (run.first.upstream + toEntry === upstream ? 0 : 1);
   }
 }
 
-/** The entry whose neighbours are closest to each other, compared with their distance from the newest one. */
-function removeLeastUseful(entries: OffsetSync[]): void {
-  const newest = entries[0]!.upstream;
+/** The run whose neighbours are closest to each other, compared with their distance from the newest entry. */
+function removeLeastUseful(runs: Run[]): void {
+  const newest = runs[0]!.last.upstream;
   let least = 1;
   let leastGap = Infinity;
-  for (let index = 1; index < entries.length - 1; index++) {
-    const gap = (entries[index - 1]!.upstream - entries[index + 1]!.upstream) / (newest - entries[index + 1]!.upstream);
+  for (let index = 1; index < runs.length - 1; index++) {
+    const older = runs[index + 1]!.last.upstream;
+    const gap = (runs[index - 1]!.first.upstream - older) / (newest - older);
     if (gap >= leastGap) continue;
     leastGap = gap;
     least = index;
   }
-  entries.splice(least, 1);
+  runs.splice(least, 1);
 }

@@ -9,7 +9,7 @@ import { Producer, producerOptionTable, type ProducerOptions } from '@millrace/p
 import { RE2JS } from 're2js';
 
 export const clusterOptions = {
-  'source.cluster.alias': { type: 'STRING', check: 'non-empty string', importance: 'HIGH', doc: 'The name of the source cluster.' },
+  'source.cluster.alias': { type: 'STRING', importance: 'HIGH', doc: 'The name of the source cluster.' },
   'target.cluster.alias': { type: 'STRING', default: 'target', importance: 'HIGH', doc: 'The name of the target cluster.' },
   'source.cluster.bootstrap.servers': {
     type: 'LIST',
@@ -39,6 +39,13 @@ export const clusterOptions = {
     importance: 'LOW',
     doc: "Whether the names of MirrorMaker's own topics have this separator too, or a dot.",
   },
+  'admin.timeout.ms': {
+    type: 'LONG',
+    default: 60_000,
+    check: '[1,...]',
+    importance: 'LOW',
+    doc: 'How long a request about topics or groups may take.',
+  },
   'offset-syncs.topic.location': {
     type: 'STRING',
     default: 'source',
@@ -49,10 +56,16 @@ export const clusterOptions = {
 } as const;
 
 export const topicFilterOptions = {
+  enabled: {
+    type: 'BOOLEAN',
+    default: true,
+    importance: 'LOW',
+    doc: 'Whether the connector has tasks. In `mm2.properties` the default is false.',
+  },
   topics: { type: 'LIST', default: '.*', importance: 'HIGH', doc: 'The topics to copy, by name or pattern.' },
   'topics.exclude': {
     type: 'LIST',
-    default: '.*[\\-\\.]internal, .*\\.replica, __.*',
+    default: 'mm2.*\\.internal, .*\\.replica, __.*',
     importance: 'HIGH',
     doc: 'Topics to leave out, by name or pattern.',
   },
@@ -70,14 +83,17 @@ export function nameFilter(include: readonly string[], exclude: readonly string[
 export class Clients {
   readonly #config: Config;
   readonly #platform: Platform;
+  readonly #adminTimeoutMs: number;
 
-  constructor({ config, platform }: Pick<TaskContext<typeof clusterOptions>, 'config' | 'platform'>) {
+  constructor({ config, options, platform }: Pick<TaskContext<typeof clusterOptions>, 'config' | 'options' | 'platform'>) {
+    this.#adminTimeoutMs = options['admin.timeout.ms'];
     this.#config = config;
     this.#platform = platform;
   }
 
   admin(side: 'source' | 'target'): Admin {
     return new Admin({
+      defaultApiTimeoutMs: this.#adminTimeoutMs,
       ...clientOptionsOf<AdminOptions>(adminOptionTable, clientProperties(this.#config, side, 'admin')),
       platform: this.#platform,
     });

@@ -29,9 +29,11 @@ export function replicationPolicy(options: {
     );
   const separator = options['replication.policy.separator'];
   const inner = options['replication.policy.internal.topic.separator.enabled'] ? separator : '.';
-  const prefixOf = (topic: string): string | null => (topic.includes(separator) ? topic.slice(0, topic.indexOf(separator)) : null);
+  const prefixOf = (topic: string): string | null =>
+    separator !== '' && topic.includes(separator) ? topic.slice(0, topic.indexOf(separator)) : null;
   const withoutPrefix = (topic: string): string => topic.slice(topic.indexOf(separator) + separator.length);
-  const isHeartbeats = (topic: string): boolean => topic === HEARTBEATS_TOPIC || topic.endsWith(separator + HEARTBEATS_TOPIC);
+  const isHeartbeats = (topic: string): boolean =>
+    topic === HEARTBEATS_TOPIC || (separator !== '' && topic.endsWith(separator + HEARTBEATS_TOPIC));
   /** With the identity policy only heartbeats are renamed, so that they say where they come from. */
   const isRenamed = (topic: string): boolean => name === 'DefaultReplicationPolicy' || isHeartbeats(topic);
   return {
@@ -40,7 +42,10 @@ export function replicationPolicy(options: {
     upstreamTopic: (topic) => (isRenamed(topic) && prefixOf(topic) !== null ? withoutPrefix(topic) : topic),
     offsetSyncsTopic: (cluster) => `mm2-offset-syncs${inner}${cluster}${inner}internal`,
     checkpointsTopic: (cluster) => `${cluster}${inner}checkpoints${inner}internal`,
-    isInternal: (topic) => /^(?:__|\.)|[-.]internal$/.test(topic) || topic.endsWith(`${inner}internal`),
+    // Other topics that end in `internal` belong to users (KIP-1074).
+    isInternal: (topic) =>
+      /^(?:__|\.)/.test(topic) ||
+      [inner, '.'].some((mark) => topic.endsWith(topic.startsWith('mm2') ? `${mark}internal` : `${mark}checkpoints${mark}internal`)),
     isHeartbeats,
   };
 }

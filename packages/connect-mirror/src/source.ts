@@ -1,9 +1,8 @@
 /** Copies the records of topics with their partitions, keys, headers and timestamps, and keeps the topics themselves alike. */
-import type { Acl, Admin, ConfigDescription } from '@millrace/admin';
+import type { Acl, Admin, ConfigDescription, ItemResult } from '@millrace/admin';
 import { defineSource, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
 import type { Consumer, ConsumerRecord } from '@millrace/consumer';
 import { ErrorCode, partitionKey, type TopicPartition } from '@millrace/network-client';
-import type { Producer } from '@millrace/producer';
 import { MirrorMetrics } from './metrics.js';
 import { OffsetSyncs } from './offset-syncs.js';
 import {
@@ -16,6 +15,8 @@ import {
   topicFilterOptions,
 } from './options.js';
 import { replicationPolicy, type ReplicationPolicy } from './replication-policy.js';
+import { Chores } from './chores.js';
+import { check, patternProblems, unsupported } from './option-rules.js';
 
 const seconds = (value: number, doc: string) => ({ type: 'LONG', default: value, check: '[1,...]', importance: 'LOW', doc }) as const;
 const isOn = (doc: string) => ({ type: 'BOOLEAN', default: true, importance: 'LOW', doc }) as const;
@@ -46,18 +47,23 @@ const options = {
 type Context = SourceContext<typeof options>;
 
 const POLL_TIMEOUT_MS = 1_000;
-const RETRY_MS = 1_000;
+const FLUSH_SYNCS_SECONDS = 10;
+/** The consumer delays a failed partition by itself, and a longer wait here would hold up the others. */
+const POLL_RETRY_MS = 10;
 
 export const mirrorSource: SourceConnector = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorSourceConnector',
   version: '4.4.0',
-  // MirrorMaker gives its whole file to each of its connectors.
-  otherSettings: /^/,
+  unsupported,
+  check(given, config) {
+    check(given, config);
+    return patternProblems(given, ['topics', 'topics.exclude', 'config.properties.exclude']);
+  },
   options,
   // Otherwise aborted records of the source would become committed ones.
   isExactlyOnce: (config) => clientProperties(config, 'source', 'consumer')['isolation.level']?.trim() === 'read_committed',
-  tasks: (_options, maxTasks) =>
-    Array.from({ length: maxTasks }, (_, task) => ({ 'task.index': String(task), 'task.count': String(maxTasks) })),
+  tasks: ({ enabled }, maxTasks) =>
+    Array.from({ length: enabled ? maxTasks : 0 }, (_, task) => ({ 'task.index': String(task), 'task.count': String(maxTasks) })),
   read: (context) => new Mirror(context).read(),
   checkOffset(_options, { cluster, topic, partition }, offset) {
     if (typeof cluster !== 'string' || typeof topic !== 'string' || typeof partition !== 'number')
@@ -75,7 +81,8 @@ class Mirror {
   readonly #source: Admin;
   readonly #target: Admin;
   readonly #consumer: Consumer;
-  readonly #syncs: { readonly producer: Producer; readonly offsets: OffsetSyncs } | null;
+  readonly #syncs: OffsetSyncs | null;
+  readonly #chores: Chores;
   readonly #assigned = new Set<string>();
 
   constructor(context: Context) {
@@ -83,6 +90,7 @@ class Mirror {
     const clients = new Clients(context);
     const location = given['offset-syncs.topic.location'] as 'source' | 'target';
     this.#context = context;
+    this.#chores = new Chores(context);
     this.#policy = replicationPolicy(given);
     this.#isIncluded = nameFilter(given.topics, given['topics.exclude']);
     this.#isCopiedSetting = nameFilter(['.*'], given['config.properties.exclude']);
@@ -92,7 +100,7 @@ class Mirror {
     if (given['emit.offset-syncs.enabled']) {
       const producer = clients.producer(location);
       const topic = this.#policy.offsetSyncsTopic(location === 'source' ? given['target.cluster.alias'] : given['source.cluster.alias']);
-      this.#syncs = { producer, offsets: new OffsetSyncs(producer, topic, given['offset.lag.max'], context.logger) };
+      this.#syncs = new OffsetSyncs(producer, topic, given['offset.lag.max'], context.logger);
     } else this.#syncs = null;
   }
 
@@ -101,38 +109,41 @@ class Mirror {
     const stop = (): void => this.#consumer.wakeup();
     signal.addEventListener('abort', stop);
     using metrics = new MirrorMetrics(this.#context);
-    onWritten((record, offset) => {
+    const onCopied = (record: SourceRecord, offset: number): void => {
       const { sourcePartition, sourceOffset } = record;
-      metrics.onWritten(record);
-      this.#syncs?.offsets.onCopied(
+      if (!signal.aborted) metrics.onWritten(record);
+      this.#syncs?.onCopied(
         { topic: String(sourcePartition?.['topic']), partition: Number(sourcePartition?.['partition']) },
         Number(sourceOffset?.['offset']),
         offset,
       );
-    });
+    };
+    // Records are still acknowledged after this generator has ended. The next task starts behind them, and cannot write their offsets.
+    onWritten(onCopied, async () => this.#syncs?.close());
     const isFirstTask = (config['task.index'] ?? '0') === '0';
-    const chores = [
-      new Chore(() => this.#refreshTopics(), given['refresh.topics.enabled'] ? given['refresh.topics.interval.seconds'] : Infinity),
-      ...(isFirstTask && given['sync.topic.configs.enabled']
-        ? [new Chore(() => this.#syncConfigs(), given['sync.topic.configs.interval.seconds'])]
-        : []),
-      ...(isFirstTask && given['sync.topic.acls.enabled']
-        ? [new Chore(() => this.#syncAcls().catch((error: Error) => this.#warnAboutAcls(error)), given['sync.topic.acls.interval.seconds'])]
-        : []),
-    ];
+    const refreshSeconds = given['refresh.topics.enabled'] ? given['refresh.topics.interval.seconds'] : Infinity;
+    this.#chores.add('look for topics', refreshSeconds, () => this.#refreshTopics());
+    if (isFirstTask && given['sync.topic.configs.enabled'])
+      this.#chores.add('copy the settings of topics', given['sync.topic.configs.interval.seconds'], () => this.#syncConfigs());
+    if (isFirstTask && given['sync.topic.acls.enabled'])
+      this.#chores.add('copy ACLs; sync.topic.acls.enabled=false turns that off', given['sync.topic.acls.interval.seconds'], () =>
+        this.#syncAcls(),
+      );
+    // While other partitions are busy, no poll is empty, and the end of a quiet partition would stay unknown.
+    this.#chores.add('write the offsets of copies', FLUSH_SYNCS_SECONDS, async () => this.#syncs?.flush());
     try {
       await this.#prepareSyncs();
       while (!signal.aborted) {
-        for (const chore of chores) await this.#retryLater(() => chore.run(platform.clock.monotonic()));
+        await this.#chores.runDue();
         const records = this.#assigned.size === 0 ? (await this.#context.sleep(POLL_TIMEOUT_MS), []) : await this.#poll();
         const nowMs = platform.clock.now();
         for (const record of records) metrics.onRead(record, nowMs);
         if (records.length > 0) yield records;
-        else this.#syncs?.offsets.flush();
+        else this.#syncs?.flush();
       }
     } finally {
       signal.removeEventListener('abort', stop);
-      await Promise.all([this.#consumer.close(), this.#source.close(), this.#target.close(), this.#syncs?.producer.close()]);
+      await Promise.all([this.#consumer.close(), this.#source.close(), this.#target.close()]);
     }
   }
 
@@ -140,25 +151,18 @@ class Mirror {
     const { options: given } = this.#context;
     if (this.#syncs === null) return;
     const admin = given['offset-syncs.topic.location'] === 'source' ? this.#source : this.#target;
-    await ensureCompactedTopic(admin, this.#syncs.offsets.topic, given['offset-syncs.topic.replication.factor']);
+    await ensureCompactedTopic(admin, this.#syncs.topic, given['offset-syncs.topic.replication.factor']);
   }
 
   /** A cluster that is away must not end the task. */
-  async #retryLater<Result>(call: () => Promise<Result>): Promise<Result | null> {
-    try {
-      return await call();
-    } catch (error) {
-      if (!this.#context.signal.aborted) {
-        this.#context.logger.warn('a request to the source or target cluster failed, trying again', { error: (error as Error).message });
-        await this.#context.sleep(RETRY_MS);
-      }
-      return null;
-    }
-  }
-
   async #poll(): Promise<readonly SourceRecord[]> {
-    const records = await this.#retryLater(() => this.#consumer.poll({ timeoutMs: POLL_TIMEOUT_MS }));
-    return records === null ? [] : records.records.map((record) => this.#copy(record));
+    try {
+      return (await this.#consumer.poll({ timeoutMs: POLL_TIMEOUT_MS })).records.map((record) => this.#copy(record));
+    } catch (error) {
+      this.#chores.warn('read from the source cluster', error as Error);
+      await this.#context.sleep(POLL_RETRY_MS);
+      return [];
+    }
   }
 
   #copy({ topic, partition, offset, key, value, timestamp, headers }: ConsumerRecord): SourceRecord {
@@ -198,18 +202,21 @@ class Mirror {
     return new Map(found.flatMap(({ topic, partitions, error }) => (error === null ? [[topic, partitions.length]] : [])));
   }
 
-  /** Creates missing topics and partitions in the target cluster, and reads those of this task. */
-  async #refreshTopics(): Promise<void> {
+  /** Creates missing topics and partitions in the target cluster, and reads those of this task. Returns whether all exist. */
+  async #refreshTopics(): Promise<boolean> {
     const { config, offsetOf, logger } = this.#context;
     const [task, tasks] = [Number(config['task.index'] ?? 0), Number(config['task.count'] ?? 1)];
     const topics = await this.#sourceTopics();
-    await this.#createTopics(topics);
+    const ready = await this.#createTopics(topics);
+    const isComplete = Array.from(topics).every(([topic, count]) => (ready.get(topic) ?? 0) >= count);
     const own = Array.from(topics, ([topic, count]) => Array.from({ length: count }, (_, partition) => ({ topic, partition })))
       .flat()
+      // A record for a partition that the target lacks would block the producer of all topics.
+      .filter(({ topic, partition }) => partition < (ready.get(topic) ?? 0) || this.#assigned.has(partitionKey(topic, partition)))
       // By name, so that a new topic moves no partition to another task.
       .filter(({ topic, partition }) => (hashOf(topic) + partition) % tasks === task);
     const added = own.filter(({ topic, partition }) => !this.#assigned.has(partitionKey(topic, partition)));
-    if (added.length === 0 && own.length === this.#assigned.size) return;
+    if (added.length === 0 && own.length === this.#assigned.size) return isComplete;
     this.#consumer.assign(own);
     this.#assigned.clear();
     for (const { topic, partition } of own) this.#assigned.add(partitionKey(topic, partition));
@@ -218,14 +225,26 @@ class Mirror {
       if (typeof copied === 'number') this.#consumer.seek(partition, copied + 1);
     }
     logger.info('copying partitions', { partitions: own.length, added: added.length });
+    return isComplete;
   }
 
-  async #createTopics(topics: ReadonlyMap<string, number>): Promise<void> {
-    if (topics.size === 0) return;
+  /** Returns how many partitions the copy of each topic is known to have. */
+  async #createTopics(topics: ReadonlyMap<string, number>): Promise<Map<string, number>> {
+    if (topics.size === 0) return new Map();
     const names = this.#remoteNames(topics.keys());
     const found = await this.#target.describeTopics([...names.values()]);
     const counts = new Map(found.flatMap(({ topic, partitions, error }) => (error === null ? [[topic, partitions.length]] : [])));
-    const missing = Array.from(names).filter(([, remote]) => !counts.has(remote));
+    const wanted = new Map(Array.from(names, ([topic, remote]) => [remote, topics.get(topic)!]));
+    const denied = new Set(found.flatMap(({ topic, error }) => (error?.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED ? [topic] : [])));
+    for (const { topic, error } of found) if (denied.has(topic)) this.#chores.warn(`copy to topic ${topic}`, error!);
+    const note = (results: readonly (ItemResult & { readonly topic: string })[], what: string, lostRace: number): void => {
+      for (const { topic, error } of results) {
+        if (error === null) counts.set(topic, wanted.get(topic)!);
+        // Another task may have been faster. Then the next attempt finds its partitions.
+        else if (error.code !== lostRace) this.#chores.warn(`${what} ${topic}, so records are not copied${adviceFor(error)}`, error);
+      }
+    };
+    const missing = Array.from(names).filter(([, remote]) => !counts.has(remote) && !denied.has(remote));
     if (missing.length > 0) {
       const replicationFactor = await possibleReplicas(this.#target, this.#context.options['replication.factor']);
       const settings = new Map(
@@ -244,20 +263,25 @@ class Mirror {
           configs: Object.fromEntries(this.#ownSettings(settings.get(topic))),
         })),
       );
-      const failed = created.find(({ error }) => error !== null && error.code !== ErrorCode.TOPIC_ALREADY_EXISTS);
-      if (failed !== undefined) throw failed.error!;
+      note(created, 'create topic', ErrorCode.TOPIC_ALREADY_EXISTS);
     }
-    const grown = Array.from(names).filter(([topic, remote]) => (counts.get(remote) ?? Infinity) < topics.get(topic)!);
-    if (grown.length > 0)
-      await this.#target.createPartitions(grown.map(([topic, remote]) => ({ topic: remote, totalCount: topics.get(topic)! })));
+    const grown = Array.from(wanted, ([topic, totalCount]) => ({ topic, totalCount })).filter(
+      ({ topic, totalCount }) => (counts.get(topic) ?? Infinity) < totalCount,
+    );
+    if (grown.length > 0) note(await this.#target.createPartitions(grown), 'add partitions to topic', ErrorCode.INVALID_PARTITIONS);
+    return new Map(Array.from(names, ([topic, remote]) => [topic, counts.get(remote) ?? 0]));
   }
 
   #remoteNames(topics: Iterable<string>): Map<string, string> {
     return new Map(Array.from(topics, (topic) => [topic, this.#policy.remoteTopic(this.#context.options['source.cluster.alias'], topic)]));
   }
 
-  #configsOf(admin: Admin, topics: readonly string[]): Promise<ConfigDescription[]> {
-    return admin.describeConfigs(topics.map((name) => ({ type: 'topic', name })));
+  async #configsOf(admin: Admin, topics: readonly string[]): Promise<ConfigDescription[]> {
+    const found = await admin.describeConfigs(topics.map((name) => ({ type: 'topic', name })));
+    for (const { name, error } of found)
+      if (error !== null && error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+        this.#chores.warn(`read the settings of topic ${name}`, error);
+    return found;
   }
 
   /** The settings that were made for the topic itself. */
@@ -276,12 +300,14 @@ class Mirror {
       this.#configsOf(this.#source, [...names.keys()]),
       this.#configsOf(this.#target, [...names.values()]),
     ]);
-    const current = new Map(targets.map((found) => [found.name, this.#ownSettings(found)]));
+    const copies = targets.filter(({ error }) => error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    const current = new Map(copies.map((found) => [found.name, this.#ownSettings(found)]));
     const changes = sources.flatMap((found) => {
       // Settings that could not be read would count as removed, and the copy would lose its retention.
       if (found.error !== null) return [];
       const name = names.get(found.name)!;
-      const [wanted, existing] = [this.#ownSettings(found), current.get(name) ?? new Map<string, string>()];
+      const [wanted, existing] = [this.#ownSettings(found), current.get(name)];
+      if (existing === undefined) return [];
       const changes = [
         ...Array.from(wanted, ([setting, value]) => ({ name: setting, value })).filter(
           (change) => existing.get(change.name) !== change.value,
@@ -290,7 +316,8 @@ class Mirror {
       ];
       return changes.length === 0 ? [] : [{ type: 'topic' as const, name, changes }];
     });
-    if (changes.length > 0) await this.#target.alterConfigs(changes);
+    for (const { name, error } of changes.length === 0 ? [] : await this.#target.alterConfigs(changes))
+      if (error !== null) this.#chores.warn(`change the settings of topic ${name}${adviceFor(error)}`, error);
   }
 
   /** Consumers may do in the target what they may do in the source. Nobody but MirrorMaker should write there. */
@@ -314,30 +341,10 @@ class Mirror {
     const failed = copied.length === 0 ? undefined : (await this.#target.createAcls(copied)).find(({ error }) => error !== null);
     if (failed !== undefined) throw failed.error!;
   }
-
-  /** The next attempt waits for its interval. Retries at once would slow down the records for as long as a permission is missing. */
-  #warnAboutAcls({ message }: Error): void {
-    if (!this.#context.signal.aborted)
-      this.#context.logger.warn('cannot copy ACLs; sync.topic.acls.enabled=false turns that off', { error: message });
-  }
 }
 
-/** Something to do at once, and then again after each interval. After a failure it is due again. */
-class Chore {
-  readonly #work: () => Promise<void>;
-  readonly #intervalMs: number;
-  #nextMs = 0;
-
-  constructor(work: () => Promise<void>, intervalSeconds: number) {
-    this.#work = work;
-    this.#intervalMs = intervalSeconds * 1_000;
-  }
-
-  async run(nowMs: number): Promise<void> {
-    if (nowMs < this.#nextMs) return;
-    await this.#work();
-    this.#nextMs = nowMs + this.#intervalMs;
-  }
+function adviceFor({ code }: { readonly code: number }): string {
+  return code === ErrorCode.INVALID_CONFIG ? '; add the setting that the target refuses to config.properties.exclude' : '';
 }
 
 function hashOf(text: string): number {

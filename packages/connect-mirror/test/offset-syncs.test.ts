@@ -30,12 +30,25 @@ test('forgets the entries of a topic that was created again', () => {
 test('keeps few entries, and is precise near the end', () => {
   const translation = new OffsetTranslation();
   const last = 1_000_000;
-  for (let offset = 0; offset <= last; offset += 100) translation.add({ ...orders, upstream: offset, downstream: offset });
+  for (let offset = 0; offset <= last; offset += 90 + (offset % 7)) translation.add({ ...orders, upstream: offset, downstream: offset });
   for (const lag of [0, 50, 1_000, 20_000, 500_000]) {
     const translated = translation.translate(orders, last - lag)!;
     expect(translated).toBeLessThanOrEqual(last - lag);
     expect(last - translated).toBeLessThanOrEqual(lag * 1.5 + 200);
   }
+});
+
+test('remembers all entries of a steady copy', () => {
+  const translation = new OffsetTranslation();
+  const entries = [{ ...orders, upstream: 7, downstream: 0 }];
+  for (let index = 1; index < 2_000; index++) {
+    const { upstream, downstream } = entries.at(-1)!;
+    entries.push({ ...orders, upstream: upstream + (index % 300 === 0 ? 40 : 11), downstream: downstream + (index % 170 === 0 ? 3 : 11) });
+  }
+  for (const entry of entries) translation.add(entry);
+  expect(entries.map(({ upstream }) => [0, 1, 10].map((ahead) => translation.translate(orders, upstream + ahead)))).toEqual(
+    entries.map(({ downstream }) => [downstream, downstream + 1, downstream + 1]),
+  );
 });
 
 test('writes the bytes of Apache', () => {

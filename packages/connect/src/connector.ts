@@ -69,8 +69,11 @@ export interface TaskContext<Table extends OptionTable> {
 export interface SourceContext<Table extends OptionTable> extends TaskContext<Table> {
   /** The last stored offset of this partition; null if there is none. */
   offsetOf(partition: SourcePosition): SourcePosition | null;
-  /** Calls the listener for each record that is written, with its offset in Kafka. Records that a transformation drops have none. */
-  onWritten(listener: (record: SourceRecord, offset: number) => void): void;
+  /**
+   * Calls the listener for each record that is written, with its offset in Kafka. Records that a transformation drops have none. That can
+   * happen after `read` has ended. `onEnd` follows the last call, and the stop of the task waits for it.
+   */
+  onWritten(listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>): void;
 }
 
 export interface SinkContext<Table extends OptionTable> extends TaskContext<Table> {

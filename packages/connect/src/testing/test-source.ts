@@ -80,11 +80,19 @@ export class SourceUnderTest {
   }
 
   async *#read(): AsyncGenerator<SourceRecord, void> {
+    let onEnd: (() => Promise<void>) | undefined;
     const batches = this.#connector.read({
       ...this.#task.contextOf(this.#stopping.signal),
       offsetOf: (partition) => this.#offsets.of(this.#connector.name, partition),
-      onWritten: (listener) => void (this.#listener = listener),
+      onWritten: (listener, end) => {
+        this.#listener = listener;
+        onEnd = end;
+      },
     });
-    for await (const batch of batches) yield* batch;
+    try {
+      for await (const batch of batches) yield* batch;
+    } finally {
+      await onEnd?.();
+    }
   }
 }

@@ -48,6 +48,7 @@ export class SourceTask implements Task {
   #flushing: Promise<void> = Promise.resolve();
   /** What the source wants to know about written records. */
   #listener: ((record: SourceRecord, offset: number) => void) | null = null;
+  #onEnd: (() => Promise<void>) | undefined;
   /** Ends the wait for the next batch. */
   #onStop: () => void = () => {};
   /** Records of the current batch that have passed the transformations. */
@@ -236,7 +237,8 @@ export class SourceTask implements Task {
       logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
       sleep: (ms: number) => sleep(platform, ms, signal),
       offsetOf: (partition: SourcePosition) => this.#offsets.of(partition),
-      onWritten: (listener: (record: SourceRecord, offset: number) => void) => {
+      onWritten: (listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>) => {
+        this.#onEnd = onEnd;
         this.#listener = listener;
       },
     };
@@ -354,6 +356,7 @@ export class SourceTask implements Task {
       });
     }
     await this.#producer.close({ timeoutMs: 0 });
+    if (this.#onEnd !== undefined) await this.#endsInTime(Promise.allSettled([this.#onEnd()]));
     await this.#offsets.close();
   }
 
