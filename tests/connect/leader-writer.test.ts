@@ -16,7 +16,7 @@ test('a new leader fences the former one, and a fenced leader writes again only 
     properties: { ...workerProperties(broker.bootstrapServers), 'exactly.once.source.support': 'preparing', 'session.timeout.ms': 120_000 },
   });
   onTestFinished(() => worker.stop());
-  const config = { 'connector.class': 'FileStreamSource', topic: 'lines' };
+  const config = { 'connector.class': 'FileStreamSource', file: 'lines.txt', topic: 'lines' };
   const create = (name: string): Promise<string> => request(worker, 'POST', '/connectors', { name, config, initial_state: 'STOPPED' });
   expect(await create('first')).toContain('"name":"first"');
   const stale = former.transaction(

@@ -29,6 +29,7 @@ let worker: RunningWorker;
 let console: RunningConsole;
 let producer: Producer;
 const directory = mkdtempSync(join(tmpdir(), 'millrace-console-'));
+const workerWithLogin = () => worker.url.replace('//', '//console:p%40ss@');
 
 beforeAll(async () => {
   cluster = await startCluster({
@@ -41,8 +42,10 @@ beforeAll(async () => {
   const oneReplica = Object.fromEntries(['config', 'offset', 'status'].map((name) => [`${name}.storage.replication.factor`, '1']));
   const topics = Object.fromEntries(['config', 'offset', 'status'].map((name) => [`${name}.storage.topic`, `connect-${name}`]));
   const converter = 'org.apache.kafka.connect.storage.StringConverter';
+  writeFileSync(join(directory, 'users'), 'console=p@ss');
   worker = await startWorker({
     properties: {
+      'rest.basic.auth.file': join(directory, 'users'),
       ...oneReplica,
       ...topics,
       'bootstrap.servers': bootstrapServers,
@@ -52,7 +55,7 @@ beforeAll(async () => {
       listeners: 'http://127.0.0.1:0',
     },
   });
-  console = await startConsole({ bootstrapServers, connectUrl: worker.url, port: 0 });
+  console = await startConsole({ bootstrapServers, connectUrl: workerWithLogin(), port: 0 });
 });
 afterAll(async () => {
   await console?.stop();
@@ -188,7 +191,12 @@ describe('connectors', () => {
       dsn: 'host=db password=hush',
     };
     await call('PUT', 'connectors/secret', { 'connector.class': plugin, topic: 'secret', file: join(directory, 'none'), ...secrets });
-    const viewer = await startConsole({ bootstrapServers: cluster.bootstrapServers, connectUrl: worker.url, port: 0, isReadOnly: true });
+    const viewer = await startConsole({
+      bootstrapServers: cluster.bootstrapServers,
+      connectUrl: workerWithLogin(),
+      port: 0,
+      isReadOnly: true,
+    });
     const shown = async (): Promise<string> => (await fetch(`${viewer.url}/api/connectors/secret`)).text();
     await expect.poll(shown).toContain('@db/shop');
     expect(await shown()).not.toContain('hush');

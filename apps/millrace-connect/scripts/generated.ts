@@ -2,7 +2,15 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OptionRow, OptionRules, OptionTable, UnsupportedOption } from '@millrace/connect';
-import { connectorOptions, Plugins, sinkOptions, sourceOptions } from '@millrace/connect/internal';
+import {
+  connectorOptions,
+  distributedTable,
+  otherWorkerSettings,
+  Plugins,
+  sinkOptions,
+  sourceOptions,
+  standaloneTable,
+} from '@millrace/connect/internal';
 import { builtInConnectors, builtInConverters } from '../src/built-in.js';
 
 type Plugin = OptionRules & { readonly name: string };
@@ -14,6 +22,7 @@ export function generatedFiles(): Map<string, string | null> {
   const pages: (readonly [string, string | null])[] = [
     ...(existsSync(directory) ? readdirSync(directory) : []).map((file) => [file, null] as const),
     ['README.md', overview()],
+    ['worker.md', page('Settings of a worker', workerTables())],
     ['transformations.md', page('Transformations and predicates', sections([...plugins.transformations.all, ...plugins.predicates.all]))],
     ['converters.md', page('Converters', sections(plugins.converters.all))],
     ...plugins.connectors.all.map((connector) => {
@@ -29,7 +38,7 @@ function overview(): string {
     tables({ options: Object.fromEntries(Object.entries(options).filter(([name]) => !(name in connectorOptions))) });
   return page('Options of Connect', [
     'Each option works, is refused with advice, or is listed as having no effect. The worker logs a warning for any other name.',
-    'See also [transformations](transformations.md) and [converters](converters.md).',
+    'See also the [worker](worker.md), [transformations](transformations.md) and [converters](converters.md).',
     ...table(
       ['connector', 'kind'],
       plugins.connectors.all.map((connector) => [`[${connector.name}](${titleOf(connector)}.md)`, connector.kind]),
@@ -41,6 +50,22 @@ function overview(): string {
     '## Every sink',
     ...own(sinkOptions),
   ]);
+}
+
+function workerTables(): string[] {
+  const rows = (table: typeof distributedTable, isChosen: (name: string) => boolean): OptionTable =>
+    Object.fromEntries(
+      [...table.values()]
+        .filter(({ name }) => isChosen(name))
+        .map(({ name, required, default: fallback, ...row }) => [name, required === true ? row : { ...row, default: fallback }]),
+    );
+  return [
+    ...tables({ ...otherWorkerSettings, options: rows(distributedTable, (name) => standaloneTable.has(name)) }),
+    '## Distributed workers',
+    ...tables({ options: rows(distributedTable, (name) => !standaloneTable.has(name)) }),
+    '## Standalone workers',
+    ...tables({ options: rows(standaloneTable, (name) => !distributedTable.has(name)) }),
+  ];
 }
 
 function page(title: string, blocks: readonly string[]): string {

@@ -1,6 +1,7 @@
 /** Runs the connectors for every pair of clusters in an `mm2.properties`, in a worker for each pair that keeps its state in the target. */
 import { propertiesRecord } from '@millrace/config';
-import { ConfigError, startWorker, type Config, type RunningWorker } from '@millrace/connect';
+import { ConfigError, type Config, type RunningWorker } from '@millrace/connect';
+import { startWorkerWithInternalApi } from '@millrace/connect/internal';
 import type { Platform } from '@millrace/platform';
 import { mirrorCheckpoint } from './checkpoint.js';
 import { mirrorHeartbeat } from './heartbeat.js';
@@ -24,7 +25,7 @@ const clientSetting = /^(?:bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)
 const kindOfClient = /^(?:producer|consumer|admin)\./;
 /** Settings of workers that may be given for all of them. */
 const workerSetting =
-  /^(?:offset\.storage|config\.storage|status\.storage|(?:key|value|header)\.converter|task\.shutdown|config\.providers|offset\.flush|exactly\.once\.source)/;
+  /^(?:offset\.storage|config\.storage|status\.storage|(?:key|value|header)\.converter|task\.shutdown|config\.providers|offset\.flush|exactly\.once\.source|inter\.worker\.|worker\.|internal\.topics\.|connector\.client\.|org\.apache\.kafka\.sasl\.)/;
 const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 
 /** @throws ConfigError */
@@ -43,7 +44,7 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
         const start = source === target ? [] : connectorsOf(config, source, target);
         if (start.length === 0) continue;
         workers.push(
-          await startWorker({
+          await startWorkerWithInternalApi({
             properties: workerProperties(config, source, target),
             connectors,
             start,
@@ -120,7 +121,7 @@ function workerProperties(config: Config, source: string, target: string): Confi
     'header.converter': BYTES,
     ...Object.fromEntries(Object.entries(config).filter(([name]) => workerSetting.test(name))),
     ...clusterProperties(config, target),
-    // Only for the workers of this machine: it has no login.
+    // Each pair of clusters has its own worker, so they cannot share a fixed port.
     listeners: 'http://127.0.0.1:0',
   };
 }

@@ -3,3 +3,6 @@ export { connectorOptions, sinkOptions, sourceOptions } from './options/connecto
 export { Plugins } from './plugins.js';
 export { isUnavailable } from './data/unavailable-value.js';
 export { enforceRules } from './options/option-rules.js';
+export { otherWorkerSettings } from './settings/other-settings.js';
+export { distributedTable, standaloneTable, unknownWorkerSettings } from './settings/worker-settings.js';
+export { startWorkerWithInternalApi } from './start-worker.js';

@@ -9,6 +9,7 @@ import { simpleHeaderConverter } from './converters/simple-header-converter.js';
 import { predicates } from './transforms/predicates.js';
 import { transformations } from './transforms/table.js';
 import type { PredicatePlugin, TransformationPlugin } from './transforms/transformation.js';
+import { ConfigError } from './errors.js';
 
 export interface Plugin {
   readonly name: string;
@@ -37,14 +38,29 @@ class PluginTable<Kind extends Plugin> {
 
 export class Plugins {
   readonly connectors: PluginTable<Connector>;
+  readonly disabled: PluginTable<Connector>;
   readonly converters: PluginTable<ConverterPlugin>;
   readonly transformations: PluginTable<TransformationPlugin> = new PluginTable(transformations, 'Transformation');
   readonly predicates: PluginTable<PredicatePlugin> = new PluginTable(predicates, 'Predicate');
 
-  /** @param own connectors and converters besides those of Kafka */
-  constructor(own: readonly Connector[] = [], converters: readonly ConverterPlugin[] = []) {
+  /** @param own connectors and converters besides those of Kafka @throws ConfigError if a disabled class does not exist */
+  constructor(own: readonly Connector[] = [], converters: readonly ConverterPlugin[] = [], disabled: readonly string[] = []) {
     this.converters = new PluginTable([jsonConverter, ...simpleConverters, simpleHeaderConverter, ...converters], 'Converter');
-    this.connectors = new PluginTable([fileStreamSink, fileStreamSource, ...own], 'Connector');
+    const installed = new PluginTable([fileStreamSink, fileStreamSource, ...own], 'Connector');
+    const off = disabled.map((name) => {
+      const found = installed.find(name);
+      if (found === null)
+        throw new ConfigError(`connectors.disabled=${name}: expected some of ${installed.all.map((one) => one.name).join(', ')}`);
+      return found.name;
+    });
+    this.disabled = new PluginTable(
+      installed.all.filter(({ name }) => off.includes(name)),
+      'Connector',
+    );
+    this.connectors = new PluginTable(
+      installed.all.filter(({ name }) => !off.includes(name)),
+      'Connector',
+    );
   }
 }
 

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { TlsOptions } from 'node:tls';
 import { pathToFileURL } from 'node:url';
-import { Admin } from '@millrace/admin';
+import { Admin, adminOptionTable } from '@millrace/admin';
 import { problemText, settingTexts, type Settings, type SettingValues } from '@millrace/config';
 import type { ClientOptions } from '@millrace/network-client';
 import { checkOptionNames, type OptionNames } from '@millrace/network-client/options';
@@ -15,25 +15,28 @@ import type { ConverterPlugin } from './converters/converter.js';
 import { ConfigError } from './errors.js';
 import { ConnectGroup } from './group/connect-group.js';
 import { protocolVersions, type ProtocolName } from './group/connect-protocol.js';
-import { connectorRecord, sessionKeyRecord } from './herder/config-state.js';
+import { connectorRecord } from './herder/config-state.js';
 import { Herder } from './herder/herder.js';
 import { alone, type Membership } from './herder/membership.js';
 import { workerCaller, type CallWorker } from './http/call-worker.js';
 import { advertisedListener, ALL_ADDRESSES, parseListener, readRestTls, serverOptionsOf, urlOf, type Listener } from './http/listeners.js';
 import { loggerRoutes } from './http/logger-routes.js';
 import { apiRoutes, createServer, type ApiContext, type Route } from './http/server.js';
-import { isExpired, newSessionKey, signatureOf } from './http/session-key.js';
+import { SessionKeys } from './http/session-key.js';
 import { LogLevels } from './log-levels.js';
 import { configWithPrefix, type Config } from './options/option.js';
 import { acceptConnector } from './options/validate-connector.js';
 import { Plugins } from './plugins.js';
-import { readWorkerSettings, type WorkerSettings } from './settings/worker-settings.js';
+import { readWorkerSettings, unknownWorkerSettings, type WorkerSettings } from './settings/worker-settings.js';
 import { MemoryLog, type ConnectLog } from './store/connect-log.js';
 import { FileLog } from './store/file-log.js';
 import { KafkaLog } from './store/kafka-log.js';
 import { LeaderWriter } from './store/leader-writer.js';
 import { SourceOffsets } from './store/source-offsets.js';
-import { securityOptionsOf } from './worker/client-options.js';
+import { clientOptionsOf, securityOptionsOf } from './worker/client-options.js';
+import { readLogin } from './http/login.js';
+import { responseHeaders } from './http/response-headers.js';
+import { connectionSettings } from './settings/other-settings.js';
 
 export interface StartWorkerOptions {
   /** The text of the worker's properties file. */
@@ -83,30 +86,41 @@ interface Address {
 
 /** Resolves when the REST API can be used. @throws ConfigError that names each wrong setting, and TypeError for a wrong option */
 export function startWorker(options: StartWorkerOptions): Promise<RunningWorker> {
-  return runWorker(options, true);
+  return runWorker(options, 'all');
+}
+
+/** For MirrorMaker, whose connectors come from its file: the REST API takes only the signed requests of other workers. */
+export function startWorkerWithInternalApi(options: StartWorkerOptions): Promise<RunningWorker> {
+  return runWorker(options, 'internal');
 }
 
 /** For a simulated platform, which has no HTTP. Other workers cannot call this one, so only their leader can start new connectors. */
 export function startWorkerWithoutApi(options: StartWorkerOptions): Promise<Omit<RunningWorker, 'url'>> {
-  return runWorker(options, false);
+  return runWorker(options, 'none');
 }
 
-async function runWorker(options: StartWorkerOptions, hasApi: boolean): Promise<RunningWorker> {
+async function runWorker(options: StartWorkerOptions, api: 'all' | 'internal' | 'none'): Promise<RunningWorker> {
   checkOptionNames('startWorker()', options, optionNames, '{ properties }');
   const machine = options.platform ?? nodePlatform({ log: { level: 'debug' } });
   const levels = new LogLevels(machine.logger, machine.clock, options.platform?.logger.level ?? 'info');
   const platform = { ...machine, logger: levels.logger('org.apache.kafka.connect.runtime') };
-  const worker = readWorkerSettings(options.text ?? '', options.file ?? 'worker.properties', settingTexts(options.properties ?? {}), {
-    files: platform.files,
-    environment: options.environment ?? {},
-  });
+  const surroundings = { files: platform.files, environment: options.environment ?? {} };
+  const { text = '', file = 'worker.properties', start = [] } = options;
+  const worker = readWorkerSettings(text, file, settingTexts(options.properties ?? {}), surroundings, start);
   if (worker.problems.length > 0) throw new ConfigError(worker.problems.map(problemText).join('\n'));
   const { settings, providers } = worker;
+  for (const name of unknownWorkerSettings(Object.keys(worker.config)))
+    platform.logger.warn(`the setting ${name} of the worker is unknown and has no effect`);
+  const login = readLogin(settings, surroundings);
+  const setHeaders = responseHeaders(settings, platform);
+  const sessionKeys = worker.isDistributed ? new SessionKeys(settings, platform) : null;
   const installed = await loadPlugins(settings.listOrNull('plugin.path') ?? [], platform);
   const plugins = new Plugins(
     [...(options.connectors ?? []), ...installed.filter(isConnector)],
     [...(options.converters ?? []), ...installed.filter(isConverter)],
+    settings.list('connectors.disabled'),
   );
+  for (const config of start) providers.with(config, (resolved) => acceptConnector(plugins, resolved, worker.config, platform.logger));
   const client = {
     bootstrapServers: settings.list('bootstrap.servers'),
     platform: { ...machine, logger: levels.logger('org.apache.kafka.clients') },
@@ -127,11 +141,12 @@ async function runWorker(options: StartWorkerOptions, hasApi: boolean): Promise<
       ? kafkaLog('offset', worker, client)
       : new FileLog(platform.files, settings.string('offset.storage.file.filename')),
   );
-  const herder = herderOf(worker, { platform, plugins, client, offsets, address, callWorker, levels });
+  const herder = herderOf(worker, { platform, plugins, client, offsets, address, callWorker, levels, sessionKeys });
   const admin = new Admin({ ...client, defaultApiTimeoutMs: INIT_TIMEOUT_MS });
   const servers = new Map<Listener, FastifyInstance>();
   let stopping: Promise<void> | null = null;
   const stopAll = async (): Promise<void> => {
+    sessionKeys?.stop();
     await Promise.all(Array.from(servers.values(), (server) => server.close()));
     await herder.stop();
     await offsets.stop();
@@ -142,6 +157,9 @@ async function runWorker(options: StartWorkerOptions, hasApi: boolean): Promise<
     const context: ApiContext = {
       levels,
       callWorker,
+      login,
+      setHeaders,
+      sessionKeys,
       platform,
       herder,
       plugins,
@@ -154,18 +172,18 @@ async function runWorker(options: StartWorkerOptions, hasApi: boolean): Promise<
       tracksTopics: settings.boolean('topic.tracking.enable'),
       allowsTopicReset: settings.boolean('topic.tracking.allow.reset'),
     };
-    for (const endpoint of hasApi ? [...endpoints, ...adminEndpoints] : []) {
-      const server = createServer(context, endpoint.routes, endpoint.tls);
+    for (const endpoint of api !== 'none' ? [...endpoints, ...adminEndpoints] : []) {
+      const served = endpoint.routes.filter(({ isInternal }) => api === 'all' || isInternal === true);
+      const server = createServer(context, served, endpoint.tls);
       servers.set(endpoint, server);
       await server.listen({ host: endpoint.host, port: endpoint.port });
     }
     address.port = settings.intOrNull('rest.advertised.port') ?? portOf(listener, servers);
     await offsets.start();
-    await herder.start();
-    for (const config of options.start ?? []) {
-      providers.with(config, (resolved) => acceptConnector(plugins, resolved, worker.config, platform.logger));
-      await startConnector(config, herder);
-    }
+    // Otherwise connectors would run for a moment with the configs of the last start.
+    await herder.start(async () => {
+      for (const config of start) await startConnector(config, herder);
+    });
   } catch (error) {
     await stopAll();
     throw error;
@@ -203,17 +221,19 @@ interface Parts {
   readonly address: Address;
   readonly levels: LogLevels;
   readonly callWorker: CallWorker;
+  readonly sessionKeys: SessionKeys | null;
 }
 
 type Client = ClientOptions & { readonly platform: Platform };
 
-function herderOf(worker: WorkerSettings, { platform, plugins, client, offsets, address, callWorker, levels }: Parts): Herder {
+function herderOf(worker: WorkerSettings, parts: Parts): Herder {
+  const { platform, plugins, client, offsets, address, levels } = parts;
   const { settings, isDistributed, providers } = worker;
   const leaderWriter =
     !isDistributed || !fencesLeaders(settings)
       ? null
       : new LeaderWriter({
-          client,
+          client: ownClient(client, worker.config, '-leader'),
           groupId: settings.string('group.id'),
           topic: settings.string('config.storage.topic'),
           onFenced: () => void platform.timers.schedule(REJOIN_AFTER_MS, () => herder.membership.onConfigChange(), { keepAlive: false }),
@@ -225,7 +245,7 @@ function herderOf(worker: WorkerSettings, { platform, plugins, client, offsets, 
     providers,
     configs: isDistributed ? kafkaLog('config', worker, client) : new MemoryLog(),
     statuses: isDistributed ? kafkaLog('status', worker, client) : new MemoryLog(),
-    membership: isDistributed ? groupOf(settings, client, address, leaderWriter, () => herder) : alone,
+    membership: isDistributed ? groupOf(worker, parts, leaderWriter, () => herder) : alone,
     workerId: () => `${address.host}:${address.port}`,
     tracksTopics: settings.boolean('topic.tracking.enable'),
     services: {
@@ -239,7 +259,7 @@ function herderOf(worker: WorkerSettings, { platform, plugins, client, offsets, 
       stopTimeoutMs: settings.long('task.shutdown.graceful.timeout.ms'),
     },
     publishTasks: (leaderUrl, connector, configs) =>
-      callLeader(leaderUrl, 'POST', `/connectors/${encodeURIComponent(connector)}/tasks`, JSON.stringify(configs), herder, callWorker),
+      callLeader(leaderUrl, 'POST', `/connectors/${encodeURIComponent(connector)}/tasks`, JSON.stringify(configs), herder, parts),
     exactlyOnce: !isDistributed
       ? null
       : {
@@ -251,10 +271,17 @@ function herderOf(worker: WorkerSettings, { platform, plugins, client, offsets, 
             await Promise.all(transactionalIds.map((id) => admin.fenceProducer(id)));
           },
           requestFencing: (leaderUrl, connector) =>
-            callLeader(leaderUrl, 'PUT', `/connectors/${encodeURIComponent(connector)}/fence`, '', herder, callWorker),
+            callLeader(leaderUrl, 'PUT', `/connectors/${encodeURIComponent(connector)}/fence`, '', herder, parts),
         },
   });
   return herder;
+}
+
+/** Adds the settings for the worker's own connections, which connectors do not inherit. */
+function ownClient(client: Client, config: Config, suffix: string): Client {
+  const given = Object.fromEntries(Object.entries(config).filter(([name]) => connectionSettings.includes(name)));
+  const { clientId = '', ...options } = clientOptionsOf<ClientOptions>(adminOptionTable, given);
+  return { ...options, ...client, ...(clientId !== '' && { clientId: clientId + suffix }) };
 }
 
 function fencesLeaders(settings: Settings): boolean {
@@ -265,7 +292,8 @@ function kafkaLog(name: 'config' | 'offset' | 'status', { settings, config }: Wo
   const prefix = `${name}.storage.`;
   const { topic: _topic, partitions: _partitions, 'replication.factor': _factor, ...topicConfigs } = configWithPrefix(config, prefix);
   return new KafkaLog({
-    client,
+    client: ownClient(client, config, `-${name}`),
+    mayCreate: settings.boolean('internal.topics.automatic.creation.enable'),
     setting: `${prefix}topic`,
     topic: settings.string(`${prefix}topic`),
     partitions: name === 'config' ? 1 : settings.int(`${prefix}partitions`),
@@ -276,13 +304,17 @@ function kafkaLog(name: 'config' | 'offset' | 'status', { settings, config }: Wo
   });
 }
 
-function groupOf(settings: Settings, client: Client, address: Address, writer: LeaderWriter | null, herder: () => Herder): Membership {
-  const { platform } = client;
+function groupOf(
+  { settings, config }: WorkerSettings,
+  { client, address, sessionKeys }: Parts,
+  writer: LeaderWriter | null,
+  herder: () => Herder,
+): Membership {
   const protocols = (Object.keys(protocolVersions) as ProtocolName[]).filter(
     (name) => name === 'compatible' || settings.string('connect.protocol') === name,
   );
   return new ConnectGroup({
-    client,
+    client: ownClient(client, config, ''),
     groupId: settings.string('group.id'),
     url: () => `${urlOf(address)}/`,
     protocols,
@@ -299,10 +331,7 @@ function groupOf(settings: Settings, client: Client, address: Address, writer: L
     readConfigs: () => herder().readConfigs(),
     onLead: (isNew) => {
       writer?.claim(isNew);
-      if (!isExpired(herder().configs.sessionKey, platform)) return;
-      herder()
-        .append([sessionKeyRecord(newSessionKey(platform))])
-        .catch((error: Error) => platform.logger.warn('cannot write a session key', { error: error.message }));
+      void sessionKeys?.rotate(herder());
     },
   });
 }
@@ -314,11 +343,11 @@ async function callLeader(
   path: string,
   body: string,
   herder: Herder,
-  callWorker: CallWorker,
+  { callWorker, sessionKeys }: Parts,
 ): Promise<void> {
   const key = herder.configs.sessionKey;
-  if (leaderUrl === '' || key === null) throw new Error('the leader of the workers is not known yet');
-  const { status, text } = await callWorker({ method, url: new URL(path, leaderUrl), headers: signatureOf(body, key), body });
+  if (leaderUrl === '' || key === null || sessionKeys === null) throw new Error('the leader of the workers is not known yet');
+  const { status, text } = await callWorker({ method, url: new URL(path, leaderUrl), headers: sessionKeys.sign(body, key), body });
   if (status >= 300) throw new Error(`the leader ${leaderUrl} refused ${method} ${path}: ${text}`);
 }
 

@@ -40,6 +40,9 @@ test('refuses a variable that is not replaced in a password, and warns of others
 });
 
 test('suggests a class', () => {
+  expect(() => accept({ 'connector.class': 'com.mongodb.kafka.connect.MongoSinkConnector' })).toThrow('Java plugins cannot be loaded');
+  expect(() => accept({ 'connector.class': 'com.example.SpoolDirCsvSourceConnector' })).toThrow(/closest one here is \S+FileStreamSource/);
+  expect(() => accept({ transforms: 'a', 'transforms.a.type': 'Cast' })).toThrow(/Did you mean \S+Cast\$Key or \S+Cast\$Value/);
   expect(() => accept({ 'connector.class': 'ordersource' })).toThrow('Did you mean OrdersSource?');
   expect(() => accept({ 'connector.class': 'io.confluent.connect.jdbc.JdbcSourceConnector' })).toThrow('Each SQL database has its own');
 });

@@ -1,7 +1,7 @@
 /** A worker without Kafka: its logs are in memory, and its sources write nothing. */
 import { nodePlatform } from '@millrace/platform';
 import { memoryLogger } from '@millrace/platform/memory';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { defineSource, type SourceConnector } from '../src/connector.js';
 import type { ConverterPlugin } from '../src/converters/converter.js';
 import { RetriableError } from '../src/errors.js';
@@ -213,4 +213,18 @@ test.each([
     requireValid(validateConnector(new Plugins([connector]), { ...config, 'exactly.once.support': 'required' }, worker as Config));
   if (problem === null) validate();
   else expect(validate).toThrow(problem);
+});
+
+test.each(['UNASSIGNED', 'FAILED', 'RUNNING'] as const)('the owner replaces the late state %s of a former owner', async (state) => {
+  const { herder, statuses } = await start({ membership: { generation: 5 }, connector: source(async function* () {}) });
+  await herder.append([connectorRecord('a', config)]);
+  const own = { state: 'RUNNING', workerId: 'a:1', trace: null, generation: 5 } as const;
+  const append = vi.spyOn(statuses, 'append');
+  for (const runnable of [task, { connector: 'a', task: null }]) {
+    await expect.poll(() => herder.statuses.of(runnable)).toEqual(own);
+    await statuses.append([statusRecord(runnable, { state, workerId: 'b:1', trace: null, generation: 4 })]);
+    await expect.poll(() => herder.statuses.of(runnable)).toEqual(own);
+    expect(append).toHaveBeenLastCalledWith([statusRecord(runnable, own)]);
+  }
+  await herder.stop();
 });

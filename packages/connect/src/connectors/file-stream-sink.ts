@@ -11,6 +11,8 @@ export const fileStreamSink: SinkConnector = defineSink({
     file: { type: 'STRING', default: null, importance: 'HIGH', doc: 'The file to write to.' },
   },
 
+  check: ({ file }) => void requireFile(file),
+
   open({ options, platform }) {
     const file = platform.files.open(requireFile(options.file), 'create');
     return {

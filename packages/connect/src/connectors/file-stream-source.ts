@@ -19,6 +19,8 @@ export const fileStreamSource: SourceConnector = defineSource({
     'batch.size': { type: 'INT', default: 2000, importance: 'LOW', doc: 'The maximum number of lines that are read at once.' },
   },
 
+  check: ({ file }) => void requireFile(file),
+
   async *read({ options, signal, sleep, offsetOf, platform }) {
     const filename = requireFile(options.file);
     const sourcePartition = { filename };

@@ -24,7 +24,7 @@ import {
   type TargetState,
 } from './config-state.js';
 import type { Membership } from './membership.js';
-import { statusRecord, StatusState, topicDeletion, topicRecord, type Runnable, type RunState } from './status-state.js';
+import { keyOf, statusRecord, StatusState, topicDeletion, topicRecord, type Runnable, type RunState, type Status } from './status-state.js';
 import { enforceRules } from '../options/option-rules.js';
 
 export interface HerderOptions {
@@ -77,6 +77,8 @@ export class Herder {
   readonly #connectors = new Map<string, RunningConnector>();
   /** The last call of `fenceOlderTasks` for each connector. */
   readonly #fencing = new Map<string, Promise<void>>();
+  /** The last state of everything that runs here. */
+  readonly #reported = new Map<string, Pick<Status, 'state' | 'trace'>>();
   #isLoaded = false;
   #isStopping = false;
   #reconciling: Promise<void> | null = null;
@@ -106,11 +108,12 @@ export class Herder {
     return this.#options.membership;
   }
 
-  /** Reads the logs, and then runs what this worker owns. */
-  async start(): Promise<void> {
+  /** Reads the logs, calls `prepare`, and then runs what this worker owns. */
+  async start(prepare?: () => Promise<void>): Promise<void> {
     const { configs, statuses, membership } = this.#options;
-    await statuses.start((record) => this.statuses.replay(record));
+    await statuses.start((record) => this.#replayStatus(record));
     await configs.start((record, offset) => this.#replay(record, offset));
+    await prepare?.();
     this.#isLoaded = true;
     membership.start({ onAssigned: () => void this.#changed(), onRevoked: () => this.#changed() });
   }
@@ -195,6 +198,15 @@ export class Herder {
   /** Forgets the topics that a connector has used. */
   async resetTopics(connector: string): Promise<void> {
     await this.#options.statuses.append(this.statuses.topicsOf(connector).map((topic) => topicDeletion(topic, connector)));
+  }
+
+  /** A worker that was frozen or cut off writes its states late. The owner writes its own again, because compaction keeps the last. */
+  #replayStatus(record: LogRecord): void {
+    const { workerId, membership } = this.#options;
+    const found = this.statuses.replay(record);
+    if (found === null || found.status.workerId === workerId() || found.status.generation >= membership.generation) return;
+    const own = this.#reported.get(keyOf(found.runnable));
+    if (own !== undefined && this.owns(found.runnable)) this.#writeStatus(found.runnable, own);
   }
 
   #replay(record: LogRecord, offset: number): void {
@@ -313,7 +325,10 @@ export class Herder {
   }
 
   #report(runnable: Runnable, state: RunState, error?: Error): void {
-    const { workerId, membership, statuses, platform, plugins } = this.#options;
+    const { workerId, membership, plugins } = this.#options;
+    const own = { state, trace: error?.stack ?? null };
+    if (state === 'UNASSIGNED' || state === 'DESTROYED') this.#reported.delete(keyOf(runnable));
+    else this.#reported.set(keyOf(runnable), own);
     if (runnable.task === null) {
       const className = this.configs.find(runnable.connector)?.config['connector.class'] ?? '';
       this.#worker.metrics.setConnector(runnable.connector, plugins.connectors.find(className), state);
@@ -322,7 +337,12 @@ export class Herder {
     const current = this.statuses.of(runnable);
     const isElsewhere = current !== null && current.workerId !== workerId();
     if (isElsewhere && (state === 'UNASSIGNED' || (state === 'FAILED' && current.generation > membership.generation))) return;
-    const status = { state, workerId: workerId(), trace: error?.stack ?? null, generation: membership.generation };
+    this.#writeStatus(runnable, own);
+  }
+
+  #writeStatus(runnable: Runnable, own: Pick<Status, 'state' | 'trace'>): void {
+    const { workerId, membership, statuses, platform } = this.#options;
+    const status = { ...own, workerId: workerId(), generation: membership.generation };
     statuses.append([statusRecord(runnable, status)]).catch((failure: Error) => {
       platform.logger.warn('cannot write the state of a connector', { connector: runnable.connector, error: failure.message });
     });

@@ -38,7 +38,7 @@ export function topicDeletion(topic: string, connector: string): LogRecord {
   return { key: `${prefixes.topic}${topic}${TOPIC_SEPARATOR}${connector}`, value: null };
 }
 
-function keyOf({ connector, task }: Runnable): string {
+export function keyOf({ connector, task }: Runnable): string {
   return task === null ? prefixes.connector + connector : `${prefixes.task}${connector}-${task}`;
 }
 
@@ -60,18 +60,20 @@ export class StatusState {
     return [...(this.#topics.get(connector) ?? [])];
   }
 
-  replay({ key, value }: LogRecord): void {
+  /** Returns the status in the record, also if it is stale. */
+  replay({ key, value }: LogRecord): { readonly runnable: Runnable; readonly status: Status } | null {
     if (key.startsWith(prefixes.topic)) this.#replayTopic(key.slice(prefixes.topic.length), value);
-    else if (key.startsWith(prefixes.connector)) set(this.#connectors, key.slice(prefixes.connector.length), statusOf(value));
-    else if (key.startsWith(prefixes.task)) this.#replayTask(key.slice(prefixes.task.length), value);
+    const [runnable, status] = [runnableOf(key), statusOf(value)];
+    if (runnable === null) return null;
+    if (!isStale(status, this.of(runnable))) this.#set(runnable, status);
+    return status === null ? null : { runnable, status };
   }
 
-  #replayTask(nameAndIndex: string, value: unknown): void {
-    const [, name, index] = /^(.*)-(\d+)$/s.exec(nameAndIndex) ?? [];
-    if (name === undefined || index === undefined) return;
-    const tasks = this.#tasks.get(name) ?? new Map<number, Status>();
-    set(tasks, Number(index), statusOf(value));
-    set(this.#tasks, name, tasks.size === 0 ? null : tasks);
+  #set({ connector, task }: Runnable, status: Status | null): void {
+    if (task === null) return set(this.#connectors, connector, status);
+    const tasks = this.#tasks.get(connector) ?? new Map<number, Status>();
+    set(tasks, task, status);
+    set(this.#tasks, connector, tasks.size === 0 ? null : tasks);
   }
 
   #replayTopic(topicAndConnector: string, value: unknown): void {
@@ -83,6 +85,17 @@ export class StatusState {
     else topics.add(topicAndConnector.slice(0, at));
     set(this.#topics, connector, topics.size === 0 ? null : topics);
   }
+}
+
+function runnableOf(key: string): Runnable | null {
+  if (key.startsWith(prefixes.connector)) return { connector: key.slice(prefixes.connector.length), task: null };
+  const [, connector, index] = (key.startsWith(prefixes.task) ? /^(.*)-(\d+)$/s.exec(key.slice(prefixes.task.length)) : null) ?? [];
+  return connector === undefined ? null : { connector, task: Number(index) };
+}
+
+/** A worker gives up what another has taken over. Other states always count, because generations begin again with a new group. */
+function isStale(next: Status | null, current: Status | null): boolean {
+  return next?.state === 'UNASSIGNED' && current !== null && current.workerId !== next.workerId && current.generation >= next.generation;
 }
 
 function set<Key, Value>(map: Map<Key, Value>, key: Key, value: Value | null): void {

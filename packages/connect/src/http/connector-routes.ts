@@ -16,7 +16,6 @@ import type { Config } from '../options/option.js';
 import { acceptConnector } from '../options/validate-connector.js';
 import type { Plugins } from '../plugins.js';
 import type { ApiContext, Call, Reply, Route } from './server.js';
-import { requireSignature } from './session-key.js';
 
 const initialStates: Readonly<Record<string, TargetState>> = { RUNNING: 'STARTED', PAUSED: 'PAUSED', STOPPED: 'STOPPED' };
 
@@ -34,8 +33,8 @@ export const connectorRoutes: readonly Route[] = [
   { method: 'PUT', path: '/connectors/:name/stop', isForLeader: true, handle: stopConnector },
   { method: 'POST', path: '/connectors/:name/restart', isForLeader: true, handle: restartConnector },
   { method: 'GET', path: '/connectors/:name/tasks', handle: listTasks },
-  { method: 'POST', path: '/connectors/:name/tasks', isForLeader: true, handle: writeTasks },
-  { method: 'PUT', path: '/connectors/:name/fence', isForLeader: true, handle: fenceTasks },
+  { method: 'POST', path: '/connectors/:name/tasks', isForLeader: true, isInternal: true, handle: writeTasks },
+  { method: 'PUT', path: '/connectors/:name/fence', isForLeader: true, isInternal: true, handle: fenceTasks },
   { method: 'GET', path: '/connectors/:name/tasks/:task/status', handle: taskStatus },
   {
     method: 'POST',
@@ -168,7 +167,6 @@ function listTasks(call: Call, context: ApiContext): Reply {
 
 /** From another worker, whose connector has divided its work. */
 async function writeTasks(call: Call, { herder }: ApiContext): Promise<Reply> {
-  requireSignature(call.bodyText, call.headers, herder.configs.sessionKey);
   const { name } = entryOf(call, { herder });
   if (!Array.isArray(call.body)) throw new RequestError(400, 'expected a list of task configs');
   await herder.append(taskRecords(name, call.body as readonly Config[]));
@@ -177,7 +175,6 @@ async function writeTasks(call: Call, { herder }: ApiContext): Promise<Reply> {
 
 /** From another worker, before it starts tasks with exactly-once support. */
 async function fenceTasks(call: Call, { herder }: ApiContext): Promise<Reply> {
-  requireSignature(call.bodyText, call.headers, herder.configs.sessionKey);
   await herder.fenceOlderTasks(entryOf(call, { herder }).name);
   return {};
 }

@@ -5,8 +5,10 @@ import { RequestError } from '../errors.js';
 import type { Runnable } from '../herder/status-state.js';
 import { sleep } from '../worker/record-errors.js';
 import type { ApiContext, Call, Reply } from './server.js';
+import { ALGORITHM_HEADER, SIGNATURE_HEADER } from './session-key.js';
 
 const TIMEOUT_MS = 90_000;
+const forwardedHeaders = ['authorization', SIGNATURE_HEADER, ALGORITHM_HEADER];
 
 /** Returns the URL of the leader; null if this worker is the leader. @throws RequestError 409 while the leader is not known */
 export async function requireLeader(
@@ -50,10 +52,12 @@ export async function forward(
     method,
     url: target,
     body,
-    headers: headers.authorization === undefined ? {} : { authorization: headers.authorization },
+    headers: Object.fromEntries(forwardedHeaders.flatMap((name) => (typeof headers[name] === 'string' ? [[name, headers[name]]] : []))),
   }).catch((error: Error) => {
     throw new RequestError(500, `IO Error trying to forward REST request: ${error.message}`);
   });
   const { text, location } = response;
+  if (response.status === 401)
+    throw new RequestError(401, `The worker ${target.host} has refused the login. All workers need the same users.`);
   return { status: response.status, ...(text !== '' && { body: parseJson(text) }), ...(location !== null && { location }) };
 }

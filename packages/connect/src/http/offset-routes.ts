@@ -1,4 +1,6 @@
 /** Reading and changing the offsets of connectors (KIP-875). */
+import { Admin } from '@millrace/admin';
+import type { ConsumerOptions } from '@millrace/consumer';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Connector, SourcePosition } from '../connector.js';
 import { RequestError } from '../errors.js';
@@ -10,6 +12,7 @@ import type { SourceOffset } from '../store/source-offsets.js';
 import { groupOf } from '../worker/sink-task.js';
 import { entryOf } from './connector-routes.js';
 import type { ApiContext, Call, Reply, Route } from './server.js';
+import { connectorClientOptions } from '../worker/client-options.js';
 
 export const offsetRoutes: readonly Route[] = [
   { method: 'GET', path: '/connectors/:name/offsets', handle: readOffsets },
@@ -36,12 +39,24 @@ async function withOffsets<Result>(
   }
 }
 
+/** Overrides can give a sink another group, and another cluster. */
+async function withGroup<Result>(
+  { name, config }: ConnectorEntry,
+  context: ApiContext,
+  use: (admin: Admin, group: string) => Promise<Result>,
+): Promise<Result> {
+  const { groupId = groupOf(name), ...client } = context.providers.with(config, (resolved) =>
+    connectorClientOptions<ConsumerOptions>('consumer', { groupId: { type: 'string' } }, resolved, context),
+  );
+  if (String(client.bootstrapServers) === String(context.client.bootstrapServers)) return use(context.admin, groupId);
+  await using admin = new Admin(client);
+  return await use(admin, groupId);
+}
+
 async function offsetsOf(entry: ConnectorEntry, context: ApiContext): Promise<SourceOffset[]> {
-  const { name, config } = entry;
-  const { plugins, admin } = context;
-  if (findConnector(plugins, config['connector.class'] ?? '').kind === 'source')
+  if (findConnector(context.plugins, entry.config['connector.class'] ?? '').kind === 'source')
     return withOffsets(entry, context, (offsets) => offsets.all());
-  const committed = await admin.listConsumerGroupOffsets(groupOf(name));
+  const committed = await withGroup(entry, context, (admin, group) => admin.listConsumerGroupOffsets(group));
   return committed.map(({ topic, partition, offset }) => ({
     partition: { kafka_topic: topic, kafka_partition: partition },
     offset: { kafka_offset: offset },
@@ -52,7 +67,7 @@ async function alterOffsets(call: Call, context: ApiContext): Promise<Reply> {
   const given = (call.body as { readonly offsets?: readonly SourceOffset[] } | null)?.offsets ?? [];
   if (given.length === 0) throw new RequestError(400, 'Partitions / offsets need to be provided for an alter offsets request');
   const { entry, connector } = await stoppedConnector(call, context);
-  if (connector.kind === 'sink') return alterSink(entry, given, context);
+  if (connector.kind === 'sink') return withGroup(entry, context, (admin, group) => alterSink(entry, given, admin, group));
   const options = context.providers.with(entry.config, (resolved) => readOptions(connector.options, resolved));
   for (const { partition, offset } of given) connector.checkOffset?.(options, partition, offset);
   await withOffsets(entry, context, (offsets) => offsets.store(given));
@@ -62,7 +77,7 @@ async function alterOffsets(call: Call, context: ApiContext): Promise<Reply> {
 async function resetOffsets(call: Call, context: ApiContext): Promise<Reply> {
   const { entry, connector } = await stoppedConnector(call, context);
   if (connector.kind === 'sink') {
-    const [deleted] = await context.admin.deleteConsumerGroups([groupOf(entry.name)]);
+    const [deleted] = await withGroup(entry, context, (admin, group) => admin.deleteConsumerGroups([group]));
     if (deleted?.error !== null && deleted?.error.code !== ErrorCode.GROUP_ID_NOT_FOUND)
       throw stillRunning(entry.name, 'reset', deleted?.error);
     return changed('reset', true);
@@ -71,7 +86,7 @@ async function resetOffsets(call: Call, context: ApiContext): Promise<Reply> {
   return changed('reset', connector.checkOffset !== undefined);
 }
 
-async function alterSink({ name }: ConnectorEntry, given: readonly SourceOffset[], { admin }: ApiContext): Promise<Reply> {
+async function alterSink({ name }: ConnectorEntry, given: readonly SourceOffset[], admin: Admin, group: string): Promise<Reply> {
   const parsed = given.map(({ partition, offset }) => ({
     ...partitionOf(partition),
     offset: offset === null ? null : offsetNumber(offset),
@@ -80,10 +95,10 @@ async function alterSink({ name }: ConnectorEntry, given: readonly SourceOffset[
   try {
     if (kept.length > 0)
       await admin.alterConsumerGroupOffsets(
-        groupOf(name),
+        group,
         kept.map((one) => ({ ...one, offset: Number(one.offset) })),
       );
-    if (removed.length > 0) await admin.deleteConsumerGroupOffsets(groupOf(name), removed);
+    if (removed.length > 0) await admin.deleteConsumerGroupOffsets(group, removed);
   } catch (error) {
     throw error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_MEMBER_ID ? stillRunning(name, 'alter', error) : error;
   }

@@ -19,6 +19,9 @@ import { connectorRoutes } from './connector-routes.js';
 import { forward, ownerUrl, requireLeader } from './forward.js';
 import { offsetRoutes } from './offset-routes.js';
 import { pluginRoutes } from './plugin-routes.js';
+import type { Login } from './login.js';
+import { ALLOW_ORIGIN, type SetHeaders } from './response-headers.js';
+import type { SessionKeys } from './session-key.js';
 
 export interface ApiContext {
   readonly platform: Platform;
@@ -32,6 +35,10 @@ export interface ApiContext {
   readonly client: SharedServices['client'];
   readonly admin: Admin;
   readonly callWorker: CallWorker;
+  readonly login: Login | null;
+  readonly setHeaders: SetHeaders;
+  /** Null for a standalone worker. */
+  readonly sessionKeys: SessionKeys | null;
   readonly clusterId: string;
   /** `topic.tracking.enable` and `topic.tracking.allow.reset` */
   readonly tracksTopics: boolean;
@@ -42,9 +49,6 @@ export interface Call {
   readonly params: Readonly<Record<string, string>>;
   readonly query: Readonly<Record<string, string | string[]>>;
   readonly body: unknown;
-  /** The body as it came, for signatures. */
-  readonly bodyText: string;
-  readonly headers: Readonly<Record<string, unknown>>;
 }
 
 export interface Reply {
@@ -59,6 +63,8 @@ export interface Route {
   readonly path: string;
   /** Only the leader can do it; other workers forward the request. */
   readonly isForLeader?: true;
+  /** Only other workers call it. They sign their requests, and need no login. */
+  readonly isInternal?: true;
   /** Only the worker that runs this can do it; other workers forward the request. */
   runnableOf?(call: Call): Runnable;
   handle(call: Call, context: ApiContext): Reply | Promise<Reply>;
@@ -92,6 +98,16 @@ export function createServer(context: ApiContext, routes: readonly Route[], tls:
     routerOptions: { maxParamLength: MAX_PARAMETER_LENGTH, ignoreTrailingSlash: true },
     frameworkErrors: (error, _request, reply) => sendError(reply, error, logger),
   });
+  // A hook would miss the responses to malformed URLs.
+  server.server.prependListener('request', context.setHeaders);
+  server.addHook('onRequest', async ({ method, headers, routeOptions }, reply) => {
+    // Browsers send no login when they ask whether a page may call.
+    if (method === 'OPTIONS' && reply.raw.hasHeader(ALLOW_ORIGIN)) return reply.code(204).send();
+    if (context.login === null || context.login(headers.authorization)) return undefined;
+    if (routes.some((route) => route.isInternal === true && route.method === method && route.path === routeOptions.url)) return undefined;
+    reply.header('www-authenticate', 'Basic realm="Kafka Connect", charset="UTF-8"');
+    throw new RequestError(401, 'User cannot access the resource.');
+  });
   // Bodies stay text until they are used: signatures need them as they came.
   server.removeAllContentTypeParsers();
   server.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
@@ -113,12 +129,14 @@ async function answer(route: Route, request: FastifyRequest, reply: FastifyReply
   )
     throw new RequestError(415, 'HTTP 415 Unsupported Media Type');
   const bodyText = typeof request.body === 'string' ? request.body : '';
+  if (route.isInternal === true) {
+    if (context.sessionKeys === null) throw new RequestError(400, 'A standalone worker takes no requests from other workers.');
+    context.sessionKeys.verify(bodyText, request.headers, context.herder.configs.sessionKey);
+  }
   const call: Call = {
     params: request.params as Record<string, string>,
     query: request.query as Record<string, string | string[]>,
-    bodyText,
     body: bodyText === '' ? null : parseBody(bodyText),
-    headers: request.headers,
   };
   const otherUrl = route.isForLeader === true ? await requireLeader(call, context) : ownerUrl(route.runnableOf?.(call), call, context);
   const { status, body, location } =

@@ -35,7 +35,9 @@ export interface OptionRules<Table extends OptionTable = OptionTable> {
 }
 
 export function ruleOf({ options, unsupported = [] }: OptionRules, name: string): UnsupportedOption | undefined {
-  return Object.hasOwn(options, name) ? undefined : unsupported.find(({ names }) => names.some((pattern) => matches(pattern, name)));
+  return Object.hasOwn(options, name)
+    ? undefined
+    : unsupported.find(({ names }) => names.some((pattern) => matchesWildcards(pattern, name)));
 }
 
 /** Returns the names that are neither in `options` nor in `unsupported`. */
@@ -63,7 +65,7 @@ export function enforceRules(plugin: OptionRules, config: Config, prefix: string
 }
 
 /** A regular expression with several wildcards would take polynomial time for a long name. */
-function matches(pattern: string, name: string): boolean {
+export function matchesWildcards(pattern: string, name: string): boolean {
   const [first = '', ...middle] = pattern.split('*');
   const last = middle.pop();
   if (last === undefined) return name === pattern;

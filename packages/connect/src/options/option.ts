@@ -115,3 +115,8 @@ function settingOf(name: string, row: OptionRow): Setting {
     ...(row.check !== undefined && { check: row.check }),
   };
 }
+
+export function listOf(text: string | undefined): string[] {
+  const trimmed = text?.trim() ?? '';
+  return trimmed === '' ? [] : trimmed.split(/\s*,\s*/);
+}

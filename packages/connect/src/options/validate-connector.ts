@@ -11,8 +11,19 @@ import { RequestError } from '../errors.js';
 import type { Plugins } from '../plugins.js';
 import { simpleHeaderConverter } from '../converters/simple-header-converter.js';
 import { connectorOptions, sinkOptions, sourceOptions } from './connector-options.js';
-import { checkOption, configWithPrefix, readOptions, type Config, type OptionResult, type OptionRow, type OptionTable } from './option.js';
+import {
+  checkOption,
+  configWithPrefix,
+  listOf,
+  readOptions,
+  type Config,
+  type OptionResult,
+  type OptionRow,
+  type OptionTable,
+} from './option.js';
 import { refusedOptions, ruleOf, type OptionRules } from './option-rules.js';
+import { classAdvice } from './class-advice.js';
+import { clientProblems } from './client-policy.js';
 
 /** The description of an option in the REST API. */
 export interface OptionDefinition {
@@ -83,6 +94,7 @@ export function validateConnector(plugins: Plugins, config: Readonly<Record<stri
   rows.applyRules(connector, given, '', 'connector.class');
   for (const side of ['header', 'key', 'value']) rows.addConverterOptions(`${side}.converter`, plugins, side);
   rows.addOverrides(connector);
+  for (const { name, message } of clientProblems(given, worker)) rows.addError(name, message);
   return rows.result(className);
 }
 
@@ -94,17 +106,13 @@ function hasTransactions(worker: Config): boolean {
 export function findConnector(plugins: Plugins, className: string): Connector {
   const connector = plugins.connectors.find(className);
   if (connector !== null) return connector;
+  if (plugins.disabled.find(className) !== null)
+    throw new RequestError(400, `${className} is turned off by connectors.disabled of this worker`);
   const available = plugins.connectors.all.map(({ name }) => name).join(', ');
-  const simple = (name: string): string => name.slice(name.lastIndexOf('.') + 1).replace(/Connector$/, '');
-  const similar = similarOption(simple(className), Object.fromEntries(plugins.connectors.all.map(({ name }) => [simple(name), {}])));
-  const advice = /jdbc/i.test(className)
-    ? '. Each SQL database has its own connectors here, which take the options of the JDBC connector'
-    : similar === undefined
-      ? ''
-      : `. Did you mean ${similar}?`;
+  const advice = classAdvice(className, plugins.connectors.all);
   throw new RequestError(
     400,
-    `Failed to find any class that implements Connector and which name matches ${className}, available connectors are: ${available}${advice}`,
+    `Failed to find any class that implements Connector and which name matches ${className}, available connectors are: ${available}${advice === null ? '' : `. ${advice}`}`,
   );
 }
 
@@ -256,7 +264,7 @@ class Rows {
         recommended: plugin === null ? [] : [plugin.version],
       };
       this.add({ [`${prefix}type`]: type, [`${prefix}plugin.version`]: version });
-      if (className !== undefined && plugin === null) this.#setClassMissing(`${prefix}type`, className);
+      if (className !== undefined && plugin === null) this.#setClassMissing(`${prefix}type`, className, plugins.all);
       if (plugin === null) continue;
       const implicit: OptionTable = {
         predicate: { type: 'STRING', default: null, doc: 'The name of a predicate: the transformation applies only where it is true.' },
@@ -280,7 +288,7 @@ class Rows {
     const className = this.#given[name];
     if (className === undefined) return;
     const plugin = plugins.converters.find(className.trim());
-    if (plugin === null) this.#setClassMissing(name, className);
+    if (plugin === null) this.#setClassMissing(name, className, plugins.converters.all);
     else if (isForHeaders ? !plugin.isForHeaders : !plugin.isForRecords)
       this.addError(
         name,
@@ -400,18 +408,16 @@ class Rows {
     }
   }
 
-  #setClassMissing(name: string, className: string): void {
+  #setClassMissing(name: string, className: string, installed: readonly Found[]): void {
+    const advice = classAdvice(className, installed);
     const entry = this.#rows.get(name);
     if (entry !== undefined)
       entry.result = {
         ...entry.result,
         text: null,
-        errors: [`Invalid value ${className} for configuration ${name}: Class ${className} could not be found.`],
+        errors: [
+          `Invalid value ${className} for configuration ${name}: Class ${className} could not be found.${advice === null ? '' : ` ${advice}`}`,
+        ],
       };
   }
-}
-
-function listOf(text: string | undefined): string[] {
-  const trimmed = text?.trim() ?? '';
-  return trimmed === '' ? [] : trimmed.split(/\s*,\s*/);
 }

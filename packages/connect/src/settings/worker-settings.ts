@@ -12,6 +12,11 @@ import {
 import type { Files } from '@millrace/platform';
 import { ConfigProviders } from '../options/config-providers.js';
 import type { Config } from '../options/option.js';
+import { defaultAllowLists, oauthProblems, overridePolicy } from '../options/client-policy.js';
+import { refusedOptions, unclassifiedOptions } from '../options/option-rules.js';
+import { systemProperty } from './java-options.js';
+import { otherWorkerSettings } from './other-settings.js';
+import { ALLOWED_FILES, ALLOWED_URLS, protectionSettings, sessionKeySettings } from './protection-settings.js';
 
 const common: readonly Setting[] = [
   {
@@ -112,13 +117,7 @@ const common: readonly Setting[] = [
     importance: 'MEDIUM',
     doc: 'How the worker and its connectors connect to the brokers, with `ssl.*` and `sasl.*`.',
   },
-  {
-    name: 'rest.extension.classes',
-    type: 'LIST',
-    default: '',
-    importance: 'LOW',
-    doc: 'Extensions of the REST API, such as those for a login. None are supported yet.',
-  },
+  ...protectionSettings,
 ];
 
 const storage = (name: string, partitions: string | null): readonly Setting[] => [
@@ -155,7 +154,15 @@ export const distributedTable: SettingsTable = settingsTable(
   storage('config', null),
   storage('offset', '25'),
   storage('status', '5'),
+  sessionKeySettings,
   [
+    {
+      name: 'internal.topics.automatic.creation.enable',
+      type: 'BOOLEAN',
+      default: 'true',
+      importance: 'LOW',
+      doc: 'Whether missing topics for configs, offsets and statuses are created.',
+    },
     {
       name: 'group.id',
       type: 'STRING',
@@ -219,26 +226,38 @@ export interface Surroundings {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** A worker with a `group.id` is distributed. @throws PropertiesError, and ConfigError for a config provider */
-export function readWorkerSettings(text: string, file: string, overrides: Config, { files, environment }: Surroundings): WorkerSettings {
+/**
+ * A worker with a `group.id` is distributed. `start` has the connectors of the operator's own files.
+ * @throws PropertiesError, and ConfigError for a config provider or a policy
+ */
+export function readWorkerSettings(
+  text: string,
+  file: string,
+  overrides: Config,
+  { files, environment }: Surroundings,
+  start: readonly Config[] = [],
+): WorkerSettings {
   const given = new Map<string, Given>(
     parseProperties(text).map(({ key, value, line }) => [key, { text: value, origin: `${file}:${line}` }]),
   );
   for (const [name, value] of Object.entries(overrides)) given.set(name, { text: value, origin: '--override' });
+  for (const name of [ALLOWED_URLS, ALLOWED_FILES]) {
+    const list = systemProperty(environment, name);
+    if (list !== undefined && !given.has(name)) given.set(name, { text: list, origin: 'KAFKA_OPTS' });
+  }
   const isDistributed = given.has('group.id');
   const raw = Object.fromEntries(Array.from(given, ([name, entry]) => [name, entry.text]));
   const providers = new ConfigProviders(raw, files, environment);
-  const config = providers.resolve(raw);
+  const own = providers.resolve(raw);
+  const config = { ...defaultAllowLists([own, ...start.map((connector) => providers.resolve(connector))]), ...own };
   for (const [name, entry] of given) given.set(name, { ...entry, text: config[name]! });
   const { settings, problems } = readSettings(isDistributed ? distributedTable : standaloneTable, given);
-  const extensions = settings.list('rest.extension.classes');
-  if (extensions.length > 0)
-    problems.push({
-      name: 'rest.extension.classes',
-      value: null,
-      reason: `rest.extension.classes=${extensions.join(',')}: not supported, and the worker does not start without the protection that extensions may give`,
-      allowed: null,
-      origin: given.get('rest.extension.classes')?.origin ?? null,
-    });
+  overridePolicy(config);
+  for (const { name, message } of [...refusedOptions(otherWorkerSettings, config), ...oauthProblems(config, config)])
+    problems.push({ name, value: null, reason: message, allowed: null, origin: given.get(name)?.origin ?? null });
   return { settings, config, providers, isDistributed, problems };
+}
+
+export function unknownWorkerSettings(names: readonly string[]): string[] {
+  return unclassifiedOptions(otherWorkerSettings, names).filter((name) => !distributedTable.has(name) && !standaloneTable.has(name));
 }

@@ -34,6 +34,7 @@ export class ConnectorOffsets {
       topic: this.topic,
       partitions: Number(services.config['offset.storage.partitions'] ?? -1),
       replicationFactor: Number(services.config['offset.storage.replication.factor'] ?? 3),
+      mayCreate: services.config['internal.topics.automatic.creation.enable']?.trim().toLowerCase() !== 'false',
       topicConfigs: {},
       hasOnePartition: false,
       hasTransactions: true,

@@ -15,6 +15,8 @@ export interface KafkaLogOptions {
   /** The setting that names the topic, for messages. */
   readonly setting: string;
   readonly topic: string;
+  /** `internal.topics.automatic.creation.enable` */
+  readonly mayCreate: boolean;
   /** For a new topic; -1 is the broker's default. */
   readonly partitions: number;
   readonly replicationFactor: number;
@@ -143,6 +145,10 @@ export class KafkaLog implements ConnectLog {
         throw new ConfigError(`${setting}=${topic}: the topic has cleanup.policy=${policy}, which would lose records: set it to compact`);
       return;
     }
+    if (!this.#options.mayCreate)
+      throw new ConfigError(
+        `${setting}=${topic}: the topic does not exist, and internal.topics.automatic.creation.enable is false. Create it with cleanup.policy=compact`,
+      );
     const [created] = await admin.createTopics([
       {
         topic,

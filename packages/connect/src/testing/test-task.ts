@@ -9,6 +9,7 @@ import { validateConnector } from '../options/validate-connector.js';
 import { Plugins } from '../plugins.js';
 import { Conversion } from '../worker/conversion.js';
 import { sleep, type Progress } from '../worker/record-errors.js';
+import { defaultAllowLists } from '../options/client-policy.js';
 
 export interface TestOptions {
   /** Which of the tasks that the connector defines runs. Default 0. */
@@ -33,7 +34,9 @@ export async function testTask(connector: Connector, settings: SettingValues, op
   const { task = 0, maxSleepMs = 10, platform = nodePlatform() } = options;
   const plugins = new Plugins([connector]);
   const given: Config = { name: 'test', ...settingTexts(settings), 'connector.class': connector.name };
-  const errors = validateConnector(plugins, given, worker).configs.flatMap(({ value }) => value.errors);
+  const errors = validateConnector(plugins, given, { ...worker, ...defaultAllowLists([given]) }).configs.flatMap(
+    ({ value }) => value.errors,
+  );
   if (errors.length > 0) throw new ConfigError(errors.join('\n'));
   const parts = (await connector.tasks?.(readOptions(connector.options, given), Number(given['tasks.max'] ?? 1))) ?? [{}];
   if (parts[task] === undefined)

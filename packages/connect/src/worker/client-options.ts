@@ -2,13 +2,15 @@
 import { adminTable, clientLogin, givenRecord, problemText, readSettings, type Settings } from '@millrace/config';
 import { sslOptionsOf, type ClientOptions, type SecurityProtocol } from '@millrace/network-client';
 import { ConfigError } from '../errors.js';
-import { configWithPrefix, type Config } from '../options/option.js';
+import { configWithPrefix, listOf, type Config } from '../options/option.js';
 import type { TaskServices } from './task.js';
+import { clientProblems } from '../options/client-policy.js';
 
 /** The rows of a client's option table. */
 type Rows = Readonly<Record<string, { readonly type: string; readonly kafka?: string }>>;
 
 const scalar = /^(?:number|boolean|string|'.*)$/;
+const credentials = /^sasl\.(?:jaas\.config$|oauthbearer\.)/;
 const security = /^(?:security\.protocol$|ssl\.|sasl\.)/;
 
 /**
@@ -21,9 +23,20 @@ export function connectorClientOptions<Options extends ClientOptions>(
   connector: Config,
   { client, config }: Pick<TaskServices, 'client' | 'config'>,
 ): Partial<Options> & TaskServices['client'] {
-  // Unlike Apache's worker, connectors log in as their worker does: it connects to the same brokers.
-  const login = Object.fromEntries(Object.entries(config).filter(([name]) => security.test(name)));
+  // The config may have been stored by another worker, or before the policy was set.
+  const problems = clientProblems(connector, config);
+  if (problems.length > 0) throw new ConfigError(problems.map(({ message }) => message).join('\n'));
+  // Unlike with Apache's worker, connectors log in as their worker does. Its password must not go to brokers that a connector names.
+  const known = [...listOf(config['bootstrap.servers']), ...listOf(config[`${kind}.bootstrap.servers`])];
+  const isElsewhere = listOf(connector[`${kind}.override.bootstrap.servers`]).some((server) => !known.includes(server));
+  const login = Object.fromEntries(
+    Object.entries(config).filter(([name]) => security.test(name) && !(isElsewhere && credentials.test(name))),
+  );
   const own = { ...login, ...configWithPrefix(config, `${kind}.`), ...configWithPrefix(connector, `${kind}.override.`) };
+  if (isElsewhere && /^\s*sasl/i.test(own['security.protocol'] ?? '') && own['sasl.jaas.config'] === undefined)
+    throw new ConfigError(
+      `${kind}.override.bootstrap.servers names other brokers, which do not get the login of the worker. Set ${kind}.override.sasl.jaas.config`,
+    );
   const { securityProtocol: _protocol, ssl: _ssl, sasl: _sasl, ...rest } = client;
   return { ...rest, ...clientOptionsOf<Options>(table, own) } as Partial<Options> & TaskServices['client'];
 }

@@ -94,16 +94,18 @@ export class Worker {
 
   #report(running: RunningTask, state: RunState, error?: Error): void {
     running.metrics.state = state;
-    this.#listener.onState(running, state, error);
+    this.#listener.onState({ connector: running.connector, task: running.task }, state, error);
   }
 
   #start(running: RunningTask, given: Config): void {
+    // Tasks put their ID into log lines, so it must have nothing else.
+    const id: TaskId = { connector: running.connector, task: running.task };
     const fail = (error: Error): void => {
       if (this.#tasks.get(keyOf(running)) !== running) return;
       running.hasFailed = true;
       running.process = null;
       this.#providers.hideIn(given, error);
-      this.#services.platform.logger.error('a task has failed', { connector: running.connector, task: running.task, error: error.message });
+      this.#services.platform.logger.error('a task has failed', { ...id, error: error.message });
       this.#report(running, 'FAILED', error);
     };
     try {
@@ -112,13 +114,11 @@ export class Worker {
       const services: TaskServices = {
         ...this.#services,
         metrics: running.metrics,
-        onTopic: (topic) => this.#listener.onTopic(running, topic),
-        exactlyOnce: connector.kind === 'source' ? this.#listener.exactlyOnceOf(running, running.version) : null,
+        onTopic: (topic) => this.#listener.onTopic(id, topic),
+        exactlyOnce: connector.kind === 'source' ? this.#listener.exactlyOnceOf(id, running.version) : null,
       };
       const process: Task =
-        connector.kind === 'source'
-          ? new SourceTask(connector, config, running, services)
-          : new SinkTask(connector, config, running, services);
+        connector.kind === 'source' ? new SourceTask(connector, config, id, services) : new SinkTask(connector, config, id, services);
       running.process = process;
       process.ended.catch(fail);
     } catch (error) {
