@@ -69,6 +69,27 @@ test('translates the offsets of records that are acknowledged while the task sto
   await expect.poll(() => b.positionOf('reader')).toBe(250);
 });
 
+test('translates offsets although the producer resolves later records first', async () => {
+  const [a, b] = [await cluster(), await cluster()];
+  await a.producer.sendBatch(
+    'orders',
+    Array.from({ length: 250 }, () => ({ value: 'x' })),
+  );
+  await a.admin.alterConsumerGroupOffsets('reader', [{ topic: 'orders', partition: 0, offset: 250 }]);
+  const send = Reflect.get(Producer.prototype, 'send');
+  let [count, release] = [0, () => {}];
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const spy = vi.spyOn(Producer.prototype, 'send').mockImplementation(function (record) {
+    const sent = send.call(this, record);
+    if (record.topic !== 'a.orders') return sent;
+    if (++count === 250) void sent.then(release);
+    return count <= 150 ? released.then(() => sent) : sent;
+  });
+  onTestFinished(() => spy.mockRestore());
+  await mirror(a, b);
+  await expect.poll(() => b.positionOf('reader')).toBe(250);
+});
+
 test('goes on with the other topics and groups if a cluster refuses some, and catches up later', async () => {
   const [a, b] = [await cluster(), await cluster()];
   const [copied, tooLong] = [['orders', 'pay-internal', 'bill.internal', 'grown'], 'x'.repeat(249)];

@@ -70,7 +70,7 @@ export interface SourceContext<Table extends OptionTable> extends TaskContext<Ta
   /** The last stored offset of this partition; null if there is none. */
   offsetOf(partition: SourcePosition): SourcePosition | null;
   /**
-   * Calls the listener for each record that is written, with its offset in Kafka. Records that a transformation drops have none. That can
+   * Calls the listener for each record that is written, with its offset in Kafka, in the order of its `sourcePartition`. That can
    * happen after `read` has ended. `onEnd` follows the last call, and the stop of the task waits for it.
    */
   onWritten(listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>): void;

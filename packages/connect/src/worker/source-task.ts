@@ -14,7 +14,7 @@ import { connectorClientOptions } from './client-options.js';
 import { connectRecordOf, Conversion, type EncodedRecord } from './conversion.js';
 import { RecordErrors, sleep } from './record-errors.js';
 import { boundaryOf, SourceTransactions, type Converted } from './source-transactions.js';
-import { SubmittedOffsets } from './submitted-offsets.js';
+import { SubmittedOffsets, type Settle } from './submitted-offsets.js';
 import { errorSettings, Gate, type ExactlyOnce, type Task, type TaskId, type TaskServices } from './task.js';
 import { TopicCreation } from './topic-creation.js';
 import { enforceRules } from '../options/option-rules.js';
@@ -265,11 +265,11 @@ export class SourceTask implements Task {
 
   /** Returns a promise only if the record has to wait, because awaiting each record would take longer than converting it. */
   #send(record: SourceRecord): void | Promise<void> {
-    const onDone = this.#submitted.submit(record.sourcePartition, record.sourceOffset);
+    const settle = this.#submitted.submit(record.sourcePartition, record.sourceOffset);
     const outcome = this.#encode(record);
-    if (outcome === null) return this.#drop(record, onDone);
-    if (!(outcome instanceof Promise) && this.#topics.isKnown(outcome.topic)) return this.#produce(record, outcome, onDone);
-    return this.#sendLater(record, outcome, onDone);
+    if (outcome === null) return this.#drop(record, settle);
+    if (!(outcome instanceof Promise) && this.#topics.isKnown(outcome.topic)) return this.#produce(record, outcome, settle);
+    return this.#sendLater(record, outcome, settle);
   }
 
   /** Null if the record is dropped or skipped. */
@@ -284,31 +284,35 @@ export class SourceTask implements Task {
     });
   }
 
-  async #sendLater(record: SourceRecord, outcome: EncodedRecord | Promise<EncodedRecord | null>, onDone: () => void): Promise<void> {
+  async #sendLater(record: SourceRecord, outcome: EncodedRecord | Promise<EncodedRecord | null>, settle: Settle): Promise<void> {
     const encoded = await outcome;
-    if (encoded === null) return this.#drop(record, onDone);
+    if (encoded === null) return this.#drop(record, settle);
     await this.#topics.ensure(encoded.topic);
-    this.#produce(record, encoded, onDone);
+    this.#produce(record, encoded, settle);
   }
 
-  #drop(record: SourceRecord, onDone: () => void): void {
-    onDone();
-    this.#onDone(record, null);
+  /** The promises of records that waited for metadata resolve after those of later records, so sources are notified through `Settle`. */
+  #notifier(record: SourceRecord, offset: number | null): (() => void) | undefined {
+    return this.#listener === null && record.onDone === undefined ? undefined : () => this.#onDone(record, offset);
   }
 
-  #produce(record: SourceRecord, encoded: EncodedRecord, onDone: () => void): void {
+  #drop(record: SourceRecord, settle: Settle): void {
+    settle(this.#notifier(record, null));
+  }
+
+  #produce(record: SourceRecord, encoded: EncodedRecord, settle: Settle): void {
     this.#producer
       .send(producerRecordOf(encoded))
       .then(
-        ({ offset }) => this.#onDone(record, offset),
+        ({ offset }) => settle(this.#notifier(record, offset)),
         (error: Error) => {
           if (this.#stopping.signal.aborted) throw error;
           this.#errors.progress.stage = 'KAFKA_PRODUCE';
           this.#errors.progress.className = 'Producer';
-          return this.#errors.skip(record, error).then(() => this.#onDone(record, null));
+          return this.#errors.skip(record, error).then(() => this.#drop(record, settle));
         },
       )
-      .then(onDone, (error: Error) => this.#fail(error))
+      .catch((error: Error) => this.#fail(error))
       .finally(() => this.#onWritten());
   }
 

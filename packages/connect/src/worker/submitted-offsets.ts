@@ -14,10 +14,14 @@ interface Queue {
 /** Written records are removed in blocks, because removing one moves all others. */
 const REMOVED_TOGETHER = 1_000;
 
+/** Call it when the record is written, or skipped. `notify` runs after those of all earlier records of its partition. */
+export type Settle = (notify?: () => void) => void;
+
 interface Submitted {
   readonly partition: SourcePosition;
   readonly offset: SourcePosition | null;
-  isWritten: boolean;
+  /** Null until the record is written. */
+  notify: (() => void) | null;
 }
 
 export class SubmittedOffsets {
@@ -31,18 +35,21 @@ export class SubmittedOffsets {
     return this.#pending;
   }
 
-  /** Returns a function to call when the record is written, or skipped. */
-  submit(partition: SourcePosition | null, offset: SourcePosition | null): () => void {
+  submit(partition: SourcePosition | null, offset: SourcePosition | null): Settle {
     this.#pending++;
-    if (partition === null) return () => void this.#pending--;
+    if (partition === null)
+      return (notify = ignore) => {
+        this.#pending--;
+        notify();
+      };
     const key = JSON.stringify(partition);
     const queue = this.#queues.get(key) ?? { records: [], first: 0 };
-    const submitted: Submitted = { partition, offset, isWritten: false };
+    const submitted: Submitted = { partition, offset, notify: null };
     queue.records.push(submitted);
     this.#queues.set(key, queue);
-    return () => {
+    return (notify = ignore) => {
       this.#pending--;
-      submitted.isWritten = true;
+      submitted.notify = notify;
       this.#advance(key, queue);
     };
   }
@@ -56,7 +63,12 @@ export class SubmittedOffsets {
 
   #advance(key: string, queue: Queue): void {
     const { records, first } = queue;
-    while (records[queue.first]?.isWritten === true) queue.first++;
+    for (let next = records[first]; next?.notify; next = records[++queue.first]) {
+      const { notify } = next;
+      // It holds the record. If it throws, the offset stays before that record.
+      next.notify = null;
+      notify();
+    }
     if (queue.first === first) return;
     const { partition, offset } = records[queue.first - 1]!;
     this.#storable.set(key, { partition, offset });
@@ -67,3 +79,5 @@ export class SubmittedOffsets {
     }
   }
 }
+
+function ignore(): void {}
