@@ -21,9 +21,8 @@ export const replacements = ['$1', 'all-$1', '$0_$2', '${name}', 'fixed', 'a\\$b
 /** `configure` gets names that the data mostly has. It may return other data as `part`. */
 const onRow = (configure) => (random: RandomData, plugin: string) => {
   const row = random.row();
-  const names = random.some(
-    isDataObject(row.value) && Object.keys(row.value).length > 0 && !random.oneIn(8) ? Object.keys(row.value) : fieldNames,
-  );
+  const present = fieldNames.filter((name) => isDataObject(row.value) && Object.hasOwn(row.value, name));
+  const names = random.some(present.length > 0 && !random.oneIn(8) ? present : fieldNames);
   const { part = row, ...config } = configure(random, names);
   const record = plugin.endsWith('$Key') ? random.record(random.anything(), part) : random.record(part);
   return { config: { ...random.options(defaults), ...config }, record };

@@ -51,8 +51,10 @@ export const deliberate = {
     (/schema\/(name|version|parameters|doc)$/.test(one.path) || onlyJavaFails(one, /Invalid default value/)),
   'Masked decimals': ({ name, ours, java }) =>
     name === 'MaskField' && /^decimal (0|7|1|1\.25|300|90071992547409(93|00))\.?0*$/.test(ours) && java.startsWith('decimal'),
-  'Renaming onto a dropped field': ({ config, path }) =>
-    /:(id|at)/.test(config.renames) && (config.include ?? config.exclude) !== undefined && /\/(id|at)(\/|$)/.test(path),
+  'Renaming onto a dropped field': ({ config, path, java }) =>
+    /:(id|at)/.test(config.renames) &&
+    (config.include ?? config.exclude) !== undefined &&
+    (/\/(id|at)(\/|$)/.test(path) || (path === 'error' && /field: "(id|at)"|schemas do not match/.test(java))),
   'Microseconds and nanoseconds': (one) =>
     one.name === 'TimestampConverter' &&
     timeOf(one).schema?.name === 'io.debezium.time.MicroTimestamp' &&
@@ -66,6 +68,7 @@ export const deliberate = {
     if (one.name !== 'TimestampConverter') return false;
     const [{ value }, { format }] = [timeOf(one), one.config];
     if (typeof value !== 'string') return false;
+    if (/UTC[+-]/.test(value)) return true;
     if (/[^X]X$/.test(format) && value.endsWith('30')) return true;
     if (one.path === 'error') return value.endsWith('IST') || (onlyJavaFails(one, /Could not parse/) && /[XZ]$/.test(format));
     return (

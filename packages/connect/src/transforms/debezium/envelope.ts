@@ -30,11 +30,11 @@ export function requireMember(struct: Typed, name: string, origin: string = 'a c
   throw new DataError(`The field ${name} is needed for ${origin}, but ${struct.schema.name ?? 'the record'} has only: ${names}`);
 }
 
-/** @throws DataError if the field is missing or has another type */
+/** A field without its default. @throws DataError if it is missing or has another type */
 export function typedMember(struct: Typed, name: string, origin: string, type: 'string'): string | null;
 export function typedMember(struct: Typed, name: string, origin: string, type: 'int32'): number | null;
 export function typedMember(struct: Typed, name: string, origin: string, type: 'string' | 'int32'): Data {
-  const { schema, value } = requireMember(struct, name, origin);
+  const { schema, value } = findMember(struct, name) ?? requireMember(struct, name, origin);
   if (schema.type === type && !(value instanceof Date)) return value;
   throw new DataError(`The field ${name} is ${schema.name ?? schema.type}, but ${origin} needs ${type}`);
 }

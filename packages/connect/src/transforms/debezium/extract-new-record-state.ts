@@ -82,13 +82,15 @@ function unwrap(given: Options, { become, keepsTombstones }: Deletes): Transform
     const row = isDelete ? requireMember(envelope, 'before') : after;
     // A truncation has neither row.
     if (row.value === null || (isDelete && become === 'nothing')) return null;
-    const topic = given['route.by.field'] === '' ? '' : (typedMember(row, given['route.by.field'], 'route.by.field', 'string') ?? '');
+    const newRow = isDelete ? null : rowOf(envelope, row, false);
+    const columns = { schema: row.schema, value: (newRow ?? row).value };
+    const topic = given['route.by.field'] === '' ? '' : (typedMember(columns, given['route.by.field'], 'route.by.field', 'string') ?? '');
     const routed = {
       ...record,
       topic: topic.trim() === '' ? record.topic : topic,
       headers: [...record.headers, ...metadataOf(envelope, headers)],
     };
-    if (!isDelete || become === 'old row') return dropFields(withValue(routed, rowOf(envelope, row, isDelete)));
+    if (!isDelete || become === 'old row') return dropFields(withValue(routed, newRow ?? rowOf(envelope, row, true)));
     return dropFields(withValue(routed, { schema: become === 'null row' ? after.schema : null, value: null }));
   };
 }
