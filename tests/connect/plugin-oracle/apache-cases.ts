@@ -1,8 +1,9 @@
 /** One random configuration and input for each of Kafka's plugins, by simple class name. */
 import { dateSchema, isDataObject, jsonText, schemaOf, simpleDateFormat, structOf, timeSchema, timestampSchema } from '@millrace/connect';
-import { jsonConverter } from '../../../packages/connect/src/converters/json-converter.js';
+import { Plugins } from '@millrace/connect/internal';
 import { fieldNames, type RandomData } from './random-data.js';
 
+const jsonConverter = new Plugins().converters.find('JsonConverter');
 const defaults = { 'replace.null.with.default': [true, false] };
 const castTypes = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string', 'STRING'];
 export const patterns = [
