@@ -1,15 +1,12 @@
 /** The sink for Elasticsearch and OpenSearch on a real OpenSearch server. */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { dateSchema, decimalSchema, parseJson, schemaOf, structOf, type Config, type Data } from '@millrace/connect';
 import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsearch';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { javaOpenSearch, quickJavac, quickJvm, titled } from '../compatibility/foreign-programs.js';
+import { javaOpenSearch, titled } from '../compatibility/foreign-programs.js';
 import { freePort } from '../processes/free-port.js';
-import { KillableProcess } from './killable-process.js';
+import type { KillableProcess } from './killable-process.js';
 import { openSink, readmeConfigs, recordsOf } from './opened-sink.js';
+import { startOpenSearch } from './opensearch-server.js';
 import { feedThroughCrashes, orders } from './sink-crashes.js';
 
 const { classPath, missing } = javaOpenSearch();
@@ -44,30 +41,13 @@ const keyed = (topic: string, keys: ArrayLike<Data>, values: readonly Data[]) =>
   recordsOf(topic, values, (offset) => ({ key: keys[offset] ?? null }));
 
 describe.skipIf(missing !== null)(titled('OpenSearch', missing), () => {
-  let directory: string;
+  let remove: () => Promise<void>;
   let server: KillableProcess;
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'millrace-opensearch-'));
-    const port = String(await freePort());
-    url = `http://127.0.0.1:${port}`;
-    execFileSync('javac', [
-      ...quickJavac,
-      '-proc:none',
-      '-cp',
-      classPath,
-      '-d',
-      directory,
-      join(import.meta.dirname, 'OpenSearchNode.java'),
-    ]);
-    const flags = ['-Xmx768m', ...quickJvm, '-cp', `${directory}:${classPath}`];
-    server = new KillableProcess('java', [...flags, 'OpenSearchNode', directory, port], `${url}/_cluster/health?wait_for_status=yellow`);
-    await server.start();
+    ({ url, server, remove } = await startOpenSearch(classPath));
   });
-  afterAll(async () => {
-    await server?.kill();
-    rmSync(directory, { recursive: true });
-  });
+  afterAll(() => remove?.());
 
   // This test comes first, because the server starts faster with one index.
   test('stores each record once, although worker and server are killed', async () => {
