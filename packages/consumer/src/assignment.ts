@@ -5,7 +5,9 @@ export class Assignment extends Map<string, PartitionState> {
   /** The fetcher has yet to decide where these are fetched. Some may be revoked. */
   readonly changed: Set<PartitionState> = new Set();
   readonly withoutPosition: Set<PartitionState> = new Set();
-  /** A poll can return their records. Those that have waited longest come first. */
+  /** They have records for a poll, and those that have waited longest come first. A paused one keeps its place, or the first to be resumed would always win. */
+  readonly waiting: Set<PartitionState> = new Set();
+  /** The waiting ones that are not paused. */
   readonly ready: Set<PartitionState> = new Set();
   /** They keep a response in memory. */
   readonly holding: Set<PartitionState> = new Set();
@@ -22,7 +24,7 @@ export class Assignment extends Map<string, PartitionState> {
     const state = this.get(key);
     if (state === undefined) return false;
     state.onChange = null;
-    for (const set of [this.withoutPosition, this.ready, this.holding]) set.delete(state);
+    for (const set of [this.withoutPosition, this.waiting, this.ready, this.holding]) set.delete(state);
     include(this.changed, state, state.fetchingFrom !== null);
     return super.delete(key);
   }
@@ -34,6 +36,7 @@ export class Assignment extends Map<string, PartitionState> {
   readonly #sort = (state: PartitionState): void => {
     this.changed.add(state);
     include(this.withoutPosition, state, !state.hasPosition);
+    include(this.waiting, state, state.fetched !== null && !state.isProcessing);
     include(this.ready, state, state.fetched !== null && !state.isPaused && !state.isProcessing);
     include(this.holding, state, state.fetched !== null || state.isProcessing);
   };

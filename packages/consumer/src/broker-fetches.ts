@@ -1,6 +1,11 @@
 /** What a consumer fetches from one broker. A partition stays here until something changes, so an idle one costs a request nothing. */
 import { FetchSession, ZERO_TOPIC_ID, type BrokerNode, type FetchTarget, type SessionRequest } from '@millrace/network-client';
 
+interface Target extends FetchTarget {
+  /** See `PartitionState`. */
+  readonly turn: number;
+}
+
 export class BrokerFetches {
   node: BrokerNode;
   readonly session: FetchSession = new FetchSession();
@@ -10,8 +15,7 @@ export class BrokerFetches {
   sentAtMs: number = -Number.MAX_VALUE;
   /** By their IDs, at least for the topics of the last request. */
   readonly topicNames: Map<string, string> = new Map();
-  /** A response can be too small for all partitions, so those that have waited longest come first. */
-  readonly #targets = new Map<string, FetchTarget>();
+  readonly #targets = new Map<string, Target>();
   readonly #changed = new Set<string>();
   #hasNewTopic = false;
 
@@ -24,7 +28,7 @@ export class BrokerFetches {
     return this.#targets;
   }
 
-  set(key: string, target: FetchTarget): void {
+  set(key: string, target: Target): void {
     this.#targets.set(key, target);
     this.#changed.add(key);
     this.#hasNewTopic ||= !this.topicNames.has(target.topicId);
@@ -34,6 +38,7 @@ export class BrokerFetches {
     if (this.#targets.delete(key)) this.#changed.add(key);
   }
 
+  /** A response can be too small for all partitions, so those that have waited longest come first. */
   nextRequest(): SessionRequest {
     if (this.#hasNewTopic || this.topicNames.has(ZERO_TOPIC_ID)) {
       this.topicNames.clear();
@@ -42,6 +47,6 @@ export class BrokerFetches {
     }
     const request = this.session.requestChanges(this.#targets, this.#changed);
     this.#changed.clear();
-    return request;
+    return { ...request, targets: (request.targets as readonly Target[]).toSorted((one, other) => one.turn - other.turn) };
   }
 }

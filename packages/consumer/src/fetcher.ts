@@ -47,6 +47,7 @@ export class Fetcher {
   /** The failure of a partition is void after a seek, and when the partition is gone. */
   #failure: { readonly error: Error; readonly state?: PartitionState; readonly position?: number } | null = null;
   #isRefreshing = false;
+  #turns = 0;
   /** The places of all partitions hold as long as these metadata, and until the first read replica expires. */
   #placedView: ClusterView | null = null;
   #placedUntilMs = Infinity;
@@ -146,6 +147,7 @@ export class Fetcher {
       fetchOffset: state.position,
       leaderEpoch: this.#client.metadata.view.partition(state.topic, state.partition)?.leaderEpoch ?? -1,
       maxBytes: this.#settings.maxPartitionFetchBytes,
+      turn: state.turn,
     });
   }
 
@@ -158,7 +160,7 @@ export class Fetcher {
     }
     const records = new PolledRecords();
     // A partition with records left stays first, so that its batch is finished before another is decoded.
-    for (const state of this.#assigned.ready) if (this.#drain(state, records, maxRecords)) break;
+    for (const state of this.#assigned.waiting) if (!state.isPaused && this.#drain(state, records, maxRecords)) break;
     return records;
   }
 
@@ -297,6 +299,7 @@ export class Fetcher {
         if (partition.errorCode !== ErrorCode.NONE) this.#onPartitionError(state, partition.errorCode);
         else if (this.#keep(state, partition, node, target)) {
           state.fetchedIn = memory;
+          state.turn = ++this.#turns;
           broker.delete(key);
         }
       }

@@ -41,6 +41,8 @@ export class PartitionState {
   /** The response that `fetched` came in, and that of the last polled records. */
   fetchedIn: FetchedResponse | null = null;
   polledFrom: FetchedResponse | null = null;
+  /** It is higher for a partition that got records later. */
+  turn = 0;
   highWatermark = -1;
   lastStableOffset = -1;
   logStartOffset = -1;

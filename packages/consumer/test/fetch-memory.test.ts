@@ -8,7 +8,7 @@ const VALUE_BYTES = 1_000;
 const limits = { fetchMaxBytes: 20_000, maxPartitionFetchBytes: 2_500 };
 
 /** Each partition has a backlog without end. The broker fills a response in the order of the request. */
-function backlog() {
+function backlog(options = {}) {
   const world = new GroupWorld(1, PARTITIONS);
   const counts = { fetched: 0 };
   world.broker.handle(fetchApi, ({ topics, maxBytes }) => {
@@ -23,7 +23,7 @@ function backlog() {
     });
     return { throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [{ topicId: TOPIC_ID, partitions }] };
   });
-  const consumer = world.consumer(limits);
+  const consumer = world.consumer({ ...limits, ...options });
   consumer.subscribe('t');
   return { world, consumer, counts };
 }
@@ -70,4 +70,22 @@ test('calls that hang do not keep the memory from the other partitions', async (
     }),
   );
   expect(seen.size).toBe(PARTITIONS);
+});
+
+test.each([
+  { maxRecords: 1, fetchMaxBytes: 1_000_000 },
+  { maxRecords: 3, fetchMaxBytes: 1_000_000 },
+  { maxRecords: 500, fetchMaxBytes: 20_000 },
+])('every partition gets its turn if all are paused while records are processed: %j', async ({ maxRecords, fetchMaxBytes }) => {
+  const { world, consumer } = backlog({ fetchMaxBytes });
+  const seen: number[] = [];
+  await world.run(async () => {
+    while (seen.length < 4 * PARTITIONS) {
+      for (const { partition } of await consumer.poll({ maxRecords })) seen.push(partition);
+      consumer.pause(consumer.assignment());
+      await consumer.poll({ timeoutMs: 200 });
+      consumer.resume(consumer.assignment());
+    }
+  });
+  expect(new Set(seen).size).toBe(PARTITIONS);
 });
