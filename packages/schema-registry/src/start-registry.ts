@@ -20,6 +20,7 @@ import { ExporterSecrets } from './exporters/secrets.js';
 import type { ServiceSettings } from './http/call.js';
 import { createServer, type ServerSettings } from './http/server.js';
 import { RegistryNode } from './registry-node.js';
+import { connectionOptions } from './settings/connection-options.js';
 import { parseBootstrapServers, parseListener, type HttpListener, loadSettings, type SettingsSources } from './settings/load-settings.js';
 import { clientAuthentication, registryTls, type RegistryTls } from './settings/tls-files.js';
 import { KafkaSchemaLog } from './store/kafka-schema-log.js';
@@ -94,6 +95,7 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
   const client: ClientOptions & { platform: Platform } = {
     bootstrapServers: parseBootstrapServers(settings.list('kafkastore.bootstrap.servers')),
     clientId: settings.string('kafkastore.client.id'),
+    ...connectionOptions(settings),
     ...prepared.brokerSecurity,
     platform,
   };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { connectionOptions } from '../src/settings/connection-options.js';
 import { parseListener, loadSettings, settingOfEnvironmentName } from '../src/settings/load-settings.js';
 import { startRegistry } from '../src/start-registry.js';
 
@@ -96,4 +97,25 @@ test.each([
   [{ properties: { ...bootstrap, listeners: null } }, 'listeners=null in properties: expected a string, a number or a boolean'],
 ])('startRegistry(%j) names what is wrong', async (options, message) => {
   await expect(startRegistry(options as object)).rejects.toThrow(message);
+});
+
+test.each([
+  ['connections.max.idle.ms', '7', { connectionsMaxIdleMs: 7 }],
+  ['connections.max.idle.ms', '-1', { connectionsMaxIdleMs: -1 }],
+  ['connections.max.idle.ms', '9223372036854775807', { connectionsMaxIdleMs: 2 ** 31 - 1 }],
+  ['request.timeout.ms', '7', { requestTimeoutMs: 7 }],
+  ['socket.connection.setup.timeout.ms', '7', { connectTimeoutMs: 7 }],
+  ['socket.connection.setup.timeout.max.ms', '7', { connectTimeoutMaxMs: 7 }],
+  ['retry.backoff.ms', '7', { retryBackoffMs: 7 }],
+  ['retry.backoff.max.ms', '7', { retryBackoffMaxMs: 7 }],
+  ['reconnect.backoff.ms', '7', { reconnectBackoffMs: 7 }],
+  ['reconnect.backoff.max.ms', '7', { reconnectBackoffMaxMs: 7 }],
+  ['metadata.max.age.ms', '0', { metadataMaxAgeMs: 1 }],
+  ['enable.metrics.push', 'false', { enableMetricsPush: false }],
+])('kafkastore.%s=%s is an option of the clients, and a setting without one is named', (name, text, options) => {
+  const { settings, warnings } = loadSettings({
+    properties: { ...bootstrap, [`kafkastore.${name}`]: text, 'kafkastore.send.buffer.bytes': 1 },
+  });
+  expect(connectionOptions(settings)).toMatchObject(options);
+  expect(warnings).toEqual(['Unknown settings, ignored: kafkastore.send.buffer.bytes']);
 });

@@ -1,4 +1,5 @@
 /** The settings of the schema registry, with Confluent's names and defaults. Our own begin with `millrace.`. */
+import { clientConnectionSettings } from './client/connection.js';
 import { clientSaslSettings } from './client/sasl.js';
 import { clientSslSettings } from './client/ssl.js';
 import { settingsTable, type Setting, type SettingsTable } from '../setting.js';
@@ -7,6 +8,8 @@ import { settingsTable, type Setting, type SettingsTable } from '../setting.js';
 const notOfNode = /^ssl\.(protocol|provider|secure\.random|engine|keymanager|trustmanager)/;
 /** They are for Kerberos, classes of Java, or the side that verifies tokens. */
 const notOfLogin = /^sasl\.(kerberos|client\.callback|login\.(class|refresh)|oauthbearer\.(jwks|jwt\.validator|clock|expected|allow|(scope|sub)\.claim))/;
+/** Of the shared settings of clients, only these times have an option in ours. */
+const notOfConnections = /^(?!metadata\.max\.age|reconnect\.|request\.|retry\.|socket\.)/;
 const toBrokers = (settings: readonly Setting[], except: RegExp): Setting[] =>
   settings.filter(({ name }) => !except.test(name)).map((setting) => ({ ...setting, name: `kafkastore.${setting.name}` }));
 
@@ -21,6 +24,11 @@ export const schemaRegistrySettingGroups: readonly (readonly [title: string, set
     { name: 'kafkastore.security.protocol', type: 'STRING', default: 'PLAINTEXT', check: '(case insensitive) [SASL_SSL, PLAINTEXT, SSL, SASL_PLAINTEXT]', importance: 'MEDIUM', doc: 'The security protocol of connections to brokers.' },
     { name: 'kafkastore.max.request.size', type: 'INT', default: '1048576', check: '[1,...]', importance: 'MEDIUM', doc: 'The maximum size of a schema. A new topic gets a `max.message.bytes` that fits. For an existing topic, raise that setting too.' },
     { name: 'kafkastore.client.id', type: 'STRING', default: 'millrace-schema-registry', importance: 'LOW', doc: 'The name of the registry in broker logs and quotas.' },
+  ]],
+  ['Connections to brokers', [
+    { name: 'kafkastore.connections.max.idle.ms', type: 'LONG', default: '540000', importance: 'MEDIUM', doc: 'Connections without traffic are closed after this time; -1 means never.' },
+    { name: 'kafkastore.enable.metrics.push', type: 'BOOLEAN', default: 'true', importance: 'LOW', doc: 'Whether the clients push metrics to the broker on request.' },
+    ...toBrokers(clientConnectionSettings, notOfConnections),
   ]],
   ['TLS to brokers', toBrokers(clientSslSettings, notOfNode)],
   ['Login to brokers', toBrokers(clientSaslSettings, notOfLogin)],
