@@ -7,6 +7,7 @@ import { Command, Option } from 'commander';
 import { DEFAULT_BOOTSTRAP_SERVERS } from './cluster.js';
 import { keyValues, parseFlags, repeated, toolCommand, wholeNumber } from './command.js';
 import { LOCAL_NODE, NODE_SERVES, type ToolIo } from './io.js';
+import { ownCommand } from './own-command.js';
 import { overridesOfEnvironment } from './start-variables.js';
 import { type Tool, ToolError } from './tool.js';
 import { startConsoleOf, streamsOption } from './web-console.js';
@@ -217,8 +218,8 @@ function clusterGreeting(bootstrapServers: string, directories: readonly string[
     `Millrace is a Kafka cluster of ${directories.length} nodes, with its data in ${directories.join(', ')}. Ctrl-C stops it.`,
     `bootstrap.servers=${bootstrapServers}`,
     'Try next:',
-    `  npx millrace topics${where} --create --topic greetings --partitions 3`,
-    `  npx millrace topics${where} --describe --topic greetings`,
+    `  ${ownCommand()} topics${where} --create --topic greetings --partitions 3`,
+    `  ${ownCommand()} topics${where} --describe --topic greetings`,
   ];
 }
 
@@ -228,9 +229,9 @@ export function greeting(bootstrapServers: string, directories: readonly string[
   const where = bootstrapServers === DEFAULT_BOOTSTRAP_SERVERS ? '' : ` --bootstrap-server ${bootstrapServers}`;
   return [
     `Millrace is a Kafka broker on ${bootstrapServers}, with its data in ${data}. Ctrl-C stops it. Try next:`,
-    `  npx millrace topics${where} --create --topic greetings`,
-    `  echo hello | npx millrace console-producer${where} --topic greetings`,
-    `  npx millrace console-consumer${where} --topic greetings --from-beginning`,
+    `  ${ownCommand()} topics${where} --create --topic greetings`,
+    `  echo hello | ${ownCommand()} console-producer${where} --topic greetings`,
+    `  ${ownCommand()} console-consumer${where} --topic greetings --from-beginning`,
   ];
 }
 
