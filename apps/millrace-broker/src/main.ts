@@ -15,7 +15,7 @@ const stopRequested = new Promise<void>((resolve) => {
 // The broker keeps serving when nobody reads its log any more.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
 
-/** The bundle has the broker twice: as modules, and as one script, which starts in half the time once it has a code cache. */
+/** The bundle has the broker twice: as modules, and as one script, which starts faster once it has a code cache. */
 async function loadBroker(): Promise<{ broker: typeof Broker; saveCache?: () => void }> {
   const isSource = import.meta.url.endsWith('.ts');
   if (isSource || !isBareNode || process.sourceMapsEnabled || process.env['NODE_DISABLE_COMPILE_CACHE'] !== undefined)

@@ -16,10 +16,10 @@ import type { ProducerMetrics } from './producer-metrics.js';
 import type { ProducerSettings } from './producer-options.js';
 import type { RecordAccumulator } from './record-accumulator.js';
 
-/** Before the second attempt at a leader that has not read of its election; each further one waits as much longer. */
+/** The delay per attempt while a new leader does not yet know that it leads. */
 const NEW_LEADER_DELAY_MS = 5;
 
-/** The connections for records. Others would have to wait there until all replicas have the records. */
+/** Produce has its own connection, so that other requests do not wait behind acks=all. */
 const CHANNEL = 'produce';
 
 type PartitionResponse = Decoded<ProduceResponse>['responses'][number]['partitionResponses'][number];

@@ -1,4 +1,4 @@
-/** A handler serves one API: it has the API's request and response codecs, and `handle`. There is one file per API. */
+/** A handler serves one API: it has the API's request and response codecs, and `handle`. */
 import type { Decoded, MessageCodec } from '@millrace/protocol';
 import type { Access } from '../access/node-authorizer.js';
 import type { ErrorCounter } from '../metrics/request-metrics.js';

@@ -118,7 +118,7 @@ export class MetadataQuorum {
   #stepping = false;
   #flushing = false;
   #closed = false;
-  /** What the state machine decided could not be carried out, so it may remember what a restart forgets, such as a vote. It does nothing more. */
+  /** An effect failed, so memory may differ from the disk, for example in a vote. The node processes no further events. */
   #isBroken = false;
   #timer: Timer | null = null;
   #formerLeader: FormerLeader | null = null;

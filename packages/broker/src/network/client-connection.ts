@@ -66,7 +66,7 @@ export interface ClientConnectionOptions {
   frames: FramePool;
   clock: Clock;
   traffic: ConnectionTraffic;
-  /** Counts the connections of a client software. The result ends that. */
+  /** Counts a connection under this name and version. Returns a function that removes it from the count. */
   countSoftware: (name: string, version: string) => () => void;
   onClosed: (connection: ClientConnection) => void;
 }
