@@ -1,7 +1,7 @@
 /** Rows and columns, as the connector of a database hands them over. */
 import type { Data, Schema } from '@millrace/connect';
 
-/** Values as text by column, without a prototype. Undefined: the database did not log the value. */
+/** Values as text by column, without inherited members. Undefined: the database did not log the value. */
 export type Row = Readonly<Record<string, string | null | undefined>>;
 
 export interface CapturedColumn {
@@ -29,8 +29,11 @@ export class UnfitValue extends Error {
   }
 }
 
+/** V8 keeps an object without any prototype as a slow dictionary. */
+const nothing = Object.create(null) as object;
+
 export function emptyRow(): Record<string, string | null | undefined> {
-  return Object.create(null) as Record<string, undefined>;
+  return Object.create(nothing) as Record<string, undefined>;
 }
 
 /** Takes the values that `row` lacks from `other`. */

@@ -89,8 +89,13 @@ export class Session {
   records(changes: readonly Change[], advance: () => void = () => {}): SourceRecord[] {
     const before = changes.length > 1 ? this.progress.offset() : null;
     advance();
-    return changes.map((change, index) => ({
-      ...change,
+    return changes.map(({ topic, keySchema = null, key = null, valueSchema = null, value = null, headers = [] }, index) => ({
+      topic,
+      keySchema,
+      key,
+      valueSchema,
+      value,
+      headers,
       sourcePartition: this.partition,
       sourceOffset: index < changes.length - 1 ? before : this.progress.offset(),
     }));

@@ -36,6 +36,7 @@ export async function* readSnapshot(session: Session, { client, lsn }: Snapshot,
     lastCommit: progress.lastCommit,
     xid: setup.isDebezium ? next!.xid : null,
     committedMicros: progress.committedMicros,
+    snapshot: 'first' as Moment['snapshot'],
     origin: null,
     counts: null,
   };
@@ -44,7 +45,8 @@ export async function* readSnapshot(session: Session, { client, lsn }: Snapshot,
   let written: Read | null = null;
   const finished: Table[] = [];
   const replaceHeld = (read: Read | null): Change[] => {
-    const changes = held?.table.changes('r', null, held.row, { ...moment, snapshot: markOf(written, held, read) }) ?? [];
+    if (held !== null) moment.snapshot = markOf(written, held, read);
+    const changes = held?.table.changes('r', null, held.row, moment) ?? [];
     [written, held] = [held, read];
     return changes;
   };
