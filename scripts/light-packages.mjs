@@ -11,6 +11,7 @@ const inlined = new Map([
   ['@hpcc-js/wasm-zstd', 'esm'],
   ['fflate', 'esm'],
   ['fzstd', 'esm'],
+  ['lossless-json', 'esm'],
   ['node-forge', 'cjs'],
 ]);
 
@@ -45,6 +46,8 @@ async function vendor(name, dist) {
   // The codecs also run in browsers.
   const platform = format === 'esm' ? 'browser' : 'node';
   await build({ entryPoints: [name], absWorkingDir: root, outfile, format, platform, bundle: true, minify: true, logLevel: 'warning' });
-  cpSync(join(root, 'node_modules', name, 'LICENSE'), `${base}.LICENSE`);
+  const library = join(root, 'node_modules', name);
+  const licence = readdirSync(library).find((file) => file.startsWith('LICENSE'));
+  cpSync(join(library, licence), `${base}.LICENSE`);
   return outfile;
 }

@@ -1,6 +1,7 @@
 /** A connection to a Redis server, which is opened again after a failure. */
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { ConfigError, RetriableError, type TaskContext } from '@millrace/connect';
+import { decodeText } from '@millrace/text/decode-text';
 import { urlOf, type connectionOptions, type ConnectionOptions } from './connection-options.js';
 
 type Context = Pick<TaskContext<typeof connectionOptions>, 'options' | 'platform'>;
@@ -75,7 +76,8 @@ interface Opened {
 }
 
 function tlsOf({ options, platform }: Context): SecureContext {
-  const read = (path: string): Buffer | undefined => (path === '' ? undefined : Buffer.from(platform.files.readAll(path)));
+  const read = (path: string): string | undefined =>
+    path === '' ? undefined : decodeText(platform.files.readAll(path), path, 'properties');
   try {
     return createSecureContext({
       ca: read(options['redis.cacert']),

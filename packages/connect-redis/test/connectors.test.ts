@@ -190,3 +190,14 @@ test('a reply without a code refuses the record, and a wrong server refuses none
   expect(skipped).toEqual(['expected value at line 1']);
   await sink.stop?.();
 });
+
+test('loads a certificate in UTF-16, and names a file that is not text', () => {
+  const pem = readFileSync(new URL('../../key-stores/test/stores/ca.pem', import.meta.url), 'utf8');
+  const load = (option: string, bytes: Uint8Array) => () =>
+    new Connection({
+      ...contextOf(redisSink.options, { 'redis.uri': uri.replace('redis:', 'rediss:'), [option]: 'a.pem' }),
+      platform: { files: { readAll: () => bytes } },
+    });
+  expect(load('redis.key.cert', Buffer.from(`\uFEFF${pem}`, 'utf16le'))).not.toThrow();
+  expect(load('redis.cacert', Buffer.from([0x30, 0x82, 0]))).toThrow('a.pem, line 1: expected text');
+});

@@ -1,6 +1,7 @@
 /** Turns Kafka's `ssl.*` settings into what a TLS connection needs. Checks the stores, so that mistakes do not first appear in a handshake. */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { decodeText } from '@millrace/text/decode-text';
 import { distinguishedName } from './distinguished-name.js';
 import { isJks, readJks } from './jks.js';
 import { keyEntry, type KeyEntry, type KeyStore, KeyStoreError, type Password, type Passwords } from './key-store.js';
@@ -141,10 +142,9 @@ function readTrusted(given: SettingText, readFile: ReadFile): readonly X509Certi
 function openFile(path: string, kind: StoreKind, given: SettingText, readFile: ReadFile): KeyStore {
   const type = storeType(kind, given);
   const content = Buffer.from(readFile(path));
-  const text = content.toString('latin1');
-  if (!isPem(text) && isPem(text.replaceAll('\0', ''))) throw new KeyStoreError('it is a PEM file in UTF-16. Save the file as UTF-8');
-  if (type === 'PEM' && !isPem(text)) throw new KeyStoreError(`it is not a PEM file, but ssl.${kind}.type is PEM`);
-  if (isPem(text)) {
+  const text = pemText(content, path);
+  if (type === 'PEM' && text === null) throw new KeyStoreError(`it is not a PEM file, but ssl.${kind}.type is PEM`);
+  if (text !== null) {
     if (type !== null && type !== 'PEM') throw new KeyStoreError(`it is a PEM file, but ssl.${kind}.type is ${type}`);
     if (kind === 'truststore') return { keys: [], trusted: pemCertificates(text) };
     return { keys: [pemEntry(pemPrivateKey(text, keyPassword(given)), text)], trusted: [] };
@@ -155,6 +155,15 @@ function openFile(path: string, kind: StoreKind, given: SettingText, readFile: R
   };
   // Java reads both formats under both names.
   return isJks(content) ? readJks(content, passwords) : readPkcs12(content, passwords);
+}
+
+/** Returns null for a binary store. */
+function pemText(content: Buffer, path: string): string | null {
+  const raw = content.toString('latin1');
+  if (!isPem(raw.replaceAll('\0', ''))) return null;
+  // Programs in C may end the file with zeros, which OpenSSL ignores. In UTF-16 the last zero is half of a character.
+  const end = isPem(raw) ? content.findLastIndex((byte) => byte !== 0) + 1 : content.length;
+  return decodeText(content.subarray(0, end), path, 'properties');
 }
 
 function pemEntry(key: KeyObject, text: string): KeyEntry {

@@ -205,9 +205,25 @@ test.each([
   expect(() => read({ 'ssl.keystore.location': name })).toThrow(`ssl.keystore.location=${name}: OpenSSL refuses it: ${reason}`);
 });
 
-test('names a PEM file in UTF-16', () => {
-  const setting = (name: string) => (name === 'ssl.truststore.location' ? 'ca.pem' : null);
-  expect(() => readTls(setting, () => Buffer.from(`\uFEFF${text('ca.pem')}`, 'utf16le'), 0)).toThrow(
-    /ca.pem.*in UTF-16. Save the file as UTF-8/,
-  );
+const trustedIn = (bytes: Uint8Array) =>
+  readTls(
+    (name) => (name === 'ssl.truststore.location' ? 'ca.pem' : null),
+    () => bytes,
+    0,
+  ).ca;
+
+test('reads a PEM file in UTF-16, with a byte order mark, or with a zero at its end', () => {
+  const marked = `\uFEFF${text('ca.pem')}`;
+  for (const bytes of [
+    Buffer.from(marked, 'utf16le'),
+    Buffer.from(marked, 'utf16le').swap16(),
+    Buffer.from(marked),
+    Buffer.from(`${text('ca.pem')}\0`),
+  ])
+    expect(trustedIn(bytes)).toEqual([text('ca.pem').replaceAll('\r', '')]);
+});
+
+test('refuses a PEM file that continues in another encoding, instead of dropping its later certificates', () => {
+  const joined = Buffer.concat([Buffer.from(text('ca.pem')), Buffer.from(text('ca.pem'), 'utf16le')]);
+  expect(() => trustedIn(joined)).toThrow(/ca.pem, line \d+: .*Save the file as UTF-8/);
 });

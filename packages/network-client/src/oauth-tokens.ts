@@ -2,6 +2,7 @@
 import { NetworkError, type Platform } from '@millrace/platform';
 import { fromBase64, toBase64, toBase64Url } from '@millrace/protocol';
 import { SaslError } from '@millrace/protocol/sasl-clients';
+import { decodeText } from '@millrace/text/decode-text';
 import type { SignJWT } from 'jose';
 import { runtime } from '#runtime';
 
@@ -173,9 +174,11 @@ export class TokenSource {
 
   #readText(path: string): string {
     const bytes = this.#platform.files.readAll(path);
-    // PowerShell's `>` writes UTF-16, which the broker would only call an invalid token.
-    if (bytes.includes(0)) throw new SaslError(`${path}, line 1: the file is UTF-16 or binary. Save the file as UTF-8.`);
-    return new TextDecoder().decode(bytes).trim();
+    try {
+      return decodeText(bytes, path, 'properties').trim();
+    } catch (error) {
+      throw new SaslError((error as Error).message);
+    }
   }
 }
 

@@ -125,10 +125,12 @@ test('reads tokens and assertions from files', async () => {
   expect(requests[0]!.body.get('client_assertion')).toBe('a.b.c');
 });
 
-test('names a token file in UTF-16', async () => {
+test('reads a token file in UTF-16, and names a binary one', async () => {
   files.replace('/token', Buffer.from('\uFEFFa.b.c\n', 'utf16le'));
+  expect(await new TokenSource({ ...login, tokenEndpointUrl: 'file:///token' }, platform).token()).toMatchObject({ value: 'a.b.c' });
+  files.replace('/token', Buffer.from('a.b\0c'));
   await expect(new TokenSource({ ...login, tokenEndpointUrl: 'file:///token' }, platform).token()).rejects.toThrow(
-    '/token, line 1: the file is UTF-16',
+    '/token, line 1: expected text, but found a zero byte',
   );
 });
 
