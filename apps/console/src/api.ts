@@ -393,6 +393,8 @@ export type NewPart = string | null | { readonly base64: string } | TypedPart;
 export interface NewRecord {
   readonly key?: NewPart;
   readonly value: NewPart;
+  /** Milliseconds since 1970. Default: now. */
+  readonly timestamp?: number;
   readonly partition?: number;
   readonly headers?: readonly (readonly [string, NewPart])[];
 }

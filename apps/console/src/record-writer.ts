@@ -15,6 +15,7 @@ type Bytes = Pick<ShownRecord, 'key' | 'value' | 'headers'>;
 
 /** A file can have thousands of messages, and each needs a sample. */
 const MAX_SAMPLES = 50;
+const partMembers = ['base64', 'encoding', 'text', 'schemaId', 'messageName'];
 
 export class RecordWriter {
   readonly #registry: SchemaRegistryClient | null;
@@ -80,6 +81,10 @@ export class RecordWriter {
     try {
       if (given === null) return null;
       if (typeof given === 'string') return codecs.text.write(given);
+      // A misspelt `schemaId` would write with the latest schema.
+      const unknown = Object.keys(given ?? {}).find((member) => !partMembers.includes(member));
+      if (unknown !== undefined && ('text' in given || 'base64' in given))
+        throw new TypeError(`the member '${unknown}' is unknown; expected ${partMembers.join(', ')}`);
       if (typeof given === 'object' && 'base64' in given) return base64Bytes(given.base64);
       if (typeof given?.text === 'string' && given.encoding !== 'schema' && Object.hasOwn(codecs, given.encoding))
         return codecs[given.encoding].write(given.text);

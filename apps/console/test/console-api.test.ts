@@ -212,6 +212,21 @@ describe('records', () => {
     expect(await call('GET', '/api/topics/sources/records/0/7')).toMatchObject({ status: 404, body: { code: 'NO_RECORD' } });
   });
 
+  test('writes a record with its timestamp, and refuses what it would ignore', async () => {
+    await write('stamped', 0);
+    const records = '/api/topics/stamped/records';
+    for (const [path, body, message] of [
+      [records, { value: 'v', timestamp: '2026-01-01' }, 'timestamp: expected milliseconds'],
+      [records, { value: 'v', Key: 'k' }, "'Key' is unknown"],
+      [records, { value: { encoding: 'hex', text: '00', schemaID: 1 } }, "'schemaID' is unknown"],
+      [`${records}/0/0/copies`, { topic: 'stamped', partition: 1 }, "'partition' is unknown"],
+    ] as const)
+      expect(await call('POST', path, body)).toMatchObject({ status: 400, body: { message: expect.stringContaining(message) } });
+    const timestamp = Date.now() - 60_000;
+    await call('POST', records, { value: 'v', partition: 0, timestamp });
+    expect((await call('GET', `${records}/0/0`)).body).toMatchObject({ timestamp });
+  });
+
   test('show the beginning of a large value', async () => {
     await kafka.admin().createTopics([{ topic: 'large', partitions: 1, configs: { 'max.message.bytes': '30000000' } }]);
     const producer = kafka.producer({ maxRequestSize: 30_000_000 });

@@ -31,12 +31,20 @@ export function addProduceRoutes(server: FastifyInstance, services: Services): v
   });
 
   server.post<OfTopic & { Body: NewRecord }>('/api/topics/:topic/records', async ({ params: { topic }, body }) => {
-    const { partition } = body;
-    return send(topic, { ...(await writer.bytesOf(topic, body)), ...(partition !== undefined && { partition }) });
+    checkMembers(body, ['key', 'value', 'headers', 'partition', 'timestamp']);
+    const { partition, timestamp } = body;
+    if (timestamp !== undefined && !(Number.isSafeInteger(timestamp) && timestamp >= 0))
+      throw new ConsoleError(400, 'WRONG_REQUEST', 'timestamp: expected milliseconds since 1970');
+    return send(topic, {
+      ...(await writer.bytesOf(topic, body)),
+      ...(partition !== undefined && { partition }),
+      ...(timestamp !== undefined && { timestamp }),
+    });
   });
 
   /** Writes a record again, byte for byte, to the same topic or to another. */
   server.post<OfRecord & { Body: { topic: string } }>('/api/topics/:topic/records/:partition/:offset/copies', async (request) => {
+    checkMembers(request.body, ['topic']);
     const stored = await existingRecord(services, request.params);
     // In another topic, the copy would have no masks.
     const { key, value, headers } = wholeRecord(await decoder.decode(stored, viewOf(services, request))).record;
@@ -116,6 +124,14 @@ export function addProduceRoutes(server: FastifyInstance, services: Services): v
     cluster.refresh();
     return { partition, offset };
   }
+}
+
+function checkMembers(body: unknown, members: readonly string[]): void {
+  if (typeof body !== 'object' || body === null || Array.isArray(body))
+    throw new ConsoleError(400, 'WRONG_REQUEST', `expected an object with ${members.join(', ')}`);
+  const unknown = Object.keys(body).find((name) => !members.includes(name));
+  if (unknown !== undefined)
+    throw new ConsoleError(400, 'WRONG_REQUEST', `the member '${unknown}' is unknown; expected ${members.join(', ')}`);
 }
 
 function flag(query: OfTopic['Querystring'], name: string, fallback: boolean): boolean {
