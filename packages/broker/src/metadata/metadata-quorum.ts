@@ -38,6 +38,7 @@ import type { Log } from '@millrace/storage';
 import { readBatches } from '../coordinators/log-records.js';
 import { logEvents } from '../events/log-event.js';
 import { QuorumMetrics } from '../metrics/quorum-metrics.js';
+import { HistoryCheck } from './history-check.js';
 import { continueAt } from './metadata-log.js';
 import { type ControlChange, MetadataReplay, withControlRecord } from './metadata-replay.js';
 import { type SnapshotLimits, MetadataSnapshots } from './metadata-snapshots.js';
@@ -100,6 +101,7 @@ export class MetadataQuorum {
   readonly #peers: QuorumPeers;
   readonly #listener: QuorumListener;
   readonly #snapshots: MetadataSnapshots;
+  readonly #historyCheck: HistoryCheck;
   readonly #warnings: QuorumWarnings;
   readonly #replay = new MetadataReplay();
   readonly metrics: QuorumMetrics;
@@ -140,6 +142,7 @@ export class MetadataQuorum {
     this.#log = log;
     this.#store = store;
     this.#peers = peers;
+    this.#historyCheck = new HistoryCheck(platform, log, peers, this);
     this.#listener = listener;
     this.#snapshots = new MetadataSnapshots(platform, store, log, options);
     this.metrics = new QuorumMetrics(platform.clock, platform.metrics);
@@ -543,7 +546,7 @@ export class MetadataQuorum {
   }
 
   #send(to: number, request: RaftRequest): void {
-    this.#peers.send(to, request).then(
+    this.#historyCheck.send(to, request).then(
       (response) => {
         if (this.#closed) return;
         this.#warnings.checkCluster(response, to, this.#peers.endpoint(to));
