@@ -195,3 +195,23 @@ test('names who removed a member, and who aborted a transaction by hand', async 
   expect(linesOf('remove member')).toEqual([{ groupId: 'billing', memberId: expect.stringMatching(/^deploy-/), ...who }]);
   expect(linesOf('abort transaction')).toEqual([{ producerId: 77, topic: 'orders', partitions: [0], ...who }]);
 });
+
+test.each(['broker-2', 'broker-2-txn-marker-sender'])('logs the abort of a client that calls itself %s', async (clientId) => {
+  const { kafka, linesOf, audited } = await world();
+  const admin = kafka.admin({ clientId });
+  await admin.createTopics([{ topic: 'orders', partitions: 1 }]);
+  await admin.abortTransaction({ topic: 'orders', partition: 0, producerId: 77, producerEpoch: 0, coordinatorEpoch: 0 });
+  await admin.close();
+  const line = { producerId: 77, topic: 'orders', partitions: [0], ...who, clientId };
+  expect(linesOf('abort transaction')).toEqual([line]);
+  await expect.poll(audited, soon).toContainEqual(expect.objectContaining(line));
+});
+
+test('logs 1,000 denials of one request, and says that there are more', async () => {
+  const { kafkaOf, log } = await world();
+  const admin = kafkaOf('bob').admin();
+  await Promise.allSettled([admin.describeTopics(Array.from({ length: 1100 }, (_, index) => `secret-${index}`))]);
+  await admin.close();
+  const count = (pattern: RegExp): number => log.filter(({ msg }) => pattern.test(String(msg))).length;
+  expect([count(/is Denied.*secret-/), count(/^1000 denials of/)]).toEqual([1000, 1]);
+});

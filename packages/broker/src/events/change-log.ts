@@ -4,7 +4,7 @@ import { ErrorCode, errorName } from '@millrace/protocol';
 import type { OffsetCommitRequest } from '@millrace/protocol/messages/offset-commit';
 import { shortened } from './log-event.js';
 import { type RepeatedLines, shows } from './repeated-lines.js';
-import { changesOf, isRoutine, OFFSET_COMMIT } from './requested-changes.js';
+import { changesOf, claimsToCoordinate, isRoutine, OFFSET_COMMIT } from './requested-changes.js';
 
 export interface ChangingClient {
   readonly user: string;
@@ -23,7 +23,7 @@ const MINUTE_MS = 60_000;
 export class ChangeLog {
   /** Changes are never counted as repetitions, because their order matters. */
   readonly #changes: readonly Logger[];
-  readonly #refusals: readonly Logger[];
+  readonly #counted: readonly Logger[];
   readonly #auditedRefusals: Logger | null;
   readonly #nowMs: () => number;
   readonly #commits = new WeakMap<object, { sinceMs: number; count: number }>();
@@ -31,7 +31,7 @@ export class ChangeLog {
   constructor(logger: Logger, audit: Logger | null, repeats: RepeatedLines, nowMs: () => number) {
     this.#auditedRefusals = audit === null ? null : repeats.logger(audit, 'audit');
     this.#changes = [logger, ...(audit === null ? [] : [audit])];
-    this.#refusals = [repeats.logger(logger), ...(this.#auditedRefusals === null ? [] : [this.#auditedRefusals])];
+    this.#counted = [repeats.logger(logger), ...(this.#auditedRefusals === null ? [] : [this.#auditedRefusals])];
     this.#nowMs = nowMs;
   }
 
@@ -55,17 +55,19 @@ export class ChangeLog {
     const host = clientHost.includes(':') ? `[${clientHost}]` : clientHost;
     const address = connection === undefined ? clientHost : `${host}:${connection.socket.remotePort}`;
     const who = { principal: `User:${user}`, clientId, address, ...more };
+    // An application can abort many transactions in a second.
+    const loggers = claimsToCoordinate(apiKey, clientId) ? this.#counted : this.#changes;
     let refusals = 0;
     for (const { action, fields, errorCode, errorMessage } of changesOf[apiKey]!(request as never, response as never)) {
-      if (errorCode === ErrorCode.NONE) write(this.#changes, action, { ...fields, ...who });
+      if (errorCode === ErrorCode.NONE) write(loggers, action, { ...fields, ...who });
       else if (++refusals <= MAX_REFUSALS_PER_REQUEST) {
         // After a timeout the controller or the followers may still carry it out.
         const outcome = errorCode === ErrorCode.REQUEST_TIMED_OUT ? 'timed out' : 'refused';
-        write(this.#refusals, `${outcome}: ${action}`, { ...fields, ...who, errorName: errorName(errorCode), reason: errorMessage });
+        write(this.#counted, `${outcome}: ${action}`, { ...fields, ...who, errorName: errorName(errorCode), reason: errorMessage });
       }
     }
     if (refusals > MAX_REFUSALS_PER_REQUEST)
-      write(this.#refusals, 'refused: further changes of the request', { count: refusals - MAX_REFUSALS_PER_REQUEST, ...who });
+      write(this.#counted, 'refused: further changes of the request', { count: refusals - MAX_REFUSALS_PER_REQUEST, ...who });
   }
 
   /** For the audit log alone: the log of the node has these refusals in Kafka's words. */

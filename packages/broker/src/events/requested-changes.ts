@@ -103,9 +103,9 @@ export const changesOf: Readonly<Record<number, Describe>> = {
     });
   },
   [WRITE_TXN_MARKERS]: (request: WriteTxnMarkersRequest, { markers }: WriteTxnMarkersResponse) => {
-    const requested = byKey(request.markers, ({ producerId }) => producerId);
+    const aborted = new Set(request.markers.filter((marker) => !marker.transactionResult).map(({ producerId }) => producerId));
     return markers.flatMap(({ producerId, topics }) => {
-      const action = requested.get(producerId)?.transactionResult === true ? 'commit transaction' : 'abort transaction';
+      const action = aborted.has(producerId) ? 'abort transaction' : 'commit transaction';
       return topics.flatMap(({ name, partitions }) => byError(action, { producerId, topic: name }, partitions));
     });
   },
@@ -221,10 +221,15 @@ export const changesOf: Readonly<Record<number, Describe>> = {
 
 /** Administrators use the same requests as a member that leaves, and as a coordinator that ends a transaction. */
 export function isRoutine(apiKey: number, request: unknown, clientId: string): boolean {
-  if (apiKey === WRITE_TXN_MARKERS) return /^broker-\d+(?:-txn-marker-sender)?$/.test(clientId);
+  if (claimsToCoordinate(apiKey, clientId)) return (request as WriteTxnMarkersRequest).markers.every((marker) => marker.transactionResult);
   if (apiKey !== LEAVE_GROUP) return false;
   const { members = [] } = request as LeaveGroupRequest;
   return members.length <= 1 && members.every(({ memberId, reason }) => memberId !== '' && reason?.includes('by an admin') !== true);
+}
+
+/** Any client can choose the ID of a coordinator, so this must never hide an abort. */
+export function claimsToCoordinate(apiKey: number, clientId: string): boolean {
+  return apiKey === WRITE_TXN_MARKERS && /^broker-\d+(?:-txn-marker-sender)?$/.test(clientId);
 }
 
 function change(action: string, { errorCode = ErrorCode.NONE, errorMessage = null }: Result, fields: LogFields): Change {
