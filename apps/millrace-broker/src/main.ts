@@ -40,6 +40,7 @@ async function tuneV8(): Promise<void> {
 }
 
 const { broker, saveCache } = await loadBroker();
+broker.shareNameLookups();
 
 process.exitCode = await broker.runBroker(process.argv.slice(2), {
   environment: process.env,

@@ -8,6 +8,9 @@ import { formatNew } from './format-new.js';
 import { loadSettings } from './load-settings.js';
 import { thisMachine } from './machine.js';
 
+// The program must call the copy that is bundled with the broker.
+export { shareNameLookups } from '@millrace/platform/internal';
+
 /** What the node needs of its process. */
 export interface BrokerProcess {
   environment: Readonly<Record<string, string | undefined>>;

@@ -2,6 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { startWorker } from '@millrace/connect';
 import { startMirrorMaker } from '@millrace/connect-mirror';
+import { shareNameLookups } from '@millrace/platform/internal';
 import { builtInConnectors, builtInConverters } from './built-in.js';
 import { readConnector, readProperties } from './read-files.js';
 import { serveWorkerMetrics } from './serve-metrics.js';
@@ -16,6 +17,8 @@ const usage = [
 ].join('\n');
 
 const MAX_START_AFTER_STOP_MS = 3_000;
+
+shareNameLookups();
 
 const stopRequested = new Promise<void>((resolve) => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve());

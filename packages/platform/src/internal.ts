@@ -1,2 +1,2 @@
 /** For the packages of Millrace only. */
-export { fetchAfterLookup, sharedLookup } from './node/name-lookups.js';
+export { fetchAfterLookup, sharedLookup, shareNameLookups } from './node/name-lookups.js';

@@ -3,6 +3,7 @@ import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { Tls } from '@millrace/platform';
+import { sharedLookup } from '@millrace/platform/internal';
 import { contextOptionsOf } from './listeners.js';
 
 export interface WorkerRequest {
@@ -27,6 +28,7 @@ export function workerCaller(readTls: () => Promise<Tls>): CallWorker {
       method,
       headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body), ...headers },
       agent: false,
+      lookup: sharedLookup,
       signal: AbortSignal.timeout(TIMEOUT_MS),
       ...(tls !== null && contextOptionsOf(tls)),
       ...(tls?.verifiesHostName === false && { checkServerIdentity: () => undefined }),

@@ -3,7 +3,7 @@
  * connect started its own, those of one name without a response would fill that queue and hold up all other names, also the application's.
  */
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
-import type { LookupFunction } from 'node:net';
+import { isIP, type LookupFunction } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { withLookupThread } from './thread-pool.js';
 
@@ -62,12 +62,17 @@ export class NameLookups {
   }
 }
 
+/** The function that `shareNameLookups` has replaced. */
+let systemLookup: typeof dns.lookup | null = null;
+
 const ofProcess = new NameLookups(
   (host, options) =>
     withLookupThread(
       () =>
         new Promise((resolve, reject) => {
-          dns.lookup(host, { ...options, all: true }, (error, addresses) => (error === null ? resolve(addresses) : reject(error)));
+          (systemLookup ?? dns.lookup)(host, { ...options, all: true }, (error, addresses) =>
+            error === null ? resolve(addresses) : reject(error),
+          );
         }),
     ),
   () => performance.now(),
@@ -81,8 +86,28 @@ export const sharedLookup: LookupFunction = (host, options, done) => {
   );
 };
 
+/**
+ * Makes all sockets of this process share their lookups, also those of `fetch` and of other libraries, which have no option for it. It
+ * wraps `dns.lookup`, so it is for the owner of the process to call, and never for a library.
+ */
+export function shareNameLookups(): void {
+  if (systemLookup !== null) return;
+  systemLookup = dns.lookup;
+  // A proxy keeps the properties that `util.promisify` reads.
+  dns.lookup = new Proxy(dns.lookup, {
+    apply: (lookup, self, args: unknown[]): unknown => Reflect.apply(isOfSocket(args) ? sharedLookup : lookup, self, args),
+  });
+}
+
+/** Other calls can have options that a shared lookup would ignore, such as the order of the addresses. */
+function isOfSocket([host, options, done]: unknown[]): boolean {
+  if (typeof host !== 'string' || host === '' || isIP(host) !== 0 || typeof done !== 'function') return false;
+  return typeof options === 'object' && options !== null && Object.keys(options).every((name) => ['family', 'hints', 'all'].includes(name));
+}
+
 /** `fetch` has no option `lookup`, and starts one for each connection. So requests wait here until the name server has responded. */
 export async function fetchAfterLookup(url: string, init: RequestInit = {}, lookups: NameLookups = ofProcess): Promise<Response> {
+  if (systemLookup !== null) return fetch(url, init);
   const { signal } = init;
   signal?.throwIfAborted();
   await new Promise<unknown>((resolve, reject) => {
