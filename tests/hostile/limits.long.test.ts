@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Admin } from '@millrace/admin';
 import { apiTable } from '@millrace/broker';
+import { Consumer } from '@millrace/client';
 import { encodeMetrics } from '@millrace/network-client';
 import {
   decodeResponseHeader,
@@ -199,6 +200,27 @@ describe('the broker', () => {
     await admin.alterClientQuotas([{ entity: { 'client-id': null }, quotas: { request_percentage: null } }]);
   });
 
+  test('limits the name of a new topic', async () => {
+    const topics = [249, 250].map((length) => ({
+      name: 'n'.repeat(length),
+      numPartitions: 1,
+      replicationFactor: 1,
+      assignments: [],
+      configs: [],
+    }));
+    const create = async (topic: object) => (await send('CreateTopics', 7, { topics: [topic], timeoutMs: 60_000 })).topics[0].errorCode;
+    expect(await Promise.all(topics.map(create))).toEqual([ErrorCode.NONE, ErrorCode.INVALID_TOPIC_EXCEPTION]);
+  });
+
+  test('forgets the oldest of 10,001 clients with a quota', async () => {
+    await admin.alterClientQuotas([{ entity: { 'client-id': null }, quotas: { request_percentage: 1e6 } }]);
+    const call = await connect();
+    for (let index = 0; index <= 10_000; index++) await call('ListGroups', 0, {}, `quota-${index}-`.padEnd(4096, 'x'));
+    const metrics = await scrape();
+    expect([0, 10, 10_000].map((index) => metrics.includes(`"quota-${index}-`))).toEqual([false, true, true]);
+    await admin.alterClientQuotas([{ entity: { 'client-id': null }, quotas: { request_percentage: null } }]);
+  });
+
   test('limits the metrics that clients push, and forgets them', async () => {
     await admin.alterConfigs([{ type: 'client-metrics', name: 'all', changes: [{ name: 'metrics', value: '*' }] }]);
     const call = await connect();
@@ -245,6 +267,10 @@ describe('the broker', () => {
     };
     expect((await produce('t', 135, 1e6)).errorCode).toBe(ErrorCode.INVALID_RECORD);
     expect((await produce('large', 135, 1e6)).errorCode).toBe(ErrorCode.NONE);
+    const consumer = new Consumer({ bootstrapServers: `127.0.0.1:${ports.plain}`, autoOffsetReset: 'earliest' });
+    onTestFinished(() => consumer.close());
+    consumer.assign([{ topic: 'large', partition: 0 }]);
+    await expect(consumer.poll({ timeoutMs: 60_000 })).rejects.toThrow(String(128 * MEBIBYTE));
     const topics = [{ name: 'large', partitions: [{ partitionIndex: 0, timestamp: 1 }] }];
     expect((await send('ListOffsets', 7, { replicaId: -1, topics })).topics[0].partitions[0]).toMatchObject({ errorCode: 0, offset: 0 });
     expect((await produce('compacted', 20_000, 1)).recordErrors).toHaveLength(10_000);

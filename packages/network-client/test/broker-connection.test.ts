@@ -179,3 +179,12 @@ test('a response to another request ends the connection', async () => {
   );
   expect(failure).toMatchObject({ code: 'EPROTO', message: expect.stringContaining('the response has correlation id 3, expected 2') });
 });
+
+test('refuses a request while 10,000 wait', async () => {
+  const { simulation, broker, open } = world(1);
+  broker.handle(heartbeat, () => ({ throttleTimeMs: 0, errorCode: 0 }));
+  const connection = await simulation.complete(open());
+  const refused: unknown[] = [];
+  for (let index = 0; index < 10_003; index++) connection.send(heartbeat, beat('m')).catch((error) => refused.push([index, error.code]));
+  await expect.poll(() => refused).toEqual([[10_002, 'EAGAIN']]);
+});

@@ -147,3 +147,36 @@ test('limits the characters of the names of one client', () => {
   expect(names.length).toBeGreaterThan(800);
   expect(names.join('').length).toBeLessThan(512 * 1024);
 });
+
+test('keeps 2,000 numbers of one client, with up to 16 labels and 1,024 characters', () => {
+  const labels = (length: number, value: string) => ({
+    attributes: Object.fromEntries(Array.from({ length }, (_, index) => [`a${index}`, value])),
+  });
+  expect(
+    kept(
+      '*',
+      Array.from({ length: 2001 }, (_, index) => labels(1, String(index))),
+    ),
+  ).toHaveLength(2000);
+  const points = [labels(16, 'x'), labels(17, 'x'), labels(4, 'x'.repeat(200)), labels(5, 'x'.repeat(200))];
+  expect(points.map((point) => kept('*', [point]).length)).toEqual([1, 0, 1, 0]);
+});
+
+function keptOfClients(clients: number, length: number, padding = 0): string[] {
+  const { state, telemetry, values } = telemetryWith({ all: { metrics: '*' } }, 1e6);
+  const point = { name: 'org.apache.kafka.producer.x', value: 1, kind: 'gauge' } as const;
+  const points = Array.from({ length }, (_, index) => ({ ...point, attributes: { a: String(index).padEnd(padding, 'x') } }));
+  const metrics = encodeMetrics(points, 0, 1);
+  for (let index = 0; index < clients; index++) {
+    const client = { ...shop, client_instance_id: `${String(index).padStart(21, '0')}A` };
+    expect(telemetry.push(client, { ...pushOf(0, 'gauge', subscriptionOf(state.image, client).id), metrics })).toBe(ErrorCode.NONE);
+  }
+  return values().map(([name]) => name);
+}
+
+test('keeps the numbers of 10,000 clients', () => expect(keptOfClients(10_001, 1).length).toBe(10_000));
+
+test('keeps 100,000 numbers of all clients, with 16 MiB of names', () => {
+  expect(keptOfClients(51, 2000).length).toBe(100_000);
+  expect(Math.ceil(keptOfClients(50, 1000, 250).join('').length / 1024)).toBe(16 * 1024);
+});
