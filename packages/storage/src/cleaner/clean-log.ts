@@ -156,10 +156,11 @@ class LogCleaning {
       throw error;
     }
     try {
-      replaceSegments(log, sources, cleaned);
+      await replaceSegments(log, sources, cleaned);
     } catch (error) {
       throw log.fail(error);
     }
+    this.#check();
   }
 
   async #copy(source: LogSegment, cleaned: LogSegment, transactions: CleanedTransactions): Promise<void> {

@@ -9,13 +9,13 @@ import type { Log } from '../log/log.js';
 import { SWAP_SUFFIX } from '../segment/file-names.js';
 import type { LogSegment } from '../segment/log-segment.js';
 
-/** All in one turn of the event loop, so that no read, truncation or deletion sees half of it. */
-export function replaceSegments(log: Log, sources: readonly LogSegment[], cleaned: LogSegment): void {
+/** All renames are in one turn of the event loop, so that no read, truncation or deletion sees half of them. Resolves when they are durable. */
+export async function replaceSegments(log: Log, sources: readonly LogSegment[], cleaned: LogSegment): Promise<void> {
   cleaned.renameWithSuffix(SWAP_SUFFIX);
   for (const source of sources) log.removals.remove(source, log.config.fileDeleteDelayMs);
   cleaned.renameWithSuffix('');
   log.segments.replace(sources, cleaned);
   for (const source of sources.slice(1)) log.producerState.snapshots.remove(source.baseOffset);
-  log.files.syncDirectory(log.directory);
+  await log.files.syncDirectoryAsync(log.directory);
   cleaned.hasNewName = false;
 }
