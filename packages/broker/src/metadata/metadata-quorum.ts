@@ -106,6 +106,12 @@ export class MetadataQuorum {
   readonly #replay = new MetadataReplay();
   readonly metrics: QuorumMetrics;
   readonly #queue: RaftEvent[] = [];
+  /** What the state machine has decided, and what is not carried out yet. */
+  #effects: RaftEffect[] = [];
+  /** Set while a vote or a fetched snapshot is synced. The quorum stands still meanwhile, and the rest of the node goes on. */
+  #storing: Promise<void> | null = null;
+  /** What has happened meanwhile, in order. The connections limit how many requests can wait here. */
+  readonly #postponed: (() => void)[] = [];
   /** What the start found. Afterwards the state machine keeps the history. */
   #voterHistory: VotersEntry[];
   #bootstrap: MetadataRecord[] = [];
@@ -300,6 +306,7 @@ export class MetadataQuorum {
       random: this.#platform.random,
     });
     this.#step({ type: 'start' });
+    while (this.#storing !== null) await this.#storing;
   }
 
   /**
@@ -325,6 +332,7 @@ export class MetadataQuorum {
    * @throws Error if the log refuses the batch. Nothing was appended if `logEndOffset` has not changed
    */
   append(records: readonly MetadataRecord[]): void {
+    if (this.#storing !== null) throw new Error('the metadata log takes no batch while the state of the quorum is being stored');
     const now = this.#platform.clock.now();
     const builder = new RecordBatchBuilder({});
     for (const record of records) builder.append(now, null, encodeMetadataRecord(record));
@@ -377,6 +385,7 @@ export class MetadataQuorum {
     this.#timer?.cancel();
     for (const { reject } of this.#caughtUp.splice(0)) reject(new Error('the node stopped before it had all metadata'));
     this.#peers.close();
+    await this.#storing;
     await this.#log.close();
   }
 
@@ -458,38 +467,76 @@ export class MetadataQuorum {
     this.#flushing = true;
     const end = this.#log.logEndOffset;
     this.#log.flush().then(
-      () => {
-        this.#flushing = false;
-        if (this.#closed) return;
-        this.#step({ type: 'logFlushed', offset: Math.min(end, this.#log.logEndOffset) });
-        if (this.#log.logEndOffset > end) this.#flush();
-      },
+      () =>
+        this.#whenStored(() => {
+          this.#flushing = false;
+          if (this.#closed) return;
+          this.#step({ type: 'logFlushed', offset: Math.min(end, this.#log.logEndOffset) });
+          if (this.#log.logEndOffset > end) this.#flush();
+        }),
       (error: unknown) => this.#fail('the metadata log cannot be synced', error),
     );
   }
 
   #step(event: RaftEvent): void {
-    if (this.#isBroken) return;
-    this.#queue.push(event);
-    if (this.#stepping || this.#raft === null) return;
+    this.#whenStored(() => {
+      if (this.#isBroken) return;
+      this.#queue.push(event);
+      this.#run();
+    });
+  }
+
+  /** @param finishEffect the rest of the effect that had to wait for the disk */
+  #run(finishEffect?: () => void): void {
+    if (this.#stepping || this.#isBroken || this.#raft === null) return;
     this.#stepping = true;
     try {
-      for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-        const { effects, deadline, logEvents: events } = this.#raft.step(next, this.#platform.clock.monotonic());
-        if (events !== undefined) logEvents(this.#platform.logger, events);
-        this.#setDeadline(deadline);
-        for (const effect of effects) this.#carryOut(effect);
+      finishEffect?.();
+      while (this.#effects.length + this.#queue.length > 0) {
+        if (this.#effects.length > 0) this.#carryOut(this.#effects.shift()!);
+        else this.#decide(this.#raft, this.#queue.shift()!);
+        if (this.#storing !== null) return;
       }
     } catch (error) {
-      this.#isBroken = true;
-      if (this.#isLeader) this.#listener.resigned();
-      this.#fail('the metadata quorum cannot go on', error);
-      return;
+      return this.#break(error);
     } finally {
       this.#stepping = false;
     }
     if (this.#onLeft !== null && this.#raft.hasLeft) this.#onLeft();
     this.#readyIfCommitted();
+  }
+
+  #decide(raft: Raft, event: RaftEvent): void {
+    const { effects, deadline, logEvents: events } = raft.step(event, this.#platform.clock.monotonic());
+    if (events !== undefined) logEvents(this.#platform.logger, events);
+    this.#setDeadline(deadline);
+    this.#effects = [...effects];
+  }
+
+  #break(error: unknown): void {
+    this.#isBroken = true;
+    if (this.#isLeader) this.#listener.resigned();
+    this.#fail('the metadata quorum cannot go on', error);
+  }
+
+  /** No later effect is carried out and no event is handled before `stored` resolves, because each of them may depend on it. */
+  #standStill(stored: Promise<void>, finishEffect?: () => void): void {
+    this.#storing = stored
+      .then(() => {
+        this.#storing = null;
+        if (this.#closed) return;
+        this.#run(finishEffect);
+        while (this.#storing === null && this.#postponed.length > 0) this.#postponed.shift()!();
+      })
+      .catch((error: unknown) => {
+        this.#storing = null;
+        this.#break(error);
+      });
+  }
+
+  #whenStored(run: () => void): void {
+    if (this.#storing === null) run();
+    else this.#postponed.push(run);
   }
 
   #setDeadline(deadline: number): void {
@@ -502,12 +549,10 @@ export class MetadataQuorum {
 
   #carryOut(effect: RaftEffect): void {
     switch (effect.type) {
-      case 'persistQuorumState':
-        return this.#store.writeQuorumState(
-          effect.state,
-          this.kraftVersion,
-          this.voters.map((voter) => voter.id),
-        );
+      case 'persistQuorumState': {
+        const voterIds = this.voters.map((voter) => voter.id);
+        return this.#standStill(this.#store.writeQuorumState(effect.state, this.kraftVersion, voterIds));
+      }
       case 'send':
         return this.#send(effect.to, effect.request);
       case 'respond':
@@ -623,8 +668,10 @@ export class MetadataQuorum {
 
   #writeSnapshot({ id, position, bytes, last }: Extract<RaftEffect, { type: 'writeSnapshot' }>): void {
     this.#store.writeSnapshotPart(id, position, bytes);
-    if (!last) return;
-    this.#store.finishSnapshot(id);
+    if (last) this.#standStill(this.#store.finishSnapshot(id), () => this.#installSnapshot(id));
+  }
+
+  #installSnapshot(id: SnapshotId): void {
     this.#log.truncateFullyAndStartAt(id.endOffset);
     this.#loadSnapshot(id);
     const { voters, kraftVersion } = this.#voterHistory.at(-1)!;
@@ -664,7 +711,7 @@ export class MetadataQuorum {
     const { voters, kraftVersion } = this.#raft!.votersBefore(this.#replay.image.offset + 1);
     this.#snapshots.writeIfDue(
       { image: this.#replay.image, kraftVersion, voters: kraftVersion >= 1 ? voters : null, lastRecordMs: this.#replay.lastRecordMs },
-      (id, keepFrom) => this.#snapshotWritten(id, keepFrom),
+      (id, keepFrom) => this.#whenStored(() => this.#snapshotWritten(id, keepFrom)),
     );
   }
 

@@ -35,8 +35,8 @@ export class MetadataStore {
     return this.#files.exists(path) ? readQuorumState(text.decode(this.#files.readAll(path))) : initialQuorumState;
   }
 
-  writeQuorumState(state: QuorumState, kraftVersion: number, voterIds: readonly number[]): void {
-    this.#files.replace(this.#path(QUORUM_STATE), textEncoder.encode(writeQuorumState(state, kraftVersion, voterIds)));
+  async writeQuorumState(state: QuorumState, kraftVersion: number, voterIds: readonly number[]): Promise<void> {
+    await this.#files.replaceAsync(this.#path(QUORUM_STATE), textEncoder.encode(writeQuorumState(state, kraftVersion, voterIds)));
   }
 
   /** Complete snapshots in ascending order. The bootstrap snapshot has offset 0 and epoch 0. */
@@ -74,15 +74,15 @@ export class MetadataStore {
   }
 
   /** A fetched snapshot is complete: from here on it counts. */
-  finishSnapshot(id: SnapshotId): void {
+  async finishSnapshot(id: SnapshotId): Promise<void> {
     const file = this.#files.open(this.#partPath(id), 'readWrite');
     try {
-      file.syncSync();
+      await file.sync();
     } finally {
       file.close();
     }
     this.#files.rename(this.#partPath(id), this.#path(snapshotFileName(id)));
-    this.#files.syncDirectory(this.#directory);
+    await this.#files.syncDirectoryAsync(this.#directory);
   }
 
   /** At most `maxBytes` from `position`; none at or beyond the end. */

@@ -78,7 +78,7 @@ test('a voter syncs the records that it finds after a crash before its leader co
   before.abandon();
 
   const log = await node.openLog();
-  node.store.writeQuorumState({ leaderEpoch: 1, leaderId: 2, voted: null }, 0, [1, 2]);
+  await node.store.writeQuorumState({ leaderEpoch: 1, leaderId: 2, voted: null }, 0, [1, 2]);
   const told: { fetchOffset: number; flushedOffset: number }[] = [];
   const quorum = node.quorum(log, (request) => {
     if (request.type === 'fetch') told.push({ fetchOffset: request.fetchOffset, flushedOffset: log.flushedOffset });
@@ -88,25 +88,42 @@ test('a voter syncs the records that it finds after a crash before its leader co
   await quorum.stop();
 });
 
+const voteRequest: RaftRequest = {
+  type: 'vote',
+  clusterId: null,
+  voter: { id: 1, directoryId: ZERO_UUID },
+  candidate: { id: 2, directoryId: ZERO_UUID },
+  candidateEpoch: 1,
+  lastEpoch: 0,
+  logEndOffset: 0,
+  preVote: false,
+};
+
 test('a voter that cannot store its vote does not grant it when the candidate repeats the request', async () => {
   const node = new Node();
   const quorum = node.quorum(await node.openLog());
   await quorum.start();
-  node.store.writeQuorumState = () => {
-    throw new Error('EIO');
+  node.store.writeQuorumState = () => Promise.reject(new Error('EIO'));
+  void quorum.handle(voteRequest);
+  await expect.poll(() => node.failures).toHaveLength(1);
+  expect((await quorum.handle(voteRequest)).response).toMatchObject({ type: 'vote', voteGranted: false });
+  await quorum.stop();
+});
+
+test('a voter answers nothing while its vote is on the way to the disk', async () => {
+  const node = new Node();
+  const quorum = node.quorum(await node.openLog());
+  await quorum.start();
+  const write = node.store.writeQuorumState.bind(node.store);
+  node.store.writeQuorumState = async (...args) => {
+    await new Promise((resolve) => setImmediate(resolve));
+    await write(...args);
   };
-  const request: RaftRequest = {
-    type: 'vote',
-    clusterId: null,
-    voter: { id: 1, directoryId: ZERO_UUID },
-    candidate: { id: 2, directoryId: ZERO_UUID },
-    candidateEpoch: 1,
-    lastEpoch: 0,
-    logEndOffset: 0,
-    preVote: false,
+  const ask = async () => {
+    const { response } = await quorum.handle(voteRequest);
+    return { response, storedVote: node.store.readQuorumState().voted?.id };
   };
-  void quorum.handle(request);
-  expect(node.failures).toHaveLength(1);
-  expect((await quorum.handle(request)).response).toMatchObject({ type: 'vote', voteGranted: false });
+  const granted = { response: { voteGranted: true }, storedVote: 2 };
+  expect(await Promise.all([ask(), ask()])).toMatchObject([granted, granted]);
   await quorum.stop();
 });

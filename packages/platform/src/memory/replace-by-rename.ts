@@ -15,7 +15,7 @@ export function replaceByRename(files: Files, path: string, content: Uint8Array)
   files.syncDirectory(directoryOf(path));
 }
 
-/** The same, with the write and the sync in the thread pool. */
+/** The same, with the write and the syncs in the thread pool. */
 export async function replaceByRenameAsync(files: Files, path: string, content: Uint8Array): Promise<void> {
   const temporary = `${path}.tmp`;
   const file = files.open(temporary, 'truncate');
@@ -27,7 +27,7 @@ export async function replaceByRenameAsync(files: Files, path: string, content: 
     file.close();
   }
   files.rename(temporary, path);
-  files.syncDirectory(directoryOf(path));
+  await files.syncDirectoryAsync(directoryOf(path));
 }
 
 function directoryOf(path: string): string {
