@@ -55,10 +55,15 @@ export class LogDirectory {
     this.directoryId = directoryId;
     this.space = new DiskSpace(environment, path, () => this.#allLogs().reduce((sum, log) => sum + log.segments.active.pendingBytes, 0));
     this.#recoveryPoints = this.#checkpoint('recovery-point-offset-checkpoint', (log) => log.recoveryPoint);
-    this.#highWatermarks = this.#checkpoint('replication-offset-checkpoint', (log) => log.highWatermark);
-    // Only the starts that the name of the first segment does not give.
+    // Behind a barrier, the file may still have removed records at the offsets of the unwritten ones.
+    this.#highWatermarks = this.#checkpoint('replication-offset-checkpoint', (log) =>
+      log.barrier.isUp ? Math.min(log.highWatermark, log.writtenOffset) : log.highWatermark,
+    );
+    // Only the starts that the name of the first segment does not give. Behind a barrier, that name may not be durable.
     this.#logStartOffsets = this.#checkpoint('log-start-offset-checkpoint', (log) =>
-      log.logStartOffset > (log.config.tiering === null ? log.segments.at(0)!.baseOffset : 0) ? log.logStartOffset : null,
+      log.logStartOffset > (log.config.tiering === null && !log.barrier.isUp ? log.segments.at(0)!.baseOffset : 0)
+        ? log.logStartOffset
+        : null,
     );
     this.#cleanedOffsets = this.#checkpoint('cleaner-offset-checkpoint', (log) => (log.cleanedOffset > 0 ? log.cleanedOffset : null));
     const shutdown = lock === null ? null : takeCleanShutdown(files, path);

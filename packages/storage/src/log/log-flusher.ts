@@ -151,7 +151,9 @@ export class LogFlusher {
     const log = this.#log;
     for (;;) {
       try {
-        return await this.#syncOnce(segments);
+        await this.#syncOnce(segments);
+        if (log.barrier.isUp) await this.#passBarrier();
+        return;
       } catch (error) {
         // Nobody knows which bytes a failed sync has lost, and the next sync may succeed without them. So the log must stop here.
         if (!log.waitForRoom(error)) throw log.fail(error);
@@ -163,8 +165,16 @@ export class LogFlusher {
     }
   }
 
+  async #passBarrier(): Promise<void> {
+    const log = this.#log;
+    await log.barrier.passed();
+    if (log.failure !== null) throw log.failure;
+    if (log.isClosed) throw new StorageError('io', log.directory, 'the log is closed');
+  }
+
   async #syncOnce(segments: readonly LogSegment[]): Promise<void> {
     const log = this.#log;
+    while (log.barrier.isUp) await this.#passBarrier();
     log.producerState.snapshots.finishWrites();
     if (log.leaderEpochs.isDirty) log.hasNewNames = true;
     const syncs = new Syncs();
@@ -175,6 +185,11 @@ export class LogFlusher {
       syncs.add(syncAndClose(file));
     }
     await log.writer.withoutTruncatedWrite();
+    while (log.barrier.isUp) {
+      await syncs.all();
+      await this.#passBarrier();
+      await log.writer.withoutTruncatedWrite();
+    }
     const ready = segments.filter((segment) => !segment.isClosed && (segment.isDirty || segment.hasNewName) && segment.mayBeWritten);
     const truncations = ready.map((segment) => segment.truncations);
     const { clock, metrics } = log.environment;

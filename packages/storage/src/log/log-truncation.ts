@@ -38,7 +38,7 @@ export function truncateLog(log: Log, offset: number): boolean {
   }
   reportTruncation(log, 'log truncated', endOffset);
   log.lowerHighWatermark(endOffset);
-  cutSegments(log, segment, position, endOffset, !log.writer.isWriting(segment));
+  cutSegments(log, segment, position, endOffset);
   settleAt(log, endOffset);
   return true;
 }
@@ -81,11 +81,14 @@ export function removeUnwritten(log: Log, writtenOffset: number): void {
   const first = log.segments.all.find((segment) => segment.pending.length > 0);
   const steps = [
     (): void => {
-      if (first !== undefined) cutSegments(log, first, first.writtenSize, writtenOffset, false);
+      if (first === undefined) return;
+      // The barrier of a failed log runs no steps.
+      if (removeAfter(log, first)) log.files.syncDirectory(log.directory);
+      first.truncateTo(first.writtenSize, writtenOffset, false);
     },
     (): void => settleAt(log, writtenOffset),
     (): void => {
-      if (first?.held.isOpen === true) first.held.file.truncate(first.writtenSize);
+      if (first?.held.isOpen === true && first.deferredCuts === 0) first.held.file.truncate(first.writtenSize);
     },
   ];
   for (const step of steps) attempt(log, step);
@@ -101,17 +104,45 @@ function attempt(log: Log, step: () => void): void {
 }
 
 /** Ends a segment at `position`, removes the later ones, and makes it the active one. */
-function cutSegments(log: Log, segment: LogSegment, position: number, endOffset: number, mayTouchFile: boolean): void {
-  // Newest first, each durable before the next: a loss of power may keep less of the log, but never a hole in it.
-  for (const later of log.segments.removeFrom(segment.baseOffset + 1).toReversed()) {
-    const isOnDisk = later.held.isOpen;
+function cutSegments(log: Log, segment: LogSegment, position: number, endOffset: number): void {
+  if (removeAfter(log, segment)) log.barrier.add(() => log.files.syncDirectoryAsync(log.directory));
+  log.logEndOffset = endOffset;
+  if (log.barrier.isUp && position < segment.size) deferCut(log, segment);
+  segment.truncateTo(position, endOffset, !log.barrier.isUp && !log.writer.isWriting(segment));
+}
+
+/** Newest first: a loss of power may keep less of the log, but never a hole in it. Returns whether one of the segments had a file. */
+function removeAfter(log: Log, segment: LogSegment): boolean {
+  const removed = log.segments.removeFrom(segment.baseOffset + 1).toReversed();
+  const hadFile = removed.some(({ held }) => held.isOpen);
+  for (const later of removed) {
     later.discard();
     log.removals.remove(later, log.config.fileDeleteDelayMs);
-    if (isOnDisk) log.files.syncDirectory(log.directory);
   }
   segment.isSealed = false;
-  log.logEndOffset = endOffset;
-  segment.truncateTo(position, endOffset, mayTouchFile);
+  return hadFile;
+}
+
+/** If the file were shortened before the removal of the later ones is durable, a loss of power could leave a hole between them. */
+function deferCut(log: Log, segment: LogSegment): void {
+  segment.deferredCuts++;
+  log.barrier.add(async () => {
+    await log.writer.withoutTruncatedWrite();
+    shortenFile(segment);
+    segment.deferredCuts--;
+  });
+}
+
+/** Carries out a deferred cut at once, and blocks for the sync that it waits for. */
+export function cutNow(log: Log, segment: LogSegment): void {
+  log.files.syncDirectory(log.directory);
+  shortenFile(segment);
+}
+
+function shortenFile(segment: LogSegment): void {
+  if (segment.isClosed || !segment.held.isOpen) return;
+  segment.held.file.truncate(segment.writtenSize);
+  segment.isDirty = true;
 }
 
 function settleAt(log: Log, offset: number): void {
@@ -152,7 +183,9 @@ export function restartAt(log: Log, offset: number, logStartOffset: number = off
   log.writer.clear();
   log.addSegment(offset);
   // The name of the empty segment is all that says where the log continues.
-  log.segments.active.makeNameDurable();
+  const { active } = log.segments;
+  void active.held.file;
+  log.barrier.add(() => active.makeNameDurableAsync());
   log.hasNewNames = true;
   log.leaderEpochs.clear();
   log.producerState.snapshots.removeWhere(() => true);

@@ -7,6 +7,8 @@ import type { LogSegment, PendingWrite } from '../segment/log-segment.js';
 import { WriteTurn } from './write-turn.js';
 
 export interface LogWriterEvents {
+  /** While this is true, no write begins. `drain` must be called afterwards. */
+  mustWait?(): boolean;
   /** Everything before this offset is in the files. */
   onWritten(endOffset: number): void;
   /** The batches stay in the queue. The next `drain` tries them again. */
@@ -117,6 +119,7 @@ export class LogWriter {
       }
       // The flush that the roll started calls `drain` again.
       if (!segment.mayBeWritten) return;
+      if (this.#events.mustWait?.() === true) return;
       const needsSync = segment.syncedTruncations !== segment.truncations;
       if (needsSync || segment.syncsInFlight > 0 || segment.pendingBytes >= pooledBytes || this.#pooledWritesLeft > 0) {
         this.#inFlight = { segment, truncations: segment.truncations, ended: this.#writePooled(segment) };
@@ -181,7 +184,7 @@ export class LogWriter {
   /** The write may have added bytes that a truncation had removed. */
   #undo(segment: LogSegment): boolean {
     try {
-      segment.held.file.truncate(segment.writtenSize);
+      if (segment.deferredCuts === 0) segment.held.file.truncate(segment.writtenSize);
       segment.isDirty = true;
       return true;
     } catch (error) {

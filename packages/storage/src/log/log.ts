@@ -21,11 +21,12 @@ import { deleteOldSegments } from './log-retention.js';
 import { LogSegments } from './log-segments.js';
 import { endTiering } from './log-tiering.js';
 import { findMaxTimestamp, findTimestamp, type TimestampOffset } from './timestamp-lookup.js';
-import { restartAt, removeUnwritten, truncateLog } from './log-truncation.js';
+import { cutNow, restartAt, removeUnwritten, truncateLog } from './log-truncation.js';
 import { ReadPace } from './read-pace.js';
 import { LogWriter } from './log-writer.js';
 import { OffsetWaiters } from './offset-waiters.js';
 import { RemovalQueue } from './removal-queue.js';
+import { WriteBarrier } from './write-barrier.js';
 
 /** What loading found in the directory of the log. */
 export interface LoadedLog {
@@ -88,6 +89,7 @@ export class Log {
   readonly producerState: ProducerState;
   readonly recentBatches: RecentBatches = new RecentBatches();
   readonly writer: LogWriter;
+  readonly barrier: WriteBarrier = new WriteBarrier(this);
   readonly readPace: ReadPace;
   readonly removals: RemovalQueue;
   /** Files other than segments were created, renamed or removed, and the directory was not synced since. */
@@ -129,6 +131,7 @@ export class Log {
     this.#flusher = new LogFlusher(this);
     this.readPace = ReadPace.of(loaded.environment);
     this.writer = new LogWriter(loaded.environment, {
+      mustWait: () => this.barrier.isUp,
       onWritten: (endOffset) => this.#noteWritten(endOffset),
       onWriteFailed: (error) => this.#noteWriteFailed(error),
     });
@@ -264,8 +267,9 @@ export class Log {
     if (!this.waitForRoom(error)) return void this.fail(error);
     try {
       // The write may have left a part of a batch. After a truncation of the log, no later write would replace those bytes.
-      for (const { held, isDirty, pending, writtenSize } of this.segments.all)
-        if (held.isOpen && (isDirty || pending.length > 0) && held.file.size() > writtenSize) held.file.truncate(writtenSize);
+      for (const { held, isDirty, pending, writtenSize, deferredCuts } of this.segments.all)
+        if (held.isOpen && deferredCuts === 0 && (isDirty || pending.length > 0) && held.file.size() > writtenSize)
+          held.file.truncate(writtenSize);
     } catch (cause) {
       this.fail(cause);
     }
@@ -289,7 +293,8 @@ export class Log {
   }
 
   #writeAgain(space: DiskSpace): void {
-    this.isWaitingForRoom = this.failure === null && !this.#isClosed && (!this.writer.isIdle || this.#flusher.isRunning);
+    this.isWaitingForRoom =
+      this.failure === null && !this.#isClosed && (!this.writer.isIdle || this.barrier.isUp || this.#flusher.isRunning);
     if (!this.isWaitingForRoom) return;
     space.retryLater(() => this.#writeAgain(space));
     this.writer.drain();
@@ -415,6 +420,7 @@ export class Log {
     const next = this.segments.active;
     next.predecessor = active.size === 0 ? active.predecessor : active;
     if (active.size === 0) {
+      if (active.deferredCuts > 0) cutNow(this, active);
       // The name of an empty segment may be all that says where the log ends, so the new one must be durable first.
       if (next.mayBeWritten) next.makeNameDurable();
       this.segments.remove(active);
@@ -470,7 +476,10 @@ export class Log {
     return this.#orThrow(() => truncateLog(this, offset));
   }
 
-  /** Removes all records and continues at this offset, as a follower does that has fallen behind the start of its leader's log. */
+  /**
+   * Removes all records and continues at this offset, as a follower does that has fallen behind the start of its leader's log. That is durable
+   * before the next record is written, and after the next flush.
+   */
   truncateFullyAndStartAt(offset: number): void {
     this.#orThrow(() => restartAt(this, offset));
   }

@@ -25,6 +25,8 @@ export function tidyNames(files: Files, directory: string): string[] {
   const isIncomplete = (name: string): boolean => name.endsWith(SWAP_SUFFIX) && offsetOf(name) >= firstCleaned;
   const isDeleted = (name: string): boolean => name.endsWith(DELETED_SUFFIX) && !name.endsWith(MARK_SUFFIX);
   const surplus = names.filter((name) => isDeleted(name) || name.endsWith(CLEANED_SUFFIX) || isIncomplete(name));
+  // A process may have been killed before it synced a truncation. The removed segments must not come back behind new records.
+  if (names.findLast((name) => /\.log(\.deleted)?$/.test(name))?.endsWith(DELETED_SUFFIX) === true) files.syncDirectory(directory);
   for (const name of surplus) files.removeSync(`${directory}/${name}`);
   const swaps = names.filter((name) => name.endsWith(SWAP_SUFFIX) && !isIncomplete(name));
   if (swaps.length > 0) finishSwap(files, directory, swaps);

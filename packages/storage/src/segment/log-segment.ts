@@ -90,6 +90,8 @@ export class LogSegment {
   truncations = 0;
   /** The number of truncations that the writer has synced. It writes nothing while there are others. */
   syncedTruncations = 0;
+  /** Truncations that wait behind the log's barrier. The file still has their batches after `writtenSize`, and must not be shortened yet. */
+  deferredCuts = 0;
   lowestTruncation: number = Infinity;
   readonly #files: Files;
   #directory: string;
@@ -213,6 +215,14 @@ export class LogSegment {
   makeNameDurable(): void {
     void this.held.file;
     this.#files.syncDirectory(this.#directory);
+    this.hasNewName = false;
+  }
+
+  /** The same with the sync in the thread pool. Does nothing if the segment was removed, because its name may belong to another one. */
+  async makeNameDurableAsync(): Promise<void> {
+    if (this.isClosed) return;
+    void this.held.file;
+    await this.#files.syncDirectoryAsync(this.#directory);
     this.hasNewName = false;
   }
 
