@@ -721,7 +721,7 @@ export class MetadataQuorum {
     const isMoved = this.#log.deleteRecordsBefore(keepFrom);
     // Before the files are deleted, because that can fail. A follower from before the start needs a snapshot.
     this.#step({ type: 'logStartMoved', offset: this.#log.logStartOffset });
-    if (isMoved) this.#log.applyRetention(this.#platform.clock.now());
+    if (isMoved) this.#log.startRetention(this.#platform.clock.now());
   }
 
   /** Reads the bytes and the size of a snapshot for a FetchSnapshot response. */

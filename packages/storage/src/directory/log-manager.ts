@@ -359,7 +359,7 @@ export class LogManager {
     this.#makingRoom.add(directory);
     try {
       const logs = [...directory.logs.values()];
-      yield* this.retentionSteps(this.#environment.clock.now(), logs);
+      yield* this.#startRetentionSteps(logs);
       if (this.#isStopped) return;
       for (const log of logs) log.removals.removeNow();
       for (const path of directory.outgoing.slice()) this.#removeNow(directory, path);
@@ -399,12 +399,22 @@ export class LogManager {
 
   /** Deletes the segments that retention allows, a few per step. Returns their number. */
   *retentionSteps(now: number, logs: readonly Log[] = [...this.#logs.values()]): Generator<void, number, void> {
+    return yield* this.#deletionSteps(logs, (log) => log.applyRetention(now, SEGMENTS_PER_STEP));
+  }
+
+  /** The same without a sync on the event loop. */
+  #startRetentionSteps(logs: readonly Log[]): Generator<void, number, void> {
+    const now = this.#environment.clock.now();
+    return this.#deletionSteps(logs, (log) => log.startRetention(now, SEGMENTS_PER_STEP));
+  }
+
+  *#deletionSteps(logs: readonly Log[], deleteSome: (log: Log) => number): Generator<void, number, void> {
     let deleted = 0;
     for (const log of logs) {
       for (;;) {
         // The log may have been deleted since the last step.
         if (this.#isStopped || this.#logs.get(logDirectoryName(log.topic, log.partition)) !== log) break;
-        const count = this.#guarded(log, () => log.applyRetention(now, SEGMENTS_PER_STEP), 0);
+        const count = this.#guarded(log, () => deleteSome(log), 0);
         deleted += count;
         yield;
         if (count < SEGMENTS_PER_STEP) break;
@@ -466,7 +476,7 @@ export class LogManager {
   #startTimers(): void {
     const settings = this.#settings;
     const { clock } = this.#environment;
-    this.#every(settings.retentionCheckIntervalMs, () => this.#stepped(this.retentionSteps(clock.now())));
+    this.#every(settings.retentionCheckIntervalMs, () => this.#stepped(this.#startRetentionSteps([...this.#logs.values()])));
     this.#every(settings.flushCheckIntervalMs, () => this.flushDue(clock.now()));
     this.#every(settings.recoveryPointCheckpointIntervalMs, () => void this.checkpointRecoveryPoints());
     this.#every(settings.logStartOffsetCheckpointIntervalMs, () => void this.checkpointLogStartOffsets());

@@ -6,31 +6,68 @@ import type { Log } from './log.js';
 
 type MayDelete = (segment: LogSegment, endOffset: number) => boolean;
 
-/** Deletes up to `maxSegments` segments and returns the number deleted. Call again until it returns 0. */
+/** One pass over a log. */
+interface Pass {
+  readonly log: Log;
+  /** Called if the name of the first remaining segment is not durable. Nothing is deleted unless it returns true. */
+  readonly makeStartDurable: (first: LogSegment) => boolean;
+}
+
+/** Deletes up to `maxSegments` segments and returns the number deleted. Call again until it returns 0. It may block for a sync. */
 export function deleteOldSegments(log: Log, now: number, maxSegments: number): number {
+  return runPass({ log, makeStartDurable: (first) => tryToMakeStartDurable(log, first) }, now, maxSegments);
+}
+
+/** The same without blocking. Segments that must wait for a sync are deleted after it, and are not counted. */
+export function startDeletingOldSegments(log: Log, now: number, maxSegments: number): number {
+  let isWaiting = false;
+  const makeStartDurable = (first: LogSegment): boolean => {
+    if (!isWaiting) log.barrier.add(() => deleteAfterSync(log, first, now, maxSegments));
+    isWaiting = true;
+    return false;
+  };
+  return runPass({ log, makeStartDurable }, now, maxSegments);
+}
+
+/** It does not wait for a flush, because on a full disk the flush waits for the room that this deletion frees. */
+async function deleteAfterSync(log: Log, first: LogSegment, now: number, maxSegments: number): Promise<void> {
+  if (log.activeProducers().length > 0) await log.producerState.snapshots.sync(first.baseOffset);
+  try {
+    await first.makeNameDurableAsync();
+  } catch (error) {
+    if (isDiskFull(error)) return;
+    throw error;
+  }
+  while (!log.isClosed && startDeletingOldSegments(log, now, maxSegments) === maxSegments)
+    await new Promise<void>((resolve) => log.environment.timers.schedule(0, resolve));
+}
+
+function runPass(pass: Pass, now: number, maxSegments: number): number {
+  const { log } = pass;
   if (log.failure !== null) return 0;
   const { retentionMs, cleanupDelete, tiering } = log.config;
-  let deleted = deleteWhile(log, 'before the log start offset', maxSegments, (_segment, endOffset) => endOffset <= log.logStartOffset);
+  let deleted = deleteWhile(pass, 'before the log start offset', maxSegments, (_segment, endOffset) => endOffset <= log.logStartOffset);
   if (tiering !== null) {
-    deleted += deleteCopied(log, tiering, now, maxSegments - deleted);
+    deleted += deleteCopied(pass, tiering, now, maxSegments - deleted);
     rollIfDue(log, tiering, now);
     return deleted;
   }
   if (!cleanupDelete) return deleted;
   if (retentionMs >= 0)
     deleted += deleteWhile(
-      log,
+      pass,
       `retention.ms=${retentionMs}`,
       maxSegments - deleted,
       (segment) => now - segment.largestTimestampMs() > retentionMs,
     );
-  return deleted + deleteBySize(log, maxSegments - deleted);
+  return deleted + deleteBySize(pass, maxSegments - deleted);
 }
 
 /** Local retention of a tiered log. The start of the log stays, because the records are in remote storage. */
-function deleteCopied(log: Log, { localRetentionMs, localRetentionBytes }: TieringConfig, now: number, maxSegments: number): number {
+function deleteCopied(pass: Pass, { localRetentionMs, localRetentionBytes }: TieringConfig, now: number, maxSegments: number): number {
+  const { log } = pass;
   let excess = localRetentionBytes < 0 ? -1 : log.sizeInBytes - localRetentionBytes;
-  return deleteWhile(log, 'local retention; remote storage has them', maxSegments, (segment, endOffset) => {
+  return deleteWhile(pass, 'local retention; remote storage has them', maxSegments, (segment, endOffset) => {
     const isTooOld = localRetentionMs >= 0 && now - segment.largestTimestampMs() > localRetentionMs;
     if (!isTooOld && excess < segment.size) return false;
     excess -= segment.size;
@@ -47,24 +84,25 @@ function rollIfDue(log: Log, { localRetentionMs, localRetentionBytes }: TieringC
   if (isTooOld || localRetentionBytes === 0) log.roll();
 }
 
-function deleteBySize(log: Log, maxSegments: number): number {
+function deleteBySize(pass: Pass, maxSegments: number): number {
+  const { log } = pass;
   const { retentionBytes } = log.config;
   if (retentionBytes < 0) return 0;
   let excess = log.sizeInBytes - retentionBytes;
-  return deleteWhile(log, `retention.bytes=${retentionBytes}`, maxSegments, (segment) => {
+  return deleteWhile(pass, `retention.bytes=${retentionBytes}`, maxSegments, (segment) => {
     if (excess - segment.size < 0) return false;
     excess -= segment.size;
     return true;
   });
 }
 
-function deleteWhile(log: Log, reason: string, maxSegments: number, mayDelete: MayDelete): number {
+function deleteWhile({ log, makeStartDurable }: Pass, reason: string, maxSegments: number, mayDelete: MayDelete): number {
   const count = countDeletable(log, maxSegments, mayDelete);
   if (count === 0) return 0;
   if (count === log.segments.all.length) log.roll();
   // The name of the first remaining segment may be all that says where the log ends, so it must be durable before the others are removed.
   const first = log.segments.at(count)!;
-  if (first.hasNewName && !tryToMakeStartDurable(log, first)) return 0;
+  if (first.hasNewName && !makeStartDurable(first)) return 0;
   const start = first.baseOffset;
   const removed = log.segments.removeFirst(count);
   const [fromOffset, bytes] = [removed[0]!.baseOffset, removed.reduce((sum, { size }) => sum + size, 0)];

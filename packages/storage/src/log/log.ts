@@ -17,7 +17,7 @@ import { appendAsFollower, appendAsLeader } from './log-appender.js';
 import type { LogConfig, LogEnvironment } from './log-config.js';
 import { LogFlusher } from './log-flusher.js';
 import { collectAborted, failedRead, readLog, type LogRead, type ReadOptions } from './log-reader.js';
-import { deleteOldSegments } from './log-retention.js';
+import { deleteOldSegments, startDeletingOldSegments } from './log-retention.js';
 import { LogSegments } from './log-segments.js';
 import { endTiering } from './log-tiering.js';
 import { findMaxTimestamp, findTimestamp, type TimestampOffset } from './timestamp-lookup.js';
@@ -466,6 +466,12 @@ export class Log {
   applyRetention(now: number, maxSegments: number = Infinity): number {
     this.#mustBeOpen();
     return deleteOldSegments(this, now, maxSegments);
+  }
+
+  /** Like `applyRetention`, but never blocks for a sync. Segments that must wait for one are deleted after it, and are not counted. */
+  startRetention(now: number, maxSegments: number = Infinity): number {
+    this.#mustBeOpen();
+    return startDeletingOldSegments(this, now, maxSegments);
   }
 
   /**

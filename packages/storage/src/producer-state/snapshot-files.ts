@@ -92,6 +92,17 @@ export class SnapshotFiles {
     }
   }
 
+  /** The same in the thread pool. */
+  async sync(offset: number): Promise<void> {
+    if (!this.#offsets.includes(offset) || this.#unwritten.has(offset)) return;
+    const file = this.#files.open(this.pathOf(offset), 'readWrite');
+    try {
+      await file.sync();
+    } finally {
+      file.close();
+    }
+  }
+
   remove(offset: number): void {
     this.#offsets = this.#offsets.filter((candidate) => candidate !== offset);
     this.#unwritten.delete(offset);
