@@ -1,6 +1,6 @@
 /** A remote store in a directory that all brokers share, such as an NFS mount. A key is a path below it. */
 import type { Files } from '@millrace/platform';
-import { makeDurableDirectory } from '@millrace/storage';
+import { makeDurableDirectoryAsync } from '@millrace/storage/tiering';
 import type { ObjectContent, RemoteStore, StoreSettings } from './remote-store.js';
 
 const STEP_BYTES = 1_048_576;
@@ -15,10 +15,11 @@ export function fileSystemStore(files: Files, settings: StoreSettings): RemoteSt
       const path = `${root}/${key}`;
       const directory = path.slice(0, path.lastIndexOf('/'));
       if (!files.exists(root)) throw new Error(`${root}: no such file or directory`);
-      if (!files.exists(directory)) makeDurableDirectory(files, directory);
+      // A directory that exists may come from another call, whose syncs are still under way.
+      await makeDurableDirectoryAsync(files, directory);
       await write(files, path + PARTIAL_SUFFIX, content);
       files.rename(path + PARTIAL_SUFFIX, path);
-      files.syncDirectory(directory);
+      await files.syncDirectoryAsync(directory);
     },
     async get(key, range) {
       const file = files.open(`${root}/${key}`, 'read');

@@ -1,4 +1,5 @@
 /** What `@millrace/remote-storage` needs to know about the files of a log. A broker without tiered storage does not load this. */
+export { makeDurableDirectoryAsync } from './directory/durable-directory.js';
 export { remoteLogSegmentMetadataRecord } from './generated/remote-log-segment-metadata-record.js';
 export { remoteLogSegmentMetadataUpdateRecord } from './generated/remote-log-segment-metadata-update-record.js';
 export { OFFSET_ENTRY_BYTES } from './index/offset-index.js';

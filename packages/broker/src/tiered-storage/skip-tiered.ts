@@ -51,11 +51,11 @@ export async function skipTiered(
   for (const segment of (await metadata.current(log)).containing(firstToFetch - 1)) {
     if (!(await isOfLeader(segment))) continue;
     const state = await reader.stateAfter(segment);
-    // A write of the old leader epochs that is under way would replace the new ones.
-    await log.flush();
     const isUnchanged = partition.log === log && partition.leaderEpoch === currentLeaderEpoch && log.logEndOffset === logEndOffset;
     if (!isUnchanged || log.isClosed || log.config.tiering === null) return;
     restartAfterRemote(log, { ...state, logStartOffset });
+    // The next fetch tells the leader that this replica has everything before the offset.
+    await log.flush();
     node.platform.logger.info(`${partition.name} continues at offset ${state.offset}; the earlier records are in remote storage`);
     return;
   }

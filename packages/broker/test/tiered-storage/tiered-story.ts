@@ -52,7 +52,7 @@ export class SharedDirectory {
 
 /** An object whose methods can be replaced without changing the original. */
 function bound(files: Files): Files {
-  const names = ['exists', 'stat', 'makeDirectory', 'rename', 'syncDirectory'] as const;
+  const names = ['exists', 'stat', 'makeDirectory', 'rename', 'syncDirectoryAsync'] as const;
   return Object.fromEntries(names.map((name) => [name, files[name].bind(files)])) as unknown as Files;
 }
 

@@ -17,6 +17,20 @@ export function makeDurableDirectory(files: Files, path: string): void {
   }
 }
 
+/** The same with the syncs in the thread pool. */
+export async function makeDurableDirectoryAsync(files: Files, path: string): Promise<void> {
+  files.makeDirectory(path);
+  for (let at = path; at !== '/' && at !== '.';) {
+    at = parentOf(at);
+    try {
+      await files.syncDirectoryAsync(at);
+    } catch (error) {
+      if (error instanceof FileError && notOurs.has(error.code)) return;
+      throw error;
+    }
+  }
+}
+
 function parentOf(path: string): string {
   const trimmed = path.replace(/\/+$/, '');
   const slash = trimmed.lastIndexOf('/');

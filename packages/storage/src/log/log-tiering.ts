@@ -6,8 +6,7 @@
  */
 import { ErrorCode } from '@millrace/protocol';
 import { encodeProducerSnapshot } from '../producer-state/producer-snapshot.js';
-import { writeFully } from '../segment/held-file.js';
-import { encodeLeaderEpochs, type EpochEntry, LEADER_EPOCH_FILE } from './leader-epochs.js';
+import type { EpochEntry } from './leader-epochs.js';
 import type { LogRead, ReadOptions } from './log-reader.js';
 import type { Log } from './log.js';
 
@@ -72,7 +71,7 @@ export function snapshotAt(log: Log, offset: number): Uint8Array {
   return snapshots.offsets.includes(offset) ? snapshots.read(offset) : encodeProducerSnapshot([]);
 }
 
-/** Removes all local records. The log continues after those in remote storage. Throws a `StorageError`. */
+/** Removes all local records. The log continues after those in remote storage, durably after the next flush. Throws a `StorageError`. */
 export function restartAfterRemote(log: Log, { offset, logStartOffset, leaderEpochs, producerSnapshot }: TieredState): void {
   const { files, producerState, environment } = log;
   log.truncateFullyAndStartAt(logStartOffset);
@@ -80,37 +79,25 @@ export function restartAfterRemote(log: Log, { offset, logStartOffset, leaderEpo
     // The new segment comes last. After a crash before that, the log is empty at its start, and recovery drops the epochs and the snapshot.
     for (const { epoch, startOffset } of leaderEpochs) if (startOffset < offset) log.leaderEpochs.assign(epoch, startOffset);
     log.leaderEpochs.truncateFromStart(logStartOffset);
-    writeEpochsNow(log);
     producerState.snapshots.write(offset, producerSnapshot);
     producerState.snapshots.finishWrites();
-    for (const file of producerState.snapshots.takeUnsynced()) {
-      file.syncSync();
-      file.close();
-    }
     const empty = log.segments.active;
     log.addSegment(offset);
     log.segments.remove(empty);
     // If both segments survived a crash, the remote records would look like a gap in the local log.
     log.removals.remove(empty, 0);
-    files.syncDirectory(log.directory);
-    log.segments.active.makeNameDurable();
+    const { active } = log.segments;
+    log.barrier.add(async () => {
+      await log.leaderEpochs.flush();
+      await producerState.snapshots.sync(offset);
+      await files.syncDirectoryAsync(log.directory);
+      await active.makeNameDurableAsync();
+    });
     log.logEndOffset = log.writtenOffset = log.highWatermark = offset;
     producerState.reload(logStartOffset, offset, environment.clock.now(), (error) => {
       throw error;
     });
   } catch (error) {
     throw log.fail(error);
-  }
-}
-
-/** A torn file does no harm, because the log is empty. */
-function writeEpochsNow({ files, directory, leaderEpochs }: Log): void {
-  const content = encodeLeaderEpochs(leaderEpochs.entries);
-  const file = files.open(`${directory}/${LEADER_EPOCH_FILE}`, 'truncate');
-  try {
-    writeFully(file, content, content.length, 0);
-    file.syncSync();
-  } finally {
-    file.close();
   }
 }
