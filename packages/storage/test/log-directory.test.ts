@@ -108,6 +108,16 @@ describe('after a truncation, the checkpoints from before it', () => {
       expect(await valuesFrom(found, 3)).toEqual(['a', 'b', 'c']);
     }));
 
+  test('do not make new records committed if a crash came before they were renewed', () =>
+    onTwoDisks(async ({ node, open, restart }) => {
+      await fill(create(await open(), OLD_TOPIC_ID, 0), ['a', 'b']);
+      node.platform.files.replace('/one/replication-offset-checkpoint', new TextEncoder().encode('0\n1\norders 0 10\n'));
+      const log = (await restart()).get('orders', 0)!;
+      log.append(batchOf(['c']), asClient);
+      await log.whenWritten(3);
+      expect((await restart()).get('orders', 0)).toMatchObject({ logEndOffset: 3, highWatermark: 2 });
+    }));
+
   test('do not make new records synced', () =>
     onTwoDisks(async ({ open, restart }) => {
       const manager = await open();

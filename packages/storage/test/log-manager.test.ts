@@ -260,20 +260,27 @@ describe('a busy disk', () => {
       const written = manager.directories[0]!.checkpointHighWatermarks();
       await wait(500);
       manager.setAsideAsStray(log);
-      create('t');
+      const created = create('t');
+      fill(created, 1, clock.now());
+      await created.whenWritten(1);
+      const stored = () => new TextDecoder().decode(files.readAll('/disk/replication-offset-checkpoint'));
+      expect(stored()).toBe('0\n1\nt 0 0\n');
       expect(await written).toBe(true);
-      expect(new TextDecoder().decode(files.readAll('/disk/replication-offset-checkpoint'))).toBe('0\n1\nt 0 0\n');
+      expect(stored()).toBe('0\n1\nt 0 0\n');
     }));
 
   test('writes a checkpoint again if a new topic has made it obsolete, but has found no room for its own', () =>
     withManager({}, async ({ manager, create, node, wait }) => {
       const { files, clock } = node.platform;
       const [log, other] = [create('t'), create('other')];
-      fill(other, 1, clock.now());
-      other.updateHighWatermark(1);
+      for (const one of [log, other]) {
+        fill(one, 1, clock.now());
+        one.updateHighWatermark(1);
+        one.deleteRecordsBefore(1);
+      }
       const rename = files.renameAsync.bind(files);
       vi.spyOn(files, 'renameAsync').mockImplementationOnce((from, to) => wait(1000).then(() => rename(from, to)));
-      const written = manager.directories[0]!.checkpointHighWatermarks();
+      const written = manager.directories[0]!.checkpointLogStartOffsets();
       await wait(500);
       manager.setAsideAsStray(log);
       vi.spyOn(files, 'replace').mockImplementationOnce((path) => {
@@ -281,6 +288,6 @@ describe('a busy disk', () => {
       });
       expect(() => create('t')).toThrow('no space');
       expect(await written).toBe(true);
-      expect(new TextDecoder().decode(files.readAll('/disk/replication-offset-checkpoint'))).toBe('0\n1\nother 0 1\n');
+      expect(new TextDecoder().decode(files.readAll('/disk/log-start-offset-checkpoint'))).toBe('0\n1\nother 0 1\n');
     }));
 });

@@ -149,6 +149,14 @@ export class LogDirectory {
       this.#add(isFuture ? this.futureLogs : this.logs, name, log);
       if (!isFuture) this.#unloaded!.delete(name);
     }
+    // A crash may have come before a checkpoint was renewed. An offset beyond the end of a log must not apply to its next records.
+    for (const [name, log] of [...this.logs, ...this.futureLogs]) {
+      if ((recoveryPoints.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#recoveryPoints, log);
+      if ((highWatermarks.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#highWatermarks, log);
+      if (log.cleanedOffset <= log.logEndOffset) continue;
+      log.cleanedOffset = 0;
+      renewBeforeWrites(this.#cleanedOffsets, log);
+    }
   }
 
   /** The partitions in the directory, except the metadata log, which the quorum opens itself. */
@@ -203,8 +211,8 @@ export class LogDirectory {
     let hasTopicId = false;
     try {
       // An earlier topic of this name may have left offsets in the checkpoints. A crash must not apply them to this log.
-      for (const checkpoint of [this.#recoveryPoints, this.#highWatermarks, this.#logStartOffsets, this.#cleanedOffsets])
-        checkpoint.forget(name);
+      // The start would even apply to an empty log, so it must be gone before the directory exists.
+      this.#logStartOffsets.forget(name);
       files.makeDirectory(directory);
       writeTopicId(files, directory, topicId);
       hasTopicId = true;
@@ -221,6 +229,7 @@ export class LogDirectory {
         highWatermark: 0,
       });
       this.#syncCreationLater(log);
+      for (const checkpoint of [this.#recoveryPoints, this.#highWatermarks, this.#cleanedOffsets]) renewBeforeWrites(checkpoint, log);
       return this.#add(logs, name, log);
     } catch (error) {
       if (!hasTopicId && this.#noteIfFull(error)) {
@@ -282,11 +291,11 @@ export class LogDirectory {
     log.space = this.space;
     log.onFailed = (_log, error) => void this.fail(error);
     // After a crash the old offset would make new records count as cleaned.
-    log.onCleanedOffsetLowered = () => this.#cleanedOffsets.forget(name);
+    log.onCleanedOffsetLowered = () => renewBeforeWrites(this.#cleanedOffsets, log);
     // The old start would hide new records, and the old high watermark would make them committed.
     log.onHighWatermarkLowered = () => {
-      this.#logStartOffsets.forget(name);
-      this.#highWatermarks.forget(name);
+      if (log.highWatermark < log.logStartOffset) this.#logStartOffsets.forget(name);
+      renewBeforeWrites(this.#highWatermarks, log);
     };
     return log;
   }
@@ -460,6 +469,11 @@ export class LogDirectory {
       this.#lock?.release();
     }
   }
+}
+
+/** The log writes nothing until the file has lost the offset that it had for this name. */
+function renewBeforeWrites(checkpoint: OffsetCheckpoint, log: Log): void {
+  if (checkpoint.mayHave(logDirectoryName(log.topic, log.partition))) log.barrier.add(() => checkpoint.write());
 }
 
 function loadAtOnce(environment: LogEnvironment, options: OpenLogOptions): Log {

@@ -2,7 +2,7 @@
  * A checkpoint with one offset per partition, such as `recovery-point-offset-checkpoint`.
  *
  * The file identifies partitions by name, as Kafka's does, but a name can be used again: the offsets of a deleted topic must never
- * apply to a new topic of the same name. So before a partition is created, `forget` removes its name from the file.
+ * apply to a new topic of the same name. So the file is written again before the new log writes a record.
  */
 import { FileError, type Files, type Logger } from '@millrace/platform';
 import { StorageError } from '../storage-error.js';
@@ -103,7 +103,12 @@ export class OffsetCheckpoint {
     if (this.#replacements === replacements) this.#names = new Set(offsets.map(nameOf));
   }
 
-  /** Returns once no crash can bring back an offset that the file had for this name. Writes only if the file may have one. */
+  /** Whether a start after a crash could find an offset for this name. */
+  mayHave(name: string): boolean {
+    return this.#names.has(name);
+  }
+
+  /** Blocks, and returns once no crash can bring back an offset that the file had for this name. Writes only if the file may have one. */
   forget(name: string): void {
     if (!this.#names.has(name)) return;
     const offsets = this.#currentOffsets().filter((offset) => nameOf(offset) !== name);

@@ -22,6 +22,8 @@ export function deleteOldSegments(log: Log, now: number, maxSegments: number): n
 export function startDeletingOldSegments(log: Log, now: number, maxSegments: number): number {
   let isWaiting = false;
   const makeStartDurable = (first: LogSegment): boolean => {
+    // A step of the barrier may be waiting for the room that this deletion frees.
+    if (log.barrier.needsRoom) return tryToMakeStartDurable(log, first);
     if (!isWaiting) log.barrier.add(() => deleteAfterSync(log, first, now, maxSegments));
     isWaiting = true;
     return false;

@@ -8,6 +8,8 @@ import type { Log } from './log.js';
 type Step = () => Promise<void>;
 
 export class WriteBarrier {
+  /** Whether the current step has found the disk full. */
+  needsRoom = false;
   readonly #log: Log;
   #last: Promise<void> = Promise.resolve();
   #steps = 0;
@@ -25,6 +27,7 @@ export class WriteBarrier {
     this.#steps++;
     this.#last = this.#last.then(async () => {
       await this.#run(step);
+      this.needsRoom = false;
       if (--this.#steps === 0) this.#log.writer.drain();
     });
   }
@@ -42,6 +45,7 @@ export class WriteBarrier {
       } catch (error) {
         if (!log.waitForRoom(error)) return void log.fail(error);
       }
+      this.needsRoom = true;
       await new Promise<void>((resolve) => log.space!.retryLater(resolve));
     }
   }
