@@ -306,10 +306,11 @@ export class LogDirectory {
     return this.logs.get(name) === log || this.futureLogs.get(name) === log;
   }
 
-  /** Gives the directory of a future log the name of the partition. */
+  /** Gives the directory of a future log the name of the partition. Its writes and flushes wait until that is durable. */
   promote(future: Log): void {
     const name = logDirectoryName(future.topic, future.partition);
     this.#rename(future, `${this.path}/${name}`);
+    future.barrier.add(() => this.#syncNames());
     this.futureLogs.delete(name);
     this.logs.set(name, future);
   }
@@ -321,10 +322,11 @@ export class LogDirectory {
     const aside = this.#asideOf(log, suffix);
     this.#rename(log, aside);
     if (suffix === '-delete') this.#outgoing.push(aside);
+    else this.#syncStray(log);
     return aside;
   }
 
-  /** Like `putAside`, but the event loop does not wait for the disk. The name is free at once. Resolves when the files may be removed. */
+  /** Like `putAside` for a deleted log. The name is free at once. Resolves when the files may be removed. */
   async putDeletedAside(log: Log): Promise<string> {
     this.#take(log);
     log.abandon();
@@ -365,6 +367,16 @@ export class LogDirectory {
   #rename(log: Log, path: string): void {
     try {
       this.#move(log, path);
+    } catch (error) {
+      throw this.fail(asStorageError(error, log.directory));
+    }
+    this.#noteNewName();
+    this.#syncNames().catch((error: unknown) => this.fail(asStorageError(error, path)));
+  }
+
+  /** A stray that came back after a loss of power could be taken for the log of its partition. They are found at the start, or after a failure. */
+  #syncStray(log: Log): void {
+    try {
       this.#environment.files.syncDirectory(this.path);
     } catch (error) {
       throw this.fail(asStorageError(error, log.directory));
@@ -384,6 +396,8 @@ export class LogDirectory {
     this.#outgoing.splice(index, 1);
     this.#replaced.get(directory)?.abandon();
     this.#replaced.delete(directory);
+    // Otherwise a loss of power could bring back the old name with a part of the files.
+    await this.#syncNames();
     await this.#environment.files.removeDirectory(directory);
   }
 

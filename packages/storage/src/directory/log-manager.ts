@@ -269,6 +269,8 @@ export class LogManager {
   replace(current: Log, future: Log): Promise<void> {
     const from = this.#mustHave(current);
     this.#mustHave(future).promote(future);
+    // Until the new name is durable, a loss of power brings back the current log.
+    future.flushedOffset = Math.min(future.flushedOffset, current.flushedOffset);
     this.#logs.set(logDirectoryName(future.topic, future.partition), future);
     return this.#removeReplaced(from, current, future);
   }
