@@ -1,9 +1,10 @@
-/** How long batches with tens of MB of records block the event loop while they are appended and cleaned. */
-import { closeSync, openSync, readSync } from 'node:fs';
+/** How long the event loop pauses: in a node under load, and while batches with tens of MB of records are appended and cleaned. */
 import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { codecByName, ensureCodec, RecordBatchBuilder } from '@millrace/protocol';
 import { type AppendOptions, defaultLogCleanerSettings, defaultLogConfig, formatDirectory, type Log, LogManager } from '@millrace/storage';
+import { measureNode } from './blocking-node.js';
+import { longestTurn } from './longest-turn.js';
 import { formatTable } from './table.js';
 
 const BATCHES = 4;
@@ -11,11 +12,13 @@ const VALUE_BYTES = 1000;
 /** Snappy compresses to a twentieth at best, and the batches should have about 1 MiB. */
 const recordBytes = { gzip: 60e6, snappy: 18e6, lz4: 60e6, zstd: 60e6 };
 
-await ensureCodec(4);
+const pauses = await measureNode();
+pauses.push(['loading zstd', '', `${(await longestTurn(() => ensureCodec(4))).toFixed(1)} ms`]);
+console.log(`${formatTable(['load', 'work done', 'pause'], pauses)}\n`);
 const rows: string[][] = [];
 for (const [codec, bytes] of Object.entries(recordBytes)) rows.push(await measure(codec, bytes));
 console.log(formatTable(['codec', 'batch', 'records', 'append', 'clean'], rows));
-console.log('\nThe last two columns are the longest turns of the event loop, in processor time.');
+console.log('\nThe times are the longest turns of the event loop, in processor time.');
 
 async function measure(codec: string, bytes: number): Promise<string[]> {
   const platform = { ...nodePlatform({ log: { level: 'warn' } }), files: memoryFiles() };
@@ -62,23 +65,4 @@ async function append(log: Log, batch: Uint8Array): Promise<void> {
   const { errorMessage } = log.append(batch, { ...options, checked });
   if (errorMessage !== null) throw new Error(errorMessage);
   log.roll();
-}
-
-/** The processor time of the main thread, because on a busy machine a turn also waits for other processes. Only Linux tells it. */
-async function longestTurn(run: () => Promise<void>): Promise<number> {
-  const file = openSync(`/proc/self/task/${process.pid}/schedstat`, 'r');
-  const bytes = Buffer.alloc(64);
-  const usedMs = (): number => Number(bytes.toString('latin1', 0, readSync(file, bytes, 0, bytes.length, 0)).split(' ')[0]) / 1e6;
-  let longest = 0;
-  let before = usedMs();
-  let timer = setImmediate(function turn() {
-    const now = usedMs();
-    longest = Math.max(longest, now - before);
-    before = now;
-    timer = setImmediate(turn);
-  });
-  await run();
-  clearImmediate(timer);
-  closeSync(file);
-  return longest;
 }
