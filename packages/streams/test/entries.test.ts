@@ -32,3 +32,11 @@ test('the key that was used last can be deleted and set again', () => {
     expect(entries.list('a', 'b')).toEqual([['a', entry('2')]]);
   }
 });
+
+test('keys stay readable when earlier ones are deleted', () => {
+  const entries = new MemoryEntries();
+  for (const key of ['a', 'b', 'c']) entries.set(key, entry(key));
+  entries.deleteBefore('b');
+  entries.set('c', entry('changed'));
+  expect(['a', 'b', 'c'].map((key) => entries.get(key))).toEqual([undefined, entry('b'), entry('changed')]);
+});

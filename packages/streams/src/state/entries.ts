@@ -26,6 +26,8 @@ export interface Entries {
 
 /** Up to this length, a string takes no more of the heap than a Buffer with its own memory. */
 const MAX_TEXT_BYTES = 160;
+/** A Map stops the event loop while it grows, and cannot have more than 2^24 keys. */
+const MAX_INDEXED_KEYS = 2 ** 21;
 
 /** An entry in memory. */
 interface Cell {
@@ -39,32 +41,33 @@ export class MemoryEntries implements Entries {
   readonly progress = { latestMs: -1, sequence: 0 };
   readonly #cells = sortedByText<Cell>();
   #scans = 0;
-  /** An aggregation reads a key and then writes it. With many keys, each search of the tree misses the processor's caches. */
-  #lastKey: string | null = null;
-  #lastCell: Cell | undefined = undefined;
+  /** Some or all of the cells. With many keys, most steps of a search in the tree miss the processor's caches. */
+  readonly #index = new Map<string, Cell>();
 
   get size(): number {
     return this.#cells.size;
   }
 
   get(key: string): Entry | undefined {
-    if (key !== this.#lastKey) {
-      this.#lastKey = key;
-      this.#lastCell = this.#cells.get(key);
-    }
-    return this.#lastCell === undefined ? undefined : entryOf(this.#lastCell);
+    const cell = this.#index.get(key) ?? (this.#index.size === this.#cells.size ? undefined : this.#cells.get(key));
+    return cell === undefined ? undefined : entryOf(cell);
   }
 
   set(key: string, entry: Entry | null): void {
-    if (entry !== null && this.#lastCell?.scans === this.#scans && key === this.#lastKey) {
-      this.#lastCell.content = contentOf(entry.bytes);
-      this.#lastCell.timestamp = entry.timestamp;
+    if (entry === null) {
+      this.#index.delete(key);
+      this.#cells.delete(key);
       return;
     }
-    this.#lastKey = key;
-    this.#lastCell = entry === null ? undefined : { content: contentOf(entry.bytes), timestamp: entry.timestamp, scans: this.#scans };
-    if (this.#lastCell === undefined) this.#cells.delete(key);
-    else this.#cells.set(key, this.#lastCell);
+    const present = this.#index.get(key);
+    if (present?.scans === this.#scans) {
+      present.content = contentOf(entry.bytes);
+      present.timestamp = entry.timestamp;
+      return;
+    }
+    const cell = { content: contentOf(entry.bytes), timestamp: entry.timestamp, scans: this.#scans };
+    this.#cells.set(key, cell);
+    if (present !== undefined || this.#index.size < MAX_INDEXED_KEYS) this.#index.set(key, cell);
   }
 
   list(low: string, high: string): [string, Entry][] {
@@ -81,9 +84,10 @@ export class MemoryEntries implements Entries {
   }
 
   deleteBefore(high: string): void {
-    this.#lastKey = null;
     const first = this.#cells.minKey();
-    if (first !== undefined && first < high) this.#cells.deleteRange(first, high, false);
+    if (first === undefined || first >= high) return;
+    this.#cells.deleteRange(first, high, false);
+    this.#index.clear();
   }
 }
 
