@@ -19,7 +19,7 @@ public final class StreamsSubject {
   public static void main(String[] arguments) {
     String program = arguments[1];
     long count = Long.parseLong(arguments[2]);
-    long first = count / 4;
+    long first = count / 2;
     StreamsBuilder builder = new StreamsBuilder();
     KStream<String, String> events = builder.<String, String>stream("events").peek((key, value) -> {
       seen++;

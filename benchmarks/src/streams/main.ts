@@ -2,58 +2,101 @@
  * Compares Kafka Streams with Apache's: the same programs on the same broker in turns, with state in memory. The rates are records in a
  * second of processor time, garbage collection and compilers included. It needs Java and the jars that `.ci/run` fetches.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Admin } from '@millrace/admin';
-import { Producer } from '@millrace/producer';
+import { parseArgs, promisify } from 'node:util';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
+import { writeInput } from './input.js';
 
-const [count = 600_000, rounds = 1] = process.argv.slice(2).map(Number);
-const KEYS = 10_000;
+const programs = ['stateless', 'aggregate', 'windowed', 'joined'];
+const allRows = ['lookup', 'cache', ...programs];
+const LOOKUP_RECORDS = 60_000;
+const RUN_LIMIT_MS = 20 * 60_000;
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { keys: { type: 'string' }, only: { type: 'string' } } });
+const count = wholeNumber('records', positionals[0] ?? 5_000_000, 1_000);
+const rounds = wholeNumber('rounds', positionals[1] ?? 1, 1);
+const keys = wholeNumber('--keys', values.keys ?? Math.ceil(count / 5), 1);
+const rows = values.only?.split(',') ?? allRows;
+if (rows.some((row) => !allRows.includes(row))) throw new RangeError(`--only ${values.only}: expected some of ${allRows.join()}`);
+const compared = programs.filter((program) => rows.includes(program));
+
 const jars = process.env['MILLRACE_KAFKA_STREAMS_JARS'] ?? join(import.meta.dirname, '../../../tests/.cache/kafka-streams');
+if (compared.length > 0 && !existsSync(jars)) throw new Error(`${jars}: the jars of kafka-streams are missing. .ci/run fetches them`);
+// With the sources, tsx names each closure at run time, which applications do not pay for.
+const isBuilt = existsSync(join(import.meta.dirname, '../../../packages/streams/dist/index.js'));
+const execute = promisify(execFile);
+
 const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
-const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'));
+const oneNode = ['transaction.state.log.replication.factor=1', 'transaction.state.log.min.isr=1'];
+const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), oneNode);
 const bootstrapServers = `${broker.address.host}:${broker.address.port}`;
 try {
-  const admin = new Admin({ bootstrapServers });
-  await admin.createTopics(['events', 'users', 'results'].map((topic) => ({ topic, partitions: 1 })));
-  await admin.close();
-  const producer = new Producer({ bootstrapServers, lingerMs: 10 });
-  for (let user = 0; user < KEYS; user++) void producer.send({ topic: 'users', key: `user-${user}`, value: `name of ${user}` });
-  for (let event = 0; event < count; event++) {
-    void producer.send({ topic: 'events', key: `user-${(event * 7_919) % KEYS}`, value: `event ${event} `.padEnd(100, 'x') });
-    if (event % 10_000 === 0) await producer.flush();
-  }
-  await producer.close();
-
-  execFileSync('javac', ['-nowarn', '-cp', join(jars, '*'), '-d', directory, join(import.meta.dirname, 'StreamsSubject.java')]);
-  const run = (command: string, ...given: string[]): number => {
-    const { stdout, stderr } = spawnSync(command, given, { encoding: 'utf8', timeout: 120_000 });
-    const rate = Number(stdout.trim().split('\n').at(-1));
-    if (!(rate > 0)) throw new Error(`${command} ${given.join(' ')}: ${stderr.slice(-2_000)}`);
-    return rate;
-  };
-  console.log('| a lookup of 10 ms, 100 at once | records per second |\n| --- | --- |');
-  for (const guarantee of ['at_least_once', 'exactly_once_v2']) {
-    const lookup = ['--conditions=@millrace/source', '--import', 'tsx', join(import.meta.dirname, 'lookup.ts')];
-    const rate = run(process.execPath, ...lookup, bootstrapServers, guarantee, String(Math.min(count, 60_000)));
-    console.log(`| ${guarantee} | ${rate.toLocaleString('en')} |`);
-  }
-  console.log('\n| program | Millrace | Apache Kafka | ratio |\n| --- | --- | --- | --- |');
-  for (const program of ['stateless', 'aggregate', 'windowed', 'joined']) {
-    const node = ['--conditions=@millrace/source', '--import', 'tsx', join(import.meta.dirname, 'subject.ts')];
-    const java = ['-Xmx1g', '-cp', `${directory}:${join(jars, '*')}`, 'StreamsSubject'];
-    const rates = Array.from({ length: rounds }, () => [
-      run(process.execPath, ...node, bootstrapServers, program, String(count)),
-      run('java', ...java, bootstrapServers, program, String(count), join(directory, 'state')),
-    ]);
-    const median = (subject: number): number => rates.map((pair) => pair[subject]!).toSorted((a, b) => a - b)[Math.floor(rounds / 2)]!;
-    const [ours, apache] = [median(0), median(1)];
-    console.log(`| ${program} | ${ours.toLocaleString('en')} | ${apache.toLocaleString('en')} | ${(ours / apache).toFixed(2)} |`);
-  }
+  console.log(`${shown(count)} records, ${shown(keys)} keys, ${isBuilt ? 'the last build' : 'the sources'}`);
+  const events = compared.length > 0 ? count : Math.min(count, LOOKUP_RECORDS);
+  await writeInput(bootstrapServers, { events, keys, hasUsers: rows.includes('joined') });
+  if (rows.includes('lookup')) await measureLookups();
+  if (rows.includes('cache')) await measureCache();
+  if (compared.length > 0) await compareWithJava();
 } finally {
   await broker.stop();
   rmSync(directory, { recursive: true, force: true });
+}
+
+async function measureLookups(): Promise<void> {
+  console.log('\n| a lookup of 10 ms, 100 at once | records per second |\n| --- | --- |');
+  for (const guarantee of ['at_least_once', 'exactly_once_v2'])
+    console.log(`| ${guarantee} | ${shown(await runNode('lookup.ts', bootstrapServers, guarantee, Math.min(count, LOOKUP_RECORDS)))} |`);
+}
+
+async function measureCache(): Promise<void> {
+  console.log('\n| keys of a count | µs for each record: no cache | a full cache | ratio |\n| --- | --- | --- | --- |');
+  for (const cached of [1_000, keys]) {
+    // About a seventh of the keys fit, so each record evicts one. With a million keys this is the default size.
+    const [without, full] = [await runNode('cache.ts', cached, 0), await runNode('cache.ts', cached, Math.round(cached * 10.48576))];
+    console.log(`| ${shown(cached)} | ${without.toFixed(1)} | ${full.toFixed(1)} | ${(full / without).toFixed(2)} |`);
+  }
+}
+
+async function compareWithJava(): Promise<void> {
+  await execute('javac', ['-nowarn', '-cp', join(jars, '*'), '-d', directory, join(import.meta.dirname, 'StreamsSubject.java')]);
+  const java = ['-Xms2g', '-Xmx4g', '-cp', `${directory}:${join(jars, '*')}`, 'StreamsSubject'];
+  console.log('\n| program | Millrace | Apache Kafka | ratio |\n| --- | --- | --- | --- |');
+  for (const program of compared) {
+    const [ours, apache]: [number[], number[]] = [[], []];
+    for (let round = 0; round < rounds; round++) {
+      ours.push(await runNode('subject.ts', bootstrapServers, program, count));
+      apache.push(await run('java', ...java, bootstrapServers, program, count, join(directory, 'state')));
+    }
+    console.log(`| ${program} | ${shown(median(ours))} | ${shown(median(apache))} | ${(median(ours) / median(apache)).toFixed(2)} |`);
+  }
+}
+
+function runNode(file: string, ...given: (string | number)[]): Promise<number> {
+  const conditions = isBuilt ? [] : ['--conditions=@millrace/source'];
+  return run(process.execPath, ...conditions, '--import', 'tsx', join(import.meta.dirname, file), ...given);
+}
+
+/** Returns the number that the program prints last. */
+async function run(command: string, ...given: (string | number)[]): Promise<number> {
+  const { stdout, stderr } = await execute(command, given.map(String), { timeout: RUN_LIMIT_MS });
+  const result = Number(stdout.trim().split('\n').at(-1));
+  if (!(result > 0)) throw new Error(`${command} ${given.join(' ')}: ${stderr.slice(-2_000)}`);
+  return result;
+}
+
+function median(rates: readonly number[]): number {
+  return rates.toSorted((left, right) => left - right)[Math.floor(rates.length / 2)]!;
+}
+
+function shown(value: number): string {
+  return value.toLocaleString('en');
+}
+
+function wholeNumber(name: string, given: string | number, least: number): number {
+  const value = Number(given);
+  if (!Number.isSafeInteger(value) || value < least) throw new RangeError(`${name}=${given}: expected a whole number ≥ ${least}`);
+  return value;
 }

@@ -3,8 +3,8 @@ import { KafkaStreams, StreamsBuilder, text, TimeWindows, type KStream } from '@
 
 const [bootstrapServers = '', program = '', countText = ''] = process.argv.slice(2);
 const count = Number(countText);
-/** The first records warm up the compilers. */
-const first = count / 4;
+/** The first half of the records warms up the compilers. */
+const first = Math.floor(count / 2);
 
 let seen = 0;
 let startMs = 0;
