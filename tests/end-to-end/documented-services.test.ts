@@ -70,7 +70,7 @@ const ofTest = { listeners: 'http://127.0.0.1:0', 'session.timeout.ms': 120_000 
 test('a distributed worker copies a file and changes its log level', async () => {
   const broker = await newBroker();
   const { url } = await untilEnd(startWorker({ text: workerFile(broker), properties: ofTest, platform }));
-  await curl(codeWith(CONNECT, 'FileStreamSource'), { 'localhost:8083': url, '/var/log/syslog': syslog });
+  await curl(codeWith(CONNECT, '"FileStreamSource"'), { 'localhost:8083': url, '/var/log/syslog': syslog });
   expect(await distinctValues(broker, 'lines', 'last')).toEqual(['first', 'last']);
   await curl(codeWith(CONNECT, '/admin/loggers'), { 'localhost:8083': url });
   await expect.poll(() => request({ url }, 'GET', '/admin/loggers/root')).toContain('DEBUG');
