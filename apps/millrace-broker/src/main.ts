@@ -35,8 +35,6 @@ async function tuneV8(): Promise<void> {
   // The objects of many new partitions all survive. V8 would then create every object of those code lines in the old generation, also for
   // requests. There each one keeps its whole request until the next full collection.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  // On a machine with much memory, V8 would let the heap grow to four times its live objects.
-  setFlagsFromString('--heap-growing-percent=50');
 }
 
 const { broker, saveCache } = await loadBroker();

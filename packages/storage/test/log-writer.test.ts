@@ -29,13 +29,13 @@ test.each([
   expect(await valuesFrom(log, 0)).toEqual(values);
 });
 
-test('writes the logs of one turn side by side as soon as they have enough, except for the last log', async () => {
+test('writes the logs of one turn side by side if they have enough, except for the last log', async () => {
   const environment = memoryEnvironment();
   const values = ['x'.repeat(30_000), 'small', 'y'.repeat(30_000), 'z'.repeat(30_000)];
   const logs = await Promise.all(values.map((_, at) => openLog(environment, logOptions({}, { directory: `/data/t-${at}` }))));
   const pooled = logs.map((log) => vi.spyOn(log.segments.active.held.file, 'writev'));
   for (const [at, log] of logs.entries()) log.append(batchOf([values[at]!]), asClient);
-  expect(pooled.map(({ mock }) => mock.calls.length)).toEqual([1, 0, 1, 0]);
+  expect(pooled.map(({ mock }) => mock.calls.length)).toEqual([0, 0, 0, 0]);
   logs[1]!.append(batchOf([values[0]!]), asClient);
   await Promise.all(logs.map((log) => log.whenWritten(log.logEndOffset)));
   expect(pooled.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 1, 0]);

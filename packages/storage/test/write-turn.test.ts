@@ -5,7 +5,7 @@ test('logs are written at the end of the turn, but a single batch waits one more
   const planned: (() => void)[] = [];
   const turn = new WriteTurn({ timers: { soon: (run: () => void) => planned.push(run) } } as never);
   const endOfTurn = (): void => planned.splice(0).forEach((run) => run());
-  const writer = () => ({ yieldTurn: vi.fn(), endTurn: vi.fn() });
+  const writer = () => ({ endTurn: vi.fn() });
   const [orders, payments] = [writer(), writer()];
   const written = (): number[] => [orders, payments].map(({ endTurn }) => endTurn.mock.calls.length);
 

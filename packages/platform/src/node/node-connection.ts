@@ -5,9 +5,8 @@
 import type net from 'node:net';
 import type { File } from '../files.js';
 import { NetworkError, type Connection, type ConnectionHandler } from '../network.js';
-import type { BusyPoll } from './busy-poll.js';
 import { networkFailure } from './failures.js';
-import { NodeFile, writeNow } from './node-file.js';
+import { NodeFile } from './node-file.js';
 import { loadSendfile } from './sendfile.js';
 
 /** Copying this much takes less time than passing several buffers through the stream. */
@@ -23,8 +22,6 @@ export interface Wire {
   deliver: (view: Uint8Array) => void;
   /** Can name the memory for the next read. */
   handler?: ConnectionHandler;
-  /** For accepted connections that read into the shared buffer. */
-  poll?: BusyPoll;
   /** See `Connection`. */
   peerCertificate?: Uint8Array;
   /** The likely reason if the peer closes the connection before it has sent anything. */
@@ -120,32 +117,13 @@ export class NodeConnection implements Connection {
     if (!socket.writable || buffers.length === 0) return true;
     let length = 0;
     for (const bytes of buffers) length += bytes.length;
-    let written = this.#writeNow(buffers);
-    this.#wire.poll?.sent();
-    if (written === length) return true;
     const pieces = buffers.length > 1 && length <= MAX_JOINED_BYTES ? [Buffer.concat(buffers, length)] : buffers;
-    if (pieces.length === 1) return socket.write(written > 0 ? pieces[0]!.subarray(written) : pieces[0]!);
+    if (pieces.length === 1) return socket.write(pieces[0]!);
     let room = true;
     socket.cork();
-    for (const bytes of pieces) {
-      if (written < bytes.length) room = socket.write(written > 0 ? bytes.subarray(written) : bytes);
-      written -= bytes.length;
-    }
+    for (const bytes of pieces) room = socket.write(bytes);
     socket.uncork();
     return room;
-  }
-
-  /** Returns the number of bytes that the system has taken at once. The way through the stream costs as much as a small request. */
-  #writeNow(pieces: readonly Uint8Array[]): number {
-    if (!this.#isIdle) return 0;
-    try {
-      return writeNow(this.#descriptor, pieces);
-    } catch (error) {
-      // The system reports a reset only once. Without this, the connection could seem to have ended in order.
-      const { code } = error as NodeJS.ErrnoException;
-      if (code !== 'EAGAIN' && code !== 'ENOBUFS') this.#wire.socket.destroy(error as Error);
-      return 0;
-    }
   }
 
   get bufferedBytes(): number {

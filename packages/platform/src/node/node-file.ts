@@ -27,8 +27,8 @@ const { writeSync, writevSync } = fs;
 /** Copying this much takes less time than passing several buffers to the system. */
 const joined = new Uint8Array(8192);
 
-/** One write to a file or a socket. Returns the number of bytes written. */
-export function writeNow(descriptor: number, sources: readonly Uint8Array[], position?: number): number {
+/** One write. Returns the number of bytes written. */
+function writeNow(descriptor: number, sources: readonly Uint8Array[], position: number): number {
   if (sources.length === 1) return writeSync(descriptor, sources[0]!, 0, sources[0]!.length, position);
   let length = 0;
   for (const source of sources) length += source.length;

@@ -4,7 +4,6 @@
  * Runtimes without such a handle (Bun, Deno) use 'data' events. TLS has its own way (`node-tls.ts`).
  */
 import net from 'node:net';
-import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers';
 import {
   NetworkError,
@@ -16,7 +15,6 @@ import {
   type Network,
 } from '../network.js';
 import type { Timers } from '../timers.js';
-import { BusyPoll, type PollEnvironment } from './busy-poll.js';
 import { descriptors } from './descriptors.js';
 import { networkFailure } from './failures.js';
 import { sharedLookup } from './name-lookups.js';
@@ -33,8 +31,6 @@ const CERTIFICATE_REFUSED =
 
 const isBareNode: boolean = !('bun' in process.versions) && !('deno' in process.versions);
 
-const eventLoop: PollEnvironment = { now: () => performance.now(), soon: (run) => void setImmediate(run) };
-
 export interface NodeNetworkOptions {
   /** Whether to read into a reused buffer. Default: if the runtime supports it. */
   reuseBuffer?: boolean;
@@ -48,7 +44,6 @@ function socketOptions(wire: Omit<Wire, 'socket'>): net.SocketConstructorOpts {
       // Node.js calls this after each read.
       buffer: (): Uint8Array => wire.handler?.nextMemory?.() ?? shared,
       callback: (count: number, buffer: Uint8Array): boolean => {
-        wire.poll?.received();
         wire.deliver(buffer.subarray(0, count));
         return true;
       },
@@ -72,7 +67,7 @@ function rewrap(accepted: net.Socket, reuseBuffer: boolean): Wire {
   owner._handle = null;
   accepted.on('error', () => {});
   accepted.destroy();
-  const wire: Omit<Wire, 'socket'> = { reusesBuffer: true, deliver: notStarted, poll: new BusyPoll(eventLoop) };
+  const wire: Omit<Wire, 'socket'> = { reusesBuffer: true, deliver: notStarted };
   const socket = new net.Socket({ ...socketOptions(wire), handle, pauseOnCreate: true } as net.SocketConstructorOpts);
   return Object.assign(wire, { socket });
 }

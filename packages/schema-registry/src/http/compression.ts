@@ -3,7 +3,7 @@ import { gzip } from 'node:zlib';
 import type { FastifyInstance } from 'fastify';
 
 /** Smaller responses fit into one packet anyway. */
-export const MIN_COMPRESSED_BYTES = 1_024;
+const MIN_COMPRESSED_BYTES = 1_024;
 
 export function addCompression(server: FastifyInstance): void {
   server.addHook('onSend', (request, reply, payload: unknown, done) => {

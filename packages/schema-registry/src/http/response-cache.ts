@@ -4,35 +4,29 @@
  */
 import type { RegistryState } from '../core/registry-state.js';
 
-export interface CachedResponse {
-  readonly bytes: Buffer;
-  /** The path pattern of the route, for metrics. */
-  readonly route: string;
-}
-
 /** The limit for URLs and responses together. */
 const MAX_BYTES = 32 * 1_048_576;
 const BYTES_PER_ENTRY = 300;
 
 export class ResponseCache {
-  readonly #responses = new Map<string, CachedResponse>();
+  readonly #responses = new Map<string, Buffer>();
   #bytes = 0;
   #state: RegistryState | null = null;
   #revision = 0;
 
-  get(url: string, state: RegistryState): CachedResponse | undefined {
+  get(url: string, state: RegistryState): Buffer | undefined {
     if (state !== this.#state || state.revision !== this.#revision) this.#empty(state);
     return this.#responses.get(url);
   }
 
   /** Adds a response that was made from the state of the last `get`. */
-  set(url: string, response: CachedResponse): void {
-    this.#bytes += BYTES_PER_ENTRY + url.length + response.bytes.length;
+  set(url: string, response: Buffer): void {
+    this.#bytes += BYTES_PER_ENTRY + url.length + response.length;
     if (this.#bytes > MAX_BYTES) return;
     // A small buffer is a part of a shared one, and would keep all of that in memory.
-    const bytes = Buffer.alloc(response.bytes.length);
-    bytes.set(response.bytes);
-    this.#responses.set(url, { ...response, bytes });
+    const bytes = Buffer.alloc(response.length);
+    bytes.set(response);
+    this.#responses.set(url, bytes);
   }
 
   #empty(state: RegistryState): void {

@@ -45,13 +45,13 @@ export function routeHandlers(route: Route, service: Service): { onRequest: onRe
 function handle(route: Route, { node, settings, cache }: Service, permissions: Permissions | null, request: FastifyRequest): unknown {
   const isCached = route.isCached === true && permissions === allPermissions;
   const cached = isCached ? cache.get(request.url, node.registry.state) : undefined;
-  if (cached !== undefined) return cached.bytes;
+  if (cached !== undefined) return cached;
   const call = new Call(node, settings, request, permissions);
   checkAccess(route, call);
   const result = route.handle(call);
   if (!isCached) return result;
   const bytes = bytesOf(result);
-  cache.set(request.url, { bytes, route: route.path });
+  cache.set(request.url, bytes);
   return bytes;
 }
 

@@ -20,7 +20,6 @@ import { bytesOf, routeHandlers, type Service } from './route-handler.js';
 import type { Method, Route } from './route.js';
 import { associationRoutes } from './routes/associations.js';
 import { routes } from './routes/table.js';
-import { addShortcut } from './shortcut.js';
 
 export interface ServerSettings {
   readonly service: ServiceSettings;
@@ -47,7 +46,7 @@ export async function createServer(
   node: RegistryNode,
   authenticator: Authenticator,
   settings: ServerSettings,
-  { clock, logger }: Pick<Platform, 'clock' | 'logger'>,
+  { logger }: Pick<Platform, 'logger'>,
 ): Promise<FastifyInstance> {
   const server = fastify({
     logger: false,
@@ -88,8 +87,6 @@ export async function createServer(
   for (const route of served)
     server.route({ method: route.method, url: route.path, schema: documentationOf(route), ...routeHandlers(route, service) });
   addOtherMethods(server, served);
-  if (authenticator.isOpen && settings.cors === null)
-    addShortcut(server, { node, cache: service.cache, metrics, clock, compresses: settings.compresses });
   return server;
 }
 

@@ -21,8 +21,6 @@ const MAX_WRITE_BYTES = 2_097_152;
 const LARGE_WRITE_BYTES = 524_288;
 /** The same while other logs wait to be written: their files can be written on several cores at once. */
 const PARALLEL_WRITE_BYTES = 49_152;
-/** With this much waiting, the writes limit the rate, so one follows the other without a pause. */
-const BACKLOG_BYTES = 900_000;
 /** After a write that took longer, the next writes use the thread pool. The kernel pauses writers while the disk is far behind. */
 const SLOW_WRITE_MS = 20;
 const POOLED_WRITES_AFTER_SLOW = 64;
@@ -71,22 +69,14 @@ export class LogWriter {
     if (this.#queue.at(-1) !== segment) this.#queue.push(segment);
     // The write that is under way goes on with this batch when it ends.
     if (this.#inFlight !== null) return;
-    if (this.#beginEarly(LARGE_WRITE_BYTES)) return;
+    // Only a write in the thread pool may begin before the end of the turn, because `onWritten` must not be called during an append.
+    if (this.#queue.length === 1 && segment.pendingBytes >= LARGE_WRITE_BYTES) return this.drain();
     this.#turn.noteBatch();
     this.#plan();
   }
 
-  /** Another log gets batches now. Meanwhile, another core can write those of this one. */
-  yieldTurn(): void {
-    this.#beginEarly(PARALLEL_WRITE_BYTES);
-  }
-
-  /** Only a write in the thread pool may begin before the end of the turn, because `onWritten` must not be called during an append. */
-  #beginEarly(pooledBytes: number): boolean {
-    if (this.#queue.length !== 1 || this.#queue[0]!.pendingBytes < pooledBytes) return false;
-    this.drain(pooledBytes);
-    return true;
-  }
+  /** @deprecated It has no effect: batches are written at the end of the turn. */
+  yieldTurn(): void {}
 
   #plan(): void {
     if (this.#isPlanned) return;
@@ -176,9 +166,7 @@ export class LogWriter {
       if (segment.truncations === truncations) this.#events.onWritten(segment.takeWritten(buffers.length));
       else if (!this.#undo(segment)) return;
     }
-    // The responses go first, so that the producers can work during the next write.
-    if (segment.pendingBytes > 0 && segment.pendingBytes < BACKLOG_BYTES) this.#plan();
-    else this.drain();
+    this.drain();
   }
 
   /** The write may have added bytes that a truncation had removed. */

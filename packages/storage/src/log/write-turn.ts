@@ -5,7 +5,6 @@
 import type { LogEnvironment } from './log-config.js';
 
 interface Writer {
-  yieldTurn(): void;
   endTurn(othersWait: boolean): void;
 }
 
@@ -33,9 +32,8 @@ export class WriteTurn {
     this.#batches++;
   }
 
-  /** Calls `yieldTurn` if another writer follows, and then `endTurn` once. */
+  /** Calls `endTurn` once. */
   add(writer: Writer): void {
-    this.#writers.at(-1)?.yieldTurn();
     this.#writers.push(writer);
     if (this.#writers.length === 1) this.#environment.timers.soon(this.#end);
   }
