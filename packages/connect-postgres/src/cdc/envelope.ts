@@ -31,11 +31,17 @@ const named = (name: string): Partial<Schema> => ({ name: `io.debezium.connector
 const head = { version: text, connector: text, name: text, ts_ms: schemaOf('int64'), snapshot: optionalText, db: text };
 const tail = { schema: text, table: text, txId: optionalLong, lsn: optionalLong };
 const ownSource = structOf({ ...head, ...tail }, { ...named('Source'), version: null });
-const allowed = 'true,first,first_in_data_collection,last_in_data_collection,last,false,incremental';
+const SNAPSHOT_STAGES = 'true,first,first_in_data_collection,last_in_data_collection,last,false,incremental';
 const debeziumSource = structOf(
   {
     ...head,
-    snapshot: { ...optionalText, name: 'io.debezium.data.Enum', version: 1, parameters: { allowed }, defaultValue: 'false' },
+    snapshot: {
+      ...optionalText,
+      name: 'io.debezium.data.Enum',
+      version: 1,
+      parameters: { allowed: SNAPSHOT_STAGES },
+      defaultValue: 'false',
+    },
     sequence: optionalText,
     ts_us: optionalLong,
     ts_ns: optionalLong,
