@@ -1,10 +1,12 @@
 import { Dialect } from '@millrace/connect-sql';
 import { SinkConnector } from '@millrace/connect';
 import { SourceConnector } from '@millrace/connect';
+declare const debeziumPostgresSource: SourceConnector;
 declare const postgresCdcSource: SourceConnector;
 declare const postgresDialect: Dialect;
 declare const postgresSink: SinkConnector;
 declare const postgresSource: SourceConnector;
+export { debeziumPostgresSource };
 export { postgresCdcSource };
 export { postgresDialect };
 export { postgresSink };

@@ -8,29 +8,47 @@ interface Column {
   readonly name: string;
   readonly schema: Schema;
   readonly precision?: number;
+  readonly isRequired?: boolean;
+  readonly jdbc?: Partial<Pick<Column, 'schema' | 'read'>> & {
+    readonly isDecimal?: boolean;
+  };
   read(value: NonNullable<Row[number]>): Data;
   write(cell: Cell): unknown;
 }
 interface Connection {
   readonly tableOptions?: string;
+  readonly isPipelined?: boolean;
+  describe?(sql: string): Promise<readonly Column[]>;
   query(sql: string, parameters?: readonly unknown[]): Promise<Result>;
   stream(sql: string, parameters: readonly unknown[], maxRows: number): AsyncIterable<Result>;
   close(): Promise<void>;
 }
 interface Dialect {
+  readonly schemes?: readonly string[];
   locate(url: string): string;
   connect(login: Login): Promise<Connection>;
   isTemporary(error: unknown): boolean;
+  isSystemFailure?(error: unknown): boolean;
   isMissingTable(error: unknown): boolean;
   quoted(...names: readonly string[]): string;
+  unquoted?(name: string): string;
+  literal?(text: string, cell: Cell): string;
+  readonly forUpdate?: string;
   folded(name: string): string;
   placeholder(position: number): string;
   readonly hasSchemas: boolean;
   readonly now: string;
   readonly tables: string;
+  readonly otherTables?: string;
+  readonly catalog?: string;
   readonly primaryKey: string;
+  readonly lateEffects?: string;
   columnType(cell: Cell, isKey: boolean): string;
   onConflict(keys: readonly string[], others: readonly string[]): string;
+}
+interface DriverParameters {
+  readonly used: Readonly<Record<string, RegExp>>;
+  readonly unused: readonly string[];
 }
 declare const JSON_SCHEMA = "io.debezium.data.Json";
 interface Login {
@@ -55,6 +73,9 @@ interface Server {
   readonly sslRootCert: string | null;
   readonly place: string;
 }
+interface ServerUrl extends Server {
+  readonly parameters: ReadonlyMap<string, string>;
+}
 type StandardType = 'smallint' | 'integer' | 'bigint' | 'real' | 'double precision' | 'numeric' | 'boolean' | 'text' | 'blob' | 'json' | 'uuid' | 'xml' | 'date' | 'time' | 'timetz' | 'timestamp' | 'timestamptz';
 type TableFilter = (name: TableName) => boolean;
 interface TableName {
@@ -66,13 +87,16 @@ interface ValueType {
   readonly schema: Schema;
   read(text: string): Data;
 }
+declare function defineDebeziumJdbcSink(dialects: readonly Dialect[]): SinkConnector;
+declare function defineJdbcSink(dialects: readonly Dialect[]): SinkConnector;
+declare function defineJdbcSource(dialects: readonly Dialect[]): SourceConnector;
 declare function defineSqlSink(name: string, dialect: Dialect): SinkConnector;
 declare function defineSqlSource(name: string, dialect: Dialect): SourceConnector;
 declare function documentOf({ schema, value }: Cell): string;
 declare function inBatches(rows: AsyncIterable<Row> | Iterable<Row>, maxRows: number): AsyncGenerator<Row[]>;
 declare function isNetworkError(error: unknown): boolean;
 declare function onConflict(keys: readonly string[], others: readonly string[]): string;
-declare function parseServerUrl(text: string, schemes: readonly string[], defaultPort: number): Server;
+declare function parseServerUrl(text: string, schemes: readonly string[], defaultPort: number, driver?: DriverParameters): ServerUrl;
 declare function quoted(...names: readonly string[]): string;
 declare function scalarOf(cell: Cell): Scalar;
 declare function standardType({ schema, value }: Cell): StandardType;
@@ -83,16 +107,21 @@ export type { Cell };
 export type { Column };
 export type { Connection };
 export type { Dialect };
+export type { DriverParameters };
 export { JSON_SCHEMA };
 export type { Login };
 export type { Result };
 export type { Row };
 export type { Server };
+export type { ServerUrl };
 export type { StandardType };
 export type { TableFilter };
 export type { TableName };
 export { UNAVAILABLE };
 export type { ValueType };
+export { defineDebeziumJdbcSink };
+export { defineJdbcSink };
+export { defineJdbcSource };
 export { defineSqlSink };
 export { defineSqlSource };
 export { documentOf };

@@ -1,4 +1,5 @@
 import { ClientOptions } from '@millrace/network-client';
+import { Clock } from '@millrace/platform';
 import { ConsumerRecord } from '@millrace/consumer';
 import { Importance } from '@millrace/config';
 import { Logger } from '@millrace/platform';
@@ -42,15 +43,14 @@ interface ConnectRecord {
   readonly offset: number | null;
 }
 type Connector = SourceConnector | SinkConnector;
-interface ConnectorBase<Table extends OptionTable> {
+interface ConnectorBase<Table extends OptionTable> extends OptionRules<Table> {
   readonly name: string;
   readonly version: string;
-  readonly options: Table;
   readonly otherSettings?: RegExp;
   tasks?(options: OptionsOf<Table>, maxTasks: number): readonly Config[] | Promise<readonly Config[]>;
 }
 declare class Conversion {
-  constructor(plugins: Plugins, connector: Config, worker: Config, beans: Beans);
+  constructor(plugins: Plugins, connector: Config, worker: Config, beans: Beans, services?: TransformServices);
   transform(record: ConnectRecord, progress: Progress): ConnectRecord | null;
   transformForSink(record: ConnectRecord, progress: Progress): SinkRecord | null;
   encode(record: ConnectRecord, progress: Progress): EncodedRecord;
@@ -60,10 +60,9 @@ interface Converter {
   toBytes(schema: Schema | null, value: Data, topic: string): Uint8Array | null;
   fromBytes(bytes: Uint8Array | null, topic: string): SchemaAndValue;
 }
-interface ConverterPlugin {
+interface ConverterPlugin extends OptionRules {
   readonly name: string;
   readonly version: string;
-  readonly options: OptionTable;
   readonly isForHeaders: boolean;
   readonly isForRecords: boolean;
   create(config: Config): Converter;
@@ -95,13 +94,14 @@ interface Field {
   readonly schema: Schema;
 }
 declare class JsonData {
-  constructor({ isNumeric, usesDefaults, unionName, keepsZeros }: JsonDataOptions);
+  constructor({ isNumeric, usesDefaults, keepsOptionalNull, unionName, keepsZeros }: JsonDataOptions);
   toJson(schema: Schema | null, value: Data): unknown;
   fromJson(schema: Schema | null, json: unknown): Data;
 }
 interface JsonDataOptions {
   readonly isNumeric: boolean;
   readonly usesDefaults: boolean;
+  readonly keepsOptionalNull?: boolean;
   readonly unionName?: string;
   readonly keepsZeros?: boolean;
 }
@@ -115,6 +115,10 @@ declare class NotLoaded extends Error {
   constructor(loading: Promise<unknown>);
 }
 type OnRecord = (record: LogRecord, offset: number) => void;
+interface OptionProblem {
+  readonly name: string;
+  readonly message: string;
+}
 interface OptionRow {
   readonly type: SettingType;
   readonly doc: string;
@@ -128,6 +132,11 @@ interface OptionRow {
   readonly displayName?: string;
   readonly recommended?: readonly string[];
   readonly isHidden?: boolean;
+}
+interface OptionRules<Table extends OptionTable = OptionTable> {
+  readonly options: Table;
+  readonly unsupported?: readonly UnsupportedOption[];
+  check?(options: OptionsOf<Table>, config: Config): readonly OptionProblem[] | void;
 }
 type OptionTable = Readonly<Record<string, OptionRow>>;
 type OptionsOf<Table extends OptionTable> = {
@@ -146,16 +155,16 @@ declare class PluginTable<Kind extends Plugin> {
 }
 declare class Plugins {
   readonly connectors: PluginTable<Connector>;
+  readonly disabled: PluginTable<Connector>;
   readonly converters: PluginTable<ConverterPlugin>;
   readonly transformations: PluginTable<TransformationPlugin>;
   readonly predicates: PluginTable<PredicatePlugin>;
-  constructor(own?: readonly Connector[], converters?: readonly ConverterPlugin[]);
+  constructor(own?: readonly Connector[], converters?: readonly ConverterPlugin[], disabled?: readonly string[]);
 }
 type Predicate = (record: ConnectRecord) => boolean;
-interface PredicatePlugin {
+interface PredicatePlugin extends OptionRules {
   readonly name: string;
   readonly version: string;
-  readonly options: OptionTable;
   create(config: Config): Predicate;
 }
 interface Progress {
@@ -202,6 +211,7 @@ interface SinkConnector<Table extends OptionTable = OptionTable> extends Connect
 }
 interface SinkContext<Table extends OptionTable> extends TaskContext<Table> {
   skip(record: SinkRecord, error: Error): Promise<void>;
+  endOffsetOf?(originalTopic: string, partition: number): Promise<number>;
 }
 type SinkRecord = ConnectRecord & {
   readonly partition: number;
@@ -233,7 +243,7 @@ interface SourceConnector<Table extends OptionTable = OptionTable> extends Conne
 }
 interface SourceContext<Table extends OptionTable> extends TaskContext<Table> {
   offsetOf(partition: SourcePosition): SourcePosition | null;
-  onWritten(listener: (record: SourceRecord, offset: number) => void): void;
+  onWritten(listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>): void;
 }
 interface SourceOffset {
   readonly partition: SourcePosition;
@@ -254,6 +264,7 @@ interface SourceRecord extends Partial<Omit<ConnectRecord, 'topic' | 'offset'>> 
   readonly topic: string;
   readonly sourcePartition: SourcePosition | null;
   readonly sourceOffset: SourcePosition | null;
+  readonly isOffsetOnly?: boolean;
   readonly endsTransaction?: 'commit' | 'abort';
   readonly onDone?: (isWritten: boolean) => void;
 }
@@ -297,11 +308,14 @@ interface TestTask {
   contextOf(signal: AbortSignal): TaskContext<OptionTable>;
 }
 type Transform = (record: ConnectRecord) => ConnectRecord | null;
-interface TransformationPlugin {
+interface TransformServices {
+  readonly logger?: Logger | undefined;
+  readonly clock?: Clock | undefined;
+}
+interface TransformationPlugin extends OptionRules {
   readonly name: string;
   readonly version: string;
-  readonly options: OptionTable;
-  create(config: Config): Transform;
+  create(config: Config, services?: TransformServices): Transform;
 }
 interface Types {
   BOOLEAN: boolean;
@@ -314,6 +328,16 @@ interface Types {
   PASSWORD: string;
   LIST: readonly string[];
 }
+type UnsupportedOption = {
+  readonly names: readonly string[];
+} & ({
+  readonly refused: string;
+  readonly accepted?: readonly string[];
+} | {
+  readonly noEffect: string;
+} | {
+  readonly works: string;
+});
 declare function clientOptionsOf<Options extends ClientOptions>(table: Rows, properties: Config): Partial<Options>;
 declare const converterType: Rows_2<{
   'converter.type': 'STRING';
@@ -338,7 +362,7 @@ declare function primitiveOf(schema: Schema, value: Data): {
 } | null;
 declare function readOptions<const Table extends OptionTable>(table: Table, config: Config): OptionsOf<Table>;
 declare function schemaOf(type: SchemaType, properties?: Partial<Omit<Schema, 'type'>>): Schema;
-declare function simpleDateFormat(pattern: string): DateFormat;
+declare function simpleDateFormat(pattern: string, nowMs?: number): DateFormat;
 declare function startWorker(options: StartWorkerOptions): Promise<RunningWorker>;
 declare function startWorkerWithoutApi(options: StartWorkerOptions): Promise<Omit<RunningWorker, 'url'>>;
 declare function structOf(fields: Readonly<Record<string, Schema>>, properties?: Partial<Omit<Schema, 'type' | 'fields'>>): Schema;
@@ -349,6 +373,7 @@ declare function testSource(connector: SourceConnector, config: SettingValues, o
 declare function textOf(value: Data): string;
 declare function timeSchema(isOptional?: boolean): Schema;
 declare function timestampSchema(isOptional?: boolean): Schema;
+declare function unclassifiedOptions(plugin: OptionRules, names: readonly string[]): string[];
 export type { Config };
 export { ConfigError };
 export type { ConnectHeader };
@@ -363,7 +388,9 @@ export type { Field };
 export { JsonData };
 export type { JsonDataOptions };
 export { NotLoaded };
+export type { OptionProblem };
 export type { OptionRow };
+export type { OptionRules };
 export type { OptionTable };
 export type { OptionsOf };
 export { RetriableError };
@@ -381,6 +408,7 @@ export type { SourcePosition };
 export type { SourceRecord };
 export type { StartWorkerOptions };
 export type { TaskContext };
+export type { UnsupportedOption };
 export { clientOptionsOf };
 export { converterType };
 export { dateSchema };
@@ -409,3 +437,4 @@ export type { TestRecord as './testing TestRecord' };
 export { startWorkerWithoutApi as './testing startWorkerWithoutApi' };
 export { testSink as './testing testSink' };
 export { testSource as './testing testSource' };
+export { unclassifiedOptions as './testing unclassifiedOptions' };

@@ -61,6 +61,7 @@ declare class Consumer implements AsyncIterable<ConsumerRecord> {
   subscribe(topics: string | readonly string[] | TopicPattern): void;
   assign(partitions: readonly TopicPartition[]): void;
   unsubscribe(options?: SignalOptions): Promise<void>;
+  enforceRebalance(reason?: string): void;
   assignment(): TopicPartition[];
   groupMetadata(): Committer & {
     readonly groupId: string | null;
@@ -90,9 +91,12 @@ declare class Consumer implements AsyncIterable<ConsumerRecord> {
   pause(partitions: readonly TopicPartition[]): void;
   resume(partitions: readonly TopicPartition[]): void;
   paused(): TopicPartition[];
-  close(options?: CloseOptions): Promise<void>;
+  close(options?: ConsumerCloseOptions): Promise<void>;
   health(options?: HealthOptions): Promise<Health>;
   [Symbol.asyncDispose](): Promise<void>;
+}
+interface ConsumerCloseOptions extends CloseOptions {
+  groupMembershipOperation?: GroupMembershipOperation;
 }
 interface ConsumerOptions extends ClientOptions {
   groupId?: string;
@@ -189,6 +193,7 @@ interface GroupMember {
   readonly generation: number;
   readonly userData?: Uint8Array;
 }
+type GroupMembershipOperation = 'default' | 'leave_group' | 'remain_in_group';
 type GroupProtocol = 'classic' | 'consumer';
 type IsolationLevel = 'read_uncommitted' | 'read_committed';
 interface MessageProcessing extends Processing {
@@ -333,6 +338,7 @@ export type { ClientOptions };
 export type { CloseOptions };
 export type { CommittedOffset };
 export { Consumer };
+export type { ConsumerCloseOptions };
 export type { ConsumerOptions };
 export { ConsumerRecord };
 export { ConsumerRecords };
@@ -340,6 +346,7 @@ export type { DeadLetterOptions };
 export type { DeadLetterRecord };
 export { ErrorCode };
 export type { GroupMember };
+export type { GroupMembershipOperation };
 export type { GroupProtocol };
 export type { Health };
 export type { HealthOptions };

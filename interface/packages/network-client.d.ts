@@ -285,6 +285,7 @@ interface FakeTopic {
 declare class FetchSession {
   request(wanted: ReadonlyMap<string, FetchTarget>): SessionRequest;
   requestChanges(wanted: ReadonlyMap<string, FetchTarget>, changed: Iterable<string>): SessionRequest;
+  requested(key: string): FetchTarget | undefined;
   closing(): SessionRequest | null;
   onResponse(errorCode: number, sessionId: number): boolean;
   onFailure(): void;
@@ -319,7 +320,7 @@ declare class GroupMember {
   onError(errorCode: number): void;
   join(protocols: readonly GroupProtocol[], assign: Assign): Promise<JoinResult | undefined>;
   beatDuringJoin(): Promise<void>;
-  leave(reason: string, timeoutMs?: number): Promise<void>;
+  leave(reason: string, timeoutMs?: number, isForGood?: boolean): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
   stop(): void;
 }

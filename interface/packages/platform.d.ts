@@ -563,6 +563,7 @@ declare function serveHttp({ host, port }: {
 }, listener: RequestListener): Promise<HttpServer>;
 declare function serveTasks(tasks: readonly Task<never, unknown>[]): void;
 declare function shareMetrics(): Metrics;
+declare function shareNameLookups(): void;
 declare function sizeOf(name: string, of: Measurement): Readings;
 declare function sumOf(name: string, of: Measurement): Readings;
 declare function withOwnBytes(data: unknown, moved: ArrayBuffer[]): unknown;
@@ -627,6 +628,7 @@ export { registerTask };
 export { runSteps };
 export { serveHttp };
 export { shareMetrics };
+export { shareNameLookups };
 export { sizeOf };
 export { sumOf };
 export { writeHighWaterBytes };

@@ -170,6 +170,7 @@ interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   partitioner?: Partitioner;
   partitionerIgnoreKeys?: boolean;
   partitionerAdaptivePartitioningEnable?: boolean;
+  partitionerAvailabilityTimeoutMs?: number;
   keySerializer?: Serializer<K> | Serde<K>;
   valueSerializer?: Serializer<V> | Serde<V>;
   onError?: OnError;
@@ -181,7 +182,7 @@ interface ProducerRecord<K = Data, V = Data> extends TopicRecord<K, V> {
 }
 interface ProducerStreamOptions<Chunk> {
   readonly topic?: string;
-  readonly onWritten?: (chunk: Chunk, metadata: RecordMetadata) => void;
+  readonly onWritten?: (chunk: Chunk, metadata: RecordMetadata) => unknown;
   readonly highWaterMark?: number;
   readonly signal?: AbortSignal | undefined;
 }

@@ -166,6 +166,7 @@ declare class Log {
   readonly producerState: ProducerState;
   readonly recentBatches: RecentBatches;
   readonly writer: LogWriter;
+  readonly barrier: WriteBarrier;
   readonly readPace: ReadPace;
   readonly removals: RemovalQueue;
   hasNewNames: boolean;
@@ -212,6 +213,7 @@ declare class Log {
   addSegment(baseOffset: number): void;
   deleteRecordsBefore(offset: number): boolean;
   applyRetention(now: number, maxSegments?: number): number;
+  startRetention(now: number, maxSegments?: number): number;
   truncateTo(offset: number): boolean;
   truncateFullyAndStartAt(offset: number): void;
   movedTo(directory: string): void;
@@ -398,6 +400,7 @@ declare class LogSegment {
   syncsInFlight: number;
   truncations: number;
   syncedTruncations: number;
+  deferredCuts: number;
   lowestTruncation: number;
   constructor(options: SegmentOptions);
   pathOf(suffix: string): string;
@@ -410,6 +413,7 @@ declare class LogSegment {
   firstBatchTimestamp(): number;
   append(bytes: Uint8Array, endOffset: number, onStored?: () => void): void;
   makeNameDurable(): void;
+  makeNameDurableAsync(): Promise<void>;
   mark(): void;
   unmark(): void;
   get isCoveredByMark(): boolean;
@@ -465,6 +469,7 @@ declare class LogWriter {
   drain(pooledBytes?: number): void;
 }
 interface LogWriterEvents {
+  mustWait?(): boolean;
   onWritten(endOffset: number): void;
   onWriteFailed(error: unknown): void;
 }
@@ -691,10 +696,12 @@ declare class SnapshotFiles {
   finishWrites(): void;
   takeUnsynced(): File[];
   syncNow(offset: number): void;
+  sync(offset: number): Promise<void>;
   remove(offset: number): void;
   removeWhere(isStray: (offset: number) => boolean): void;
   removeStrays(baseOffsets: ReadonlySet<number>): void;
 }
+type Step = () => Promise<void>;
 declare class StorageError extends Error {
   readonly name = "StorageError";
   readonly kind: StorageErrorKind;
@@ -755,6 +762,13 @@ declare class WarmRange {
   contains(position: number, length: number): boolean;
   add(position: number, length: number): void;
 }
+declare class WriteBarrier {
+  needsRoom: boolean;
+  constructor(log: Log);
+  get isUp(): boolean;
+  add(step: Step): void;
+  passed(): Promise<void>;
+}
 declare function decodeLeaderEpochs(bytes: Uint8Array, path: string): EpochEntry[];
 declare function decodeProducerSnapshot(bytes: Uint8Array, path: string): ProducerEntry[];
 declare function decodeTransactionIndex(bytes: Uint8Array, path: string): AbortedTransaction[];
@@ -771,6 +785,7 @@ declare function isDiskFull(error: unknown): boolean;
 declare function isTooLongToMove(topic: string, partition: number): boolean;
 declare function lastOffsetOf(bytes: Uint8Array, at: number): number;
 declare function makeDurableDirectory(files: Files, path: string): void;
+declare function makeDurableDirectoryAsync(files: Files, path: string): Promise<void>;
 declare function maxTimestampOf(bytes: Uint8Array, at: number): number;
 declare function mayBeLarge(batch: Uint8Array): boolean;
 declare const metadataTopic: typeof METADATA_TOPIC;
@@ -845,6 +860,7 @@ export { decodeTransactionIndex as './tiering decodeTransactionIndex' };
 export { encodeLeaderEpochs as './tiering encodeLeaderEpochs' };
 export { findRecordTask as './tiering findRecordTask' };
 export { lastOffsetOf as './tiering lastOffsetOf' };
+export { makeDurableDirectoryAsync as './tiering makeDurableDirectoryAsync' };
 export { maxTimestampOf as './tiering maxTimestampOf' };
 export { numberOfRaw as './tiering numberOfRaw' };
 export { remoteLogSegmentMetadataRecord as './tiering remoteLogSegmentMetadataRecord' };

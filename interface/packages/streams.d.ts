@@ -197,7 +197,7 @@ declare class KStream<K, V> {
   constructor(flow: Flow<K, V>, needsRepartition: boolean);
   filter(predicate: (key: K, value: V, options: CallOptions) => MaybePromise<boolean>, options?: Concurrent): KStream<K, V>;
   filterNot(predicate: (key: K, value: V, options: CallOptions) => MaybePromise<boolean>, options?: Concurrent): KStream<K, V>;
-  selectKey<KOut>(mapper: ((key: K, value: V) => KOut) & NoPromise<KOut>, { name }?: Named): KStream<KOut, V>;
+  selectKey<KOut>(mapper: ((key: K, value: V) => KOut) & NoPromise<KOut>, options?: Named): KStream<KOut, V>;
   map<KOut, VOut>(mapper: (key: K, value: V, options: CallOptions) => MaybePromise<readonly [
     KOut,
     VOut
@@ -209,12 +209,12 @@ declare class KStream<K, V> {
   ]>, options?: Concurrent): KStream<KOut, VOut>;
   flatMapValues<VOut>(mapper: (value: V, key: K, options: CallOptions) => Many<VOut>, options?: Concurrent): KStream<K, VOut>;
   foreach(action: (key: K, value: V, options: CallOptions) => unknown, options?: Concurrent): void;
-  print({ name, label }?: Named & {
+  print(options?: Named & {
     label?: string;
   }): void;
   peek(action: (key: K, value: V, options: CallOptions) => unknown, options?: Concurrent): KStream<K, V>;
-  split({ name }?: Named): BranchedKStream<K, V>;
-  merge(other: KStream<K, V>, { name }?: Named): KStream<K, V>;
+  split(options?: Named): BranchedKStream<K, V>;
+  merge(other: KStream<K, V>, options?: Named): KStream<K, V>;
   repartition(given?: Repartitioned<K, V>): KStream<K, V>;
   to(topic: string | TopicNameExtractor<K, V>, given?: Produced<K, V>): void;
   toTable(options?: Materialized<K, V>): KTable<K, V>;
@@ -369,6 +369,11 @@ declare class NumericAggregates<K, V, KOut> {
   min(numberOf: (value: V, key: K) => number, options?: Materialized<K, number>): KTable<KOut, number>;
   max(numberOf: (value: V, key: K) => number, options?: Materialized<K, number>): KTable<KOut, number>;
   mean(numberOf: (value: V, key: K) => number, options?: Materialized<K, SumAndCount>): KTable<KOut, number>;
+}
+type OptionKind = 'named' | 'consumed' | 'produced' | 'grouped' | 'repartitioned' | 'materialized' | 'windowed' | 'joined' | 'streamJoined' | 'tableJoined';
+declare class OptionUses {
+  add(operator: string, kind: OptionKind, options: object): void;
+  check(): void;
 }
 type PartsOf<K, V, KOut> = <A>(combine: (left: A, right: A) => A) => MakeParts<K, V, KOut, A>;
 type Pipe = (record: WrittenRecord | Promise<WrittenRecord>) => Completion;
@@ -701,6 +706,8 @@ interface TestDriverOptions {
   cacheMaxBytes?: number;
   commitsEachRecord?: boolean;
   onLateRecord?: LateRecordHandler;
+  onFailedRecord?: FailedRecordHandler | undefined;
+  deadLetterTopic?: string | undefined;
 }
 declare class TestInputTopic<K, V> {
   readonly topic: string;
@@ -809,6 +816,7 @@ declare class TopologyError extends StreamsError {
 declare class TopologyGraph {
   readonly root: GraphNode;
   readonly topology: Topology;
+  readonly optionUses: OptionUses;
   constructor(options?: TopologyOptions);
   processorName(prefix: string): string;
   storeName(prefix: string): string;
