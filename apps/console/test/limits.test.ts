@@ -6,7 +6,7 @@ import { Logins } from '../src/login.js';
 import { type Fixture, startFixture } from './record-fixture.js';
 
 const MEBIBYTE = 2 ** 20;
-const user = 'ada';
+const USER = 'ada';
 let fixture: Fixture;
 
 beforeAll(async () => {
@@ -28,8 +28,8 @@ test('masks a value above 1 MiB as a whole', async () => {
 });
 
 test('edits a record of up to 2 MiB', async () => {
-  expect(await fixture.json('large/records/0/2/draft', { user })).toHaveProperty('value');
-  expect((await fixture.request('large/records/0/3/draft', { user })).status).toBe(413);
+  expect(await fixture.json('large/records/0/2/draft', { user: USER })).toHaveProperty('value');
+  expect((await fixture.request('large/records/0/3/draft', { user: USER })).status).toBe(413);
 });
 
 test('lists up to 5,000 records', async () => {
@@ -37,13 +37,13 @@ test('lists up to 5,000 records', async () => {
     await fixture.create('many'),
     Array.from({ length: 5001 }, () => ({ value: 'a' })),
   );
-  expect((await fixture.search('many', { limit: '6000' }, user)).rows.length).toBe(5000);
+  expect((await fixture.search('many', { limit: '6000' }, USER)).rows.length).toBe(5000);
 });
 
 test('ends a search that takes more than a second for one record', async () => {
   await fixture.producer.send({ topic: await fixture.create('slow'), value: 'a' });
   const expression = `${'[1,2,3,4,5,6,7,8,9].all(x, '.repeat(11)}true${')'.repeat(11)}`;
-  expect((await fixture.search('slow', { expression }, user)).failure).toMatchObject({
+  expect((await fixture.search('slow', { expression }, USER)).failure).toMatchObject({
     code: 'WRONG_FILTER',
     message: expect.stringContaining('more than 1000 ms'),
   });
@@ -65,9 +65,9 @@ test('ends a login by OpenID Connect after 8 hours', () => {
   let nowMs = 0;
   const clock = { now: () => nowMs, monotonic: () => nowMs };
   const logins = new Logins({ users: null, hasOpenId: true, clock, random: nodePlatform().random, isReadOnly: false });
-  const token = logins.ofProvider({ name: user, role: 'admin' });
+  const token = logins.ofProvider({ name: USER, role: 'admin' });
   nowMs = 8 * 3_600_000 - 1;
-  expect(logins.userOfSession(token)).toMatchObject({ name: user });
+  expect(logins.userOfSession(token)).toMatchObject({ name: USER });
   nowMs += 2;
   expect(logins.userOfSession(token)).toBeNull();
 });
