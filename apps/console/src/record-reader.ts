@@ -117,6 +117,9 @@ export async function readRecord(
     consumer.assign([{ topic, partition }]);
     consumer.seek({ topic, partition }, offset);
     const [record] = (await consumer.poll({ timeoutMs: 5_000 })).records;
+    // Without a response from the broker, nothing is known about the record.
+    if (record === undefined && consumer.lag({ topic, partition }) === null)
+      throw new ConsoleError(503, 'REQUEST_TIMED_OUT', `The leader of ${topic}-${partition} did not send the record in time. Try again.`);
     return record?.offset === offset ? record : null;
   } finally {
     await consumer.close({ timeoutMs: 1_000 });

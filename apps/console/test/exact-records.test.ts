@@ -80,7 +80,8 @@ test.each(decoders)('an import of an export with the decoder %s has the same byt
 
 test('"Edit and send" writes the same bytes without an edit, and also from the texts alone', async () => {
   await Promise.all([fixture.create('unedited'), fixture.create('retyped')]);
-  const drafts = await Promise.all(written.map((_, offset) => fixture.json<Draft>(`source/records/0/${offset}/draft`)));
+  const drafts: Draft[] = [];
+  for (const offset of written.keys()) drafts.push(await fixture.json<Draft>(`source/records/0/${offset}/draft`));
   expect(drafts.filter(({ value }) => value?.encoding === 'schema').length).toBeGreaterThan(written.length / 2);
   for (const draft of drafts) {
     const edited = editedRecord(draft);
