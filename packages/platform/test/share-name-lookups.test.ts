@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { fetchAfterLookup, shareNameLookups } from '../src/node/name-lookups.js';
+
+// Sharing cannot be undone, so this file gets a copy of the module that the other files of its process do not use.
+const { fetchAfterLookup, shareNameLookups } = await import('../src/node/name-lookups.ts?shared');
 
 const original = dns.lookup;
 const resolver = vi.fn();

@@ -20,7 +20,7 @@ test('refuses a change while 1,000 wait', async () => {
 test('keeps 32 MiB of responses', () => {
   const [cache, state] = [new ResponseCache(), { revision: 0 } as never];
   const urls = Array.from({ length: 40 }, (_, index) => `/${index}`);
-  for (const url of urls) if (!cache.get(url, state)) cache.set(url, { bytes: Buffer.alloc(2 ** 20), route: '/' });
+  for (const url of urls) if (!cache.get(url, state)) cache.set(url, Buffer.alloc(2 ** 20));
   expect(urls.filter((url) => cache.get(url, state))).toEqual(urls.slice(0, 31));
 });
 
