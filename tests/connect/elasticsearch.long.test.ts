@@ -111,6 +111,12 @@ describe.skipIf(missing !== null)(titled('OpenSearch', missing), () => {
     expect(skipped).toEqual([expect.stringContaining('invalid_index_name'), expect.stringContaining('NaN')]);
   });
 
+  test('creates the indexes of topic.index.map, and those of other topics', async () => {
+    const { task } = await open({ 'topic.index.map': 't:renamed', topics: 't,unmapped' });
+    await task.put([...keyed('t', 'a', [{ n: 1 }]), ...keyed('unmapped', 'a', [{ n: 2 }])]);
+    expect([await documents('renamed'), await documents('unmapped')]).toEqual([{ a: { n: 1 } }, { a: { n: 2 } }]);
+  });
+
   test('writes to the mapped alias, and waits while it has no index for writes', async () => {
     const { task, skipped } = await open({ 'external.resource.usage': 'ALIAS_INDEX', 'topic.to.external.resource.mapping': 't:current' });
     const records = keyed('t', 'a', [{ n: 1 }]);

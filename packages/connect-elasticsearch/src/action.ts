@@ -25,8 +25,9 @@ export function actionOf(record: SinkRecord, options: Options, resources: Readon
     if (behavior === 'fail') throw new DataError('The record has no value. Set behavior.on.null.values to delete or ignore');
     if (behavior === 'ignore' || record.key === null || !usesKey) return null;
   }
-  const index = resources.size === 0 ? indexOf(record.topic, options) : resources.get(record.topic);
-  if (index === undefined) throw new DataError(`topic.to.external.resource.mapping lacks ${record.topic}`);
+  if (options['topic.to.external.resource.mapping'].length > 0 && !resources.has(record.topic))
+    throw new DataError(`topic.to.external.resource.mapping lacks ${record.topic}`);
+  const index = resources.get(record.topic) ?? indexOf(record.topic, options);
   const id = usesKey ? idOf(record.key) : `${record.originalTopic ?? record.topic}+${record.partition}+${record.offset}`;
   const isKeyed = usesKey && !usesDataStream(options);
   const document = record.value === null ? null : objectOf(record, options);

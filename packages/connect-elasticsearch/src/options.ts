@@ -85,6 +85,12 @@ export const options = {
     default: '',
     doc: 'The index, data stream or alias of each topic: `topic:name,topic:name`.',
   },
+  'topic.index.map': {
+    type: 'LIST',
+    default: '',
+    importance: 'LOW',
+    doc: 'The older form of that mapping. Missing indexes are created, and other topics go to the index with their name.',
+  },
   'data.stream.type': {
     type: 'STRING',
     default: 'none',
@@ -123,13 +129,14 @@ export function isUpsert(given: Options): boolean {
   return given['write.method'].toLowerCase() === 'upsert';
 }
 
-/** `topic.to.external.resource.mapping` by topic. @throws ConfigError */
+/** `topic.to.external.resource.mapping` or `topic.index.map` by topic. @throws ConfigError */
 export function resourcesOf(given: Options): ReadonlyMap<string, string> {
   const resources = new Map<string, string>();
-  for (const pair of given['topic.to.external.resource.mapping']) {
+  const option = given['topic.index.map'].length > 0 ? 'topic.index.map' : 'topic.to.external.resource.mapping';
+  for (const pair of given[option]) {
     const [topic, name, ...rest] = pair.split(':').map((part) => part.trim());
     if (!topic || !name || rest.length > 0 || resources.has(topic))
-      throw new ConfigError(`topic.to.external.resource.mapping has ${pair}: expected topic:name, and each topic once`);
+      throw new ConfigError(`${option} has ${pair}: expected topic:name, and each topic once`);
     resources.set(topic, name);
   }
   return resources;
@@ -141,11 +148,14 @@ export function checkOptions(given: Options, config: Config): void {
   const resources = resourcesOf(given);
   const hasType = given['data.stream.type'].toLowerCase() !== 'none';
   const changesDocuments = isUpsert(given) || given['behavior.on.null.values'].toLowerCase() === 'delete';
-  if ((resources.size === 0) !== (given['external.resource.usage'].toUpperCase() === 'DISABLED'))
+  const isExternal = given['topic.to.external.resource.mapping'].length > 0;
+  if (given['topic.index.map'].length > 0 && (isExternal || hasType))
+    throw new ConfigError('Set only one of topic.index.map, topic.to.external.resource.mapping and data.stream.type');
+  if (isExternal === (given['external.resource.usage'].toUpperCase() === 'DISABLED'))
     throw new ConfigError('Set both external.resource.usage and topic.to.external.resource.mapping, or neither');
-  if (resources.size > 0 && hasType) throw new ConfigError('Set either topic.to.external.resource.mapping or data.stream.type');
+  if (isExternal && hasType) throw new ConfigError('Set either topic.to.external.resource.mapping or data.stream.type');
   // A transformation can change the topic.
-  const topics = resources.size === 0 || config['transforms'] ? [] : (config['topics']?.match(/[^\s,]+/g) ?? []);
+  const topics = !isExternal || config['transforms'] ? [] : (config['topics']?.match(/[^\s,]+/g) ?? []);
   const unmapped = topics.filter((topic) => !resources.has(topic));
   if (unmapped.length > 0) throw new ConfigError(`topic.to.external.resource.mapping lacks ${unmapped.join(', ')}`);
   if (config['data.stream.enabled']?.trim().toLowerCase() === 'true' && !usesDataStream(given))

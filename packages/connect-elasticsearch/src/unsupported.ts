@@ -23,7 +23,7 @@ export const unsupported: readonly UnsupportedOption[] = [
     refused: 'Use elastic.https.ssl.* instead.',
   },
   {
-    names: ['topic.index.map', 'topic.to.existing.resource.mapping', 'existing.resource.type'],
+    names: ['topic.to.existing.resource.mapping', 'existing.resource.type'],
     accepted: ['', 'none'],
     refused: 'Use external.resource.usage and topic.to.external.resource.mapping.',
   },
