@@ -1,7 +1,6 @@
 /** Asks a URL again and again, and writes the JSON objects of each response as records. */
 import {
   defineSource,
-  JsonData,
   jsonText,
   RetriableError,
   type Data,
@@ -11,6 +10,7 @@ import {
 } from '@millrace/connect';
 import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
 import { textOfBody } from './body.js';
+import { jsonReader, type JsonReader } from './fractions.js';
 import { compareOffsets, type Offset } from './offsets.js';
 import { headersOf, requestOptions, Requests, urlProblem, withoutQuery } from './requests.js';
 import { unsupported } from './unsupported.js';
@@ -57,8 +57,6 @@ const options = {
   },
 } as const satisfies OptionTable;
 
-const data = new JsonData({ isNumeric: true, usesDefaults: false });
-
 export const httpSource: SourceConnector = defineSource({
   name: 'millrace.http.HttpSourceConnector',
   version: '0.1.0',
@@ -69,6 +67,7 @@ export const httpSource: SourceConnector = defineSource({
   async *read(context) {
     const { options: given, signal, sleep, offsetOf, logger } = context;
     const requests = new Requests(context);
+    const valueOf = given['records.format'] === 'string' ? jsonText : jsonReader(logger, 'records.format');
     const partition = given['offset.pointer'] === null ? null : { url: withoutQuery(given['http.url']) };
     let last = (partition === null ? null : (offsetOf(partition)?.['offset'] ?? null)) as Offset | null;
     let isPointerProven = false;
@@ -79,7 +78,7 @@ export const httpSource: SourceConnector = defineSource({
         if (items === null && !isPointerProven)
           logger.warn('the response has nothing at records.pointer', { pointer: given['records.pointer'] });
         isPointerProven ||= items !== null && items.length > 0;
-        const records = recordsOf(items ?? [], given).filter(({ offset }) => isAfter(offset, last));
+        const records = recordsOf(items ?? [], given, valueOf).filter(({ offset }) => isAfter(offset, last));
         const batch = records.map(({ value, key, offset }, index): SourceRecord => {
           // A restart continues after the offset, so it may only be stored with the last record that has it.
           if (isAfter(records[index + 1]?.offset ?? null, offset)) last = offset;
@@ -104,7 +103,6 @@ interface Found {
 }
 
 interface Pointers {
-  readonly 'records.format': string;
   readonly 'offset.pointer': string | null;
   readonly 'key.pointer': string | null;
 }
@@ -138,11 +136,11 @@ function listPointerOf(json: unknown): string | null {
 }
 
 /** The records of a response by their offsets, because many services return the newest first. */
-function recordsOf(items: readonly unknown[], pointers: Pointers): readonly Found[] {
+function recordsOf(items: readonly unknown[], pointers: Pointers, valueOf: JsonReader): readonly Found[] {
   const found = items.map((value): Found => {
     const key = pointers['key.pointer'] === null ? null : at(value, pointers['key.pointer']);
     return {
-      value: pointers['records.format'] === 'string' ? jsonText(value) : data.fromJson(null, value),
+      value: valueOf(value),
       key: typeof key === 'object' && key !== null ? jsonText(key) : ((key ?? null) as Data),
       offset: offsetOfRecord(value, pointers),
     };

@@ -15,7 +15,7 @@ import {
 } from '@millrace/connect';
 import { enforceRules } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { httpSink, httpSource } from '../src/index.js';
 
 interface Received {
@@ -276,6 +276,13 @@ test.each([
   const [first, second] = offsets.map((at) => `{"at":${at}}`);
   const batches = await read({ 'offset.pointer': '/at', 'records.format': 'string' }, [{ body: first }, { body: `[${second},${first}]` }]);
   expect(batches.flat().map(({ value }) => value)).toEqual([first, second]);
+});
+
+test('the source warns once that it rounds numbers', async () => {
+  using warn = vi.spyOn(platform.logger, 'warn').mockReturnValue();
+  const [batch] = await read({}, [{ body: '[{"a":0.30000000000000004},{"b":[1.00000000000000000001]},{"c":2.00000000000000000001}]' }]);
+  expect(batch!.map(({ value }) => value)).toEqual([{ a: 0.30000000000000004 }, { b: [1] }, { c: 2 }]);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('records.format=string'), { pointer: '/b/0' }]]);
 });
 
 test('the source goes on after responses without records, and obeys the charset', async () => {

@@ -16,7 +16,7 @@ async function start(config: Record<string, string | number>) {
   await expect.poll(() => log).toContain('port=');
   const port = /port=(\d+)/.exec(log)![1]!;
   const post = async (body: string, headers = {}) => (await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body, headers })).status;
-  return { port, taken, post };
+  return { port, taken, post, log: () => log };
 }
 
 test('refuses wrong requests, and writes a right one with its key and headers', async () => {
@@ -48,6 +48,13 @@ test('reads a repeated member in the same way if the body has a large number', a
   const { taken, post } = await start({});
   expect(await post('{"id":1,"id":9007199254740993}')).toBe(200);
   expect(await taken).toMatchObject([{ value: { id: 9_007_199_254_740_993n } }]);
+});
+
+test('warns that it rounds a number', async () => {
+  const { taken, post, log } = await start({});
+  await post('{"price":0.12345678901234567891}');
+  expect(await taken).toMatchObject([{ value: { price: 0.12345678901234568 } }]);
+  expect(log()).toMatch(/webhook.format=string.*\/price/);
 });
 
 test('checks the signature of the body', async () => {
