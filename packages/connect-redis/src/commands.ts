@@ -5,6 +5,7 @@ import {
   JsonData,
   jsonText,
   logicalNames,
+  memberOf,
   textOf,
   type Data,
   type Schema,
@@ -86,8 +87,24 @@ function keyOf({ key }: SinkRecord): Argument {
 
 /** Text and bytes as they are, everything else as JSON. */
 function contentOf(value: Data, schema: Schema | null): string | Buffer {
+  const place = placeholderIn(value);
+  if (place !== null)
+    throw new DataError(
+      `${place} is the placeholder for an unchanged large value, and would replace the stored one. Set REPLICA IDENTITY FULL on the source table, or write rows with redis.command=HSET`,
+    );
   if (value instanceof Uint8Array) return Buffer.from(value);
   return typeof value === 'string' ? value : jsonText(data.toJson(schema, value));
+}
+
+/** The value can be one column, a row, or a change event with the row in `after`. The last two can also be the text of JSON. */
+function placeholderIn(value: Data): string | null {
+  if (isUnavailable(value)) return 'The value';
+  if (typeof value === 'string' || value instanceof Uint8Array)
+    return argumentOf(value).includes('"__debezium_unavailable_value"') ? 'A part of the value' : null;
+  if (!isDataObject(value)) return null;
+  const after = memberOf(value, 'after');
+  const found = [...Object.entries(value), ...(isDataObject(after) ? Object.entries(after) : [])].find(([, one]) => isUnavailable(one));
+  return found === undefined ? null : `The field ${found[0]}`;
 }
 
 function membersOf(value: Data): readonly Member[] {

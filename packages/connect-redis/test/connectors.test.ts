@@ -74,6 +74,21 @@ test.each([
   await sink.stop?.();
 });
 
+test.each(['SET', 'JSONSET'])('%s does not replace a stored value with a placeholder', async (command) => {
+  const { sink, skipped } = await open({ 'redis.command': command });
+  const body = '__debezium_unavailable_value';
+  const values = [{ body }, { op: 'u', after: { image: Buffer.from(body) } }, body, JSON.stringify({ body }), { body: `about ${body}` }];
+  await sink.put(values.map((value) => record('a', value)));
+  expect(skipped.map((one) => one.split(' is the placeholder')[0])).toEqual([
+    'The field body',
+    'The field image',
+    'The value',
+    'A part of the value',
+  ]);
+  expect(redis.commands.map((one) => one.at(-1))).toEqual([`{"body":"about ${body}"}`]);
+  await sink.stop?.();
+});
+
 test('keys can be those of the records', async () => {
   const { sink } = await open({ 'redis.command': 'SET', 'redis.key': '' });
   await sink.put([record('a', 'b')]);
