@@ -76,6 +76,17 @@ export function testSource(database: () => Database): void {
     expect(idsOf([...(await source.poll()), ...(await source.poll())])).toEqual([1, 1]);
   });
 
+  test.each(['incrementing', 'bulk'])('with mode=%s ends a batch at 16 MiB', async (mode) => {
+    const ids = Array.from({ length: 70 }, (_, id) => id);
+    await run(`CREATE TABLE wide_${mode} (id int PRIMARY KEY)`, `INSERT INTO wide_${mode} VALUES (${ids.join('), (')})`);
+    const text = database().url.includes('sqlite') ? `hex(zeroblob(${256 << 10}))` : `repeat('0', ${512 << 10})`;
+    const query = `SELECT id, ${text} AS body FROM wide_${mode}`;
+    const source = driveSource(database(), { mode, query, 'topic.prefix': 'wide', 'incrementing.column.name': 'id' });
+    const sizes: number[] = [];
+    expect(idsOf(await source.poll(async ({ length }) => sizes.push(length)))).toEqual(ids);
+    expect(Math.max(...sizes)).toBe(32);
+  });
+
   test('finds new tables, and continues without a dropped one', async () => {
     await createTimes('part_a', times);
     const source = driveSource(database(), { mode: 'incrementing', 'table.include.list': '.*part_.', 'table.blacklist': 'part_c' });

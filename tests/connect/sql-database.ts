@@ -81,7 +81,7 @@ export async function sql(database: Database, ...statements: readonly string[]):
 
 export interface DrivenSource {
   /** Runs the source until its next wait, and returns its records. */
-  poll(afterBatch?: () => Promise<unknown>): Promise<SourceRecord[]>;
+  poll(afterBatch?: (batch: readonly SourceRecord[]) => Promise<unknown>): Promise<SourceRecord[]>;
   /** The milliseconds of all waits so far. */
   readonly waits: number[];
 }
@@ -126,7 +126,7 @@ export function driveSource(
         const batch = await Promise.race([(next ??= batches.next()), waiting]);
         if (batch === null || batch.done === true) return records;
         records.push(...batch.value);
-        await afterBatch?.();
+        await afterBatch?.(batch.value);
       }
     },
   };

@@ -2,10 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { schemaOf } from '@millrace/connect';
 import { defineJdbcSource, UNAVAILABLE } from '@millrace/connect-sql';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { Certificates } from '../end-to-end/certificates.js';
 import { missingMariadb } from './mariadb-server.js';
+import { silentPlatform } from './opened-sink.js';
 import { missingPostgres } from './postgres-server.js';
 import { idsOf, testSink, testSource } from './sql-contract.js';
 import {
@@ -142,6 +143,26 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     const sink = await driveSink(database, 'codes');
     await sink.put(record(1, { code: 'b', parent: null }), record(2, { code: 'a', parent: null }), record(3, { code: 'c', parent: 'a' }));
     expect(await sql(database, 'SELECT parent FROM codes WHERE id = 3')).toEqual(['a']);
+  });
+
+  test('warns once for each column that loses a value', async () => {
+    using warn = vi.spyOn(silentPlatform.logger, 'warn');
+    const query =
+      "SELECT 'NaN'::numeric(5, 2) a, '{{1}}'::int[] b, '{NaN}'::numeric(5)[] c, '{NaN}'::real[] d, NULL e FROM generate_series(1, 2)";
+    await driveSource(database, { mode: 'bulk', query, 'topic.prefix': 't' }).poll();
+    expect(warn.mock.calls.flat()).toEqual(
+      [/column a .*null/, /column b .*flat/, /column c .*null/].map((one) => expect.stringMatching(one)),
+    );
+  });
+
+  test.each(['', '&socketTimeout=600'])('fails at an error in the middle of a result, with the parameters "%s"', async (more) => {
+    const config = { mode: 'bulk', query: 'SELECT 1 / n AS n FROM generate_series(-2, 0) n', 'topic.prefix': 't' };
+    await expect(
+      driveSource(
+        withUrl((url) => url + more),
+        config,
+      ).poll(),
+    ).rejects.toThrow('division by zero');
   });
 
   test('has a value for NaN, for two dimensions and for infinity', async () => {

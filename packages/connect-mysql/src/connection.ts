@@ -149,7 +149,8 @@ async function run(client: Client, sql: string, parameters: readonly unknown[]):
 
 async function* stream(client: Client, sql: string, values: readonly unknown[], maxRows: number): AsyncGenerator<Result> {
   let columns: Column[] = [];
-  const readable = client.execute({ sql, values: [...values] }).stream({ highWaterMark: maxRows });
+  // The stream counts rows of any size, so it must not read ahead.
+  const readable = client.execute({ sql, values: [...values] }).stream({ highWaterMark: 1 });
   readable.on('fields', (fields: FieldPacket[]) => (columns = fields.map(columnOf)));
   // The driver reports a lost connection only to the client, and the stream would wait forever.
   const fail = (error: Error): void => void readable.destroy(error);

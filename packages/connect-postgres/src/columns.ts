@@ -1,5 +1,5 @@
 /** The columns of the polling source and the sink. The type of a column decides how a cell is written. */
-import { decimalSchema, isDataObject, schemaOf, textOf, type Data, type DataObject } from '@millrace/connect';
+import { decimalSchema, isDataObject, logicalNames, schemaOf, textOf, type Data, type DataObject, type Schema } from '@millrace/connect';
 import { documentOf, JSON_SCHEMA, scalarOf, standardType, type Cell, type Column } from '@millrace/connect-sql';
 import type { FieldDef } from 'pg';
 import { TYPE_MOD_HEADER, typeOf } from './column-types.js';
@@ -43,8 +43,14 @@ export function columnOf({ name, dataTypeID: oid, dataTypeModifier: typeMod }: F
     precision: (typeMod - TYPE_MOD_HEADER) >> 16,
     jdbc: jdbcOf(oid, typeMod),
     read: (text) => read(String(text)),
+    ...(schema.type === 'array' && { lossOf: (text) => lossInArray(String(text), schema) }),
     write,
   };
+}
+
+function lossInArray(text: string, { valueSchema }: Schema): string | null {
+  if (valueSchema?.name === logicalNames.decimal && text.includes('NaN')) return 'NaN becomes null';
+  return /^[^{]*\{\{/.test(text) ? 'an array with several dimensions becomes flat' : null;
 }
 
 function jdbcOf(oid: number, typeMod: number): NonNullable<Column['jdbc']> {

@@ -4,6 +4,7 @@ import { defineSqlSink, defineSqlSource, onConflict, quoted, type Connection, ty
 import { columnOf, columnType, DURATION } from './columns.js';
 import { connect, isTemporary, literal } from './connection.js';
 import { clientConfigOf, serverOf } from './jdbc-url.js';
+import { scan } from './scan.js';
 
 /** The server cuts longer names. */
 const MAX_NAME_BYTES = 63;
@@ -87,11 +88,17 @@ async function open({ url, user, password, isReadOnly }: Login): Promise<Connect
       );
       return fields.map((field, index) => ({ ...columnOf(field, String(rows[index]![0])), isRequired: rows[index]![1] === 't' }));
     },
+    scan: (sql, parameters, maxRows) => scan(client, sql, parameters, maxRows),
     async *stream(sql, parameters, maxRows) {
       await query('BEGIN READ ONLY');
       await query(`DECLARE millrace_rows NO SCROLL CURSOR FOR ${sql}`, parameters);
-      const fetch = `FETCH ${maxRows} FROM millrace_rows`;
-      for (let part = await query(fetch); part.rows.length > 0; part = await query(fetch)) yield part;
+      for (let hasRows = true; hasRows;) {
+        hasRows = false;
+        for await (const part of scan(client, `FETCH ${maxRows} FROM millrace_rows`, [], maxRows)) {
+          hasRows = true;
+          yield part;
+        }
+      }
       await query('COMMIT');
     },
     close: () => client.end().catch(() => {}),

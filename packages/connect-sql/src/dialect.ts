@@ -66,6 +66,8 @@ export interface Connection {
   query(sql: string, parameters?: readonly unknown[]): Promise<Result>;
   /** Yields a result of any size in parts of 1 to `maxRows` rows. Close the connection if you do not read them all. */
   stream(sql: string, parameters: readonly unknown[], maxRows: number): AsyncIterable<Result>;
+  /** Like `stream`, for a caller that reads all parts at once. A dialect has it if that takes fewer round trips. */
+  scan?(sql: string, parameters: readonly unknown[], maxRows: number): AsyncIterable<Result>;
   /** Rolls back an open transaction. Never rejects. */
   close(): Promise<void>;
 }
@@ -90,6 +92,8 @@ export interface Column {
   readonly jdbc?: Partial<Pick<Column, 'schema' | 'read'>> & { readonly isDecimal?: boolean };
   /** Must not throw. It returns a value that does not fit the schema as it is, so that `errors.tolerance` applies in the converter. */
   read(value: NonNullable<Row[number]>): Data;
+  /** Says what `read` loses of a value that does not become null, if anything. */
+  lossOf?(value: NonNullable<Row[number]>): string | null;
   /** Returns the parameter that stores a cell in this column. The cell is not null. */
   write(cell: Cell): unknown;
 }
@@ -111,9 +115,24 @@ export function onConflict(keys: readonly string[], others: readonly string[]): 
   return `ON CONFLICT (${keys.join(', ')}) DO ${action}`;
 }
 
+/** A batch ends with the row that reaches this size. */
+export const MAX_BATCH_BYTES: number = 16 << 20;
+
+export function sizeOfRow(row: Row): number {
+  let bytes = 0;
+  for (const value of row) bytes += 8 + (typeof value === 'string' || value instanceof Uint8Array ? Buffer.byteLength(value) : 0);
+  return bytes;
+}
+
 /** Groups the rows of a driver that yields them one by one. No batch is empty. */
 export async function* inBatches(rows: AsyncIterable<Row> | Iterable<Row>, maxRows: number): AsyncGenerator<Row[]> {
   const batch: Row[] = [];
-  for await (const row of rows) if (batch.push(row) === maxRows) yield batch.splice(0);
+  let bytes = 0;
+  for await (const row of rows) {
+    bytes += sizeOfRow(row);
+    if (batch.push(row) < maxRows && bytes < MAX_BATCH_BYTES) continue;
+    bytes = 0;
+    yield batch.splice(0);
+  }
   if (batch.length > 0) yield batch;
 }

@@ -103,9 +103,9 @@ export class Poller {
   }
 
   #readerOf(origin: Origin): RowReader {
-    const { offsetOf } = this.#context;
+    const { offsetOf, logger } = this.#context;
     const partition = origin.knownAs.find((one) => offsetOf(one) !== null) ?? origin.partition;
-    return new RowReader({ ...origin, partition }, this.#dialect, this.#settings, offsetOf(partition));
+    return new RowReader({ ...origin, partition }, this.#dialect, this.#settings, offsetOf(partition), (message) => logger.warn(message));
   }
 
   /** Whether the error ends by itself, or with the next search for tables. */

@@ -6,7 +6,8 @@ import { mappedColumns } from './column-mappings.js';
 import { columnsOf, type Column, type Connection, type Dialect, type Row } from './dialect.js';
 import { jdbcOffsetOf, positionOf } from './jdbc-offsets.js';
 import type { Origin } from './origins.js';
-import { recordMaker, type RecordMaker } from './row-records.js';
+import { fittingRows, readPage } from './pages.js';
+import { recordMaker, type Warn, type RecordMaker } from './row-records.js';
 import type { SourceSettings } from './source-options.js';
 
 /** How one poll finds its rows. */
@@ -48,19 +49,22 @@ export class RowReader {
   isBehind = false;
   readonly #dialect: Dialect;
   readonly #options: SourceSettings;
+  readonly #warn: Warn;
   /** The worker has all rows up to here. */
   #position: SourcePosition | null;
   #initialMs: number | null;
   /** Of the timestamps. Null until the first one is read. */
   #calendar: Calendar | null = null;
   #isValidated = false;
+  #fittingRows = Infinity;
   /** Kept while the columns stay the same, because converters cache by the identity of a schema. */
   #maker: { readonly shape: string; readonly make: RecordMaker } | null = null;
 
-  constructor(origin: Origin, dialect: Dialect, options: SourceSettings, offset: SourcePosition | null) {
+  constructor(origin: Origin, dialect: Dialect, options: SourceSettings, offset: SourcePosition | null, warn: Warn) {
     this.origin = origin;
     this.#dialect = dialect;
     this.#options = options;
+    this.#warn = warn;
     this.#position = options.mode === 'bulk' ? null : offset;
     this.#initialMs = options['timestamp.initial'];
   }
@@ -78,23 +82,25 @@ export class RowReader {
 
   /** With an ID, each row has its own position. So each batch is a query, and no lock is held while the worker is busy. */
   async *#pages(connection: Connection, plan: Plan, period: Period | null): AsyncGenerator<readonly SourceRecord[]> {
-    const maxRows = this.#options['batch.max.rows'];
-    for (let page = 0; page < MAX_PAGES; page++) {
+    for (let count = 0; count < MAX_PAGES; count++) {
+      const maxRows = Math.min(this.#options['batch.max.rows'], this.#fittingRows);
       const { sql, parameters } = this.#select(plan, period);
-      const { columns, rows } = await connection.query(`${sql} LIMIT ${maxRows + 1} ${this.#suffix()}`, parameters);
+      const page = await readPage(connection, `${sql} LIMIT ${maxRows + 1} ${this.#suffix()}`, parameters, maxRows);
+      const { columns, rows, next } = page;
       if (rows.length === 0) return;
-      const offsets = rows.map((row) => ({
+      this.#fittingRows = fittingRows(page);
+      const offsets = (next === null ? rows : [...rows, next]).map((row) => ({
         ...(plan.time !== null && { timestamp: storable(row.at(-2)) }),
         incrementing: idOf(row, plan),
       }));
-      const last = offsets[Math.min(maxRows, rows.length) - 1]!;
+      const last = offsets[rows.length - 1]!;
       // The next page would skip the second of two such rows.
-      if (JSON.stringify(last) === JSON.stringify(offsets[maxRows]))
+      if (JSON.stringify(last) === JSON.stringify(offsets[rows.length]))
         throw new Error(`several rows have ${last.incrementing} in ${plan.id}. Set incrementing.column.name to a unique column`);
       const make = this.#makerOf(columns, plan);
       this.#position = last;
-      yield rows.slice(0, maxRows).map((row, index) => make(row, this.#offsetOf(offsets[index]!)));
-      if (rows.length <= maxRows) return;
+      yield rows.map((row, index) => make(row, this.#offsetOf(offsets[index]!)));
+      if (next === null) return;
     }
     this.isBehind = true;
   }
@@ -206,7 +212,7 @@ export class RowReader {
       .slice(0, selected.length - order.length)
       .map((column) => ({ ...column, isRequired: required.includes(column.name) }));
     const shape = JSON.stringify([columns, keyNames]);
-    if (this.#maker?.shape !== shape) this.#maker = { shape, make: recordMaker(this.origin, columns, keyNames, this.#options) };
+    if (this.#maker?.shape !== shape) this.#maker = { shape, make: recordMaker(this.origin, columns, keyNames, this.#options, this.#warn) };
     return this.#maker.make;
   }
 }

@@ -3,17 +3,19 @@ import type { CaptureOptions } from './options.js';
 
 const DEFAULT_MAX_BYTES = 16 << 20;
 
+type Limits = Pick<CaptureOptions, 'max.batch.size' | 'max.queue.size' | 'max.queue.size.in.bytes'>;
+
 interface Valve {
   pause(): void;
   resume(): void;
 }
 
-export function maxBytesOf(options: CaptureOptions): number {
+export function maxBytesOf(options: Limits): number {
   return options['max.queue.size.in.bytes'] || DEFAULT_MAX_BYTES;
 }
 
 export class Inbox<Item> {
-  readonly #options: CaptureOptions;
+  readonly #options: Limits;
   readonly #valve: Valve;
   readonly #items: Item[] = [];
   readonly #sizes: number[] = [];
@@ -22,7 +24,7 @@ export class Inbox<Item> {
   #failure: Error | null = null;
   #resolve: () => void = () => {};
 
-  constructor(options: CaptureOptions, valve: Valve) {
+  constructor(options: Limits, valve: Valve) {
     this.#options = options;
     this.#valve = valve;
   }

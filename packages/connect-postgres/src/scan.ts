@@ -1,0 +1,36 @@
+/** The result of one statement in parts of limited size. */
+import { inBatches, type Result, type Row } from '@millrace/connect-sql';
+import type { Client, FieldDef, QueryArrayConfig } from 'pg';
+import { Inbox } from './capture/inbox.js';
+import { columnOf } from './columns.js';
+
+/** Only the default limit in bytes pauses the connection, because the time of a pause counts for `statement_timeout`. */
+const limits = { 'max.batch.size': Infinity, 'max.queue.size': Infinity, 'max.queue.size.in.bytes': 0 };
+
+export async function* scan(client: Client, text: string, values: readonly unknown[], maxRows: number): AsyncGenerator<Result> {
+  const { default: pg } = await import('pg');
+  const inbox = new Inbox<Row>(limits, client.connection.stream);
+  const config: QueryArrayConfig = { text, values: [...values], rowMode: 'array' };
+  // With socketTimeout, the driver reports errors only to a callback.
+  const query = new pg.Query<(string | null)[]>(config, (error) => inbox.end(error));
+  let fields: readonly FieldDef[] = [];
+  query.on('row', (row, result) => {
+    fields = result!.fields;
+    // The driver would collect all rows for the callback.
+    result!.rows.length = 0;
+    inbox.add(
+      row,
+      row.reduce((bytes, value) => bytes + 4 + Buffer.byteLength(value ?? ''), 0),
+    );
+  });
+  client.query(query);
+  try {
+    for await (const rows of inBatches(rowsOf(inbox), maxRows)) yield { columns: fields.map((field) => columnOf(field)), rows };
+  } finally {
+    inbox.end();
+  }
+}
+
+async function* rowsOf(inbox: Inbox<Row>): AsyncGenerator<Row> {
+  for (let rows = await inbox.take(); rows.length > 0; rows = await inbox.take()) yield* rows;
+}
