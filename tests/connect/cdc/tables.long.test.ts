@@ -150,6 +150,21 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
     expect(capture.records[1]).toMatchObject({ topic: '__debezium-heartbeat.shop', key: { serverName: 'shop' } });
   });
 
+  test('warns of each pattern that matches nothing', async () => {
+    const { capture } = await started('CREATE TABLE t (id int PRIMARY KEY, card text, password text)', {
+      'schema.include.list': 'public,hr',
+      'table.include.list': 'public.t,orders',
+      'column.exclude.list': 'public.t.card,t.password',
+      'column.mask.hash.MD5.with.salt.secret': 'card',
+    });
+    expect(capture.warnings.map((one) => one.split(' matches no')[0])).toEqual([
+      'schema.include.list: the pattern hr',
+      'table.include.list: the pattern orders',
+      'column.exclude.list: the pattern t.password',
+      'column.mask.hash.MD5.with.salt.…: the pattern card',
+    ]);
+  });
+
   test('obeys signals, and logs wrong ones', async () => {
     const { sql, capture } = await started(`${SIGNALS} ${table('t')} INSERT INTO t VALUES (2), (3)`, signalled);
     const execute = (type: string, filter: string) =>

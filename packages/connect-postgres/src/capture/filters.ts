@@ -25,7 +25,7 @@ export function matcherOf(option: string, list: string | undefined): Matcher | n
   return patterns.length === 0 ? null : (name) => patterns.some((pattern) => pattern.matches(name));
 }
 
-function patternsOf(list: string): string[] {
+export function patternsOf(list: string): string[] {
   const patterns = [''];
   let depth = 0;
   for (const [token] of list.matchAll(/\\.|\[[^[\]]*\]|./gs)) {

@@ -11,6 +11,7 @@ import { adoptTables, planSnapshot, publishTables, trackTables } from './publica
 import { Session, StartAgain, type Batches, type Task } from './session.js';
 import { createSlot, findSlot, gapOf, identifyLog, type Slot, type Snapshot } from './slot.js';
 import { readSnapshot } from './snapshot.js';
+import { warnOfUnusedPatterns } from './unused-patterns.js';
 
 const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 30_000;
@@ -120,6 +121,7 @@ export class Capture {
       if (!setup.isDebezium) throw new Error(message);
       setup.warn(message);
     }
+    if (isStart) await warnOfUnusedPatterns(session);
     if (!progress.knowsTables) adoptTables(session);
     if (isStreaming) {
       trackTables(session);
