@@ -12,6 +12,10 @@ const required = { 'database.hostname': '127.0.0.1', 'database.user': 'u', 'data
 test.each([
   ['column.exclude.list', '(', 'column.exclude.list: cannot use the pattern ('],
   ['column.excludes.list', 'a', 'Check the spelling'],
+  ['colum.exclude.list', 'a', 'Check the spelling'],
+  ['columns.mask.with.8.chars', 'a', 'Check the spelling'],
+  ['table.exlude.list', 'a', 'Check the spelling'],
+  ['schema.exclude', 'a', 'Check the spelling'],
   ['column.mask.with.many.chars', 'a', 'expected column.mask.with.'],
   ['column.mask.hash.CRC.with.salt.x', 'a', 'SHA-256'],
   ['message.key.columns', 'public.a', 'expected schema.table:column'],

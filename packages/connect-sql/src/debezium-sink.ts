@@ -64,7 +64,7 @@ const unsupported: readonly UnsupportedOption[] = [
   },
   { names: ['collection.table.format'], accepted: ['${table}'], refused: 'Use collection.name.format.' },
   { names: ['cloud.events.schema.name.pattern'], refused: 'The sink does not read CloudEvents. Let the source write its own events.' },
-  { names: ['fields.whitelist'], accepted: [''], refused: 'Use field.include.list.' },
+  { names: ['field*list'], accepted: [''], refused: 'Use field.include.list or field.exclude.list.' },
   {
     names: ['connection.provider', 'connection.pool.*', 'hibernate.c3p0.*', 'hibernate.agroal.*'],
     noEffect: 'Each task has one connection.',

@@ -16,7 +16,16 @@ export const otherOptions: readonly UnsupportedOption[] = [
     names: ['schema', 'table', 'column'].flatMap((kind) => [`${kind}.whitelist`, `${kind}.blacklist`]),
     works: 'The names of the include and exclude lists in Debezium 1.',
   },
-  { names: ['column.*'], refused: 'Check the spelling: an unknown option would leave its columns unprotected.' },
+  {
+    names: [
+      'column.*',
+      'col*list',
+      'col*.mask*',
+      'col*.truncate*',
+      ...['table', 'schema'].flatMap((kind) => [`${kind}*list`, `${kind}.include*`, `${kind}.exclude*`]),
+    ],
+    refused: 'Check the spelling: an unknown filter or mask would leave its data unprotected.',
+  },
   { names: ['converters', 'database.sslfactory', 'snapshot.*.custom.name', 'snapshot.custom.class'], refused: NO_JAVA, accepted: [''] },
   { names: ['sourceinfo.struct.maker'], refused: NO_JAVA, accepted: ['io.debezium.connector.postgresql.PostgresSourceInfoStructMaker'] },
   {
