@@ -21,6 +21,7 @@ import { enforceRules } from '../options/option-rules.js';
 
 /** Records that may wait for Kafka before the source has to pause. */
 const MAX_PENDING = 10_000;
+const MAX_PENDING_BYTES = 64 << 20;
 const FOREVER_MS = 2_147_483_647;
 /** How often a task tries to take over from older ones, with a second in between. */
 const MAX_ATTEMPTS = 60;
@@ -53,6 +54,8 @@ export class SourceTask implements Task {
   #onStop: () => void = () => {};
   /** Records of the current batch that have passed the transformations. */
   #passed = 0;
+  /** The keys and values that the producer has not written yet. */
+  #pendingBytes = 0;
   #failure: Error | null = null;
   /** Called after each acknowledgement while the source waits for some. */
   #onWritten: () => void = () => {};
@@ -301,6 +304,8 @@ export class SourceTask implements Task {
   }
 
   #produce(record: SourceRecord, encoded: EncodedRecord, settle: Settle): void {
+    const bytes = (encoded.key?.length ?? 0) + (encoded.value?.length ?? 0);
+    this.#pendingBytes += bytes;
     this.#producer
       .send(producerRecordOf(encoded))
       .then(
@@ -313,11 +318,14 @@ export class SourceTask implements Task {
         },
       )
       .catch((error: Error) => this.#fail(error))
-      .finally(() => this.#onWritten());
+      .finally(() => {
+        this.#pendingBytes -= bytes;
+        this.#onWritten();
+      });
   }
 
   async #waitForRoom(): Promise<void> {
-    while (this.#submitted.pending > MAX_PENDING && !this.#stopping.signal.aborted)
+    while ((this.#submitted.pending > MAX_PENDING || this.#pendingBytes > MAX_PENDING_BYTES) && !this.#stopping.signal.aborted)
       await new Promise<void>((resolve) => {
         this.#onWritten = resolve;
       });
