@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startBroker } from '@millrace/broker';
-import { defineSink, startWorker } from '@millrace/connect';
+import { defineSink, defineSource, startWorker } from '@millrace/connect';
 import { Consumer } from '@millrace/consumer';
 import { nodePlatform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
@@ -219,6 +219,30 @@ test.each([
   ['internal.topics.automatic.creation.enable', 'false'],
 ])('does not start with a value of %s that it cannot obey', async (name, value) => {
   await expect(distributed('refused', { [name]: value })).rejects.toThrow(name);
+});
+
+test('pauses a source when 64 MiB wait for Kafka', async () => {
+  const counts = { read: 0, written: 0, waiting: 0 };
+  const record = {
+    topic: 'wide',
+    value: Buffer.alloc(512 << 10),
+    sourcePartition: null,
+    sourceOffset: null,
+    onDone: () => counts.written++,
+  };
+  async function* read() {
+    while (counts.read < 200) {
+      counts.waiting = Math.max(counts.waiting, counts.read++ - counts.written);
+      yield [record];
+    }
+  }
+  await using worker = await standalone(
+    { 'value.converter': 'ByteArrayConverter' },
+    { connectors: [defineSource({ name: 'Wide', version: '1', options: {}, read })] },
+  );
+  await request(worker, 'PUT', '/connectors/wide/config', { 'connector.class': 'Wide' });
+  await expect.poll(() => counts.written).toBe(200);
+  expect(counts.waiting).toBeLessThanOrEqual(128);
 });
 
 test('logs unknown settings, and only the ID of a task', async () => {
