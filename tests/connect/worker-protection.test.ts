@@ -211,6 +211,8 @@ test.each([
   ['rest.extension.classes', 'BasicAuthSecurityRestExtension'],
   ['rest.basic.auth.file', file('empty.properties', '# nobody')],
   ['connectors.disabled', 'FileSource'],
+  ['connector.disabled', 'Drain'],
+  ['rest.basic.auth.fle', 'users.properties'],
   ['response.http.headers.config', 'X-Frame-Options: DENY'],
   ['inter.worker.signature.algorithm', 'HmacSHA512'],
   ['inter.worker.key.generation.algorithm', 'DES'],

@@ -9,11 +9,12 @@ import {
   type Settings,
   type SettingsTable,
 } from '@millrace/config';
+import { similarOption } from '@millrace/network-client';
 import type { Files } from '@millrace/platform';
 import { ConfigProviders } from '../options/config-providers.js';
 import type { Config } from '../options/option.js';
 import { defaultAllowLists, oauthProblems, overridePolicy } from '../options/client-policy.js';
-import { refusedOptions, unclassifiedOptions } from '../options/option-rules.js';
+import { refusedOptions, unclassifiedOptions, type OptionProblem } from '../options/option-rules.js';
 import { systemProperty } from './java-options.js';
 import { otherWorkerSettings } from './other-settings.js';
 import { ALLOWED_FILES, ALLOWED_URLS, protectionSettings, sessionKeySettings } from './protection-settings.js';
@@ -253,11 +254,29 @@ export function readWorkerSettings(
   for (const [name, entry] of given) given.set(name, { ...entry, text: config[name]! });
   const { settings, problems } = readSettings(isDistributed ? distributedTable : standaloneTable, given);
   overridePolicy(config);
-  for (const { name, message } of [...refusedOptions(otherWorkerSettings, config), ...oauthProblems(config, config)])
+  for (const { name, message } of [
+    ...refusedOptions(otherWorkerSettings, config),
+    ...oauthProblems(config, config),
+    ...misspeltProtections(config),
+  ])
     problems.push({ name, value: null, reason: message, allowed: null, origin: given.get(name)?.origin ?? null });
   return { settings, config, providers, isDistributed, problems };
 }
 
 export function unknownWorkerSettings(names: readonly string[]): string[] {
   return unclassifiedOptions(otherWorkerSettings, names).filter((name) => !distributedTable.has(name) && !standaloneTable.has(name));
+}
+
+/** Other unknown settings get a warning. With these, the worker would run without the protection that its operator expects. */
+function misspeltProtections(config: Config): OptionProblem[] {
+  const protections = {
+    'rest.basic.auth.file': {},
+    'rest.extension.classes': {},
+    'connectors.disabled': {},
+    'connector.client.config.override.policy': {},
+  };
+  return unknownWorkerSettings(Object.keys(config)).flatMap((name) => {
+    const meant = similarOption(name, protections);
+    return meant === undefined || Object.hasOwn(config, meant) ? [] : [{ name, message: `${name} is unknown. Did you mean ${meant}?` }];
+  });
 }
