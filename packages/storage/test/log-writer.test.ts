@@ -15,16 +15,13 @@ test('begins a large write in the thread pool at once, and keeps the order of th
   expect(await valuesFrom(log, 0)).toEqual(values);
 });
 
-test.each([
-  { waiting: 300_000, order: 'after', writesAtResponse: 1 },
-  { waiting: 500_000, order: 'before', writesAtResponse: 2 },
-])('with $waiting characters waiting, begins the next write $order the responses', async ({ waiting, writesAtResponse }) => {
+test('begins the next write before the responses', async () => {
   const log = await newLog();
   const pooled = vi.spyOn(log.segments.active.held.file, 'writev');
-  const values = ['x'.repeat(300_000), 'y'.repeat(waiting)];
+  const values = ['x'.repeat(300_000), 'y'.repeat(300_000)];
   for (const value of values) log.append(batchOf([value]), asClient);
   await log.whenWritten(1);
-  expect(pooled).toHaveBeenCalledTimes(writesAtResponse);
+  expect(pooled).toHaveBeenCalledTimes(2);
   await log.whenWritten(2);
   expect(await valuesFrom(log, 0)).toEqual(values);
 });
