@@ -13,6 +13,7 @@ interface Column {
     readonly isDecimal?: boolean;
   };
   read(value: NonNullable<Row[number]>): Data;
+  lossOf?(value: NonNullable<Row[number]>): string | null;
   write(cell: Cell): unknown;
 }
 interface Connection {
@@ -21,6 +22,7 @@ interface Connection {
   describe?(sql: string): Promise<readonly Column[]>;
   query(sql: string, parameters?: readonly unknown[]): Promise<Result>;
   stream(sql: string, parameters: readonly unknown[], maxRows: number): AsyncIterable<Result>;
+  scan?(sql: string, parameters: readonly unknown[], maxRows: number): AsyncIterable<Result>;
   close(): Promise<void>;
 }
 interface Dialect {
