@@ -54,7 +54,7 @@ function version({ isDryRun }) {
 /** Programs, clients and connectors report their version from constants, because a bundle has no package.json. */
 function replaceVersionInCode(oldVersion, newVersion) {
   const pattern = `(Millrace |VERSION = '|version: ')${oldVersion.replaceAll('.', '\\.')}([')])`;
-  for (const path of output('git', 'grep', '-lE', pattern, '--', 'packages/*.ts', 'apps/millrace*.ts').split('\n')) {
+  for (const path of output('git', 'grep', '-lE', pattern, '--', 'packages/*.ts', 'connectors/*.ts', 'apps/millrace*.ts').split('\n')) {
     const file = join(root, path);
     writeFileSync(
       file,
