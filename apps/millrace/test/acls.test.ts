@@ -1,6 +1,6 @@
 import type { Acl } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { aclsOptions, runAcls } from '../src/acls.js';
+import { aclsOptions, runAcls } from '../src/tools/acls.js';
 import { fakeAdmin } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

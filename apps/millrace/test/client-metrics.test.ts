@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { clientMetricsOptions, runClientMetrics } from '../src/client-metrics.js';
+import { clientMetricsOptions, runClientMetrics } from '../src/tools/client-metrics.js';
 import { fakeAdmin } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { clusterTool, listEndpoints } from '../src/cluster-tool.js';
-import { describeLogDirs } from '../src/log-dirs.js';
+import { clusterTool, listEndpoints } from '../src/tools/cluster-tool.js';
+import { describeLogDirs } from '../src/tools/log-dirs.js';
 import { fakeAdmin, node } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

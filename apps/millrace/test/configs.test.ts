@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { parseAddConfig } from '../src/configs/config-changes.js';
-import { configsOptions } from '../src/configs/configs-options.js';
-import { runConfigs } from '../src/configs/configs.js';
+import { parseAddConfig } from '../src/tools/configs/config-changes.js';
+import { configsOptions } from '../src/tools/configs/configs-options.js';
+import { runConfigs } from '../src/tools/configs/configs.js';
 import { configEntry, fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
 

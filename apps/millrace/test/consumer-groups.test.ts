@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { GroupDescription } from '../src/admin-port.js';
-import { consumerGroupsTool, runConsumerGroups } from '../src/consumer-groups/consumer-groups.js';
-import { durationMs, epochMs } from '../src/consumer-groups/datetime.js';
-import { groupsOptions } from '../src/consumer-groups/groups-options.js';
-import { parseResetPlan } from '../src/consumer-groups/reset-plan.js';
+import type { GroupDescription } from '../src/cli/admin-port.js';
+import { consumerGroupsTool, runConsumerGroups } from '../src/tools/consumer-groups/consumer-groups.js';
+import { durationMs, epochMs } from '../src/tools/consumer-groups/datetime.js';
+import { groupsOptions } from '../src/tools/consumer-groups/groups-options.js';
+import { parseResetPlan } from '../src/tools/consumer-groups/reset-plan.js';
 import { fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
 

@@ -1,6 +1,6 @@
 import type { DelegationToken } from '@millrace/admin';
 import { expect, test } from 'vitest';
-import { delegationTokensOptions, runDelegationTokens } from '../src/delegation-tokens.js';
+import { delegationTokensOptions, runDelegationTokens } from '../src/tools/delegation-tokens.js';
 import { fakeAdmin } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

@@ -9,7 +9,7 @@ import type {
   GroupListing,
   TopicDescription,
   TopicPartition,
-} from '../src/admin-port.js';
+} from '../src/cli/admin-port.js';
 
 export interface FakeCluster {
   topics?: TopicDescription[];

@@ -1,7 +1,7 @@
 import { KafkaError } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { type ChangeOptions, changeFeatures, describeFeatures, newLevels } from '../src/feature-actions.js';
-import { featuresTool } from '../src/features.js';
+import { type ChangeOptions, changeFeatures, describeFeatures, newLevels } from '../src/tools/feature-actions.js';
+import { featuresTool } from '../src/tools/features.js';
 import { fakeAdmin } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { printApiVersions } from '../src/broker-api-versions.js';
-import { getOffsets, getOffsetsOptions } from '../src/get-offsets.js';
-import { checkHealth } from '../src/health.js';
+import { printApiVersions } from '../src/tools/broker-api-versions.js';
+import { getOffsets, getOffsetsOptions } from '../src/tools/get-offsets.js';
+import { checkHealth } from '../src/tools/health.js';
 import { fakeAdmin, topic } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

@@ -1,6 +1,6 @@
 import { KafkaError } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { electLeaders, leaderElectionOptions } from '../src/leader-election.js';
+import { electLeaders, leaderElectionOptions } from '../src/tools/leader-election.js';
 import { fakeAdmin } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

@@ -1,8 +1,8 @@
 import type { QuorumDescription } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { readController } from '../src/quorum/change-voters.js';
-import { checkDescribeOptions, describeQuorum } from '../src/quorum/describe-quorum.js';
-import { metadataQuorumTool } from '../src/quorum/metadata-quorum.js';
+import { readController } from '../src/tools/quorum/change-voters.js';
+import { checkDescribeOptions, describeQuorum } from '../src/tools/quorum/describe-quorum.js';
+import { metadataQuorumTool } from '../src/tools/quorum/metadata-quorum.js';
 import { fakeAdmin } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

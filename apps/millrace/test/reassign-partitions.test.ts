@@ -1,7 +1,7 @@
 import type { LogDirDescription, PartitionReassignment } from '@millrace/admin';
 import { KafkaError } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { reassignOptions, reassignPartitions } from '../src/reassign/reassign-partitions.js';
+import { reassignOptions, reassignPartitions } from '../src/tools/reassign/reassign-partitions.js';
 import { fakeAdmin, node, topic, type FakeCluster } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

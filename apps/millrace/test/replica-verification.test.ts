@@ -1,7 +1,7 @@
 import { RecordBatchBuilder } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { compareReplicas, type FetchedReplica } from '../src/replica-verification/compare-replicas.js';
-import { replicasToVerify, verificationOptions, verifyReplicas } from '../src/replica-verification/replica-verification.js';
+import { compareReplicas, type FetchedReplica } from '../src/tools/replica-verification/compare-replicas.js';
+import { replicasToVerify, verificationOptions, verifyReplicas } from '../src/tools/replica-verification/replica-verification.js';
 import { fakeAdmin, topic } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

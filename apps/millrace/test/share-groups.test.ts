@@ -1,8 +1,8 @@
 /** The outputs are those of Apache Kafka's kafka-share-groups for the same groups. */
 import { KafkaError } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { runShareGroups } from '../src/share-groups/share-groups.js';
-import { shareGroupsOptions } from '../src/share-groups/share-groups-options.js';
+import { runShareGroups } from '../src/tools/share-groups/share-groups.js';
+import { shareGroupsOptions } from '../src/tools/share-groups/share-groups-options.js';
 import { fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
 

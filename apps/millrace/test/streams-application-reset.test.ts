@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { resetApplication, resetOptions } from '../src/streams-application-reset.js';
+import { resetApplication, resetOptions } from '../src/tools/streams-application-reset.js';
 import { fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

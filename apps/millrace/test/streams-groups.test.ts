@@ -1,8 +1,8 @@
 /** The outputs are those of Apache Kafka's kafka-streams-groups for the same groups. */
 import { KafkaError } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { runStreamsGroups } from '../src/streams-groups/streams-groups.js';
-import { streamsGroupsOptions } from '../src/streams-groups/streams-groups-options.js';
+import { runStreamsGroups } from '../src/tools/streams-groups/streams-groups.js';
+import { streamsGroupsOptions } from '../src/tools/streams-groups/streams-groups-options.js';
 import { fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
 

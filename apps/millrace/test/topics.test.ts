@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseReplicaAssignment } from '../src/topics/create-topic.js';
-import { runTopics, topicsOptions } from '../src/topics/topics.js';
+import { parseReplicaAssignment } from '../src/tools/topics/create-topic.js';
+import { runTopics, topicsOptions } from '../src/tools/topics/topics.js';
 import { configEntry, fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 

@@ -7,7 +7,7 @@ import {
   listTransactions,
   type AbortOptions,
   type HangingOptions,
-} from '../src/transactions.js';
+} from '../src/tools/transactions.js';
 import { fakeAdmin } from './fake-admin.js';
 import { fakeIo } from './fake-io.js';
 
