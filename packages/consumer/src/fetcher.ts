@@ -366,8 +366,8 @@ export class Fetcher {
     }
   }
 
-  #resetOf({ topic }: PartitionState): AutoOffsetReset {
-    return this.#retryTopics.has(topic) ? 'earliest' : this.#settings.autoOffsetReset;
+  #resetOf({ topic, ownReset }: PartitionState): AutoOffsetReset {
+    return this.#retryTopics.has(topic) ? 'earliest' : (ownReset ?? this.#settings.autoOffsetReset);
   }
 
   /** Such a topic never gets a leader, and would look like one without records. */

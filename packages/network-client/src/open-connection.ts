@@ -10,6 +10,7 @@ import {
 import { addressText, type BrokerAddress } from './address.js';
 import { api, type Api } from './api.js';
 import { BrokerConnection, type ConnectionSettings } from './broker-connection.js';
+import { hooksOf } from './connection-hooks.js';
 import { keepLoggedIn } from './sasl-login.js';
 import { SupportedVersions } from './supported-versions.js';
 
@@ -36,6 +37,8 @@ export async function openConnection(address: BrokerAddress, settings: Connectio
   try {
     connection.supported = new SupportedVersions(await negotiate(connection));
     if (settings.sasl !== undefined && settings.sasl !== null) await keepLoggedIn(connection, settings.sasl, settings.platform);
+    const hooks = hooksOf(settings);
+    if (hooks !== undefined) await hooks.onOpen(connection);
     return connection;
   } catch (error) {
     connection.close();
