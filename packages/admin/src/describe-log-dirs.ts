@@ -1,15 +1,6 @@
-import { api, byTopic, type Api, type TopicPartition } from '@millrace/network-client';
-import {
-  describeLogDirsRequest,
-  describeLogDirsResponse,
-  type DescribeLogDirsRequest,
-  type DescribeLogDirsResponse,
-} from '@millrace/protocol/messages/describe-log-dirs';
+import { byTopic, type TopicPartition } from '@millrace/network-client';
+import { describeLogDirsApi } from '@millrace/protocol/messages/describe-log-dirs';
 import { sendToBroker, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const describeLogDirsApi: Api<DescribeLogDirsRequest, DescribeLogDirsResponse> = api(describeLogDirsRequest, describeLogDirsResponse, {
-  keepsBytes: false,
-});
 
 export interface ReplicaInfo extends TopicPartition {
   readonly sizeInBytes: number;

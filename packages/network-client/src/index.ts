@@ -16,7 +16,7 @@ export {
   type ControllerOptions,
   type SecurityProtocol,
 } from './client-options.js';
-export { ClusterMetadata, metadataApi, type MetadataQuestion } from './cluster-metadata.js';
+export { ClusterMetadata, type MetadataQuestion } from './cluster-metadata.js';
 export { ClusterView, ZERO_TOPIC_ID, type PartitionView, type TopicView } from './cluster-view.js';
 export {
   checkOffsets,
@@ -31,7 +31,6 @@ export { ConnectionPool, type ConnectTimeouts, type PoolSettings } from './conne
 export { Coordinators, type CoordinatorKeyType } from './coordinators.js';
 export { FetchSession, type FetchTarget, type SessionRequest } from './fetch-session.js';
 export { FrameReader, type OnFrame } from './frame-reader.js';
-export { heartbeat, joinGroup, leaveGroup, syncGroup } from './group-apis.js';
 export {
   GroupMember,
   LEAVING_CHANNEL,
@@ -71,4 +70,9 @@ export { SupportedVersions, type VersionRange } from './supported-versions.js';
 export { byTopic, checkPartition, checkPartitions, partitionKey, partitionText, type TopicPartition } from './topic-partition.js';
 export { NetworkError, type LogLevel } from '@millrace/platform';
 export { ErrorCode, KafkaError } from '@millrace/protocol';
+export { heartbeatApi as heartbeat } from '@millrace/protocol/messages/heartbeat';
+export { joinGroupApi as joinGroup } from '@millrace/protocol/messages/join-group';
+export { leaveGroupApi as leaveGroup } from '@millrace/protocol/messages/leave-group';
+export { syncGroupApi as syncGroup } from '@millrace/protocol/messages/sync-group';
+export { metadataApi } from '@millrace/protocol/messages/metadata';
 export * from './deprecated.js';

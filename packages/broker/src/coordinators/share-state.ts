@@ -13,28 +13,21 @@ import type {
   WriteShareStateResult,
 } from '@millrace/coordinator';
 import type { RequestMeans } from '@millrace/coordinator';
-import { api, type Api, pause } from '@millrace/network-client';
+import { type Api, pause } from '@millrace/network-client';
 import { type Decoded, ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
-import { deleteShareGroupStateRequest, deleteShareGroupStateResponse } from '@millrace/protocol/messages/delete-share-group-state';
+import { deleteShareGroupStateApi } from '@millrace/protocol/messages/delete-share-group-state';
 import {
-  initializeShareGroupStateRequest,
-  initializeShareGroupStateResponse,
+  initializeShareGroupStateApi,
   type InitializeShareGroupStateRequestPartitionData,
 } from '@millrace/protocol/messages/initialize-share-group-state';
+import { readShareGroupStateApi, type ReadShareGroupStateRequestPartitionData } from '@millrace/protocol/messages/read-share-group-state';
 import {
-  readShareGroupStateRequest,
-  type ReadShareGroupStateRequestPartitionData,
-  readShareGroupStateResponse,
-} from '@millrace/protocol/messages/read-share-group-state';
-import {
-  readShareGroupStateSummaryRequest,
+  readShareGroupStateSummaryApi,
   type ReadShareGroupStateSummaryRequestPartitionData,
-  readShareGroupStateSummaryResponse,
 } from '@millrace/protocol/messages/read-share-group-state-summary';
 import {
-  writeShareGroupStateRequest,
+  writeShareGroupStateApi,
   type WriteShareGroupStateRequestPartitionData,
-  writeShareGroupStateResponse,
 } from '@millrace/protocol/messages/write-share-group-state';
 import { ensureShareGroupStateTopic } from '../metadata/auto-create-topics.js';
 import { SHARE_GROUP_STATE_TOPIC } from '../metadata/internal-topics.js';
@@ -65,31 +58,31 @@ export interface ShareStateOperation<Data extends { partition: number }, Result 
 }
 
 export const initializeShareState: ShareStateOperation<InitializeShareGroupStateRequestPartitionData, InitializeShareStateResult> = {
-  api: api(initializeShareGroupStateRequest, initializeShareGroupStateResponse),
+  api: initializeShareGroupStateApi,
   decide: (core, key, data, means) => core.initialize(key, data, means),
   failed: {},
 };
 
 export const readShareState: ShareStateOperation<ReadShareGroupStateRequestPartitionData, ReadShareStateResult> = {
-  api: api(readShareGroupStateRequest, readShareGroupStateResponse),
+  api: readShareGroupStateApi,
   decide: (core, key, data, means) => core.read(key, data, means),
   failed: { stateEpoch: 0, startOffset: 0, stateBatches: [] },
 };
 
 export const writeShareState: ShareStateOperation<WriteShareGroupStateRequestPartitionData, WriteShareStateResult> = {
-  api: api(writeShareGroupStateRequest, writeShareGroupStateResponse),
+  api: writeShareGroupStateApi,
   decide: (core, key, data, means) => core.write(key, data, means),
   failed: {},
 };
 
 export const deleteShareState: ShareStateOperation<{ partition: number }, DeleteShareStateResult> = {
-  api: api(deleteShareGroupStateRequest, deleteShareGroupStateResponse),
+  api: deleteShareGroupStateApi,
   decide: (core, key, _data, means) => core.delete(key, means),
   failed: {},
 };
 
 export const readShareStateSummary: ShareStateOperation<ReadShareGroupStateSummaryRequestPartitionData, ShareStateSummary> = {
-  api: api(readShareGroupStateSummaryRequest, readShareGroupStateSummaryResponse),
+  api: readShareGroupStateSummaryApi,
   decide: (core, key, _data, means) => core.readSummary(key, means),
   failed: { stateEpoch: 0, leaderEpoch: 0, startOffset: 0 },
 };

@@ -1,13 +1,6 @@
 /** Writes the markers that end a transaction: into the partitions of this node, or through the brokers that lead the others. */
-import { api, type Api } from '@millrace/network-client';
 import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
-import {
-  writeTxnMarkersRequest,
-  type WriteTxnMarkersRequest,
-  type WriteTxnMarkersRequestWritableTxnMarker,
-  writeTxnMarkersResponse,
-  type WriteTxnMarkersResponse,
-} from '@millrace/protocol/messages/write-txn-markers';
+import { writeTxnMarkersApi, type WriteTxnMarkersRequestWritableTxnMarker } from '@millrace/protocol/messages/write-txn-markers';
 import { GROUP_METADATA_TOPIC } from '../metadata/internal-topics.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { findPartition } from '../replication/find-partition.js';
@@ -17,7 +10,6 @@ import type { MarkerResult } from './transaction-coordinators.js';
 type Marker = WriteTxnMarkersRequestWritableTxnMarker;
 type Topics = Marker['topics'];
 
-const writeTxnMarkers: Api<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = api(writeTxnMarkersRequest, writeTxnMarkersResponse);
 const NO_LEADER = -1;
 /** From this version on, a marker has a higher epoch than the transaction that it ends (KIP-890). */
 const FIRST_VERSION_WITH_EPOCH_BUMP = 2;
@@ -33,7 +25,7 @@ export function writeMarkerToLeaders(node: BrokerServices, marker: Marker, repor
     else if (leader === NO_LEADER) report(resultOf(part, ErrorCode.LEADER_NOT_AVAILABLE));
     else if (leader === node.nodeId) void writeMarker(node, part).then(report);
     else {
-      node.peers.send(leader, writeTxnMarkers, { markers: [part] }).then(
+      node.peers.send(leader, writeTxnMarkersApi, { markers: [part] }).then(
         ({ markers: [result] }) => report(result ?? resultOf(part, ErrorCode.UNKNOWN_SERVER_ERROR)),
         () => report(resultOf(part, ErrorCode.NETWORK_EXCEPTION)),
       );

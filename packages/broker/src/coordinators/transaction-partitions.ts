@@ -2,10 +2,9 @@
  * Makes sure that partitions belong to a transaction before its data is appended. Otherwise a late batch could start a transaction that
  * nobody ends (KIP-890).
  */
-import { api, type Api, pause } from '@millrace/network-client';
+import { pause } from '@millrace/network-client';
 import type { Histogram, Meter, Metrics } from '@millrace/platform';
-import type { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@millrace/protocol/messages/add-partitions-to-txn';
-import { addPartitionsToTxnRequest, addPartitionsToTxnResponse } from '@millrace/protocol/messages/add-partitions-to-txn';
+import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { batchProducerEpoch, type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
 import { TRANSACTION_STATE_TOPIC } from '../metadata/internal-topics.js';
 import type { BrokerServices } from '../node/broker-services.js';
@@ -21,10 +20,6 @@ interface Result {
   }[];
 }
 
-const addPartitionsApi: Api<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> = api(
-  addPartitionsToTxnRequest,
-  addPartitionsToTxnResponse,
-);
 const BROKER_VERSION = 5;
 const NO_LEADER = -1;
 
@@ -193,7 +188,7 @@ async function send(node: BrokerServices, transaction: Transaction): Promise<Res
   if (leader === node.nodeId) return addPartitions(node, transaction, BROKER_VERSION);
   if (leader === NO_LEADER) return failed(transaction, () => ErrorCode.COORDINATOR_NOT_AVAILABLE);
   try {
-    const response = await node.peers.send(leader, addPartitionsApi, { transactions: [transaction] });
+    const response = await node.peers.send(leader, addPartitionsToTxnApi, { transactions: [transaction] });
     const [result] = response.resultsByTransaction;
     return response.errorCode === ErrorCode.NONE && result !== undefined ? result : failed(transaction, () => response.errorCode);
   } catch (error) {

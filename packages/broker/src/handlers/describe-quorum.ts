@@ -1,14 +1,17 @@
 /** DescribeQuorum (KIP-595, KIP-836, KIP-853): the state of the metadata quorum. */
 import type { Decoded } from '@millrace/protocol';
 import {
+  describeQuorumApi,
   describeQuorumRequest,
   describeQuorumResponse,
   type DescribeQuorumRequest,
   type DescribeQuorumResponse,
 } from '@millrace/protocol/messages/describe-quorum';
-import { describeQuorum as toLeader } from '../metadata/controller-requests.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
+
+/** The response goes on to the client with its unknown tags, which must not stay in the read buffer. */
+const toLeader = { ...describeQuorumApi, keepsBytes: true };
 
 export const describeQuorum: AnyHandler = handler({
   request: describeQuorumRequest,

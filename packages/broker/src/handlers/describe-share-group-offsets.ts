@@ -1,6 +1,5 @@
 /** DescribeShareGroupOffsets (KIP-932, KIP-1226): where share groups are in their partitions, and how many records are left. */
 import type { NamedPartitions } from '@millrace/coordinator';
-import { api } from '@millrace/network-client';
 import { type Decoded, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
 import {
   describeShareGroupOffsetsRequest,
@@ -8,7 +7,7 @@ import {
   describeShareGroupOffsetsResponse,
   type DescribeShareGroupOffsetsResponse,
 } from '@millrace/protocol/messages/describe-share-group-offsets';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { readShareStateSummary, requestShareState } from '../coordinators/share-state.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { findPartition } from '../replication/find-partition.js';
@@ -20,7 +19,6 @@ type Group = DescribeShareGroupOffsetsResponse['groups'][number];
 type Topic = Group['topics'][number];
 type RequestedGroup = Decoded<DescribeShareGroupOffsetsRequest>['groups'][number];
 
-const listOffsets = api(listOffsetsRequest, listOffsetsResponse);
 const LATEST = -1;
 const UNKNOWN = -1;
 
@@ -83,7 +81,7 @@ async function endOffset(node: BrokerServices, topic: string, partitionIndex: nu
   if (leader < 0 || leader === node.nodeId) return null;
   try {
     const topics = [{ name: topic, partitions: [{ partitionIndex, timestamp: LATEST }] }];
-    const response = await node.peers.send(leader, listOffsets, { replicaId: -1, isolationLevel: 0, topics });
+    const response = await node.peers.send(leader, listOffsetsApi, { replicaId: -1, isolationLevel: 0, topics });
     const found = response.topics[0]?.partitions[0];
     return found === undefined || found.errorCode !== ErrorCode.NONE ? null : found.offset;
   } catch {

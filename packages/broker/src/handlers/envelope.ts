@@ -1,8 +1,10 @@
 /** Envelope (KIP-590): a client's request that a broker forwards to the controller, with the client's principal and address. */
 import { decodeRequestHeader, encodeResponseFrame, ErrorCode, KafkaError, MAX_REQUEST_ELEMENTS, Reader } from '@millrace/protocol';
 import type { Api } from '@millrace/network-client';
+import { allocateProducerIdsApi } from '@millrace/protocol/messages/allocate-producer-ids';
+import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { envelopeRequest, envelopeResponse, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
-import { allocateProducerIds, controllerRequest, describeQuorum } from '../metadata/controller-requests.js';
+import { controllerRequest } from '../metadata/controller-requests.js';
 import { Access } from '../access/node-authorizer.js';
 import { runAllowed } from '../access/table.js';
 import { decodePrincipal } from '../metadata/forwarded-principal.js';
@@ -28,7 +30,7 @@ export const envelope: AnyHandler = handler({
       // The ACLs are those for the client, not for the broker that forwards the request.
       const access = new Access(node.authorizer, { user, host: client.clientHost, api: api.name });
       const run = (allowed: unknown): unknown =>
-        requestApiKey === describeQuorum.key
+        requestApiKey === describeQuorumApi.key
           ? describeAsLeader(node, allowed, requestApiVersion)
           : node.controller.decide(api, allowed, requestApiVersion, client);
       const context = { node, apiVersion: requestApiVersion };
@@ -49,9 +51,9 @@ export const envelope: AnyHandler = handler({
 
 /** The APIs that Apache Kafka accepts in an Envelope. Its brokers forward two that ours send in their own name. */
 function forwardable(apiKey: number): Api<unknown, unknown> | undefined {
-  if (apiKey === describeQuorum.key) return describeQuorum as Api<unknown, unknown>;
+  if (apiKey === describeQuorumApi.key) return describeQuorumApi as Api<unknown, unknown>;
   const known = controllerRequest(apiKey);
-  return known?.isForwarded === true || apiKey === allocateProducerIds.key ? (known?.api as Api<unknown, unknown>) : undefined;
+  return known?.isForwarded === true || apiKey === allocateProducerIdsApi.key ? (known?.api as Api<unknown, unknown>) : undefined;
 }
 
 /** The forwarding broker looks for the leader only if the Envelope itself fails with NOT_CONTROLLER. */

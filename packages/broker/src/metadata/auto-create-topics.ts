@@ -1,12 +1,11 @@
 /** Creates topics on demand: for Metadata requests, and those of the coordinators for their first client. */
 import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import type { CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
+import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import { checkTopicName } from '@millrace/controller';
 import type { ChangingClient } from '../events/change-log.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { withinRoom } from '../node/partition-room.js';
-import { createTopics } from './controller-requests.js';
 import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from './internal-topics.js';
 
 const BROKER_DEFAULT = -1;
@@ -31,13 +30,13 @@ export async function autoCreateTopics(
   if (wanted.length === 0) return errors;
   const timeoutMs = node.controller.clientTimeoutMs;
   const request = { topics: wanted, timeoutMs, validateOnly: false };
-  const send = (part: typeof request) => node.controller.send(createTopics, part, timeoutMs);
-  const response = await withinRoom(node, createTopics.key, request, send).catch((error: unknown) => {
+  const send = (part: typeof request) => node.controller.send(createTopicsApi, part, timeoutMs);
+  const response = await withinRoom(node, createTopicsApi.key, request, send).catch((error: unknown) => {
     if (isRetriableFailure(error)) return null;
     throw error;
   });
-  if (response !== null && client !== undefined && node.changes.wants(createTopics.key, request, client))
-    node.changes.record(createTopics.key, request, response, client, { isAutomatic: true });
+  if (response !== null && client !== undefined && node.changes.wants(createTopicsApi.key, request, client))
+    node.changes.record(createTopicsApi.key, request, response, client, { isAutomatic: true });
   // The cluster has no controller at the moment. The client will try again.
   if (response === null) for (const { name } of wanted) errors.set(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   for (const topic of response?.topics ?? []) {

@@ -3,7 +3,6 @@
  * or it changes, requests are repeated until their timeout. A change to the metadata is in this node's image when its response is returned.
  */
 import {
-  api,
   type Api,
   type BrokerConnection,
   ConnectionPool,
@@ -15,13 +14,15 @@ import {
   type Versioned,
 } from '@millrace/network-client';
 import { NetworkError, type Platform } from '@millrace/platform';
-import { type Decoded, decodeResponseHeader, ErrorCode, KafkaError, type MessageCodec, Reader } from '@millrace/protocol';
-import { envelopeRequest, envelopeResponse, type EnvelopeRequest, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
+import { type Decoded, decodeResponseHeader, ErrorCode, KafkaError, Reader } from '@millrace/protocol';
+import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
+import { envelopeApi } from '@millrace/protocol/messages/envelope';
+import { listPartitionReassignmentsApi } from '@millrace/protocol/messages/list-partition-reassignments';
 import type { VoterChangeMessage } from '@millrace/raft';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { ClientQuotas, QuotaClient } from '../quotas/client-quotas.js';
 import type { ActiveController } from './active-controller.js';
-import { controllerRequest, describeQuorum, listPartitionReassignments } from './controller-requests.js';
+import { controllerRequest } from './controller-requests.js';
 import { encodePrincipal } from './forwarded-principal.js';
 import { CLUSTER_METADATA_TOPIC } from './internal-topics.js';
 import type { MetadataQuorum } from './metadata-quorum.js';
@@ -51,7 +52,6 @@ export interface Forwarded {
   readonly connection: { readonly isClosed: boolean };
 }
 
-const envelope: Api<EnvelopeRequest, EnvelopeResponse> = api(envelopeRequest, envelopeResponse);
 /** The first versions of CreateTopics, DeleteTopics and CreatePartitions whose clients know THROTTLING_QUOTA_EXCEEDED (KIP-599). */
 const strictMutationsSince: ReadonlyMap<number, number> = new Map([
   [19, 6],
@@ -159,11 +159,7 @@ export class ControllerChannel {
    * it to another broker, and a second deletion could delete a topic that was created in the meantime.
    * @throws the same errors as `send`
    */
-  forward<Request, Response>(
-    codecs: { readonly request: MessageCodec<Request>; readonly response: MessageCodec<Response> },
-    request: Decoded<Request>,
-    client: Forwarded,
-  ): Promise<Response> {
+  forward<Request, Response>(codecs: Api<Request, Response>, request: Decoded<Request>, client: Forwarded): Promise<Response> {
     const isWanted = (): boolean => !client.connection.isClosed;
     let wasSent = false;
     return this.#retry(
@@ -172,10 +168,10 @@ export class ControllerChannel {
       async (remainingMs) => {
         const { apiVersion } = client;
         if (this.#local?.isActive === true) {
-          const response = this.decide(api(codecs.request, codecs.response), request as unknown as Request, apiVersion, client);
+          const response = this.decide(codecs, request as unknown as Request, apiVersion, client);
           return this.#unlessFull(response, this.clientTimeoutMs);
         }
-        const connection = await this.#connection(envelope.name).catch((error: unknown) => {
+        const connection = await this.#connection(envelopeApi.name).catch((error: unknown) => {
           // The client may repeat a request that no controller got. It would not do that after REQUEST_TIMED_OUT.
           throw error instanceof NetworkError && !wasSent
             ? new KafkaError(ErrorCode.NOT_CONTROLLER, error.message, { cause: error })
@@ -190,9 +186,9 @@ export class ControllerChannel {
           requestPrincipal: encodePrincipal(client.user),
           clientHostAddress: addressBytes(client.clientHost),
         };
-        const { errorCode, responseData } = await connection.send(envelope, message, { timeoutMs: remainingMs });
+        const { errorCode, responseData } = await connection.send(envelopeApi, message, { timeoutMs: remainingMs });
         if (errorCode !== ErrorCode.NONE || responseData === null) throw new KafkaError(errorCode);
-        await this.#catchUpAfter(codecs.request.apiKey!);
+        await this.#catchUpAfter(codecs.key);
         const reader = new Reader(responseData);
         decodeResponseHeader(reader, codecs.response, apiVersion);
         return codecs.response.decode(reader, apiVersion) as unknown as Response;
@@ -240,11 +236,11 @@ export class ControllerChannel {
    * the high watermark of the metadata log.
    */
   async #catchUpAfter(apiKey: number): Promise<void> {
-    if (controllerRequest(apiKey)?.isForwarded !== true || apiKey === listPartitionReassignments.key || !this.#mayDescribeQuorum) return;
+    if (controllerRequest(apiKey)?.isForwarded !== true || apiKey === listPartitionReassignmentsApi.key || !this.#mayDescribeQuorum) return;
     const catchUp = async (): Promise<void> => {
       const connection = await this.#connection('CatchUp');
       const request = { topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }] };
-      const { errorCode, topics } = await connection.send(describeQuorum, request);
+      const { errorCode, topics } = await connection.send(describeQuorumApi, request);
       if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) this.#mayDescribeQuorum = false;
       await this.#quorum.applied((topics[0]?.partitions[0]?.highWatermark ?? 0) - 1);
     };

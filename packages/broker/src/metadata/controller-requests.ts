@@ -4,162 +4,38 @@
  */
 import { configSourceCodes, describeTopic } from '@millrace/config';
 import type { Controller, Decision, DecisionContext } from '@millrace/controller';
-import { api, type Api } from '@millrace/network-client';
+import type { Api } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import {
-  allocateProducerIdsRequest,
-  allocateProducerIdsResponse,
-  type AllocateProducerIdsRequest,
-  type AllocateProducerIdsResponse,
-} from '@millrace/protocol/messages/allocate-producer-ids';
-import {
-  alterClientQuotasRequest,
-  alterClientQuotasResponse,
-  type AlterClientQuotasRequest,
-  type AlterClientQuotasResponse,
-} from '@millrace/protocol/messages/alter-client-quotas';
-import {
-  alterConfigsRequest,
-  alterConfigsResponse,
-  type AlterConfigsRequest,
-  type AlterConfigsResponse,
-} from '@millrace/protocol/messages/alter-configs';
-import {
-  alterPartitionRequest,
-  alterPartitionResponse,
-  type AlterPartitionRequest,
-  type AlterPartitionResponse,
-} from '@millrace/protocol/messages/alter-partition';
-import {
-  alterPartitionReassignmentsRequest,
-  alterPartitionReassignmentsResponse,
-  type AlterPartitionReassignmentsRequest,
-  type AlterPartitionReassignmentsResponse,
-} from '@millrace/protocol/messages/alter-partition-reassignments';
-import {
-  assignReplicasToDirsRequest,
-  assignReplicasToDirsResponse,
-  type AssignReplicasToDirsRequest,
-  type AssignReplicasToDirsResponse,
-} from '@millrace/protocol/messages/assign-replicas-to-dirs';
-import {
-  brokerHeartbeatRequest,
-  brokerHeartbeatResponse,
-  type BrokerHeartbeatRequest,
-  type BrokerHeartbeatResponse,
-} from '@millrace/protocol/messages/broker-heartbeat';
-import {
-  brokerRegistrationRequest,
-  brokerRegistrationResponse,
-  type BrokerRegistrationRequest,
-  type BrokerRegistrationResponse,
-} from '@millrace/protocol/messages/broker-registration';
-import {
-  controllerRegistrationRequest,
-  controllerRegistrationResponse,
-  type ControllerRegistrationRequest,
-  type ControllerRegistrationResponse,
-} from '@millrace/protocol/messages/controller-registration';
-import {
-  createPartitionsRequest,
-  createPartitionsResponse,
-  type CreatePartitionsRequest,
-  type CreatePartitionsResponse,
-} from '@millrace/protocol/messages/create-partitions';
-import {
-  createTopicsRequest,
-  createTopicsResponse,
-  type CreateTopicsRequest,
-  type CreateTopicsResponse,
-} from '@millrace/protocol/messages/create-topics';
-import {
-  deleteTopicsRequest,
-  deleteTopicsResponse,
-  type DeleteTopicsRequest,
-  type DeleteTopicsResponse,
-} from '@millrace/protocol/messages/delete-topics';
-import {
-  describeQuorumRequest,
-  describeQuorumResponse,
-  type DescribeQuorumRequest,
-  type DescribeQuorumResponse,
-} from '@millrace/protocol/messages/describe-quorum';
-import {
-  electLeadersRequest,
-  electLeadersResponse,
-  type ElectLeadersRequest,
-  type ElectLeadersResponse,
-} from '@millrace/protocol/messages/elect-leaders';
-import {
-  incrementalAlterConfigsRequest,
-  incrementalAlterConfigsResponse,
-  type IncrementalAlterConfigsRequest,
-  type IncrementalAlterConfigsResponse,
-} from '@millrace/protocol/messages/incremental-alter-configs';
-import {
-  listPartitionReassignmentsRequest,
-  listPartitionReassignmentsResponse,
-  type ListPartitionReassignmentsRequest,
-  type ListPartitionReassignmentsResponse,
-} from '@millrace/protocol/messages/list-partition-reassignments';
-import {
-  unregisterBrokerRequest,
-  unregisterBrokerResponse,
-  type UnregisterBrokerRequest,
-  type UnregisterBrokerResponse,
-} from '@millrace/protocol/messages/unregister-broker';
-import {
-  unregisterControllerRequest,
-  unregisterControllerResponse,
-  type UnregisterControllerRequest,
-  type UnregisterControllerResponse,
-} from '@millrace/protocol/messages/unregister-controller';
-import {
-  createAclsRequest,
-  createAclsResponse,
-  type CreateAclsRequest,
-  type CreateAclsResponse,
-} from '@millrace/protocol/messages/create-acls';
-import {
-  deleteAclsRequest,
-  deleteAclsResponse,
-  type DeleteAclsRequest,
-  type DeleteAclsResponse,
-} from '@millrace/protocol/messages/delete-acls';
-import {
-  alterUserScramCredentialsRequest,
-  alterUserScramCredentialsResponse,
-  type AlterUserScramCredentialsRequest,
-  type AlterUserScramCredentialsResponse,
-} from '@millrace/protocol/messages/alter-user-scram-credentials';
-import {
-  createDelegationTokenRequest,
-  createDelegationTokenResponse,
-  type CreateDelegationTokenRequest,
-  type CreateDelegationTokenResponse,
-} from '@millrace/protocol/messages/create-delegation-token';
-import {
-  expireDelegationTokenRequest,
-  expireDelegationTokenResponse,
-  type ExpireDelegationTokenRequest,
-  type ExpireDelegationTokenResponse,
-} from '@millrace/protocol/messages/expire-delegation-token';
-import {
-  renewDelegationTokenRequest,
-  renewDelegationTokenResponse,
-  type RenewDelegationTokenRequest,
-  type RenewDelegationTokenResponse,
-} from '@millrace/protocol/messages/renew-delegation-token';
-import {
-  updateFeaturesRequest,
-  updateFeaturesResponse,
-  type UpdateFeaturesRequest,
-  type UpdateFeaturesResponse,
-} from '@millrace/protocol/messages/update-features';
+import { addRaftVoterApi } from '@millrace/protocol/messages/add-raft-voter';
+import { allocateProducerIdsApi } from '@millrace/protocol/messages/allocate-producer-ids';
+import { alterClientQuotasApi } from '@millrace/protocol/messages/alter-client-quotas';
+import { alterConfigsApi, type AlterConfigsResponse } from '@millrace/protocol/messages/alter-configs';
+import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
+import { alterPartitionReassignmentsApi } from '@millrace/protocol/messages/alter-partition-reassignments';
+import { assignReplicasToDirsApi } from '@millrace/protocol/messages/assign-replicas-to-dirs';
+import { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
+import { brokerRegistrationApi } from '@millrace/protocol/messages/broker-registration';
+import { controllerRegistrationApi } from '@millrace/protocol/messages/controller-registration';
+import { createPartitionsApi } from '@millrace/protocol/messages/create-partitions';
+import { createTopicsApi, type CreateTopicsRequest, type CreateTopicsResponse } from '@millrace/protocol/messages/create-topics';
+import { deleteTopicsApi, type DeleteTopicsRequest, type DeleteTopicsResponse } from '@millrace/protocol/messages/delete-topics';
+import { electLeadersApi } from '@millrace/protocol/messages/elect-leaders';
+import { incrementalAlterConfigsApi } from '@millrace/protocol/messages/incremental-alter-configs';
+import { listPartitionReassignmentsApi } from '@millrace/protocol/messages/list-partition-reassignments';
+import { removeRaftVoterApi } from '@millrace/protocol/messages/remove-raft-voter';
+import { unregisterBrokerApi } from '@millrace/protocol/messages/unregister-broker';
+import { unregisterControllerApi } from '@millrace/protocol/messages/unregister-controller';
+import { createAclsApi, type CreateAclsRequest, type CreateAclsResponse } from '@millrace/protocol/messages/create-acls';
+import { deleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@millrace/protocol/messages/delete-acls';
+import { alterUserScramCredentialsApi } from '@millrace/protocol/messages/alter-user-scram-credentials';
+import { createDelegationTokenApi } from '@millrace/protocol/messages/create-delegation-token';
+import { expireDelegationTokenApi } from '@millrace/protocol/messages/expire-delegation-token';
+import { renewDelegationTokenApi } from '@millrace/protocol/messages/renew-delegation-token';
+import { updateFeaturesApi } from '@millrace/protocol/messages/update-features';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { VoterChangeMessage } from '@millrace/raft';
 import { CLUSTER_METADATA_TOPIC } from './internal-topics.js';
-import { addRaftVoter, addVoterFromWire, removeRaftVoter, removeVoterFromWire } from './raft-wire.js';
+import { addVoterFromWire, removeVoterFromWire } from './raft-wire.js';
 
 /** The first version of CreateDelegationToken and DescribeDelegationToken that names who asked for a token (KIP-373). */
 export const FIRST_VERSION_WITH_REQUESTER = 3;
@@ -184,106 +60,6 @@ export interface ControllerRequest<Request, Response> {
   /** Builds the response for a request that failed as a whole, for example because no controller can be reached. */
   refuse(request: Request, errorCode: number, apiVersion: number): Response;
 }
-
-/** Requests of brokers and controllers. */
-export const brokerRegistration: Api<BrokerRegistrationRequest, BrokerRegistrationResponse> = api(
-  brokerRegistrationRequest,
-  brokerRegistrationResponse,
-  { keepsBytes: false },
-);
-export const brokerHeartbeat: Api<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = api(brokerHeartbeatRequest, brokerHeartbeatResponse, {
-  keepsBytes: false,
-});
-export const controllerRegistration: Api<ControllerRegistrationRequest, ControllerRegistrationResponse> = api(
-  controllerRegistrationRequest,
-  controllerRegistrationResponse,
-  { keepsBytes: false },
-);
-export const alterPartition: Api<AlterPartitionRequest, AlterPartitionResponse> = api(alterPartitionRequest, alterPartitionResponse, {
-  keepsBytes: false,
-});
-export const allocateProducerIds: Api<AllocateProducerIdsRequest, AllocateProducerIdsResponse> = api(
-  allocateProducerIdsRequest,
-  allocateProducerIdsResponse,
-  { keepsBytes: false },
-);
-export const assignReplicasToDirs: Api<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> = api(
-  assignReplicasToDirsRequest,
-  assignReplicasToDirsResponse,
-  { keepsBytes: false },
-);
-/** Requests of clients. */
-export const createTopics: Api<CreateTopicsRequest, CreateTopicsResponse> = api(createTopicsRequest, createTopicsResponse, {
-  keepsBytes: false,
-});
-export const deleteTopics: Api<DeleteTopicsRequest, DeleteTopicsResponse> = api(deleteTopicsRequest, deleteTopicsResponse, {
-  keepsBytes: false,
-});
-export const createPartitions: Api<CreatePartitionsRequest, CreatePartitionsResponse> = api(
-  createPartitionsRequest,
-  createPartitionsResponse,
-  { keepsBytes: false },
-);
-export const alterClientQuotas: Api<AlterClientQuotasRequest, AlterClientQuotasResponse> = api(
-  alterClientQuotasRequest,
-  alterClientQuotasResponse,
-  { keepsBytes: false },
-);
-export const alterConfigs: Api<AlterConfigsRequest, AlterConfigsResponse> = api(alterConfigsRequest, alterConfigsResponse, {
-  keepsBytes: false,
-});
-export const incrementalAlterConfigs: Api<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> = api(
-  incrementalAlterConfigsRequest,
-  incrementalAlterConfigsResponse,
-  { keepsBytes: false },
-);
-export const createAcls: Api<CreateAclsRequest, CreateAclsResponse> = api(createAclsRequest, createAclsResponse, { keepsBytes: false });
-export const deleteAcls: Api<DeleteAclsRequest, DeleteAclsResponse> = api(deleteAclsRequest, deleteAclsResponse, { keepsBytes: false });
-export const alterUserScramCredentials: Api<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> = api(
-  alterUserScramCredentialsRequest,
-  alterUserScramCredentialsResponse,
-  { keepsBytes: false },
-);
-export const updateFeatures: Api<UpdateFeaturesRequest, UpdateFeaturesResponse> = api(updateFeaturesRequest, updateFeaturesResponse, {
-  keepsBytes: false,
-});
-export const unregisterBroker: Api<UnregisterBrokerRequest, UnregisterBrokerResponse> = api(
-  unregisterBrokerRequest,
-  unregisterBrokerResponse,
-  { keepsBytes: false },
-);
-export const unregisterController: Api<UnregisterControllerRequest, UnregisterControllerResponse> = api(
-  unregisterControllerRequest,
-  unregisterControllerResponse,
-  { keepsBytes: false },
-);
-export const createDelegationToken: Api<CreateDelegationTokenRequest, CreateDelegationTokenResponse> = api(
-  createDelegationTokenRequest,
-  createDelegationTokenResponse,
-);
-export const renewDelegationToken: Api<RenewDelegationTokenRequest, RenewDelegationTokenResponse> = api(
-  renewDelegationTokenRequest,
-  renewDelegationTokenResponse,
-);
-export const expireDelegationToken: Api<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse> = api(
-  expireDelegationTokenRequest,
-  expireDelegationTokenResponse,
-);
-export const electLeaders: Api<ElectLeadersRequest, ElectLeadersResponse> = api(electLeadersRequest, electLeadersResponse, {
-  keepsBytes: false,
-});
-export const alterPartitionReassignments: Api<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> = api(
-  alterPartitionReassignmentsRequest,
-  alterPartitionReassignmentsResponse,
-  { keepsBytes: false },
-);
-export const listPartitionReassignments: Api<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> = api(
-  listPartitionReassignmentsRequest,
-  listPartitionReassignmentsResponse,
-  { keepsBytes: false },
-);
-/** The leader of the quorum responds to it without a decision, so it is not in the table. */
-export const describeQuorum: Api<DescribeQuorumRequest, DescribeQuorumResponse> = api(describeQuorumRequest, describeQuorumResponse);
 
 type AnyRequest = ControllerRequest<never, unknown>;
 
@@ -341,43 +117,43 @@ const refusedConfigs = (resources: readonly ConfigResource[], errorCode: number)
 
 const table: readonly AnyRequest[] = [
   own(
-    brokerRegistration,
+    brokerRegistrationApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode }),
     (controller, request, details) => controller.registerBroker(request, details),
   ),
   own(
-    brokerHeartbeat,
+    brokerHeartbeatApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, shouldShutDown: false }),
     (controller, request, details) => controller.brokerHeartbeat(request, details),
   ),
   own(
-    controllerRegistration,
+    controllerRegistrationApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),
     (controller, request) => controller.registerController(request),
   ),
   own(
-    alterPartition,
+    alterPartitionApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, topics: [] }),
     (controller, request) => controller.alterPartition(request),
   ),
   own(
-    allocateProducerIds,
+    allocateProducerIdsApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, producerIdStart: -1, producerIdLen: 0 }),
     (controller, request) => controller.allocateProducerIds(request),
   ),
   own(
-    assignReplicasToDirs,
+    assignReplicasToDirsApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, directories: [] }),
     (controller, request) => controller.assignReplicasToDirs(request),
   ),
   forwarded(
-    createTopics,
+    createTopicsApi,
     ({ topics }, errorCode) => ({ throttleTimeMs: 0, topics: topics.map(({ name }) => ({ name, errorCode, errorMessage: null })) }),
     decideCreateTopics,
   ),
-  forwarded(deleteTopics, (request, errorCode, apiVersion) => refusedDeletion(request, apiVersion, errorCode, null), decideDeleteTopics),
+  forwarded(deleteTopicsApi, (request, errorCode, apiVersion) => refusedDeletion(request, apiVersion, errorCode, null), decideDeleteTopics),
   forwarded(
-    createPartitions,
+    createPartitionsApi,
     ({ topics }, errorCode) => ({ throttleTimeMs: 0, results: topics.map(({ name }) => ({ name, errorCode })) }),
     (controller, request, details) => {
       // As in Kafka, a request without time left changes nothing.
@@ -387,22 +163,22 @@ const table: readonly AnyRequest[] = [
     },
   ),
   forwarded(
-    alterClientQuotas,
+    alterClientQuotasApi,
     ({ entries }, errorCode) => ({ throttleTimeMs: 0, entries: entries.map(({ entity }) => ({ errorCode, errorMessage: null, entity })) }),
     (controller, request) => controller.alterClientQuotas(request),
   ),
   forwarded(
-    alterConfigs,
+    alterConfigsApi,
     ({ resources }, errorCode) => refusedConfigs(resources, errorCode),
     (controller, request) => controller.alterConfigs(request),
   ),
   forwarded(
-    incrementalAlterConfigs,
+    incrementalAlterConfigsApi,
     ({ resources }, errorCode) => refusedConfigs(resources, errorCode),
     (controller, request) => controller.incrementalAlterConfigs(request),
   ),
   forwarded(
-    createAcls,
+    createAclsApi,
     (request, errorCode) => refusedCreation(request, errorCode, null),
     (controller, request, details) =>
       details.hasAuthorizer
@@ -410,13 +186,13 @@ const table: readonly AnyRequest[] = [
         : unchanged(refusedCreation(request, ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER)),
   ),
   forwarded(
-    deleteAcls,
+    deleteAclsApi,
     (request, errorCode) => refusedAclDeletion(request, errorCode, null),
     (controller, request, { hasAuthorizer }) =>
       hasAuthorizer ? controller.deleteAcls(request) : unchanged(refusedAclDeletion(request, ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER)),
   ),
   forwarded(
-    alterUserScramCredentials,
+    alterUserScramCredentialsApi,
     ({ deletions, upsertions }, errorCode) => {
       const users = new Set([...deletions, ...upsertions].map(({ name }) => name));
       return { throttleTimeMs: 0, results: Array.from(users, (user) => ({ user, errorCode, errorMessage: null })) };
@@ -424,7 +200,7 @@ const table: readonly AnyRequest[] = [
     (controller, request) => controller.alterUserScramCredentials(request),
   ),
   forwarded(
-    createDelegationToken,
+    createDelegationTokenApi,
     ({ ownerPrincipalType, ownerPrincipalName }, errorCode) => ({
       errorCode,
       principalType: ownerPrincipalType ?? '',
@@ -444,27 +220,27 @@ const table: readonly AnyRequest[] = [
       return { ...decision, response: { ...decision.response, tokenRequesterPrincipalType: '', tokenRequesterPrincipalName: '' } };
     },
   ),
-  forwarded(renewDelegationToken, refusedExpiry, (controller, request, details) => controller.renewDelegationToken(request, details)),
-  forwarded(expireDelegationToken, refusedExpiry, (controller, request, details) => controller.expireDelegationToken(request, details)),
+  forwarded(renewDelegationTokenApi, refusedExpiry, (controller, request, details) => controller.renewDelegationToken(request, details)),
+  forwarded(expireDelegationTokenApi, refusedExpiry, (controller, request, details) => controller.expireDelegationToken(request, details)),
   forwarded(
-    updateFeatures,
+    updateFeaturesApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null, results: [] }),
     (controller, request, { apiVersion }) => controller.updateFeatures(request, apiVersion),
   ),
   forwarded(
-    unregisterBroker,
+    unregisterBrokerApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),
     (controller, request) => controller.unregisterBroker(request),
   ),
-  changesVoters(addRaftVoter, addVoterFromWire),
-  changesVoters(removeRaftVoter, removeVoterFromWire),
+  changesVoters(addRaftVoterApi, addVoterFromWire),
+  changesVoters(removeRaftVoterApi, removeVoterFromWire),
   forwarded(
-    unregisterController,
+    unregisterControllerApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),
     (controller, request) => controller.unregisterController(request),
   ),
   forwarded(
-    electLeaders,
+    electLeadersApi,
     ({ topicPartitions }, errorCode, apiVersion) => ({
       throttleTimeMs: 0,
       // Version 0 has errors only for partitions.
@@ -477,7 +253,7 @@ const table: readonly AnyRequest[] = [
     (controller, request) => controller.electLeaders(request),
   ),
   forwarded(
-    alterPartitionReassignments,
+    alterPartitionReassignmentsApi,
     ({ topics }, errorCode) => ({
       throttleTimeMs: 0,
       errorCode,
@@ -490,7 +266,7 @@ const table: readonly AnyRequest[] = [
     (controller, request) => controller.alterPartitionReassignments(request),
   ),
   forwarded(
-    listPartitionReassignments,
+    listPartitionReassignmentsApi,
     (_, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null, topics: [] }),
     (controller, request) => controller.listPartitionReassignments(request),
   ),

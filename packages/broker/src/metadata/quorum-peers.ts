@@ -1,9 +1,9 @@
 /** Sends requests to the other nodes of the metadata quorum, and knows their addresses. */
-import { api, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
+import { ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { KRAFT_VERSION_FEATURE } from '@millrace/metadata';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import { apiVersionsRequest, apiVersionsResponse } from '@millrace/protocol/messages/api-versions';
+import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
 import { bootstrapServerId, type KraftVersionRange, type RaftRequest, type VoterEndpoint, type VoterSet } from '@millrace/raft';
 import { type QuorumEndpoint, raftCall, type ReadResponse, type WireLimits } from './raft-wire.js';
 
@@ -22,8 +22,6 @@ export interface QuorumPeersOptions extends WireLimits {
   /** How this node logs in to others; null if the listener has no logins. */
   readonly sasl: SaslOptions | null;
 }
-
-const apiVersions = api(apiVersionsRequest, apiVersionsResponse, { keepsBytes: false });
 
 /** A response always has at least one complete batch, so it can be larger than controller.quorum.fetch.max.bytes. */
 const MAX_RESPONSE_BYTES = 128 * 1024 * 1024;
@@ -109,7 +107,7 @@ export class QuorumPeers {
     try {
       const connection = await this.#pool.connection({ nodeId, host: endpoint.host, port: endpoint.port, rack: null }, 'election');
       const software = { clientSoftwareName: 'millrace', clientSoftwareVersion: '1' };
-      const { errorCode, supportedFeatures } = await connection.send(apiVersions, (version) => (version >= 3 ? software : {}) as never, {
+      const { errorCode, supportedFeatures } = await connection.send(apiVersionsApi, (version) => (version >= 3 ? software : {}) as never, {
         maxVersion: 4,
       });
       if (errorCode !== ErrorCode.NONE) return null;

@@ -2,52 +2,37 @@
  * Converts raft's messages to and from Kafka's requests and responses for the partition `__cluster_metadata-0` (KIP-595, KIP-853).
  * `quorum-peers.ts` sends them, and `handlers/raft.ts` handles them.
  */
-import { api, type Api, type Versioned } from '@millrace/network-client';
+import type { Api, Versioned } from '@millrace/network-client';
 import { type Decoded, ErrorCode, KafkaError, METADATA_TOPIC_ID, type Records } from '@millrace/protocol';
 import {
-  beginQuorumEpochRequest,
-  beginQuorumEpochResponse,
+  beginQuorumEpochApi,
   type BeginQuorumEpochRequest,
   type BeginQuorumEpochResponse as BeginQuorumEpochWire,
 } from '@millrace/protocol/messages/begin-quorum-epoch';
 import {
-  endQuorumEpochRequest,
-  endQuorumEpochResponse,
+  endQuorumEpochApi,
   type EndQuorumEpochRequest,
   type EndQuorumEpochResponse as EndQuorumEpochWire,
 } from '@millrace/protocol/messages/end-quorum-epoch';
 import {
-  fetchRequest,
-  fetchResponse,
+  fetchApi,
   type FetchRequest,
   type FetchResponse as FetchWire,
   type FetchResponsePartitionData,
 } from '@millrace/protocol/messages/fetch';
 import {
-  fetchSnapshotRequest,
-  fetchSnapshotResponse,
+  fetchSnapshotApi,
   type FetchSnapshotRequest,
   type FetchSnapshotResponse as FetchSnapshotWire,
 } from '@millrace/protocol/messages/fetch-snapshot';
+import { addRaftVoterApi, type AddRaftVoterRequest } from '@millrace/protocol/messages/add-raft-voter';
+import { removeRaftVoterApi, type RemoveRaftVoterRequest } from '@millrace/protocol/messages/remove-raft-voter';
 import {
-  addRaftVoterRequest,
-  addRaftVoterResponse,
-  type AddRaftVoterRequest,
-  type AddRaftVoterResponse,
-} from '@millrace/protocol/messages/add-raft-voter';
-import {
-  removeRaftVoterRequest,
-  removeRaftVoterResponse,
-  type RemoveRaftVoterRequest,
-  type RemoveRaftVoterResponse,
-} from '@millrace/protocol/messages/remove-raft-voter';
-import {
-  updateRaftVoterRequest,
-  updateRaftVoterResponse,
+  updateRaftVoterApi,
   type UpdateRaftVoterRequest,
   type UpdateRaftVoterResponse,
 } from '@millrace/protocol/messages/update-raft-voter';
-import { voteRequest, voteResponse, type VoteRequest, type VoteResponse as VoteWire } from '@millrace/protocol/messages/vote';
+import { voteApi, type VoteRequest, type VoteResponse as VoteWire } from '@millrace/protocol/messages/vote';
 import type {
   AddVoterMessage,
   BeginQuorumEpochMessage,
@@ -93,20 +78,6 @@ export interface RaftCall {
   read(response: never): ReadResponse;
 }
 
-const voteApi = api(voteRequest, voteResponse, { keepsBytes: false });
-const beginApi = api(beginQuorumEpochRequest, beginQuorumEpochResponse, { keepsBytes: false });
-const endApi = api(endQuorumEpochRequest, endQuorumEpochResponse, { keepsBytes: false });
-const fetchApi = api(fetchRequest, fetchResponse);
-const fetchSnapshotApi = api(fetchSnapshotRequest, fetchSnapshotResponse);
-
-export const addRaftVoter: Api<AddRaftVoterRequest, AddRaftVoterResponse> = api(addRaftVoterRequest, addRaftVoterResponse, {
-  keepsBytes: false,
-});
-export const removeRaftVoter: Api<RemoveRaftVoterRequest, RemoveRaftVoterResponse> = api(removeRaftVoterRequest, removeRaftVoterResponse, {
-  keepsBytes: false,
-});
-const updateVoterApi = api(updateRaftVoterRequest, updateRaftVoterResponse, { keepsBytes: false });
-
 const noEndpoints: readonly QuorumEndpoint[] = [];
 const noRecords = new Uint8Array(0);
 /** From this version on, Fetch identifies topics by their IDs. */
@@ -118,19 +89,19 @@ export function raftCall(request: RaftRequest, endpoints: readonly VoterEndpoint
     case 'vote':
       return call(voteApi, (version) => voteToWire(request, version), readVote);
     case 'beginQuorumEpoch':
-      return call(beginApi, (version) => beginToWire(request, endpoints, version), readBegin);
+      return call(beginQuorumEpochApi, (version) => beginToWire(request, endpoints, version), readBegin);
     case 'endQuorumEpoch':
-      return call(endApi, (version) => endToWire(request, endpoints, version), readEnd);
+      return call(endQuorumEpochApi, (version) => endToWire(request, endpoints, version), readEnd);
     case 'fetch':
       return call(fetchApi, (version) => fetchToWire(request, limits, version), readFetch);
     case 'fetchSnapshot':
       return call(fetchSnapshotApi, () => fetchSnapshotToWire(request, limits), readFetchSnapshot);
     case 'addVoter':
-      return call(addRaftVoter, (version) => addVoterToWire(request, version), readVoterChange('addVoter'));
+      return call(addRaftVoterApi, (version) => addVoterToWire(request, version), readVoterChange('addVoter'));
     case 'removeVoter':
-      return call(removeRaftVoter, () => removeVoterToWire(request), readVoterChange('removeVoter'));
+      return call(removeRaftVoterApi, () => removeVoterToWire(request), readVoterChange('removeVoter'));
     case 'updateVoter':
-      return call(updateVoterApi, () => updateVoterToWire(request), readUpdateVoter);
+      return call(updateRaftVoterApi, () => updateVoterToWire(request), readUpdateVoter);
   }
 }
 

@@ -1,9 +1,8 @@
 import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode, errorMessage } from '@millrace/protocol';
-import type { CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
+import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import type { BrokerServices } from '../node/broker-services.js';
 import { withinRoom } from '../node/partition-room.js';
-import { createTopics } from './controller-requests.js';
 
 /** The errors of more topics are forgotten, and their creation is tried again earlier. */
 const MAX_ERRORS = 1_000;
@@ -40,7 +39,9 @@ export class StreamsTopics {
     for (const { name } of topics) this.#beingCreated.add(name);
     try {
       const request = { topics, timeoutMs, validateOnly: false };
-      const response = await withinRoom(node, createTopics.key, request, (part) => node.controller.send(createTopics, part, timeoutMs));
+      const response = await withinRoom(node, createTopicsApi.key, request, (part) =>
+        node.controller.send(createTopicsApi, part, timeoutMs),
+      );
       for (const { name, errorCode, errorMessage: message } of response.topics) {
         // Another member may have had them created at the same time.
         if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;

@@ -5,10 +5,9 @@ import { type MetadataImage, supportedFeatures, supportsDirectoryAssignment } fr
 import { pause } from '@millrace/network-client';
 import type { Platform, Timer } from '@millrace/platform';
 import { ErrorCode, errorName, isRetriable } from '@millrace/protocol';
-import type { BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
-import type { BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
+import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
+import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
-import { brokerHeartbeat, brokerRegistration } from '../metadata/controller-requests.js';
 import { StartError } from './start-error.js';
 
 export interface AdvertisedListener {
@@ -103,11 +102,13 @@ export class BrokerLifecycle {
     const deadline = clock.monotonic() + this.#config.int('initial.broker.registration.timeout.ms');
     for (let attempt = 0; !this.#isStopped; attempt++) {
       const remainingMs = Math.max(1, deadline - clock.monotonic());
-      const { errorCode, brokerEpoch = -1 } = await this.#channel.send(brokerRegistration, request, remainingMs).catch((error: unknown) => {
-        throw new StartError(`Cannot register broker ${request.brokerId}: no controller of the cluster responds: ${String(error)}`, {
-          cause: error,
+      const { errorCode, brokerEpoch = -1 } = await this.#channel
+        .send(brokerRegistrationApi, request, remainingMs)
+        .catch((error: unknown) => {
+          throw new StartError(`Cannot register broker ${request.brokerId}: no controller of the cluster responds: ${String(error)}`, {
+            cause: error,
+          });
         });
-      });
       if (errorCode === ErrorCode.NONE) {
         this.#epoch = brokerEpoch;
         this.#registration = request;
@@ -144,7 +145,7 @@ export class BrokerLifecycle {
   #registerAgain(registration: BrokerRegistrationRequest): void {
     this.#isRefreshing = true;
     this.#channel
-      .send(brokerRegistration, registration)
+      .send(brokerRegistrationApi, registration)
       .then(
         ({ errorCode }) => (errorCode === ErrorCode.NONE ? null : errorName(errorCode)),
         (error: unknown) => String(error),
@@ -207,7 +208,7 @@ export class BrokerLifecycle {
       ...(offlineDirectories.length > 0 && { offlineLogDirs: [...offlineDirectories] }),
       ...(cordonedDirectories !== null && { cordonedLogDirs: [...cordonedDirectories] }),
     };
-    const response = await this.#channel.send(brokerHeartbeat, request, timeoutMs);
+    const response = await this.#channel.send(brokerHeartbeatApi, request, timeoutMs);
     if (response.errorCode !== ErrorCode.NONE) throw new RefusedHeartbeat(heartbeatRefusal(this.#config.nodeId, response.errorCode));
     this.#reportedDirectories = offlineDirectories.length;
     this.#unreportedSinceMs = null;

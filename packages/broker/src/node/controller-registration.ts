@@ -3,9 +3,8 @@ import { type MetadataImage, supportedFeatures, supportsControllerRegistration }
 import { pause } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { ErrorCode, errorName } from '@millrace/protocol';
-import type { ControllerRegistrationRequest } from '@millrace/protocol/messages/controller-registration';
+import { controllerRegistrationApi, type ControllerRegistrationRequest } from '@millrace/protocol/messages/controller-registration';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
-import { controllerRegistration } from '../metadata/controller-requests.js';
 import type { AdvertisedListener } from './broker-lifecycle.js';
 
 const RETRY_MS = 1000;
@@ -67,7 +66,7 @@ export class ControllerRegistration {
 
   async #send(): Promise<void> {
     while (!this.#isStopped && supportsControllerRegistration(this.#image.metadataVersion)) {
-      const reason = await this.#channel.send(controllerRegistration, this.#request).then(
+      const reason = await this.#channel.send(controllerRegistrationApi, this.#request).then(
         ({ errorCode }) => (errorCode === ErrorCode.NONE ? null : errorName(errorCode)),
         (error: unknown) => String(error),
       );

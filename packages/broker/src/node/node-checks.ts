@@ -1,5 +1,5 @@
 /** The pages `/ready` and `/can-stop`. Each check returns null, or why it fails. */
-import { describeQuorum } from '../metadata/controller-requests.js';
+import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { CLUSTER_METADATA_TOPIC } from '../metadata/internal-topics.js';
 import type { BrokerServices } from './broker-services.js';
 import { type CheckedPartition, type CheckedVoter, stopProblem } from './stop-check.js';
@@ -44,7 +44,7 @@ async function votersOf({ quorum, controller, nodeId }: BrokerServices): Promise
   const partitions = [{ partitionIndex: 0, unknownTags: undefined }];
   const request = { topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions, unknownTags: undefined }], unknownTags: undefined };
   const { topics } =
-    quorum.leaderId === nodeId ? quorum.describe(request, 1) : await controller.send(describeQuorum, request, QUORUM_TIMEOUT_MS);
+    quorum.leaderId === nodeId ? quorum.describe(request, 1) : await controller.send(describeQuorumApi, request, QUORUM_TIMEOUT_MS);
   const voters = topics[0]?.partitions[0]?.currentVoters ?? [];
   if (voters.length === 0) return null;
   return voters.map(({ replicaId, lastFetchTimestamp = -1, lastCaughtUpTimestamp = -1 }) => ({

@@ -12,6 +12,8 @@ import {
 } from '@millrace/metadata';
 import type { Files, Platform } from '@millrace/platform';
 import { ensureCodec, ZERO_UUID, ZSTD } from '@millrace/protocol';
+import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
+import { assignReplicasToDirsApi } from '@millrace/protocol/messages/assign-replicas-to-dirs';
 import { DiskSpace, type Log, type LogDirectory, LogManager, readMetaProperties } from '@millrace/storage';
 import { nodeAuthorizer, type NodeAuthorizer } from '../access/node-authorizer.js';
 import { GroupSettings, groupTopics } from '../coordinators/group-environment.js';
@@ -33,7 +35,6 @@ import { RepeatedLines } from '../events/repeated-lines.js';
 import { ActiveController } from '../metadata/active-controller.js';
 import { BrokerPeers } from '../metadata/broker-peers.js';
 import { ControllerChannel } from '../metadata/controller-channel.js';
-import { alterPartition, assignReplicasToDirs } from '../metadata/controller-requests.js';
 import { CLUSTER_METADATA_TOPIC } from '../metadata/internal-topics.js';
 import { openMetadataLog } from '../metadata/metadata-log.js';
 import { MetadataPublisher } from '../metadata/metadata-publisher.js';
@@ -623,8 +624,8 @@ class NodeAssembly {
       get brokerEpoch() {
         return lifecycle.epoch;
       },
-      alterPartition: (request) => channel.send(alterPartition, request),
-      assignDirectories: (request) => channel.send(assignReplicasToDirs, request),
+      alterPartition: (request) => channel.send(alterPartitionApi, request),
+      assignDirectories: (request) => channel.send(assignReplicasToDirsApi, request),
       directoryOf: (log) => logs.directoryOf(log)?.directoryId ?? null,
       skipTiered: this.#remoteLogs?.skipTiered,
       ...replication,

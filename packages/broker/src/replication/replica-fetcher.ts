@@ -4,8 +4,6 @@
  * The bytes of the response are appended unchanged. If the logs have diverged, the leader returns where to truncate (KIP-595).
  */
 import {
-  api,
-  type Api,
   type BrokerConnection,
   type BrokerNode,
   ConnectionPool,
@@ -19,26 +17,17 @@ import {
 import type { Platform } from '@millrace/platform';
 import { type Decoded, ErrorCode, errorName, type Records } from '@millrace/protocol';
 import {
-  fetchRequest,
-  fetchResponse,
+  fetchApi,
   type FetchRequest,
   type FetchRequestFetchTopic,
-  type FetchResponse,
   type FetchResponsePartitionData,
 } from '@millrace/protocol/messages/fetch';
-import {
-  listOffsetsRequest,
-  listOffsetsResponse,
-  type ListOffsetsRequest,
-  type ListOffsetsResponse,
-} from '@millrace/protocol/messages/list-offsets';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import type { FetcherMeters, ReplicationMetrics } from '../metrics/replication-metrics.js';
 import type { Partition } from './partition.js';
 import { ResponseMemory } from './response-memory.js';
 import type { ReplicationQuota } from '../quotas/replication-throttles.js';
 
-const fetchApi: Api<FetchRequest, FetchResponse> = api(fetchRequest, fetchResponse);
-const listOffsetsApi: Api<ListOffsetsRequest, ListOffsetsResponse> = api(listOffsetsRequest, listOffsetsResponse, { keepsBytes: false });
 const EARLIEST = -2;
 const LATEST = -1;
 const FIRST_VERSION_WITH_TOPIC_IDS = 13;

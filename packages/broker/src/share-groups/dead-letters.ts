@@ -1,14 +1,13 @@
 /** Dead-letter topics of share groups (KIP-1191): they get the records that a group has rejected, or could not process. */
 import { type BrokerConfig, topicConfig } from '@millrace/config';
-import { api, pause } from '@millrace/network-client';
+import { pause } from '@millrace/network-client';
 import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder } from '@millrace/protocol';
-import { produceRequest, produceResponse } from '@millrace/protocol/messages/produce';
+import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
+import { produceApi } from '@millrace/protocol/messages/produce';
 import { readBatches } from '../coordinators/log-records.js';
-import { createTopics } from '../metadata/controller-requests.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import type { Partition } from '../replication/partition.js';
 
-const produce = api(produceRequest, produceResponse);
 const ENABLED = 'errors.deadletterqueue.group.enable';
 const ATTEMPTS = 5;
 const RETRY_MS = 1_000;
@@ -68,7 +67,7 @@ async function ensureTopic(node: BrokerServices, name: string): Promise<void> {
     { name: 'message.timestamp.type', value: 'CreateTime' },
   ];
   const topic = { name, numPartitions: -1, replicationFactor: -1, assignments: [], configs };
-  const { topics } = await node.controller.send(createTopics, {
+  const { topics } = await node.controller.send(createTopicsApi, {
     topics: [topic],
     timeoutMs: node.settings.requestTimeoutMs,
     validateOnly: false,
@@ -120,7 +119,7 @@ async function attemptSend(node: BrokerServices, topic: string, sourceIndex: num
   const topicData = [{ topicId: found.id, partitionData: [{ index, records }] }];
   const request = { transactionalId: null, acks: -1, timeoutMs: node.settings.requestTimeoutMs, topicData };
   try {
-    const { responses } = await node.peers.send(found.partitions[index]!.leader, produce, request);
+    const { responses } = await node.peers.send(found.partitions[index]!.leader, produceApi, request);
     return responses[0]?.partitionResponses[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
   } catch (error) {
     return error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION;

@@ -7,6 +7,7 @@ import { ConfigResourceType } from '@millrace/metadata';
 import { Backoff, pause } from '@millrace/network-client';
 import type { Files, Platform, Timer } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
 import {
   deleteSegment,
   Limiter,
@@ -18,7 +19,6 @@ import {
   type TieringProgress,
 } from '@millrace/remote-storage';
 import type { Log } from '@millrace/storage';
-import { alterPartition } from '../metadata/controller-requests.js';
 import type { BrokerServices } from '../node/broker-services.js';
 import { ReplicationQuota } from '../quotas/replication-throttles.js';
 import type { Partition } from '../replication/partition.js';
@@ -247,7 +247,7 @@ export class RemoteLogManager {
     const { leaderEpoch, replicas } = partition;
     const newIsrWithEpochs = replicas.isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
     const topics = [{ topicId, partitions: [{ partitionIndex, leaderEpoch, newIsrWithEpochs, partitionEpoch: replicas.partitionEpoch }] }];
-    const response = await controller.send(alterPartition, {
+    const response = await controller.send(alterPartitionApi, {
       brokerId: nodeId,
       brokerEpoch: image.brokers.get(nodeId)?.epoch ?? -1,
       topics,

@@ -1,9 +1,12 @@
 import { type BrokerConnection, openConnection, type SaslOptions } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { createAclsApi } from '@millrace/protocol/messages/create-acls';
+import { createDelegationTokenApi } from '@millrace/protocol/messages/create-delegation-token';
+import { expireDelegationTokenApi } from '@millrace/protocol/messages/expire-delegation-token';
+import { renewDelegationTokenApi } from '@millrace/protocol/messages/renew-delegation-token';
 import { expect, test } from 'vitest';
 import { startBroker } from '../../src/index.js';
-import { createAcls, createDelegationToken, expireDelegationToken, renewDelegationToken } from '../../src/metadata/controller-requests.js';
 import { describeDelegationToken, metadata } from '../apis.js';
 import { type Story, withBroker } from '../story.js';
 
@@ -28,7 +31,7 @@ test('clients log in with a delegation token instead of a password, until it exp
   const limits = { requestTimeoutMs: 60_000, connectTimeoutMs: 60_000, maxInFlightRequests: 5, maxResponseBytes: 1 << 20 };
   const connect = (sasl: SaslOptions) => openConnection(broker, { platform, clientId: 'test', ...limits, sasl });
   const alice = await connect({ mechanism: 'PLAIN', username: 'alice', password: 'a' });
-  const created = await alice.send(createDelegationToken, own);
+  const created = await alice.send(createDelegationTokenApi, own);
   expect(created).toMatchObject({ errorCode: 0, principalName: 'alice', tokenRequesterPrincipalName: 'alice' });
   const { hmac, tokenId: username } = created;
   const login = { username, password: Buffer.from(hmac).toString('base64'), tokenAuth: true };
@@ -36,14 +39,14 @@ test('clients log in with a delegation token instead of a password, until it exp
     const worker = await connect({ mechanism, ...login });
     expect((await worker.send(metadata, { topics: null })).brokers).toHaveLength(1);
     // A token must not lead to further ones.
-    const { errorCode } = await worker.send(createDelegationToken, own);
+    const { errorCode } = await worker.send(createDelegationTokenApi, own);
     expect(errorCode).toBe(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
     worker.close();
     await expect(connect({ mechanism, ...login, tokenAuth: false })).rejects.toThrow('invalid credentials');
     await expect(connect({ mechanism, ...login, password: 'x' })).rejects.toThrow('invalid credentials');
   }
-  expect(await alice.send(renewDelegationToken, { hmac, renewPeriodMs: 60_000 })).toMatchObject({ errorCode: 0 });
-  expect(await alice.send(expireDelegationToken, { hmac, expiryTimePeriodMs: 0 })).toMatchObject({ errorCode: 0 });
+  expect(await alice.send(renewDelegationTokenApi, { hmac, renewPeriodMs: 60_000 })).toMatchObject({ errorCode: 0 });
+  expect(await alice.send(expireDelegationTokenApi, { hmac, expiryTimePeriodMs: 0 })).toMatchObject({ errorCode: 0 });
   alice.close();
   await expect(connect({ mechanism: 'SCRAM-SHA-256', ...login })).rejects.toThrow('invalid credentials');
   await broker.stop();
@@ -53,12 +56,12 @@ test('clients see and create only the tokens that concern them', () =>
   withBroker(withTokens, async (story) => {
     const [alice, bob, node] = [await logIn(story, 'alice'), await logIn(story, 'bob'), await logIn(story, 'node')];
     const renewers = [{ principalType: 'User', principalName: 'bob' }];
-    await alice.send(createDelegationToken, { ...own, renewers });
-    await alice.send(createDelegationToken, own);
+    await alice.send(createDelegationTokenApi, { ...own, renewers });
+    await alice.send(createDelegationTokenApi, own);
     const forBob = { ...own, ownerPrincipalType: 'User', ownerPrincipalName: 'bob' };
-    const denied = await alice.send(createDelegationToken, forBob);
+    const denied = await alice.send(createDelegationTokenApi, forBob);
     expect(denied).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED, principalName: 'bob' });
-    expect(await node.send(createDelegationToken, forBob)).toMatchObject({ errorCode: 0, principalName: 'bob' });
+    expect(await node.send(createDelegationTokenApi, forBob)).toMatchObject({ errorCode: 0, principalName: 'bob' });
     const ownersSeenBy = async (client: BrokerConnection, owners: { principalType: string; principalName: string }[] | null = null) =>
       (await client.send(describeDelegationToken, { owners })).tokens.map(({ principalName }) => principalName).toSorted();
     expect(await ownersSeenBy(alice)).toEqual(['alice', 'alice']);
@@ -77,8 +80,8 @@ test('clients see and create only the tokens that concern them', () =>
         permissionType: AclPermission.ALLOW,
       },
     ];
-    await node.send(createAcls, { creations });
-    expect(await alice.send(createDelegationToken, forBob)).toMatchObject({ errorCode: 0, principalName: 'bob' });
+    await node.send(createAclsApi, { creations });
+    expect(await alice.send(createDelegationTokenApi, forBob)).toMatchObject({ errorCode: 0, principalName: 'bob' });
     // Who has asked for a token may see it.
     expect(await ownersSeenBy(alice)).toEqual(['alice', 'alice', 'bob']);
   }));
@@ -87,7 +90,7 @@ test('older clients get tokens too', () =>
   withBroker(withTokens, async (story) => {
     const alice = await logIn(story, 'alice');
     for (const version of [1, 2]) {
-      const created = await alice.sendVersion(createDelegationToken, { renewers: [], maxLifetimeMs: -1 }, version);
+      const created = await alice.sendVersion(createDelegationTokenApi, { renewers: [], maxLifetimeMs: -1 }, version);
       expect(created).toMatchObject({ errorCode: 0, principalName: 'alice' });
       expect((await alice.sendVersion(describeDelegationToken, { owners: null }, version)).tokens).toHaveLength(version);
     }
@@ -96,7 +99,7 @@ test('older clients get tokens too', () =>
 test('clients without a login get no tokens', () =>
   withBroker({ 'delegation.token.secret.key': 'secret' }, async (story) => {
     const errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
-    expect(await story.request(createDelegationToken, own)).toMatchObject({ errorCode, principalName: 'ANONYMOUS' });
-    expect(await story.request(renewDelegationToken, { hmac: new Uint8Array(1), renewPeriodMs: 1 })).toMatchObject({ errorCode });
+    expect(await story.request(createDelegationTokenApi, own)).toMatchObject({ errorCode, principalName: 'ANONYMOUS' });
+    expect(await story.request(renewDelegationTokenApi, { hmac: new Uint8Array(1), renewPeriodMs: 1 })).toMatchObject({ errorCode });
     expect(await story.request(describeDelegationToken, { owners: null })).toMatchObject({ errorCode, tokens: [] });
   }));

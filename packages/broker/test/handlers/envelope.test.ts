@@ -1,7 +1,7 @@
 /** Requests that a broker of Apache Kafka forwards to one of our controllers. */
-import { api, BrokerConnection, requestFrame } from '@millrace/network-client';
+import { BrokerConnection, requestFrame } from '@millrace/network-client';
 import { decodeResponseHeader, ErrorCode, type MessageCodec, Reader } from '@millrace/protocol';
-import { envelopeRequest, envelopeResponse } from '@millrace/protocol/messages/envelope';
+import { envelopeApi } from '@millrace/protocol/messages/envelope';
 import { expect, test } from 'vitest';
 import { apiTable } from '../../src/handlers/table.js';
 import { encodePrincipal } from '../../src/metadata/forwarded-principal.js';
@@ -25,7 +25,7 @@ async function forward(story: ClusterStory, id: number, codecs: object, request:
     requestPrincipal: encodePrincipal(user),
     clientHostAddress: Uint8Array.of(10, 0, 0, 1),
   };
-  const { errorCode, responseData } = await connection.sendVersion(api(envelopeRequest, envelopeResponse), message, 0);
+  const { errorCode, responseData } = await connection.sendVersion(envelopeApi, message, 0);
   connection.close();
   if (responseData === null) return errorCode;
   const reader = new Reader(responseData);

@@ -1,8 +1,9 @@
 /** Nodes join and leave the metadata quorum while the cluster runs (KIP-853). */
 import { ErrorCode } from '@millrace/protocol';
+import { addRaftVoterApi } from '@millrace/protocol/messages/add-raft-voter';
+import { removeRaftVoterApi } from '@millrace/protocol/messages/remove-raft-voter';
 import type { Voter } from '@millrace/raft';
 import { expect, test } from 'vitest';
-import { addRaftVoter, removeRaftVoter } from '../../src/metadata/raft-wire.js';
 import { describeQuorum, updateFeatures } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch } from '../story.js';
@@ -16,8 +17,8 @@ const leaderOf = (story: ClusterStory, id: number): number => story.node(id).nod
 
 async function change(story: ClusterStory, id: number, action: 'add' | 'remove', { id: voterId, directoryId, endpoints }: Voter) {
   const key = { clusterId: null, voterId, voterDirectoryId: directoryId };
-  if (action === 'remove') return story.ask(id, removeRaftVoter, key);
-  return story.ask(id, addRaftVoter, { ...key, timeoutMs: 10_000, listeners: [...endpoints], ackWhenCommitted: true });
+  if (action === 'remove') return story.ask(id, removeRaftVoterApi, key);
+  return story.ask(id, addRaftVoterApi, { ...key, timeoutMs: 10_000, listeners: [...endpoints], ackWhenCommitted: true });
 }
 
 async function expectRecordsAccepted(story: ClusterStory): Promise<void> {

@@ -3,13 +3,11 @@
  * which acknowledges it, and comes again if that does not happen in time. There can be more consumers than partitions.
  */
 import {
-  api,
   checkPartition,
   ClientMetrics,
   clientSettings,
   NetworkClient,
   valueText,
-  type Api,
   type ClientEvent,
   type ClientEvents,
   type Health,
@@ -19,12 +17,7 @@ import {
 } from '@millrace/network-client';
 import { abortable, checkHealth, checkSignal, onAbort, signalOf, TimeSlice } from '@millrace/network-client/internal';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  shareGroupHeartbeatRequest,
-  shareGroupHeartbeatResponse,
-  type ShareGroupHeartbeatRequest,
-  type ShareGroupHeartbeatResponse,
-} from '@millrace/protocol/messages/share-group-heartbeat';
+import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { closeTimeoutMs, pollSettings, waitForFarewell, type CloseOptions, type PollOptions } from '../call-options.js';
 import { ChangeSignal } from '../change-signal.js';
 import { PollMetrics, ShareMetrics } from '../consumer-metrics.js';
@@ -39,11 +32,6 @@ import { ShareFetcher } from './share-fetcher.js';
 import { ShareRunner, type ShareRunOptions } from './share-runner.js';
 import type { AcknowledgementResult } from './share-source.js';
 
-const shareGroupHeartbeat: Api<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> = api(
-  shareGroupHeartbeatRequest,
-  shareGroupHeartbeatResponse,
-  { keepsBytes: false },
-);
 /** The longest wait inside `poll`. Each round shows that the consumer still polls. */
 const LONGEST_SLEEP_MS = 1_000;
 /** While records are processed one by one, their acknowledgements are sent this often. */
@@ -421,7 +409,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     const known = memberEpoch === 0 ? null : this.#sentTopics;
     this.#sentTopics = null;
     const response = await this.#client
-      .sendToCoordinator('group', groupId, shareGroupHeartbeat, {
+      .sendToCoordinator('group', groupId, shareGroupHeartbeatApi, {
         groupId,
         memberId,
         memberEpoch,

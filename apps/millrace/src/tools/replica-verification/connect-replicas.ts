@@ -1,12 +1,11 @@
 /** Implements `ReplicaReader` with Fetch requests to each broker. */
 import { adminTable } from '@millrace/config';
-import { api, byTopic, clientSettings as networkSettings, NetworkClient } from '@millrace/network-client';
+import { byTopic, clientSettings as networkSettings, NetworkClient } from '@millrace/network-client';
 import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
-import { fetchRequest, fetchResponse } from '@millrace/protocol/messages/fetch';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
 import type { ReplicaReader } from './replica-verification.js';
 
-const fetchApi = api(fetchRequest, fetchResponse);
 /** Kafka's ID for tools that read from any replica. */
 const ANY_REPLICA = -2;
 /** Later versions name topics by ID only. */
