@@ -1,6 +1,6 @@
 /** A Kafka consumer, alone or in a consumer group. Only one `poll` may run at a time; all else may be called at any time. */
+import { checkedNumber } from '@millrace/config/internal/options';
 import {
-  checkedNumber,
   checkOffsets,
   checkPartition,
   checkPartitions,

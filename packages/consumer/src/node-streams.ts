@@ -1,6 +1,6 @@
 /** A consumer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
 import { Readable, type Writable } from 'node:stream';
-import { checkOptionNames, valueText } from '@millrace/network-client';
+import { checkOptionNames, valueText } from '@millrace/config/internal/options';
 import { checkSignal } from '@millrace/network-client/internal';
 import type { ConsumerRecord } from './consumer-record.js';
 import type { Consumer } from './consumer.js';

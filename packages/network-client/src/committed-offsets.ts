@@ -1,9 +1,9 @@
 /** Reads and writes the committed offsets of a group. */
+import { checkedNumber, valueText } from '@millrace/config/internal/options';
 import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
 import { offsetCommitApi, type OffsetCommitRequest } from '@millrace/protocol/messages/offset-commit';
 import { offsetFetchApi, type OffsetFetchRequest } from '@millrace/protocol/messages/offset-fetch';
 import type { ChannelOptions, NetworkClient } from './network-client.js';
-import { checkedNumber, valueText } from './options.js';
 import { byTopic, checkPartitions, partitionText, type TopicPartition } from './topic-partition.js';
 
 /** Later versions name topics by ID only. */

@@ -1,4 +1,5 @@
 /** Logs in on a connection (KIP-43, KIP-152), and again before the session ends (KIP-368). */
+import { valueText } from '@millrace/config/internal/options';
 import type { Platform } from '@millrace/platform';
 import { ErrorCode, KafkaError, toBase64Url } from '@millrace/protocol';
 import { saslAuthenticateApi } from '@millrace/protocol/messages/sasl-authenticate';
@@ -7,7 +8,6 @@ import { OAuthBearerClient, type pbkdf2, PlainClient, type SaslClient, SaslError
 import { runtime } from '#runtime';
 import type { BrokerConnection } from './broker-connection.js';
 import { type OAuthLogin, type Token, TokenSource, type UnsecuredLogin } from './oauth-tokens.js';
-import { valueText } from './options.js';
 
 /** How a client logs in. */
 export type SaslOptions = PasswordLogin | TokenLogin | OAuthLogin | UnsecuredLogin;

@@ -1,6 +1,6 @@
 /** A producer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
 import { Writable } from 'node:stream';
-import { checkedNumber, checkOptionNames, valueText } from '@millrace/network-client';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
 import { checkSignal, TimeSlice } from '@millrace/network-client/internal';
 import { nodeClock, nodeTimers } from '@millrace/platform';
 import type { ProducerRecord, RecordMetadata } from './producer-record.js';

@@ -1,11 +1,9 @@
 /** The producer: takes records, and resolves when brokers have acknowledged them. */
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
 import {
-  checkedNumber,
-  checkOptionNames,
   ClientMetrics,
   clientSettings,
   NetworkClient,
-  valueText,
   type ClientEvent,
   type ClientEvents,
   type ClusterView,

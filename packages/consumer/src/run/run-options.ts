@@ -7,7 +7,7 @@ import {
   refuseKafkajsOptions,
   valueText,
   type OptionTable,
-} from '@millrace/network-client';
+} from '@millrace/config/internal/options';
 import { checkSignal } from '@millrace/network-client/internal';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { ensureTopic } from '../subscription.js';

@@ -2,12 +2,12 @@
  * A consumer in a share group (KIP-932): the records of a topic are shared like the messages of a queue. Each record goes to one consumer,
  * which acknowledges it, and comes again if that does not happen in time. There can be more consumers than partitions.
  */
+import { valueText } from '@millrace/config/internal/options';
 import {
   checkPartition,
   ClientMetrics,
   clientSettings,
   NetworkClient,
-  valueText,
   type ClientEvent,
   type ClientEvents,
   type Health,

@@ -1,5 +1,5 @@
 /** Processes the records of a share group for `ShareConsumer.run`: several at a time, and in no order. */
-import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/network-client';
+import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
 import type { Platform } from '@millrace/platform';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { errorText } from '../run/dead-letter.js';

@@ -1,6 +1,6 @@
 /** What all aggregations of streams have in common: their nodes, stores and repartition topics. */
+import { valueText } from '@millrace/config/internal/options';
 import type { Serde } from '@millrace/serialization';
-import { valueText } from '@millrace/network-client';
 import {
   type EmitStrategy,
   SessionAggregate,

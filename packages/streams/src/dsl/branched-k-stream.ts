@@ -1,4 +1,4 @@
-import { checkOptionNames } from '@millrace/network-client';
+import { checkOptionNames } from '@millrace/config/internal/options';
 import { checkFunction } from '../arguments.js';
 import { synchronous } from '../promises.js';
 import { addProcessor, KStream, passOn } from './k-stream.js';

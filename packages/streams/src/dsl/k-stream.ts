@@ -1,5 +1,5 @@
 /** A stream of records. Each operator returns a new stream or table, and adds a node to the topology. */
-import { isPromise, valueText } from '@millrace/network-client';
+import { isPromise, valueText } from '@millrace/config/internal/options';
 import type { Serde } from '@millrace/serialization';
 import { checkedList, checkedPair } from '../arguments.js';
 import { joinBuffer } from '../operators/join-buffer.js';

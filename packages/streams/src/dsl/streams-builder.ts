@@ -1,5 +1,5 @@
 /** Builds a topology from streams and tables. */
-import { isRegExp, valueText } from '@millrace/network-client';
+import { isRegExp, valueText } from '@millrace/config/internal/options';
 import { storeView, TableSource } from '../operators/table.js';
 import type { ProcessorSupplier } from '../processor.js';
 import type { StoreBuilder } from '../state/state-store.js';

@@ -1,15 +1,7 @@
 /** Runs a topology on a cluster. Several instances with the same `applicationId` share the work. */
 import { Admin } from '@millrace/admin';
-import {
-  checkedNumber,
-  checkOptionNames,
-  clientSettings,
-  ErrorCode,
-  isRetriableFailure,
-  KafkaError,
-  pause,
-  type ClientOptions,
-} from '@millrace/network-client';
+import { checkedNumber, checkOptionNames } from '@millrace/config/internal/options';
+import { clientSettings, ErrorCode, isRetriableFailure, KafkaError, pause, type ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { TransactionError } from '@millrace/producer';
 import { partitionForKey } from '@millrace/protocol';
