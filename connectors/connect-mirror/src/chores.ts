@@ -1,5 +1,6 @@
 /** The periodic work of a task. The failure of one chore, topic or group never holds up the others. */
 import type { OptionTable, TaskContext } from '@millrace/connect';
+import { backoffMs } from '@millrace/platform/internal/waiting';
 
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 60_000;
@@ -14,7 +15,7 @@ type Work = () => Promise<boolean | void>;
 
 export class Chores {
   readonly #context: Context;
-  readonly #chores: { readonly what: string; readonly work: Work; readonly intervalMs: number; nextMs: number; retryMs: number }[] = [];
+  readonly #chores: { readonly what: string; readonly work: Work; readonly intervalMs: number; nextMs: number; failures: number }[] = [];
   readonly #warned = new Set<string>();
   #quietUntilMs = 0;
 
@@ -24,7 +25,7 @@ export class Chores {
 
   /** The work is due at once, and then after each interval. */
   add(what: string, intervalSeconds: number, work: Work): void {
-    this.#chores.push({ what, work, intervalMs: intervalSeconds * 1_000, nextMs: 0, retryMs: FIRST_RETRY_MS });
+    this.#chores.push({ what, work, intervalMs: intervalSeconds * 1_000, nextMs: 0, failures: 0 });
   }
 
   async runDue(): Promise<void> {
@@ -32,8 +33,9 @@ export class Chores {
     for (const chore of this.#chores) {
       if (signal.aborted || platform.clock.monotonic() < chore.nextMs) continue;
       const isDone = await this.attempt(chore.what, chore.work);
-      chore.nextMs = platform.clock.monotonic() + Math.min(chore.intervalMs, isDone ? Infinity : chore.retryMs);
-      chore.retryMs = isDone ? FIRST_RETRY_MS : Math.min(2 * chore.retryMs, MAX_RETRY_MS);
+      chore.failures = isDone ? 0 : chore.failures + 1;
+      const retryMs = isDone ? Infinity : backoffMs(chore.failures, FIRST_RETRY_MS, MAX_RETRY_MS);
+      chore.nextMs = platform.clock.monotonic() + Math.min(chore.intervalMs, retryMs);
     }
   }
 

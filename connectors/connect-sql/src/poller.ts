@@ -1,5 +1,6 @@
 /** The task of a source. It continues after each interruption of the connection, and a table that fails does not stop the others. */
 import { ConfigError, type OptionTable, type SourceContext, type SourceRecord } from '@millrace/connect';
+import { backoffMs } from '@millrace/platform/internal/waiting';
 import { connect, reasonOf } from './connection.js';
 import type { Connection, Dialect } from './dialect.js';
 import { findOrigins, type Origin } from './origins.js';
@@ -30,7 +31,7 @@ export class Poller {
   async *read(): AsyncGenerator<readonly SourceRecord[]> {
     const { signal, sleep, logger } = this.#context;
     for (let failures = 0; !signal.aborted; failures++) {
-      const afterMs = (): number => Math.min(FIRST_RETRY_MS * 2 ** failures, this.#settings['connection.backoff.ms']);
+      const afterMs = (): number => backoffMs(failures + 1, FIRST_RETRY_MS, this.#settings['connection.backoff.ms']);
       try {
         for (; !signal.aborted; failures = 0) yield* this.#poll();
       } catch (error) {

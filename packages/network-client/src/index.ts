@@ -3,7 +3,7 @@ export { addAppInfo, ClientMetrics, mbeanValue, versionAttributes } from './clie
 export { type ApiTraffic, type ConnectionTraffic, Traffic } from './traffic.js';
 export { addressText, parseBootstrapServers, type BrokerAddress, type BrokerNode } from './address.js';
 export { api, type Api } from './api.js';
-export { Backoff, isRetriableFailure, pause } from './retry.js';
+export { isRetriableFailure } from './retry.js';
 export { BrokerConnection, type ConnectionSettings, type SendOptions, type Versioned } from './broker-connection.js';
 export { byLeader, type ByLeader } from './by-leader.js';
 export { clientEventNames, EventEmitter, type ClientEvent, type ClientEvents } from './client-events.js';
@@ -69,6 +69,7 @@ export { type PasswordLogin, saltPassword, type SaslOptions, type TokenLogin } f
 export { SupportedVersions, type VersionRange } from './supported-versions.js';
 export { byTopic, checkPartition, checkPartitions, partitionKey, partitionText, type TopicPartition } from './topic-partition.js';
 export { NetworkError, type LogLevel } from '@millrace/platform';
+export { Backoff } from '@millrace/platform/internal/waiting';
 export { ErrorCode, KafkaError } from '@millrace/protocol';
 export { heartbeatApi as heartbeat } from '@millrace/protocol/messages/heartbeat';
 export { joinGroupApi as joinGroup } from '@millrace/protocol/messages/join-group';

@@ -2,8 +2,9 @@
  * Sends batches to the leaders of their partitions and settles them by the responses. It runs when something changed: a new batch, a
  * response, fresh metadata or its one timer. Several changes in a turn of the event loop cause one run.
  */
-import { Backoff, isRetriableFailure, type BrokerConnection, type BrokerNode, type NetworkClient } from '@millrace/network-client';
+import { isRetriableFailure, type BrokerConnection, type BrokerNode, type NetworkClient } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
+import { Backoff } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import { produceApi, type ProduceResponse } from '@millrace/protocol/messages/produce';
 import { abortedRecord, type OpenTransaction } from './open-transaction.js';

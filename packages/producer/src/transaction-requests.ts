@@ -8,7 +8,6 @@
 import {
   byTopic,
   partitionText,
-  pause,
   type Api,
   type CoordinatorKeyType,
   type NetworkClient,
@@ -16,6 +15,7 @@ import {
   type TopicPartition,
   type Versioned,
 } from '@millrace/network-client';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import { addOffsetsToTxnApi } from '@millrace/protocol/messages/add-offsets-to-txn';
 import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
@@ -217,13 +217,13 @@ export class TransactionRequests {
     };
     const attemptUntilFree = async (leftMs: number): Promise<Decoded<Response>> => {
       const deadlineMs = platform.clock.monotonic() + leftMs - CONCURRENT_TRANSACTIONS_DELAY_MS;
-      for (let waitMs = 1; ; waitMs = Math.min(2 * waitMs, CONCURRENT_TRANSACTIONS_DELAY_MS)) {
+      for (let attempts = 1; ; attempts++) {
         try {
           return await attempt();
         } catch (error) {
           const isBusy = error instanceof KafkaError && error.code === ErrorCode.CONCURRENT_TRANSACTIONS;
           if (!isBusy || platform.clock.monotonic() >= deadlineMs) throw error;
-          await pause(platform.timers, waitMs);
+          await sleep(platform.timers, backoffMs(attempts, 1, CONCURRENT_TRANSACTIONS_DELAY_MS));
         }
       }
     };

@@ -3,6 +3,7 @@
  * later changes. So a snapshot never needs a new slot, and no change that waits in the slot is lost.
  */
 import type { SourcePosition } from '@millrace/connect';
+import { backoffMs } from '@millrace/platform/internal/waiting';
 import { isTemporary } from '../connection.js';
 import { follow } from './follow.js';
 import type { Format } from './options.js';
@@ -47,7 +48,7 @@ export class Capture {
       } finally {
         session.close();
       }
-      await sleep(Math.min(FIRST_RETRY_MS * 2 ** Math.max(0, failures - 1), LAST_RETRY_MS));
+      await sleep(backoffMs(failures, FIRST_RETRY_MS, LAST_RETRY_MS));
     }
   }
 

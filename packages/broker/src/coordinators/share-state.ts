@@ -13,7 +13,8 @@ import type {
   WriteShareStateResult,
 } from '@millrace/coordinator';
 import type { RequestMeans } from '@millrace/coordinator';
-import { type Api, pause } from '@millrace/network-client';
+import type { Api } from '@millrace/network-client';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
 import { deleteShareGroupStateApi } from '@millrace/protocol/messages/delete-share-group-state';
 import {
@@ -108,7 +109,7 @@ export async function requestShareState<Data extends { partition: number }, Resu
   for (let attempt = 1; ; attempt++) {
     const result = await attemptRequest(node, operation, key, data);
     if (attempt === ATTEMPTS || !retried.has(result.errorCode ?? ErrorCode.NONE)) return result;
-    await pause(node.platform.timers, Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** (attempt - 1)));
+    await sleep(node.platform.timers, backoffMs(attempt, RETRY_MS, MAX_RETRY_MS));
   }
 }
 

@@ -2,8 +2,8 @@
  * Makes sure that partitions belong to a transaction before its data is appended. Otherwise a late batch could start a transaction that
  * nobody ends (KIP-890).
  */
-import { pause } from '@millrace/network-client';
 import type { Histogram, Meter, Metrics } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { batchProducerEpoch, type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
 import { TRANSACTION_STATE_TOPIC } from '../metadata/internal-topics.js';
@@ -150,7 +150,7 @@ export async function joinTransaction<T>(
   // The markers of the last transaction are still being written. That often takes only a millisecond, so the waits begin with that and double.
   for (let waitedMs = 0; !verifyOnly && waitedMs < maxMs && firstError(result) === ErrorCode.CONCURRENT_TRANSACTIONS;) {
     const waitMs = Math.min(waitedMs + 1, backoffMs, maxMs - waitedMs);
-    await pause(node.platform.timers, waitMs);
+    await sleep(node.platform.timers, waitMs);
     waitedMs += waitMs;
     result = await ask();
   }

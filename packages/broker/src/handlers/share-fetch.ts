@@ -1,4 +1,5 @@
 /** ShareFetch (KIP-932): a member of a share group acquires records, and can acknowledge earlier ones in the same request. */
+import { sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, errorMessage } from '@millrace/protocol';
 import {
   shareFetchRequest,
@@ -46,9 +47,7 @@ export const shareFetch: AnyHandler = handler({
     const session = openSession(node, request, context);
     if (session === ErrorCode.SHARE_SESSION_LIMIT_REACHED) {
       // Otherwise the client would ask again at once.
-      await new Promise<void>((resolve) => {
-        node.platform.timers.schedule(Math.max(0, request.maxWaitMs), resolve, { keepAlive: false });
-      });
+      await sleep(node.platform.timers, Math.max(0, request.maxWaitMs), { keepAlive: false });
     }
     if (typeof session === 'number') return failure(session);
     const withAcknowledgements = request.topics

@@ -3,6 +3,7 @@
  * of its disk. Raft compares only offsets and epochs, which that quorum uses again, so it would truncate this log or mix the two.
  */
 import type { Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { batchCrc, batchPartitionLeaderEpoch, ErrorCode, RecordReader, ZERO_UUID } from '@millrace/protocol';
 import type { FetchMessage, FetchResponse, RaftRequest, RaftResponse } from '@millrace/raft';
 import type { Log } from '@millrace/storage';
@@ -120,7 +121,7 @@ export class HistoryCheck {
       'or empty the volume and name the other controllers in its controller.quorum.bootstrap.servers';
     if (!this.#hasReported) this.#platform.logger.error(message);
     this.#hasReported = true;
-    await new Promise<void>((resolve) => this.#platform.timers.schedule(RETRY_MS, resolve, { keepAlive: false }));
+    await sleep(this.#platform.timers, RETRY_MS, { keepAlive: false });
     throw new Error(message);
   }
 }

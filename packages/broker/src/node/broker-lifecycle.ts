@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BrokerConfig } from '@millrace/config';
 import { type MetadataImage, supportedFeatures, supportsDirectoryAssignment } from '@millrace/metadata';
-import { pause } from '@millrace/network-client';
 import type { Platform, Timer } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorName, isRetriable } from '@millrace/protocol';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
@@ -118,7 +118,7 @@ export class BrokerLifecycle {
       const mayPass = errorCode === ErrorCode.DUPLICATE_BROKER_REGISTRATION || isRetriable(errorCode);
       if (!mayPass || clock.monotonic() >= deadline) throw new StartError(refusalText(request.brokerId, errorCode));
       if (attempt === 0) logger.info(`broker ${request.brokerId} is not registered yet: ${refusalText(request.brokerId, errorCode)}`);
-      await pause(timers, Math.min(100, this.#config.int('broker.heartbeat.interval.ms')));
+      await sleep(timers, Math.min(100, this.#config.int('broker.heartbeat.interval.ms')));
     }
   }
 
@@ -166,7 +166,7 @@ export class BrokerLifecycle {
     while (!this.#isStopped) {
       const response = await this.#heartbeat(false).catch(() => null);
       if (response?.isFenced === false) break;
-      await pause(this.#platform.timers, EAGER_INTERVAL_MS);
+      await sleep(this.#platform.timers, EAGER_INTERVAL_MS);
     }
     this.#schedule();
   }
@@ -187,7 +187,7 @@ export class BrokerLifecycle {
         logger.warn(`stopping without handing over leaderships: ${failureText(error)}`, failureFields(error));
         return;
       }
-      await pause(timers, SHUTDOWN_INTERVAL_MS);
+      await sleep(timers, SHUTDOWN_INTERVAL_MS);
     }
     logger.warn(`the leaderships were not handed over within ${limitMs} ms; stopping anyway`);
   }

@@ -10,11 +10,11 @@ import {
   type ConnectTimeouts,
   FetchSession,
   type FetchTarget,
-  pause,
   type SessionRequest,
   type SaslOptions,
 } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, errorName, type Records } from '@millrace/protocol';
 import {
   fetchApi,
@@ -285,7 +285,7 @@ class ReplicaFetcher {
         this.#startNewSession();
         const log = this.#failures++ === 0 ? 'warn' : 'debug';
         this.#platform.logger[log](`cannot fetch from broker ${this.#leaderId}`, { error: String(error) });
-        await pause(this.#platform.timers, this.#backoffMs(this.#failures));
+        await sleep(this.#platform.timers, this.#backoffMs(this.#failures));
       }
     }
   }
@@ -452,7 +452,7 @@ class ReplicaFetcher {
   }
 
   #backoffMs(failures: number): number {
-    return Math.min(this.#settings.backoffMs, FIRST_BACKOFF_MS * 2 ** (failures - 1));
+    return backoffMs(failures, FIRST_BACKOFF_MS, this.#settings.backoffMs);
   }
 
   // This log ends before the leader's begins, or goes beyond its end after an unclean election. Otherwise the leader has the offset by now.

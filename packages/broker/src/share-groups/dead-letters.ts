@@ -1,6 +1,6 @@
 /** Dead-letter topics of share groups (KIP-1191): they get the records that a group has rejected, or could not process. */
 import { type BrokerConfig, topicConfig } from '@millrace/config';
-import { pause } from '@millrace/network-client';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder } from '@millrace/protocol';
 import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { produceApi } from '@millrace/protocol/messages/produce';
@@ -108,7 +108,7 @@ async function send(node: BrokerServices, topic: string, sourceIndex: number, re
     const errorCode = await attemptSend(node, topic, sourceIndex, records);
     if (errorCode === ErrorCode.NONE) return;
     if (attempt === ATTEMPTS || !isRetriable(errorCode)) throw new KafkaError(errorCode, errorMessage(errorCode));
-    await pause(node.platform.timers, RETRY_MS * 2 ** (attempt - 1));
+    await sleep(node.platform.timers, backoffMs(attempt, RETRY_MS));
   }
 }
 

@@ -4,8 +4,8 @@
  */
 import type { BrokerConfig } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
-import { Backoff, pause } from '@millrace/network-client';
 import type { Files, Platform, Timer } from '@millrace/platform';
+import { Backoff, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
 import {
@@ -188,7 +188,7 @@ export class RemoteLogManager {
         const message = `tiering of ${partition.name} failed; trying again`;
         if (++failures < FAILURES_BEFORE_WARNING) logger.debug(message, { error: String(error) });
         else this.#warn(message, error);
-        await new Promise<void>((resolve) => timers.schedule(this.#backoff.afterFailures(failures), resolve, { keepAlive: false }));
+        await sleep(timers, this.#backoff.afterFailures(failures), { keepAlive: false });
       }
     }
     task.isRunning = false;
@@ -232,7 +232,7 @@ export class RemoteLogManager {
       run: (work, topic, job) =>
         (work === 'copy' ? copiers : deleters).run(() => this.#metrics.count(work === 'copy' ? 'RemoteCopy' : 'RemoteDelete', topic, job)),
       copying: async (topic, bytes) => {
-        while (!this.#isClosed && quota.isExceeded(clock.monotonic())) await pause(timers, THROTTLE_CHECK_MS);
+        while (!this.#isClosed && quota.isExceeded(clock.monotonic())) await sleep(timers, THROTTLE_CHECK_MS);
         quota.record(bytes, clock.monotonic());
         this.#metrics.mark('RemoteCopyBytes', topic, bytes);
       },

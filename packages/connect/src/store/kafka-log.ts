@@ -2,6 +2,7 @@
 import { Admin } from '@millrace/admin';
 import { Consumer } from '@millrace/consumer';
 import type { ClientOptions, TopicPartition } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode } from '@millrace/protocol';
 import type { Platform } from '@millrace/platform';
 import { Producer, type ProducerRecord } from '@millrace/producer';
@@ -119,7 +120,7 @@ export class KafkaLog implements ConnectLog {
       } catch (error) {
         if (this.#isStopped) return;
         client.platform.logger.warn('cannot read the topic, trying again', { topic, error: (error as Error).message });
-        await new Promise<void>((resolve) => void client.platform.timers.schedule(RETRY_AFTER_MS, resolve));
+        await sleep(client.platform.timers, RETRY_AFTER_MS);
       }
     }
   }

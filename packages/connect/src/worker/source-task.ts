@@ -4,6 +4,7 @@
  */
 import { TimeSlice } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { Producer, producerOptionTable, type ProducerOptions, type ProducerRecord } from '@millrace/producer';
 import type { SourceConnector, SourcePosition, SourceRecord } from '../connector.js';
 import { ConfigError } from '../errors.js';
@@ -12,7 +13,7 @@ import { readOptions, type Config } from '../options/option.js';
 import { ConnectorOffsets } from '../store/connector-offsets.js';
 import { connectorClientOptions } from './client-options.js';
 import { connectRecordOf, Conversion, type EncodedRecord } from './conversion.js';
-import { RecordErrors, sleep } from './record-errors.js';
+import { RecordErrors } from './record-errors.js';
 import { boundaryOf, SourceTransactions, type Converted } from './source-transactions.js';
 import { SubmittedOffsets, type Settle } from './submitted-offsets.js';
 import { errorSettings, Gate, type ExactlyOnce, type Task, type TaskId, type TaskServices } from './task.js';
@@ -200,7 +201,7 @@ export class SourceTask implements Task {
         if (attempt === MAX_ATTEMPTS || signal.aborted || error instanceof ConfigError) throw error;
         const { connector, task } = this.#id;
         platform.logger.warn('a task cannot take over from older ones, trying again', { connector, task, error: (error as Error).message });
-        await sleep(platform, RETRY_AFTER_MS, signal);
+        await sleep(platform.timers, RETRY_AFTER_MS, { signal });
       }
     }
   }
@@ -238,7 +239,7 @@ export class SourceTask implements Task {
       signal,
       platform,
       logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
-      sleep: (ms: number) => sleep(platform, ms, signal),
+      sleep: (ms: number) => sleep(platform.timers, ms, { signal }),
       offsetOf: (partition: SourcePosition) => this.#offsets.of(partition),
       onWritten: (listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>) => {
         this.#onEnd = onEnd;
@@ -377,7 +378,10 @@ export class SourceTask implements Task {
     const { platform, stopTimeoutMs } = this.#services;
     const timeout = new AbortController();
     try {
-      return await Promise.race([sleep(platform, stopTimeoutMs, timeout.signal).then(() => false), work.then(() => true)]);
+      return await Promise.race([
+        sleep(platform.timers, stopTimeoutMs, { signal: timeout.signal }).then(() => false),
+        work.then(() => true),
+      ]);
     } finally {
       timeout.abort();
     }

@@ -4,7 +4,6 @@
  */
 import {
   GroupMember,
-  pause,
   type ClusterView,
   type Committer,
   type JoinResult,
@@ -12,6 +11,7 @@ import {
   type NetworkClient,
   type TopicPartition,
 } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import { withoutMoves } from '../assignors/cooperative-sticky-assignor.js';
@@ -215,7 +215,7 @@ export class ClassicMembership implements GroupMembership {
       .join(protocols, (joined) => this.#assignAll(joined))
       .then(
         async (result) => {
-          if (result === undefined) await pause(this.#client.platform.timers, this.#client.settings.retryBackoffMs);
+          if (result === undefined) await sleep(this.#client.platform.timers, this.#client.settings.retryBackoffMs);
           else if (!result.isLeader) this.#assignedCounts = new Map();
           this.#outcome = result === undefined ? { kind: 'again' } : { kind: 'joined', result };
         },

@@ -5,9 +5,10 @@
  *
  * A record of a retry topic waits in its batch until it is due. It is unprocessed meanwhile, so no commit goes beyond it.
  */
-import { Backoff, type Instrumentation } from '@millrace/network-client';
+import type { Instrumentation } from '@millrace/network-client';
 import type { TimeSlice } from '@millrace/network-client/internal';
 import type { LogFields, Platform, Timer } from '@millrace/platform';
+import { Backoff } from '@millrace/platform/internal/waiting';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import { sendWhatFits } from '../send-what-fits.js';

@@ -3,6 +3,7 @@ import { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import type { ClientOptions } from '@millrace/network-client';
 import { NetworkError, type Logger, type Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { Producer, type RecordMetadata } from '@millrace/producer';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { EncodedRecord, LogEntry } from '../records/log-entry.js';
@@ -104,9 +105,7 @@ export class KafkaSchemaLog implements SchemaLog {
       return;
     }
     const { timers } = this.#options.client.platform;
-    await new Promise<void>((resolve) => {
-      timers.schedule(RETRY_AFTER_MS, resolve, { keepAlive: false });
-    });
+    await sleep(timers, RETRY_AFTER_MS, { keepAlive: false });
   }
 
   #newProducer(): Producer {

@@ -2,7 +2,8 @@
  * Finds end offsets and positions of groups that belong together: each transaction is in both or in neither. Kafka cannot read them at one
  * moment, so this reads them until nothing has come in between.
  */
-import { partitionKey, pause, type TopicPartition } from '@millrace/network-client';
+import { partitionKey, type TopicPartition } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { topicPattern } from '../../cli/topic-filter.js';
 import type { Position } from './manifest.js';
 import { offsetsAt, type Transfer } from './transfer.js';
@@ -37,7 +38,7 @@ export async function consistentCut(
     if (cut.open.length + cut.busy.length + cut.moved.length === 0 || clock.monotonic() >= endMs) return cut;
     if (attempt === 10) transfer.io.progress(`Looking for a moment between transactions and commits, for up to ${maxWaitMs} ms.`);
     transfer.signal.throwIfAborted();
-    await pause(timers, random.below(MAX_PAUSE_MS));
+    await sleep(timers, random.below(MAX_PAUSE_MS));
   }
 }
 

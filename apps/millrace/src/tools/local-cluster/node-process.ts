@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Timer, Timers } from '@millrace/platform';
+import { backoffMs } from '@millrace/platform/internal/waiting';
 import { LOCAL_NODE, NODE_SERVES } from '../../cli/io.js';
 
 export interface NodeProcessOptions {
@@ -30,7 +31,7 @@ export class NodeProcess {
   #restart: Timer | null = null;
   #isStopping = false;
   #hasServed = false;
-  #delayMs = FIRST_DELAY_MS;
+  #failures = 0;
   #lastError = '';
 
   constructor(options: NodeProcessOptions) {
@@ -95,9 +96,8 @@ export class NodeProcess {
 
   #startAgain(how: string, ranMs: number): void {
     const { id, timers, report, restoreDirectory } = this.#options;
-    if (ranMs >= STABLE_MS) this.#delayMs = FIRST_DELAY_MS;
-    const delayMs = this.#delayMs;
-    this.#delayMs = Math.min(MAX_DELAY_MS, delayMs * 2);
+    if (ranMs >= STABLE_MS) this.#failures = 0;
+    const delayMs = backoffMs(++this.#failures, FIRST_DELAY_MS, MAX_DELAY_MS);
     report(`Node ${id} ${how === 'exit code 0' ? 'stopped' : `died (${how})`}. It starts again in ${delayMs / 1000} seconds.`);
     this.#restart = timers.schedule(delayMs, () => {
       if (this.#isStopping) return;
