@@ -10,6 +10,7 @@ import {
   type SourceConnector,
   type SourceRecord,
 } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { decodeText } from '@millrace/text/decode-text';
 import { generatorOf, type AvroJson, type Generator } from './generator.js';
 import { quickstarts } from './quickstarts.js';
@@ -46,7 +47,7 @@ const BATCH_SIZE = 500;
 
 export const datagenSource: SourceConnector = defineSource({
   name: 'io.confluent.kafka.connect.datagen.DatagenConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   isExactlyOnce: true,
   options,
   unsupported: [{ names: ['generate.timeout'], noEffect: 'The generator does not search for values, so it cannot hang.' }],

@@ -1,5 +1,6 @@
 /** One sink under the names of two Java connectors. */
 import { defineSink, type SinkConnector, type SinkTask } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { BulkSink } from './bulk-sink.js';
 import { checkOptions, options, type Context } from './options.js';
 import { Server } from './server.js';
@@ -8,7 +9,7 @@ import { unsupported } from './unsupported.js';
 /** The sink with the name and options of Confluent's connector. It also works with OpenSearch. */
 export const elasticsearchSink: SinkConnector = defineSink({
   name: 'io.confluent.connect.elasticsearch.ElasticsearchSinkConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   unsupported,
   check: checkOptions,
   options,
@@ -20,7 +21,7 @@ const { 'write.method': writeMethod, ...commonOptions } = options;
 /** The same sink with the name of Aiven's connector, which has `index.write.method` and ignores records without a value. */
 export const openSearchSink: SinkConnector = defineSink({
   name: 'io.aiven.kafka.connect.opensearch.OpensearchSinkConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   unsupported,
   options: {
     ...commonOptions,

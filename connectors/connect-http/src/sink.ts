@@ -11,6 +11,7 @@ import {
   type SinkRecord,
   type SinkTask,
 } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { headersOf, RefusedError, requestOptions, Requests, urlProblem } from './requests.js';
 import { unsupported } from './unsupported.js';
 
@@ -51,7 +52,7 @@ const options = {
 
 export const httpSink: SinkConnector = defineSink({
   name: 'io.aiven.kafka.connect.http.HttpSinkConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   options,
   unsupported,
   check(given) {

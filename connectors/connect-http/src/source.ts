@@ -8,6 +8,7 @@ import {
   type SourceConnector,
   type SourceRecord,
 } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
 import { textOfBody } from './body.js';
 import { jsonReader, type JsonReader } from './fractions.js';
@@ -59,7 +60,7 @@ const options = {
 
 export const httpSource: SourceConnector = defineSource({
   name: 'millrace.http.HttpSourceConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   options,
   unsupported,
   check: (given) => void headersOf(given),

@@ -2,6 +2,7 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { defineSource, schemaOf, type OptionTable, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { serveHttp } from '@millrace/platform';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import { textOfBody } from './body.js';
@@ -49,7 +50,7 @@ const [text, bytes] = [schemaOf('string'), schemaOf('bytes')];
 
 export const webhookSource: SourceConnector = defineSource({
   name: 'millrace.http.WebhookSourceConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   options,
   async *read(context) {
     const { options: given, signal, logger } = context;

@@ -3,8 +3,9 @@
  * changes in a replication slot until the offsets of the worker say that they are in Kafka.
  */
 import { defineSource, type OptionTable, type SourceConnector } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { Capture } from './cdc/capture.js';
-import { PostgresEnvelope, VERSION } from './cdc/envelope.js';
+import { PostgresEnvelope } from './cdc/envelope.js';
 import { debeziumOptions, normalized, ownOptions } from './cdc/options.js';
 import { otherOptions } from './cdc/other-options.js';
 import { positionOf, Progress } from './cdc/progress.js';
@@ -22,7 +23,7 @@ export const debeziumPostgresSource: SourceConnector = defineCapture(
 function defineCapture(name: string, table: OptionTable, isDebezium: boolean): SourceConnector {
   return defineSource({
     name,
-    version: VERSION,
+    version: MILLRACE_VERSION,
     options: table,
     unsupported: otherOptions,
     isExactlyOnce: (config) => config['snapshot.mode']?.trim().toLowerCase() !== 'always',

@@ -1,12 +1,13 @@
 /** Writes records to Redis. The options are those of Redis's own connector. */
 import { DataError, defineSink, type SinkConnector, type SinkContext, type SinkRecord, type SinkTask } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { commandsOf } from './commands.js';
 import { Connection, failureOf, refusalOf, type Redis } from './connection.js';
 import { check, options, unsupported } from './sink-options.js';
 
 export const redisSink: SinkConnector = defineSink({
   name: 'com.redis.kafka.connect.RedisSinkConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   options,
   unsupported,
   check,

@@ -13,6 +13,7 @@ import {
   type SourceConnector,
   type SourceRecord,
 } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { checkConnection, connectionOptions, unsupportedForConnection } from './connection-options.js';
 import { Connection, failureOf, type Redis } from './connection.js';
 import { countBefore, isAfter, stateOf, type Position, type StreamState } from './stream-position.js';
@@ -64,7 +65,7 @@ const entrySchema = (type: 'string' | 'bytes'): Schema =>
 
 export const redisStreamSource: SourceConnector = defineSource({
   name: 'com.redis.kafka.connect.RedisStreamSourceConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   isExactlyOnce: true,
   options,
   unsupported: [

@@ -1,5 +1,6 @@
 /** Collects the records of each partition in memory, and uploads them as files. */
 import { ConfigError, DataError, defineSink, type SinkConnector, type SinkRecord, type SinkTask } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import type { Bucket } from './bucket.js';
 import { byteArrayFormat, jsonFormat, type Format } from './format.js';
 import { Layout } from './layout.js';
@@ -10,7 +11,7 @@ import { unsupported } from './unsupported.js';
 /** The sink with the name, options and file names of Confluent's connector. */
 export const s3Sink: SinkConnector = defineSink({
   name: 'io.confluent.connect.s3.S3SinkConnector',
-  version: '0.1.0',
+  version: MILLRACE_VERSION,
   options,
   unsupported,
   check,

@@ -16,6 +16,7 @@ import {
   type SchemaAndValue,
   type UnsupportedOption,
 } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { RegistryError, type RegisteredSchema, type SerializerOptions } from '@millrace/serde';
 import { registryOptions, serializerOptions } from './registry-options.js';
 
@@ -52,7 +53,7 @@ export interface FormatPlugin<Table extends OptionTable> {
 export function registryConverter<const Table extends OptionTable>(plugin: FormatPlugin<Table>): ConverterPlugin {
   return {
     name: plugin.name,
-    version: '0.1.0',
+    version: MILLRACE_VERSION,
     options: { ...registryOptions, ...dataOptions, ...plugin.options },
     unsupported: plugin.unsupported,
     check: (_options, config) => void serializerOptions(config),

@@ -1,5 +1,6 @@
 /** The sink with the class name, the options and the defaults of Debezium's JDBC connector. */
 import { defineSink, readOptions, type OptionsOf, type SinkConnector, type UnsupportedOption } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { connectionOptions, dialectOf, type ConnectionTable } from './connection.js';
 import type { Dialect } from './dialect.js';
 import { settingsOf, sinkOptions, type SinkSettings } from './sink-options.js';
@@ -84,7 +85,7 @@ const unsupported: readonly UnsupportedOption[] = [
 export function defineDebeziumJdbcSink(dialects: readonly Dialect[]): SinkConnector {
   return defineSink({
     name: 'io.debezium.connector.jdbc.JdbcSinkConnector',
-    version: '0.1.0',
+    version: MILLRACE_VERSION,
     options: { ...connectionOptions(dialects), ...options },
     unsupported,
     check: (given) =>

@@ -1,5 +1,6 @@
 /** The sinks with the options of Confluent's JDBC connector. */
 import { ConfigError, defineSink, type OptionProblem, type SinkConnector } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { Calendar } from './calendar.js';
 import { checkedBy, connectionOptions, dialectOf, withDefaults } from './connection.js';
 import type { Dialect } from './dialect.js';
@@ -32,7 +33,7 @@ export function defineJdbcSink(dialects: readonly Dialect[]): SinkConnector {
 function sinkOf(name: string, dialects: readonly Dialect[], flavor: 'millrace' | 'confluent'): SinkConnector {
   return defineSink({
     name,
-    version: '0.1.0',
+    version: MILLRACE_VERSION,
     options: withDefaults(
       {
         ...connectionOptions(dialects),

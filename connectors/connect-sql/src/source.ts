@@ -1,5 +1,6 @@
 /** The sources that poll tables or a query for new rows. */
 import { ConfigError, defineSource, type Config, type SourceConnector } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { Calendar } from './calendar.js';
 import { parseMapping } from './column-mappings.js';
 import { checkedBy, connectionOptions, dialectOf, withDefaults, type ConnectionTable } from './connection.js';
@@ -24,7 +25,7 @@ function sourceOf(name: string, dialects: readonly Dialect[], isJdbc: boolean): 
   const compile = (pattern: string): unknown => tableFilter([pattern], []);
   return defineSource<ConnectionTable & typeof sourceOptions>({
     name,
-    version: '0.1.0',
+    version: MILLRACE_VERSION,
     options: {
       ...connectionOptions(dialects),
       ...withDefaults(sourceOptions, isJdbc ? { 'timestamp.granularity': 'connect_logical', 'date.calendar.system': 'LEGACY' } : {}),

@@ -1,4 +1,5 @@
 /** What only Millrace's own packages need. It may change in any release. */
+export { MILLRACE_VERSION } from '@millrace/config/internal/version';
 export { connectorOptions, sinkOptions, sourceOptions } from './options/connector-options.js';
 export { Plugins } from './plugins.js';
 export { isUnavailable } from './data/unavailable-value.js';

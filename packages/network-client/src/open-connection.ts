@@ -1,4 +1,5 @@
 /** Connects to a broker, agrees on versions with it (KIP-35, KIP-511), and logs in. */
+import { MILLRACE_VERSION } from '@millrace/config/internal/version';
 import { NetworkError } from '@millrace/platform';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
@@ -11,7 +12,6 @@ import { SupportedVersions } from './supported-versions.js';
 /** Version 5 adds the expected cluster and node, which are unknown for a bootstrap address. */
 const FIRST_VERSION = 4;
 const SOFTWARE_NAME = 'millrace';
-const SOFTWARE_VERSION = '0.1.0';
 
 /** @throws NetworkError if the connection fails, KafkaError if broker and client have no version in common or the login fails */
 export async function openConnection(address: BrokerAddress, settings: ConnectionSettings): Promise<BrokerConnection> {
@@ -37,7 +37,7 @@ export async function openConnection(address: BrokerAddress, settings: Connectio
 }
 
 async function negotiate(connection: BrokerConnection): Promise<Decoded<ApiVersionsResponse>> {
-  const message = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: SOFTWARE_VERSION };
+  const message = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: MILLRACE_VERSION };
   let response = await connection.sendVersion(apiVersionsApi, message, FIRST_VERSION);
   if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION) {
     const range = response.apiKeys.find((entry) => entry.apiKey === apiVersionsApi.key);

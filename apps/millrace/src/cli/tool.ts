@@ -1,4 +1,5 @@
 /** The interface of a tool, and the error that ends one. */
+import { MILLRACE_VERSION } from '@millrace/config/internal/version';
 import type { Command } from 'commander';
 import type { ToolIo } from './io.js';
 
@@ -21,4 +22,4 @@ export class ToolError extends Error {
 }
 
 /** What `--version` prints: the Kafka release that the tools follow, and our own. */
-export const VERSION_TEXT = '4.4.0 (Millrace 0.1.0)';
+export const VERSION_TEXT: string = `4.4.0 (Millrace ${MILLRACE_VERSION})`;

@@ -1,6 +1,7 @@
 /** What surrounds the rows in a record: `{ before, after, source, op, ts_ms }`, and more under Debezium's class name. */
 import { schemaOf, structOf, type ConnectHeader, type Data, type DataObject, type Schema } from '@millrace/connect';
 import type { TableName } from '@millrace/connect-sql';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import type { Platform } from '@millrace/platform';
 import type { Change, Envelope, Operation } from '../capture/captured-table.js';
 import { fullName } from '../capture/filters.js';
@@ -10,8 +11,6 @@ import { uuidText } from '../capture/placeholders.js';
 import { binaryType } from '../types/mapping.js';
 import type { CdcOptions } from './options.js';
 import { long } from './progress.js';
-
-export const VERSION = '0.1.0';
 
 export interface Moment {
   readonly lsn: bigint;
@@ -133,7 +132,7 @@ export class PostgresEnvelope implements Envelope<Moment> {
 
   #source({ schema, table }: TableName, { lsn, lastCommit, xid, committedMicros, snapshot, origin }: Moment): DataObject {
     const source = {
-      version: VERSION,
+      version: MILLRACE_VERSION,
       connector: 'postgresql',
       name: this.#options['topic.prefix'],
       ts_ms: Math.floor(committedMicros / 1_000),
