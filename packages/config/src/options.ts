@@ -123,7 +123,8 @@ function plain(name: string): string {
   return name.replace(/[._-]/g, '').toLowerCase();
 }
 
-function dotted(name: string): string {
+/** The name that an option has in Kafka, unless its row gives another. */
+export function dotted(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `.${letter.toLowerCase()}`);
 }
 

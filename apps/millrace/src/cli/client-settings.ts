@@ -1,6 +1,8 @@
 /** Translates Kafka's client properties into the options of our clients. */
-import { clientLogin, givenRecord, problemText, readSettings, type SaslLogin, type Settings, type SettingsTable } from '@millrace/config';
-import { sslOptionsOf, type ClientOptions, type ControllerOptions, type SecurityProtocol } from '@millrace/network-client';
+import { givenRecord, problemText, readSettings, type Settings, type SettingsTable } from '@millrace/config';
+import type { OptionRow } from '@millrace/config/internal/options';
+import { type ClientOptions, type ControllerOptions, clientOptionTable } from '@millrace/network-client';
+import { scalarOptions, securityOptions } from '@millrace/network-client/internal/properties';
 import { ToolError } from './tool.js';
 
 /**
@@ -16,52 +18,41 @@ export function clientSettings(table: SettingsTable, properties: Readonly<Record
   return settings;
 }
 
-/** The options that all clients share. */
-export function clientOptions(settings: Settings): ClientOptions {
-  return { bootstrapServers: settings.list('bootstrap.servers'), ...otherOptions(settings) };
-}
+/** These apply only together with others, so the code for each kind of client passes them on. */
+const dependent = [
+  'enable.idempotence',
+  'transaction.timeout.ms',
+  'partitioner.ignore.keys',
+  'session.timeout.ms',
+  'heartbeat.interval.ms',
+];
 
-/** An admin client may connect to controllers instead. */
-export function adminOptions(settings: Settings): ClientOptions & ControllerOptions {
-  const controllers = settings.list('bootstrap.controllers');
-  return controllers.length === 0 ? clientOptions(settings) : { bootstrapControllers: controllers, ...otherOptions(settings) };
-}
-
-function otherOptions(settings: Settings): ClientOptions {
-  const sasl = loginOf(settings);
-  // The table allows nothing else, but small letters.
-  const securityProtocol = settings.string('security.protocol').toUpperCase() as SecurityProtocol;
+/** The options that all clients share, and the numbers and switches in the table of one client. */
+export function clientOptions(settings: Settings, table: Readonly<Record<string, OptionRow>> = clientOptionTable): ClientOptions {
   return {
-    ...(sasl !== null && { sasl }),
-    ...(settings.string('client.id') !== '' && { clientId: settings.string('client.id') }),
-    securityProtocol,
-    ...(securityProtocol.endsWith('SSL') && {
-      ssl: sslOptionsOf((name) => (settings.isGiven(name) ? settings.text(name) : null)),
+    ...scalarOptions(table, (name, row) => {
+      if (!['number', 'boolean'].includes(typeof row.default) || dependent.includes(name)) return null;
+      return name === 'enable.metrics.push' && !settings.isGiven(name) ? null : settings.text(name);
     }),
-    requestTimeoutMs: settings.int('request.timeout.ms'),
-    connectTimeoutMs: settings.long('socket.connection.setup.timeout.ms'),
+    ...securityOptions(settings),
+    bootstrapServers: settings.list('bootstrap.servers'),
+    ...(settings.string('client.id') !== '' && { clientId: settings.string('client.id') }),
     ...(settings.isGiven('socket.connection.setup.timeout.max.ms') && {
       connectTimeoutMaxMs: timerMs(settings, 'socket.connection.setup.timeout.max.ms'),
     }),
     connectionsMaxIdleMs: settings.long('connections.max.idle.ms') <= 0 ? -1 : timerMs(settings, 'connections.max.idle.ms'),
-    ...(settings.isGiven('enable.metrics.push') && { enableMetricsPush: settings.boolean('enable.metrics.push') }),
-    retryBackoffMs: settings.long('retry.backoff.ms'),
-    retryBackoffMaxMs: settings.long('retry.backoff.max.ms'),
-    reconnectBackoffMs: settings.long('reconnect.backoff.ms'),
-    reconnectBackoffMaxMs: settings.long('reconnect.backoff.max.ms'),
-    metadataMaxAgeMs: settings.long('metadata.max.age.ms'),
   };
+}
+
+/** An admin client may connect to controllers instead. */
+export function adminOptions(settings: Settings): ClientOptions & ControllerOptions {
+  const bootstrapControllers = settings.list('bootstrap.controllers');
+  const options = clientOptions(settings);
+  const { bootstrapServers: _servers, ...others } = options;
+  return bootstrapControllers.length === 0 ? options : { ...others, bootstrapControllers };
 }
 
 /** Files for Java often have the largest long for "never", which no timer can hold. */
 export function timerMs(settings: Settings, name: string): number {
   return Math.min(settings.long(name), 2 ** 31 - 1);
-}
-
-function loginOf(settings: Settings): SaslLogin | null {
-  try {
-    return clientLogin(settings);
-  } catch (error) {
-    throw new ToolError((error as Error).message);
-  }
 }

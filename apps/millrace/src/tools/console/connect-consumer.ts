@@ -8,6 +8,8 @@ import {
   type ConsumerOptions,
   type ConsumerRecord,
   type ShareConsumerOptions,
+  consumerOptionTable,
+  shareConsumerOptionTable,
 } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
@@ -79,12 +81,11 @@ export function consumerOptions(settings: Settings): ConsumerOptions {
   // With the new protocol the broker decides, and the consumer refuses these settings.
   const hasSetting = (name: string): boolean => isClassic || settings.isGiven(name);
   return {
-    ...clientOptions(settings),
+    ...clientOptions(settings, consumerOptionTable),
     ...(groupId !== null && { groupId }),
     ...(groupInstanceId !== null && { groupInstanceId }),
     autoOffsetReset: offsetReset(settings.string('auto.offset.reset')),
     enableAutoCommit: groupId !== null && settings.boolean('enable.auto.commit'),
-    autoCommitIntervalMs: settings.int('auto.commit.interval.ms'),
     groupProtocol: isClassic ? 'classic' : 'consumer',
     ...(remoteAssignor !== null && { groupRemoteAssignor: remoteAssignor }),
     ...(hasSetting('session.timeout.ms') && { sessionTimeoutMs: settings.int('session.timeout.ms') }),
@@ -92,18 +93,8 @@ export function consumerOptions(settings: Settings): ConsumerOptions {
     ...(settings.isGiven('partition.assignment.strategy') && {
       partitionAssignors: settings.list('partition.assignment.strategy').map(assignorOf),
     }),
-    maxPollIntervalMs: settings.int('max.poll.interval.ms'),
-    fetchMinBytes: settings.int('fetch.min.bytes'),
-    fetchMaxWaitMs: settings.int('fetch.max.wait.ms'),
-    fetchMaxBytes: settings.int('fetch.max.bytes'),
-    maxPartitionFetchBytes: settings.int('max.partition.fetch.bytes'),
-    maxPollRecords: settings.int('max.poll.records'),
     isolationLevel: settings.string('isolation.level') === 'read_committed' ? 'read_committed' : 'read_uncommitted',
-    allowAutoCreateTopics: settings.boolean('allow.auto.create.topics'),
     clientRack: settings.string('client.rack'),
-    checkCrcs: settings.boolean('check.crcs'),
-    excludeInternalTopics: settings.boolean('exclude.internal.topics'),
-    defaultApiTimeoutMs: settings.int('default.api.timeout.ms'),
   };
 }
 
@@ -138,19 +129,12 @@ const notForShareGroups = [
 export function shareConsumerOptions(settings: Settings): ShareConsumerOptions {
   for (const name of notForShareGroups) if (settings.isGiven(name)) throw new ToolError(`${name} cannot be set when using a share group.`);
   return {
-    ...clientOptions(settings),
+    ...clientOptions(settings, shareConsumerOptionTable),
     groupId: settings.stringOrNull('group.id') ?? '',
     // The tool acknowledges each record that it has printed.
     shareAcknowledgementMode: 'explicit',
     shareAcquireMode: settings.string('share.acquire.mode').toLowerCase() === 'record_limit' ? 'record_limit' : 'batch_optimized',
-    maxPollIntervalMs: settings.int('max.poll.interval.ms'),
-    maxPollRecords: settings.int('max.poll.records'),
-    fetchMinBytes: settings.int('fetch.min.bytes'),
-    fetchMaxWaitMs: settings.int('fetch.max.wait.ms'),
-    fetchMaxBytes: settings.int('fetch.max.bytes'),
-    allowAutoCreateTopics: settings.boolean('allow.auto.create.topics'),
     clientRack: settings.string('client.rack'),
-    checkCrcs: settings.boolean('check.crcs'),
   };
 }
 

@@ -1,7 +1,7 @@
 /** A producer with the settings of Kafka's properties. */
 import { producerTable, type Settings } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
-import { Producer, type ProducerOptions } from '@millrace/producer';
+import { Producer, type ProducerOptions, producerOptionTable } from '@millrace/producer';
 import { clientOptions, clientSettings, timerMs } from '../../cli/client-settings.js';
 import { ToolError } from '../../cli/tool.js';
 import type { ProducerPort } from './ports.js';
@@ -30,21 +30,13 @@ export function producerOptions(settings: Settings): ProducerOptions {
     );
   }
   return {
-    ...clientOptions(settings),
+    ...clientOptions(settings, producerOptionTable),
     acks: acks[settings.string('acks') as keyof typeof acks],
     ...(settings.isGiven('enable.idempotence') && { enableIdempotence: settings.boolean('enable.idempotence') }),
-    lingerMs,
-    batchSize: settings.int('batch.size'),
-    maxRequestSize: settings.int('max.request.size'),
     compression: codec,
     ...(level !== null && settings.isGiven(`compression.${codec}.level`) && { compressionLevel: level }),
     deliveryTimeoutMs: Math.max(deliveryTimeoutMs, lingerMs + requestTimeoutMs),
-    retries: settings.int('retries'),
-    maxInFlightRequestsPerConnection: settings.int('max.in.flight.requests.per.connection'),
-    bufferMemory: settings.long('buffer.memory'),
-    maxBlockMs: settings.long('max.block.ms'),
     metadataMaxIdleMs: timerMs(settings, 'metadata.max.idle.ms'),
-    partitionerAdaptivePartitioningEnable: settings.boolean('partitioner.adaptive.partitioning.enable'),
     partitionerAvailabilityTimeoutMs: timerMs(settings, 'partitioner.availability.timeout.ms'),
     ...partitioning(settings),
   };
