@@ -1,7 +1,7 @@
 /** Translates Kafka's client properties into the options of our clients. */
 import { givenRecord, problemText, readSettings, type Settings, type SettingsTable } from '@millrace/config';
 import type { OptionRow } from '@millrace/config/internal/options';
-import { type ClientOptions, type ControllerOptions, clientOptionTable } from '@millrace/network-client';
+import { type ClientOptions, clientOptionTable } from '@millrace/network-client';
 import { scalarOptions, securityOptions } from '@millrace/network-client/internal/properties';
 import { ToolError } from './tool.js';
 
@@ -42,14 +42,6 @@ export function clientOptions(settings: Settings, table: Readonly<Record<string,
     }),
     connectionsMaxIdleMs: settings.long('connections.max.idle.ms') <= 0 ? -1 : timerMs(settings, 'connections.max.idle.ms'),
   };
-}
-
-/** An admin client may connect to controllers instead. */
-export function adminOptions(settings: Settings): ClientOptions & ControllerOptions {
-  const bootstrapControllers = settings.list('bootstrap.controllers');
-  const options = clientOptions(settings);
-  const { bootstrapServers: _servers, ...others } = options;
-  return bootstrapControllers.length === 0 ? options : { ...others, bootstrapControllers };
 }
 
 /** Files for Java often have the largest long for "never", which no timer can hold. */

@@ -1,6 +1,6 @@
 /** The address of the cluster, and an admin client for it. The client is loaded on first use, so that `--help` stays fast. */
+import type { Admin, ClusterDescription } from '@millrace/admin';
 import type { ConnectOptions, Platform } from '@millrace/platform';
-import type { AdminPort, ClusterNode } from './admin-port.js';
 import { propertiesFile, type CommonOptions } from './command.js';
 import type { ToolIo } from './io.js';
 import { ToolError } from './tool.js';
@@ -41,7 +41,7 @@ export interface AdminSettings {
 export async function withAdmin<T>(
   flags: CommonOptions,
   io: ToolIo,
-  use: (admin: AdminPort) => Promise<T>,
+  use: (admin: Admin) => Promise<T>,
   { defaults = {}, overrides = {}, connectLimitMs = CONNECT_LIMIT_MS, staysOnFirstBroker = false }: AdminSettings = {},
 ): Promise<T> {
   const properties: Record<string, string> = { ...defaults, ...propertiesFile(io, flags.commandConfig), ...overrides };
@@ -63,6 +63,13 @@ export async function withAdmin<T>(
   } finally {
     await admin.close();
   }
+}
+
+export type ClusterNode = ClusterDescription['brokers'][number];
+
+/** A node as `--json` prints it. */
+export function nodeJson({ nodeId, ...node }: ClusterNode): object {
+  return { id: nodeId, ...node };
 }
 
 /** The nodes that advertise this address. */

@@ -1,10 +1,9 @@
 /** `kafka-acls`: adds, removes and lists ACLs. */
 import { jsonText, parseJsonFile } from '@millrace/text';
-import type { Acl, AclFilter } from '@millrace/admin';
+import type { Acl, AclFilter, Admin } from '@millrace/admin';
 import { isHostRange } from '@millrace/metadata/authorizer';
 import { CLUSTER_RESOURCE } from '@millrace/protocol';
 import { InvalidArgumentError, type Command } from 'commander';
-import type { AdminPort } from '../cli/admin-port.js';
 import { withAdmin } from '../cli/cluster.js';
 import {
   parseFlags,
@@ -161,13 +160,13 @@ export function aclsOptions(args: readonly string[], io: ToolIo): AclsOptions {
   return options;
 }
 
-export async function runAcls(options: AclsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function runAcls(options: AclsOptions, admin: Admin, io: ToolIo): Promise<void> {
   if (options.list) return listAcls(options, admin, io);
   const wanted = options.file === undefined ? wantedAcls(options) : aclsOfFile(options.file, io);
   return options.add ? addAcls(wanted, admin, io) : removeAcls(wanted, options, admin, io);
 }
 
-async function addAcls(wanted: readonly Wanted[], admin: AdminPort, io: ToolIo): Promise<void> {
+async function addAcls(wanted: readonly Wanted[], admin: Admin, io: ToolIo): Promise<void> {
   if (wanted.some(({ entries }) => entries.length === 0))
     throw new ToolError('You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.');
   for (const principal of new Set(wanted.flatMap(({ entries }) => entries.map((entry) => entry.principal))))
@@ -185,7 +184,7 @@ async function addAcls(wanted: readonly Wanted[], admin: AdminPort, io: ToolIo):
   }
 }
 
-async function removeAcls(wanted: readonly Wanted[], { force }: AclsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+async function removeAcls(wanted: readonly Wanted[], { force }: AclsOptions, admin: Admin, io: ToolIo): Promise<void> {
   const answers = lines(io.input);
   for (const { resource, entries } of wanted) {
     const name = `resource filter \`${resourceText(resource)}\`? (y/n)`;
@@ -204,7 +203,7 @@ async function removeAcls(wanted: readonly Wanted[], { force }: AclsOptions, adm
   io.closeInput();
 }
 
-async function listAcls(options: AclsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+async function listAcls(options: AclsOptions, admin: Admin, io: ToolIo): Promise<void> {
   const resources = resourcesOf(options);
   const found: Acl[] = [];
   for (const filter of resources.length === 0 ? [{}] : resources) found.push(...(await admin.describeAcls(filter)));

@@ -1,8 +1,8 @@
 /** `kafka-broker-api-versions`: the API versions that each broker supports. */
+import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
 import { apiByKey, apis } from '@millrace/protocol';
-import type { AdminPort, ApiVersionRange, ClusterNode } from '../cli/admin-port.js';
-import { withAdmin } from '../cli/cluster.js';
+import { withAdmin, type ClusterNode, nodeJson } from '../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { printJson } from '../cli/output.js';
@@ -27,16 +27,23 @@ function versionsCommand(io: ToolIo): Command {
   return withJson(withBootstrap(toolCommand('Print the API versions that each broker supports.', io)));
 }
 
-export async function printApiVersions(admin: AdminPort, io: ToolIo, isJson: boolean = false): Promise<void> {
-  const { nodes } = await admin.describeCluster();
+type ApiVersionRange = Record<'apiKey' | 'minVersion' | 'maxVersion', number>;
+
+export async function printApiVersions(admin: Admin, io: ToolIo, isJson: boolean = false): Promise<void> {
+  const { brokers: nodes } = await admin.describeCluster();
   const described = [];
   for (const node of nodes) {
     try {
-      const versions = await admin.apiVersions(node.id);
-      if (isJson) described.push({ ...node, apis: versions.map((range) => ({ name: apiByKey(range.apiKey)?.name ?? null, ...range })) });
+      const versions = Array.from(await admin.apiVersions(node.nodeId), ([apiKey, { min, max }]) => ({
+        apiKey,
+        minVersion: min,
+        maxVersion: max,
+      }));
+      if (isJson)
+        described.push({ ...nodeJson(node), apis: versions.map((range) => ({ name: apiByKey(range.apiKey)?.name ?? null, ...range })) });
       else io.out(`${nodeText(node)} -> (\n${versionLines(versions).join(',\n')}\n)`);
     } catch (error) {
-      if (isJson) described.push({ ...node, error: oneLine(error) });
+      if (isJson) described.push({ ...nodeJson(node), error: oneLine(error) });
       else io.out(`${nodeText(node)} -> ERROR: ${oneLine(error)}`);
     }
   }
@@ -51,8 +58,8 @@ function versionLines(versions: readonly ApiVersionRange[]): string[] {
   return [...lines].toSorted(([a], [b]) => a - b).map(([, text]) => text);
 }
 
-function nodeText({ host, port, id, rack, isFenced }: ClusterNode): string {
-  return `${host}:${port} (id: ${id} rack: ${rack ?? 'null'} isFenced: ${isFenced})`;
+function nodeText({ host, port, nodeId, rack, isFenced }: ClusterNode): string {
+  return `${host}:${port} (id: ${nodeId} rack: ${rack ?? 'null'} isFenced: ${isFenced})`;
 }
 
 /** `usable` is the highest version that both the broker and this client support. */

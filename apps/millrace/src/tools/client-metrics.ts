@@ -1,7 +1,8 @@
 /** `kafka-client-metrics`: subscriptions to the metrics that clients push (KIP-714). */
+import type { Admin, ConfigResource } from '@millrace/admin';
 import { nodeRandom } from '@millrace/platform';
 import type { Command } from 'commander';
-import type { AdminPort, ConfigResource } from '../cli/admin-port.js';
+import { describedConfigs, succeeded } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';
 import {
   type CommonOptions,
@@ -72,19 +73,18 @@ export function clientMetricsOptions(args: readonly string[], io: ToolIo): Clien
   return options;
 }
 
-export async function runClientMetrics(options: ClientMetricsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function runClientMetrics(options: ClientMetricsOptions, admin: Admin, io: ToolIo): Promise<void> {
   if (options.alter === true) return alter(options, admin, io);
   if (options.delete === true) {
     const resource = resourceOf(options.name!);
-    const own = (await admin.describeConfigs(resource)).filter(({ source }) => source !== 'DEFAULT_CONFIG');
-    await admin.alterConfigs(
-      resource,
-      own.map(({ name }) => ({ name, value: null })),
-    );
+    const own = (await describedConfigs(admin, resource)).filter(({ source }) => source !== 'DEFAULT_CONFIG');
+    succeeded(await admin.alterConfigs([{ ...resource, changes: own.map(({ name }) => ({ name, value: null })) }]));
     io.out(`Deleted client metrics config for ${options.name}.`);
     return;
   }
-  const names = (await admin.configResourceNames('client-metrics')).filter((name) => name === (options.name ?? name));
+  const names = (await admin.listConfigResources(['client-metrics']))
+    .map(({ name }) => name)
+    .filter((name) => name === (options.name ?? name));
   if (options.name !== undefined && names.length === 0 && !options.json)
     return io.out(`The client metric resource ${options.name} doesn't exist and doesn't have dynamic config.`);
   if (options.list === true) {
@@ -94,7 +94,7 @@ export async function runClientMetrics(options: ClientMetricsOptions, admin: Adm
   }
   const described = await Promise.all(
     names.map(async (name) => {
-      const entries = await admin.describeConfigs(resourceOf(name));
+      const entries = await describedConfigs(admin, resourceOf(name));
       return { name, configs: Object.fromEntries(entries.map((entry) => [entry.name, entry.value])) };
     }),
   );
@@ -107,7 +107,7 @@ export async function runClientMetrics(options: ClientMetricsOptions, admin: Adm
 
 async function alter(
   { name = nodeRandom().uuid(), interval, match, metrics }: ClientMetricsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<void> {
   const values = { 'interval.ms': interval, metrics: metrics?.join(','), match: match?.join(',') };
@@ -115,7 +115,7 @@ async function alter(
   const changes = Object.entries(values).flatMap(([setting, value]) =>
     value === undefined ? [] : [{ name: setting, value: value === '' ? null : value }],
   );
-  await admin.alterConfigs(resourceOf(name), changes);
+  succeeded(await admin.alterConfigs([{ ...resourceOf(name), changes }]));
   io.out(`Altered client metrics config for ${name}.`);
 }
 

@@ -1,9 +1,9 @@
 /** `kafka-cluster`: the ID and the nodes of a cluster, and nodes that do not come back. */
+import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
 import { action, actionTool } from '../cli/action-tool.js';
-import type { AdminPort } from '../cli/admin-port.js';
 import { printApiVersions } from './broker-api-versions.js';
-import { withAdmin } from '../cli/cluster.js';
+import { withAdmin, nodeJson } from '../cli/cluster.js';
 import { newerOf, olderName, wholeNumber, withController, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
@@ -89,7 +89,7 @@ export const clusterTool: Tool = {
   },
 };
 
-async function connected(options: ClusterOptions, io: ToolIo, use: (admin: AdminPort) => Promise<void>): Promise<number> {
+async function connected(options: ClusterOptions, io: ToolIo, use: (admin: Admin) => Promise<void>): Promise<number> {
   const commandConfig = newerOf(
     io,
     { flag: '--config', value: options.config },
@@ -99,17 +99,17 @@ async function connected(options: ClusterOptions, io: ToolIo, use: (admin: Admin
   return 0;
 }
 
-export async function listEndpoints(options: EndpointsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function listEndpoints(options: EndpointsOptions, admin: Admin, io: ToolIo): Promise<void> {
   const ofControllers = options.bootstrapController !== undefined;
   if (ofControllers && options.includeFencedBrokers)
     throw new ToolError('The option --include-fenced-brokers is only supported with --bootstrap-server option');
-  const { nodes } = await admin.describeCluster({ includeFencedBrokers: options.includeFencedBrokers === true });
+  const { brokers: nodes } = await admin.describeCluster({ includeFencedBrokers: options.includeFencedBrokers === true });
   const type = ofControllers ? 'controller' : 'broker';
-  const sorted = nodes.toSorted((a, b) => a.id - b.id);
+  const sorted = nodes.toSorted((a, b) => a.nodeId - b.nodeId);
   if (options.json)
     return printJson(
       io,
-      sorted.map((node) => ({ ...node, endpointType: type })),
+      sorted.map((node) => ({ ...nodeJson(node), endpointType: type })),
     );
   const hostWidth = columnWidth(
     sorted.map(({ host }) => host),
@@ -129,6 +129,6 @@ export async function listEndpoints(options: EndpointsOptions, admin: AdminPort,
       cell(endpointType, 15),
     ].join(' ');
   printHeading(io, line('ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE'));
-  for (const { id, host, port, rack, isFenced } of sorted)
+  for (const { nodeId: id, host, port, rack, isFenced } of sorted)
     io.out(line(id, host, port, rack ?? 'null', isFenced ? 'fenced' : 'unfenced', type));
 }

@@ -1,7 +1,6 @@
 /** `kafka-delegation-tokens`: creates, renews, expires and describes delegation tokens. */
-import type { DelegationToken } from '@millrace/admin';
+import type { DelegationToken, Admin } from '@millrace/admin';
 import type { Command } from 'commander';
-import type { AdminPort } from '../cli/admin-port.js';
 import { withAdmin } from '../cli/cluster.js';
 import {
   type CommonOptions,
@@ -85,7 +84,7 @@ export function delegationTokensOptions(args: readonly string[], io: ToolIo): De
   return options;
 }
 
-export async function runDelegationTokens(options: DelegationTokensOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function runDelegationTokens(options: DelegationTokensOptions, admin: Admin, io: ToolIo): Promise<void> {
   const { ownerPrincipal, renewerPrincipal = [], maxLifeTimePeriod, hmac = '' } = options;
   const list = (names: readonly string[]): string => `[${names.join(', ')}]`;
   if (options.renew) {

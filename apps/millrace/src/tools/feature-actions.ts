@@ -1,7 +1,7 @@
 /** What `kafka-features` does. The tool loads it only to run an action, so that its help needs no records of the metadata. */
+import type { Admin } from '@millrace/admin';
 import { KafkaError } from '@millrace/protocol';
 import { bootstrapLevel, METADATA_VERSION_FEATURE, metadataVersionName } from '@millrace/metadata';
-import type { AdminPort } from '../cli/admin-port.js';
 import type { CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, printJson } from '../cli/output.js';
@@ -23,7 +23,7 @@ export interface DescribeOptions extends CommonOptions {
   nodeId?: number;
 }
 
-export async function describeFeatures({ nodeId, json }: DescribeOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function describeFeatures({ nodeId, json }: DescribeOptions, admin: Admin, io: ToolIo): Promise<void> {
   const { supported, finalized, finalizedEpoch } = await admin.describeFeatures(nodeId);
   const features = [...supported]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
@@ -83,7 +83,7 @@ export async function changeFeatures(
   name: ChangeName,
   levels: ReadonlyMap<string, number>,
   { unsafe, dryRun }: ChangeOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<void> {
   const type = name === 'upgrade' ? 'upgrade' : unsafe ? 'unsafe-downgrade' : 'safe-downgrade';

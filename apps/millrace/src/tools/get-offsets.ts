@@ -1,9 +1,11 @@
 /** `kafka-get-offsets`: the offset of each partition at the end or start of its log, or at a time. */
+import type { Admin, OffsetSpec } from '@millrace/admin';
 import { Command } from 'commander';
-import type { AdminPort, OffsetTime } from '../cli/admin-port.js';
+import { describedTopics } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';
 import { newerOf, olderName, parseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
+import { offsetsOrErrors } from '../cli/log-offsets.js';
 import { printJson } from '../cli/output.js';
 import { oneLine } from '../cli/run-tool.js';
 import { ToolError, type Tool } from '../cli/tool.js';
@@ -59,17 +61,23 @@ export function getOffsetsOptions(args: readonly string[], io: ToolIo): GetOffse
   return { ...options, ...(bootstrapServer !== undefined && { bootstrapServer }) };
 }
 
-export async function getOffsets(options: GetOffsetsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function getOffsets(options: GetOffsetsOptions, admin: Admin, io: ToolIo): Promise<void> {
   const isWanted = filterOf(options);
-  const listed = (await admin.listTopics()).filter(
-    (topic) => !(options.excludeInternalTopics && topic.isInternal) && isWanted(topic.name, null),
+  const listed = (await admin.listTopics({ includeInternal: true })).filter(
+    (topic) => !(options.excludeInternalTopics && topic.isInternal) && isWanted(topic.topic, null),
   );
-  const described = listed.length === 0 ? [] : await admin.describeTopics(listed.map((topic) => topic.name));
+  const described =
+    listed.length === 0
+      ? []
+      : await describedTopics(
+          admin,
+          listed.map((topic) => topic.topic),
+        );
   const partitions = described
-    .flatMap(({ name, partitions: all }) => all.map(({ partition }) => ({ topic: name, partition })))
+    .flatMap(({ topic, partitions: all }) => all.map(({ partition }) => ({ topic, partition })))
     .filter(({ topic, partition }) => isWanted(topic, partition));
   if (partitions.length === 0) throw new ToolError('Could not match any topic-partitions with the specified filters');
-  const offsets = await admin.listOffsets(partitions.toSorted(byTopicAndPartition), offsetSpec(options.time));
+  const offsets = await offsetsOrErrors(admin, partitions.toSorted(byTopicAndPartition), offsetSpec(options.time));
   for (const { topic, partition, offset, error } of offsets) {
     if (error !== null) io.err(`Skip getting offsets for topic-partition ${topic}-${partition} due to error: ${error.message}`);
     else if (offset >= 0 && !options.json) io.out(`${topic}:${partition}:${offset}`);
@@ -90,26 +98,26 @@ function filterOf(options: GetOffsetsOptions): PartitionFilter {
   return (topic, partition) => isTopic(topic) && (partition === null || isPartition(partition));
 }
 
-const offsetSpecs: readonly OffsetTime[] = [
-  'latest',
-  'earliest',
-  'max-timestamp',
-  'earliest-local',
-  'latest-tiered',
-  'earliest-pending-upload',
-];
+const offsetSpecs = new Map<string, OffsetSpec>([
+  ['latest', 'latest'],
+  ['earliest', 'earliest'],
+  ['max-timestamp', 'maxTimestamp'],
+  ['earliest-local', 'earliestLocal'],
+  ['latest-tiered', 'latestTiered'],
+  ['earliest-pending-upload', 'earliestPendingUpload'],
+]);
 
-function offsetSpec(text: string): OffsetTime {
-  const named = offsetSpecs.find((spec) => spec === text);
+function offsetSpec(text: string): OffsetSpec {
+  const named = offsetSpecs.get(text);
   if (named !== undefined) return named;
   if (!/^-?\d{1,15}$/.test(text))
     throw new ToolError(
       `Malformed time argument ${text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp`,
     );
   const number = Number(text);
-  return number >= 0 ? number : (offsetSpecs[-number - 1] ?? refuseTime(text));
+  return number >= 0 ? { timestamp: number } : ([...offsetSpecs.values()][-number - 1] ?? refuseTime(text));
 }
 
 function refuseTime(text: string): never {
-  throw new ToolError(`Malformed time argument ${text}: negative times are -1 to -${offsetSpecs.length}`);
+  throw new ToolError(`Malformed time argument ${text}: negative times are -1 to -${offsetSpecs.size}`);
 }

@@ -1,5 +1,6 @@
 /** What `kafka-share-groups` and `kafka-streams-groups` do alike: listing and deleting groups. */
-import type { AdminPort } from '../cli/admin-port.js';
+import type { Admin } from '@millrace/admin';
+import { succeeded, withPrintedType } from '../cli/admin-results.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
 import { printable } from '../cli/printable.js';
@@ -17,12 +18,12 @@ export interface GroupKind {
 export async function listGroupsOfKind(
   { type, states }: GroupKind,
   { state, json }: { state?: string | true; json?: true },
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<number> {
   const wanted = state === undefined || state === true ? null : state.split(',').map((name) => stateNamed(name, state, states));
   const groups = await admin.listGroups({ types: [type], ...(wanted !== null && { states: wanted }) });
-  if (json) printJson(io, groups);
+  if (json) printJson(io, groups.map(withPrintedType));
   else if (state === undefined) for (const { groupId } of groups) io.out(printable(groupId));
   else {
     const width = columnWidth(
@@ -45,7 +46,7 @@ function stateNamed(name: string, given: string, states: readonly string[]): str
 export async function selectGroupsOfKind(
   { type }: GroupKind,
   { group, allGroups }: { group?: string[]; allGroups?: true },
-  admin: AdminPort,
+  admin: Admin,
 ): Promise<string[]> {
   return allGroups ? (await admin.listGroups({ types: [type] })).map(({ groupId }) => groupId) : [...new Set(group)];
 }
@@ -54,7 +55,7 @@ export async function selectGroupsOfKind(
 export async function deleteGroupsOfKind(
   { type, unknown }: GroupKind,
   groupIds: readonly string[],
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<string[]> {
   const known = new Map((await admin.listGroups({ types: [type] })).map((group) => [group.groupId, group.state]));
@@ -66,7 +67,7 @@ export async function deleteGroupsOfKind(
       state === undefined
         ? `Group '${groupId}' ${unknown}.`
         : state === 'Empty'
-          ? await problemOf(() => admin.deleteGroup(groupId))
+          ? await problemOf(async () => void succeeded(await admin.deleteConsumerGroups([groupId])))
           : `${type === 'share' ? 'Share' : 'Streams'} group '${groupId}' is not EMPTY.`;
     if (problem === null) deleted.push(groupId);
     else failures.push(`* Group '${groupId}' could not be deleted due to: ${problem}`);

@@ -1,6 +1,7 @@
 /** `kafka-groups`: lists groups of all types (KIP-1043). */
+import type { GroupListing } from '@millrace/admin';
 import type { Command } from 'commander';
-import type { GroupListing } from '../cli/admin-port.js';
+import { withPrintedType } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';
 import { parseFlags, refuseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
@@ -27,7 +28,7 @@ export const groupsTool: Tool = {
         throw new ToolError(`Error while executing groups command : ${oneLine(error)}`);
       }),
     );
-    const groups = all.filter((group) => isWanted(options, group));
+    const groups = all.map(withPrintedType).filter((group) => isWanted(options, group));
     if (options.json) printJson(io, groups);
     else printGroups(groups, io);
     return 0;

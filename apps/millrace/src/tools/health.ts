@@ -1,7 +1,7 @@
 /** `millrace health`: exit code 0 if a broker responds and reaches the quorum, else 1. For health checks of containers, and rolling restarts. */
+import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
-import type { AdminPort } from '../cli/admin-port.js';
-import { clusterAddress, nodesAt, withAdmin } from '../cli/cluster.js';
+import { clusterAddress, nodesAt, withAdmin, nodeJson } from '../cli/cluster.js';
 import { parseFlags, propertiesFile, toolCommand, wholeNumber, withController, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { printJson } from '../cli/output.js';
@@ -27,7 +27,7 @@ export const healthTool: Tool = {
     if (skipUnavoidable && canStop === undefined) throw new ToolError('--skip-unavoidable needs --can-stop');
     if (bootstrapController !== undefined && canStop !== undefined)
       throw new ToolError('--can-stop needs --bootstrap-server. To check a controller, name it: --can-stop <node-id>');
-    const check = async (admin: AdminPort): Promise<void> => {
+    const check = async (admin: Admin): Promise<void> => {
       if (bootstrapController !== undefined) return checkController(admin, io, json === true);
       if (canStop === undefined) return checkHealth(admin, io, json === true, servers);
       const { checkCanStop } = await import('./can-stop.js');
@@ -58,8 +58,8 @@ function healthCommand(io: ToolIo): Command {
 }
 
 /** @throws ToolError if no broker is live, the one at `address` is fenced, or the quorum has no leader */
-export async function checkHealth(admin: AdminPort, io: ToolIo, isJson: boolean = false, address?: string): Promise<void> {
-  const { clusterId, controllerId: anyBrokerId, nodes } = await admin.describeCluster();
+export async function checkHealth(admin: Admin, io: ToolIo, isJson: boolean = false, address?: string): Promise<void> {
+  const { clusterId, controllerId: anyBrokerId, brokers: nodes } = await admin.describeCluster();
   const live = nodes.filter((node) => !node.isFenced);
   if (live.length === 0) throw new ToolError('the cluster has no live broker');
   if (anyBrokerId === -1) throw new ToolError(NO_QUORUM);
@@ -71,17 +71,17 @@ export async function checkHealth(admin: AdminPort, io: ToolIo, isJson: boolean 
   if (address !== undefined && nodesAt(address, live).length === 0) {
     // Brokers before Kafka 4.0 cannot list the fenced ones.
     const all = await admin.describeCluster({ includeFencedBrokers: true }).catch(() => null);
-    if (nodesAt(address, all?.nodes ?? []).some(({ isFenced }) => isFenced)) throw new ToolError('the broker is fenced');
+    if (nodesAt(address, all?.brokers ?? []).some(({ isFenced }) => isFenced)) throw new ToolError('the broker is fenced');
   }
   const controllerId = quorum?.leaderId ?? anyBrokerId;
-  if (isJson) printJson(io, { clusterId, controllerId, brokers: nodes });
+  if (isJson) printJson(io, { clusterId, controllerId, brokers: nodes.map(nodeJson) });
   else io.out(`healthy: cluster ${clusterId}, controller ${controllerId}, ${live.length === 1 ? 'one broker' : `${live.length} brokers`}`);
 }
 
 /** Brokers wait for their controllers, so a controller is healthy without any. */
-async function checkController(admin: AdminPort, io: ToolIo, isJson: boolean): Promise<void> {
-  const { clusterId, controllerId, nodes } = await admin.describeCluster();
+async function checkController(admin: Admin, io: ToolIo, isJson: boolean): Promise<void> {
+  const { clusterId, controllerId, brokers: nodes } = await admin.describeCluster();
   if (controllerId === -1) throw new ToolError('the controller knows no leader of the quorum');
-  if (isJson) printJson(io, { clusterId, controllerId, controllers: nodes });
+  if (isJson) printJson(io, { clusterId, controllerId, controllers: nodes.map(nodeJson) });
   else io.out(`healthy: cluster ${clusterId}, controller ${controllerId}`);
 }

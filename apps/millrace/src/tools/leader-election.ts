@@ -1,6 +1,6 @@
 /** `kafka-leader-election`: makes preferred replicas the leaders again, or elects any replica. */
+import type { Admin, TopicPartition, ItemResult } from '@millrace/admin';
 import { InvalidArgumentError, type Command } from 'commander';
-import type { AdminPort, PartitionResult, TopicPartition } from '../cli/admin-port.js';
 import { withAdmin } from '../cli/cluster.js';
 import { newerOf, olderName, parseFlags, toolCommand, wholeNumber, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
@@ -65,14 +65,14 @@ export function leaderElectionOptions(args: readonly string[], io: ToolIo): Lead
 }
 
 /** Returns the exit code: 1 if a partition got no leader. */
-export async function electLeaders(options: LeaderElectionOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+export async function electLeaders(options: LeaderElectionOptions, admin: Admin, io: ToolIo): Promise<number> {
   const { electionType: type } = options;
   const results = (await admin.electLeaders(type, chosenPartitions(options, io))).toSorted(byTopicAndPartition);
   const notNeeded = results.filter(({ error }) => error?.name === 'ELECTION_NOT_NEEDED');
   const elected = results.filter(({ error }) => error === null);
   const failed = results.filter(({ error }) => error !== null && error.name !== 'ELECTION_NOT_NEEDED');
   if (options.json) {
-    const error = (result: PartitionResult): string | null => (result.error === null ? null : oneLine(result.error));
+    const error = (result: ItemResult): string | null => (result.error === null ? null : oneLine(result.error));
     printJson(
       io,
       results.map((result) => ({ topic: result.topic, partition: result.partition, elected: result.error === null, error: error(result) })),

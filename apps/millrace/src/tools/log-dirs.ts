@@ -1,6 +1,6 @@
 /** `kafka-log-dirs`: the log directories of brokers, with the size of each replica. */
+import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
-import type { AdminPort } from '../cli/admin-port.js';
 import { withAdmin } from '../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
@@ -29,10 +29,10 @@ function logDirsCommand(io: ToolIo): Command {
     .option('--broker-list <id,…>', 'only these brokers (default: all)', '');
 }
 
-export async function describeLogDirs({ topicList, brokerList, json }: LogDirsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function describeLogDirs({ topicList, brokerList, json }: LogDirsOptions, admin: Admin, io: ToolIo): Promise<void> {
   const topics = topicList.split(',').filter((topic) => topic !== '');
   const wanted = brokerIds(brokerList, '--broker-list');
-  const existing = (await admin.describeCluster()).nodes.map(({ id }) => id).toSorted((a, b) => a - b);
+  const existing = (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b);
   const missing = wanted.filter((id) => !existing.includes(id));
   if (missing.length > 0)
     throw new ToolError(

@@ -1,6 +1,7 @@
 /** `kafka-streams-application-reset`: lets a Kafka Streams application begin again. Its input offsets are reset, and its own topics deleted. */
+import type { Admin } from '@millrace/admin';
 import { Option, type Command } from 'commander';
-import type { AdminPort } from '../cli/admin-port.js';
+import { describedConsumerGroups, describedTopics, succeeded, topicNames, withoutQuotaRetry } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';
 import { newerOf, olderName, parseFlags, toolCommand, wholeNumber, withBootstrap, type CommonOptions } from '../cli/command.js';
 import { newOffsets, type NewOffset } from './consumer-groups/new-offsets.js';
@@ -76,10 +77,10 @@ export function resetOptions(args: readonly string[], io: ToolIo): ResetOptions 
 }
 
 /** Returns the exit code: 1 if an input topic is missing. */
-export async function resetApplication(options: ResetOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+export async function resetApplication(options: ResetOptions, admin: Admin, io: ToolIo): Promise<number> {
   const { applicationId, inputTopics = [], dryRun } = options;
   await ensureStopped(options, admin, io);
-  const topics = (await admin.listTopics()).map(({ name }) => name);
+  const topics = await topicNames(admin);
   const deleted = internalTopics(options, topics);
   if (dryRun) io.out('----Dry run displays the actions which will be performed when running Streams Reset Tool----');
   const missing = inputTopics.filter((topic) => !topics.includes(topic));
@@ -93,18 +94,18 @@ export async function resetApplication(options: ResetOptions, admin: AdminPort, 
       const offsets = await inputOffsets(options, present, admin, io);
       io.out(`Following input topics offsets will be reset to (for consumer group ${applicationId})`);
       for (const { topic, partition, offset } of offsets) io.out(`Topic: ${topic} Partition: ${partition} Offset: ${offset}`);
-      if (!dryRun) await admin.commitOffsets(applicationId, offsets);
+      if (!dryRun && offsets.length > 0) await admin.alterConsumerGroupOffsets(applicationId, offsets);
       io.out('Done.');
     }
   }
   io.out(`Deleting ${options.internalTopics === undefined ? 'inferred' : 'specified'} internal topics [${deleted.join(', ')}]`);
-  if (!dryRun && deleted.length > 0) await admin.deleteTopics(deleted);
+  if (!dryRun && deleted.length > 0) succeeded(await admin.deleteTopics(deleted, withoutQuotaRetry));
   io.out('Done.');
   return missing.length > 0 ? 1 : 0;
 }
 
-async function ensureStopped({ applicationId, force, dryRun }: ResetOptions, admin: AdminPort, io: ToolIo): Promise<void> {
-  const members = (await admin.describeGroups([applicationId])).flatMap((group) => group.members);
+async function ensureStopped({ applicationId, force, dryRun }: ResetOptions, admin: Admin, io: ToolIo): Promise<void> {
+  const members = (await describedConsumerGroups(admin, [applicationId])).flatMap((group) => group.members);
   if (members.length === 0) return;
   if (!force)
     throw new ToolError(
@@ -114,10 +115,10 @@ async function ensureStopped({ applicationId, force, dryRun }: ResetOptions, adm
   if (!dryRun) await admin.removeMembersFromConsumerGroup(applicationId, 'all');
 }
 
-async function inputOffsets(options: ResetOptions, topics: readonly string[], admin: AdminPort, io: ToolIo): Promise<NewOffset[]> {
+async function inputOffsets(options: ResetOptions, topics: readonly string[], admin: Admin, io: ToolIo): Promise<NewOffset[]> {
   const { applicationId, fromFile, toOffset, toDatetime, byDuration, toLatest, shiftBy } = options;
-  const described = await admin.describeTopics(topics);
-  const partitions = described.flatMap(({ name, partitions: all }) => all.map(({ partition }) => ({ topic: name, partition })));
+  const described = await describedTopics(admin, topics);
+  const partitions = described.flatMap(({ topic, partitions: all }) => all.map(({ partition }) => ({ topic, partition })));
   const planned =
     fromFile === undefined ? null : (await plannedOffsets(fromFile, applicationId, io)).filter(({ topic }) => topics.includes(topic));
   const isEarliest = [toOffset, toDatetime, byDuration, toLatest, shiftBy].every((scenario) => scenario === undefined);

@@ -1,8 +1,8 @@
 /** `kafka-transactions`: transactions and their producers, and the end of those that hang. */
-import type { HangingTransaction, PartitionProducers, ProducerState } from '@millrace/admin';
+import type { HangingTransaction, PartitionProducers, ProducerState, Admin, TopicPartition } from '@millrace/admin';
 import type { Command } from 'commander';
 import { action, actionTool } from '../cli/action-tool.js';
-import type { AdminPort, TopicPartition } from '../cli/admin-port.js';
+import { describedTopics, topicNames } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';
 import { wholeNumber, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
@@ -42,7 +42,7 @@ const withPartition = (command: Command): Command =>
   withBootstrap(command).requiredOption('--topic <name>', 'the topic').requiredOption('--partition <number>', 'the partition', wholeNumber);
 
 /** Connects, runs `use` and returns 0. */
-async function connected(options: CommonOptions, io: ToolIo, use: (admin: AdminPort) => Promise<void>): Promise<number> {
+async function connected(options: CommonOptions, io: ToolIo, use: (admin: Admin) => Promise<void>): Promise<number> {
   await withAdmin(options, io, use);
   return 0;
 }
@@ -104,7 +104,7 @@ async function orExplain<T>(result: Promise<T>, what: string): Promise<T> {
   }
 }
 
-export async function listTransactions(options: ListOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function listTransactions(options: ListOptions, admin: Admin, io: ToolIo): Promise<void> {
   const { durationFilter, transactionalIdPattern } = options;
   const transactions = await admin.listTransactions({
     ...(durationFilter !== undefined && durationFilter >= 0 && { minDurationMs: durationFilter }),
@@ -122,7 +122,7 @@ export async function listTransactions(options: ListOptions, admin: AdminPort, i
 
 export async function describeTransaction(
   { transactionalId, json }: CommonOptions & { transactionalId: string },
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<void> {
   const [found] = await admin.describeTransactions([transactionalId]);
@@ -150,7 +150,7 @@ export async function describeTransaction(
   );
 }
 
-export async function describeProducers(options: ProducersOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function describeProducers(options: ProducersOptions, admin: Admin, io: ToolIo): Promise<void> {
   const { topic, partition, brokerId } = options;
   const where = brokerId === undefined ? 'leader' : `broker ${brokerId}`;
   const producers = await producersOf(
@@ -175,18 +175,13 @@ export async function describeProducers(options: ProducersOptions, admin: AdminP
   );
 }
 
-async function producersOf(
-  admin: AdminPort,
-  partition: TopicPartition,
-  failure: string,
-  brokerId?: number,
-): Promise<readonly ProducerState[]> {
+async function producersOf(admin: Admin, partition: TopicPartition, failure: string, brokerId?: number): Promise<readonly ProducerState[]> {
   const [result] = await admin.describeProducers([partition], brokerId);
   if (result === undefined || result.error !== null) throw new ToolError(`${failure}: ${oneLine(result?.error)}`);
   return result.activeProducers;
 }
 
-export async function abortTransaction(options: AbortOptions, admin: AdminPort): Promise<void> {
+export async function abortTransaction(options: AbortOptions, admin: Admin): Promise<void> {
   const transaction = await transactionToAbort(options, admin);
   const { topic, partition, producerId } = transaction;
   await orExplain(
@@ -195,7 +190,7 @@ export async function abortTransaction(options: AbortOptions, admin: AdminPort):
   );
 }
 
-async function transactionToAbort(options: AbortOptions, admin: AdminPort): Promise<HangingTransaction> {
+async function transactionToAbort(options: AbortOptions, admin: Admin): Promise<HangingTransaction> {
   const { topic, partition, startOffset, producerId, producerEpoch, coordinatorEpoch } = options;
   if (startOffset !== undefined) {
     const producers = await producersOf(
@@ -225,7 +220,7 @@ interface OpenTransaction extends TopicPartition {
 /** Partitions in one request. */
 const BATCH_SIZE = 500;
 
-export async function findHanging(options: HangingOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function findHanging(options: HangingOptions, admin: Admin, io: ToolIo): Promise<void> {
   const { topic, partition, brokerId, maxTransactionTimeout } = options;
   if (topic === undefined && brokerId === undefined)
     throw new ToolError('The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search');
@@ -258,10 +253,10 @@ export async function findHanging(options: HangingOptions, admin: AdminPort, io:
   );
 }
 
-async function partitionsToSearch({ topic, partition, brokerId }: HangingOptions, admin: AdminPort): Promise<TopicPartition[]> {
+async function partitionsToSearch({ topic, partition, brokerId }: HangingOptions, admin: Admin): Promise<TopicPartition[]> {
   if (topic !== undefined && partition !== undefined) return [{ topic, partition }];
-  const topics = topic === undefined ? (await admin.listTopics()).map(({ name }) => name) : [topic];
-  return (await admin.describeTopics(topics)).flatMap(({ name, partitions }) =>
+  const topics = topic === undefined ? await topicNames(admin) : [topic];
+  return (await describedTopics(admin, topics)).flatMap(({ topic: name, partitions }) =>
     partitions
       .filter(({ replicas }) => brokerId === undefined || replicas.includes(brokerId))
       .map(({ partition: index }) => ({ topic: name, partition: index })),
@@ -277,7 +272,7 @@ function openFor({ topic, partition, error, activeProducers }: PartitionProducer
 }
 
 /** Returns the transactions that hang: no coordinator knows them, so nothing will end them. */
-async function unknownToCoordinators(open: readonly OpenTransaction[], admin: AdminPort): Promise<OpenTransaction[]> {
+async function unknownToCoordinators(open: readonly OpenTransaction[], admin: Admin): Promise<OpenTransaction[]> {
   const producerIds = [...new Set(open.map(({ producer }) => producer.producerId))];
   const listings = await admin.listTransactions({ producerIds });
   const known = new Set<string>();

@@ -1,8 +1,13 @@
 /** The changes of `--add-config`, `--add-config-file` and `--delete-config`. */
 import { readProperties } from '../../cli/command.js';
-import type { ConfigChange } from '../../cli/admin-port.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+
+export interface ConfigChange {
+  name: string;
+  /** Null deletes the setting. */
+  value: string | null;
+}
 
 export interface ChangeFlags {
   addConfig?: string;

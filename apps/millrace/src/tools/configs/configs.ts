@@ -1,14 +1,15 @@
 /** `kafka-configs`: describe and alter settings of topics, brokers, groups and client metrics, quotas, and credentials of users. */
+import type { Admin, ConfigEntry, ConfigResource } from '@millrace/admin';
 import { isSecretSetting } from '@millrace/config/secrets';
-import type { AdminPort, ConfigChange, ConfigEntry, ConfigResource } from '../../cli/admin-port.js';
+import { describedConfigs, succeeded, topicNames } from '../../cli/admin-results.js';
 import { withAdmin } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
 import { oneLine } from '../../cli/run-tool.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
-import { changesOf } from './config-changes.js';
+import { changesOf, type ConfigChange } from './config-changes.js';
 import { configsCommand, configsOptions, type ConfigsOptions, type EntityType } from './configs-options.js';
-import { alterCredentials, printCredentials } from './credentials.js';
+import { alterCredentials, describeCredentials, printCredentials } from './credentials.js';
 import { alterQuotas, isQuota, printQuotas, quotaFilters } from './quotas.js';
 
 export const configsTool: Tool = {
@@ -26,7 +27,7 @@ export const configsTool: Tool = {
   commands: (io) => ({ '': configsCommand(io) }),
 };
 
-export async function runConfigs(options: ConfigsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function runConfigs(options: ConfigsOptions, admin: Admin, io: ToolIo): Promise<void> {
   if (options.describe) return describe(options, admin, io);
   const { entities } = options;
   const [{ type, name }] = entities;
@@ -41,13 +42,13 @@ export async function runConfigs(options: ConfigsOptions, admin: AdminPort, io: 
   );
 }
 
-async function describe(options: ConfigsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+async function describe(options: ConfigsOptions, admin: Admin, io: ToolIo): Promise<void> {
   const { entities, json } = options;
   const [{ type, name }] = entities;
   if (type !== 'users' && type !== 'clients' && type !== 'ips') return describeSettings(type, name, options, admin, io);
-  const quotas = await admin.describeQuotas(quotaFilters(entities));
+  const quotas = await admin.describeClientQuotas(quotaFilters(entities));
   const areUsers = entities.every((entity) => entity.type === 'users' && entity.name !== '');
-  const credentials = areUsers ? await admin.describeCredentials(name === null ? null : [name]) : [];
+  const credentials = areUsers ? await describeCredentials(name === null ? null : [name], admin) : [];
   if (json) {
     const plain = quotas.map((described) => ({ entity: described.entity, quotas: Object.fromEntries(described.quotas) }));
     return printJson(io, areUsers ? { quotas: plain, credentials } : { quotas: plain });
@@ -57,11 +58,7 @@ async function describe(options: ConfigsOptions, admin: AdminPort, io: ToolIo): 
 }
 
 /** A user has quotas and credentials, which cannot be changed together. Other entities have only quotas. */
-async function alterUsersAndClients(
-  entities: ConfigsOptions['entities'],
-  changes: readonly ConfigChange[],
-  admin: AdminPort,
-): Promise<void> {
+async function alterUsersAndClients(entities: ConfigsOptions['entities'], changes: readonly ConfigChange[], admin: Admin): Promise<void> {
   const scram = changes.filter(({ name }) => isScram(name));
   const unknown = changes.filter(({ name }) => !isScram(name) && !isQuota(name));
   const [{ type, name: user }] = entities;
@@ -84,21 +81,21 @@ function refuse(changes: readonly ConfigChange[], rule: string): void {
   if (changes.length > 0) throw new ToolError(`${rule}. Unexpected config names: ${changes.map(({ name }) => name).join(', ')}`);
 }
 
-async function alterSettings(type: SettingsType, name: string, changes: readonly ConfigChange[], admin: AdminPort): Promise<void> {
+async function alterSettings(type: SettingsType, name: string, changes: readonly ConfigChange[], admin: Admin): Promise<void> {
   const resource = { type: resourceTypes[type], name };
   if (type === 'broker-loggers') {
-    const known = new Set((await admin.describeConfigs(resource)).map((entry) => entry.name));
+    const known = new Set((await describedConfigs(admin, resource)).map((entry) => entry.name));
     const unknown = changes.filter((change) => !known.has(change.name)).map((change) => change.name);
     if (unknown.length > 0) throw new ToolError(`Invalid broker logger(s): ${unknown.join(',')}`);
   }
-  await admin.alterConfigs(resource, changes);
+  succeeded(await admin.alterConfigs([{ ...resource, changes }]));
 }
 
 async function describeSettings(
   type: SettingsType,
   wanted: string | null,
   { all, json }: ConfigsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<void> {
   // With --all, a group or subscription that does not exist shows the defaults.
@@ -107,7 +104,7 @@ async function describeSettings(
   const described: object[] = [];
   for (const name of wanted === null ? await namesOf(type, admin) : [wanted]) {
     const resource = { type: resourceTypes[type], name };
-    const entries = (await admin.describeConfigs(resource)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const entries = (await describedConfigs(admin, resource)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const shown = entries.filter((entry) => all || isDynamic(entry, resource));
     described.push({ ...resource, configs: shown });
     if (json) continue;
@@ -122,21 +119,19 @@ async function describeSettings(
 }
 
 /** All topics or subscriptions; all groups that exist or have settings; all brokers and their defaults. */
-async function namesOf(type: SettingsType, admin: AdminPort): Promise<string[]> {
-  if (type === 'topics') return (await admin.listTopics()).map((topic) => topic.name).toSorted();
-  if (type === 'groups')
-    return [...new Set([...(await admin.listGroups({})).map((group) => group.groupId), ...(await admin.configResourceNames('group'))])];
-  if (type === 'client-metrics') return admin.configResourceNames('client-metrics');
-  return [...(await admin.describeCluster()).nodes.map((node) => String(node.id)), ''];
+async function namesOf(type: SettingsType, admin: Admin): Promise<string[]> {
+  if (type === 'topics') return topicNames(admin);
+  if (type === 'brokers' || type === 'broker-loggers')
+    return [...(await admin.describeCluster()).brokers.map(({ nodeId }) => String(nodeId)), ''];
+  const groups = type === 'groups' ? (await admin.listGroups()).map(({ groupId }) => groupId) : [];
+  return [...new Set([...groups, ...(await admin.listConfigResources([resourceTypes[type]])).map(({ name }) => name)])];
 }
 
 /** Checked first, because describing an entity that does not exist fails or returns nothing. A group may have settings before it has members. */
-async function exists(type: SettingsType, name: string, admin: AdminPort): Promise<boolean> {
-  if (type === 'topics') return (await admin.listTopics()).some((topic) => topic.name === name);
-  if (type === 'brokers' || type === 'broker-loggers')
-    return (await admin.describeCluster()).nodes.some((node) => String(node.id) === name);
-  if (type === 'client-metrics') return (await admin.configResourceNames(type)).includes(name);
-  return (await admin.listGroups({})).some((group) => group.groupId === name) || (await admin.configResourceNames('group')).includes(name);
+async function exists(type: SettingsType, name: string, admin: Admin): Promise<boolean> {
+  // Listing the groups with settings needs a permission on the cluster, which the user of one group may lack.
+  if (type === 'groups' && (await admin.listGroups()).some(({ groupId }) => groupId === name)) return true;
+  return (await namesOf(type, admin)).includes(name);
 }
 
 /** The types with settings. The others have quotas. */

@@ -1,11 +1,18 @@
 /** SCRAM credentials of users. */
-import type { AdminPort, ConfigChange, ScramMechanism } from '../../cli/admin-port.js';
+import type { Admin, ScramMechanism, UserScramCredentials } from '@millrace/admin';
+import { succeeded } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+import type { ConfigChange } from './config-changes.js';
 
 const MIN_ITERATIONS = 4096;
 
-export function printCredentials(described: Awaited<ReturnType<AdminPort['describeCredentials']>>, io: ToolIo): void {
+/** Null means all users. Users without credentials are left out. */
+export async function describeCredentials(users: readonly string[] | null, admin: Admin): Promise<UserScramCredentials[]> {
+  return succeeded((await admin.describeUserScramCredentials(users)).filter(({ error }) => error?.name !== 'RESOURCE_NOT_FOUND'));
+}
+
+export function printCredentials(described: readonly UserScramCredentials[], io: ToolIo): void {
   for (const { user, credentials } of described) {
     const list = credentials.map(({ mechanism, iterations }) => `${mechanism}=iterations=${iterations}`);
     io.out(`SCRAM credential configs for user-principal '${user}' are ${list.join(', ')}`);
@@ -13,10 +20,11 @@ export function printCredentials(described: Awaited<ReturnType<AdminPort['descri
 }
 
 /** The name of a change is the mechanism, its value `[iterations=n,]password=text`. -1 iterations mean the default. */
-export async function alterCredentials(user: string, changes: readonly ConfigChange[], admin: AdminPort): Promise<void> {
-  await admin.alterCredentials(
+export async function alterCredentials(user: string, changes: readonly ConfigChange[], admin: Admin): Promise<void> {
+  const results = await admin.alterUserScramCredentials(
     changes.map(({ name, value }) => ({ user, mechanism: name as ScramMechanism, ...(value !== null && credentialOf(name, value)) })),
   );
+  succeeded(results);
 }
 
 function credentialOf(mechanism: string, text: string): { iterations: number; password: string } {

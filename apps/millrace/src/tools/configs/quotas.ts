@@ -1,8 +1,10 @@
 /** Quotas of users, client ids and addresses. */
+import type { Admin, QuotaEntity, QuotaEntityType, EntityQuotas } from '@millrace/admin';
 import { doubleOf, doubleText } from '@millrace/config/double-text';
-import type { AdminPort, ConfigChange, QuotaEntity, QuotaEntityType } from '../../cli/admin-port.js';
+import { succeeded } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+import type { ConfigChange } from './config-changes.js';
 import type { ConfigEntity, EntityType } from './configs-options.js';
 
 const ofUsersAndClients = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate'];
@@ -19,7 +21,7 @@ export function isQuota(name: string): boolean {
   return ofUsersAndClients.includes(name);
 }
 
-export function printQuotas(described: Awaited<ReturnType<AdminPort['describeQuotas']>>, io: ToolIo): void {
+export function printQuotas(described: readonly EntityQuotas[], io: ToolIo): void {
   for (const { entity, quotas } of described) {
     const values = [...quotas].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([name, value]) => `${name}=${doubleText(value)}`);
     io.out(`Quota configs for ${entityText(entity)} are ${values.join(', ')}`);
@@ -27,7 +29,7 @@ export function printQuotas(described: Awaited<ReturnType<AdminPort['describeQuo
 }
 
 /** @throws ToolError if a quota to remove does not exist */
-export async function alterQuotas(entities: readonly ConfigEntity[], changes: readonly ConfigChange[], admin: AdminPort): Promise<void> {
+export async function alterQuotas(entities: readonly ConfigEntity[], changes: readonly ConfigChange[], admin: Admin): Promise<void> {
   if (entities.some(({ type }) => type === 'ips')) {
     const unknown = changes.filter(({ name }) => !ofAddresses.includes(name)).map(({ name }) => name);
     if (unknown.length > 0)
@@ -38,12 +40,12 @@ export async function alterQuotas(entities: readonly ConfigEntity[], changes: re
   const ops = Object.fromEntries(changes.map(({ name, value }) => [name, value === null ? null : quotaValue(name, value)]));
   const removed = changes.filter(({ value }) => value === null).map(({ name }) => name);
   if (removed.length > 0) {
-    const [found] = await admin.describeQuotas(quotaFilters(entities));
+    const [found] = await admin.describeClientQuotas(quotaFilters(entities));
     const missing = removed.filter((name) => found?.quotas.has(name) !== true);
     if (missing.length > 0) throw new ToolError(`Invalid config(s): ${missing.join(',')}`);
   }
   const parts = quotaFilters(entities).map(({ type, name }) => [type, name ?? null]);
-  await admin.alterQuotas(Object.fromEntries(parts) as QuotaEntity, ops);
+  succeeded(await admin.alterClientQuotas([{ entity: Object.fromEntries(parts) as QuotaEntity, quotas: ops }]));
 }
 
 function quotaValue(name: string, text: string): number {

@@ -1,6 +1,6 @@
 /** `kafka-consumer-groups`: list, describe, reset and delete groups. */
+import type { Admin } from '@millrace/admin';
 import { patternSizeProblem } from '@millrace/config/internal/patterns';
-import type { AdminPort } from '../../cli/admin-port.js';
 import { withAdmin } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/run-tool.js';
@@ -20,7 +20,7 @@ export const consumerGroupsTool: Tool = {
       io.out(await regexResult(options.validateRegex));
       return 0;
     }
-    const run = async (admin: AdminPort): Promise<number> => {
+    const run = async (admin: Admin): Promise<number> => {
       try {
         return await runConsumerGroups(options, admin, io);
       } catch (error) {
@@ -36,7 +36,7 @@ export const consumerGroupsTool: Tool = {
 };
 
 /** The exit code is 0 even if a group could not be handled; standard error says so. */
-export async function runConsumerGroups(options: GroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+export async function runConsumerGroups(options: GroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   if (options.list) return listGroups(options, admin, io);
   const groupIds = await selectGroups(options, admin);
   if (options.delete) return deleteGroups(groupIds, admin, io);

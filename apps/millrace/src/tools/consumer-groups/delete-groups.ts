@@ -1,16 +1,19 @@
 /** `kafka-consumer-groups --delete` and `--delete-offsets`. */
-import type { AdminPort, PartitionResult, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, TopicPartition } from '@millrace/admin';
+import { succeeded } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';
 import { oneLine } from '../../cli/run-tool.js';
 import { partitionsOfWholeTopics, splitScopes } from './topic-scope.js';
 
-export async function deleteGroups(groupIds: readonly string[], admin: AdminPort, io: ToolIo): Promise<number> {
+type PartitionResult = TopicPartition & { error: Error | null };
+
+export async function deleteGroups(groupIds: readonly string[], admin: Admin, io: ToolIo): Promise<number> {
   const deleted: string[] = [];
   const failures: string[] = [];
   for (const groupId of groupIds) {
     try {
-      await admin.deleteGroup(groupId);
+      succeeded(await admin.deleteConsumerGroups([groupId]));
       deleted.push(groupId);
     } catch (error) {
       failures.push(`* Group '${groupId}' could not be deleted due to: ${oneLine(error)}`);
@@ -29,7 +32,7 @@ export async function deleteGroups(groupIds: readonly string[], admin: AdminPort
 export async function deleteOffsets(
   groupId: string,
   topics: readonly string[],
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
   type: 'consumer' | 'streams' = 'consumer',
 ): Promise<number> {
@@ -64,7 +67,7 @@ interface Row {
 /** A missing topic does not stop the deletion for the others. Named partitions are sent without a check: the broker rejects unknown ones. */
 async function partitionsToDelete(
   topics: readonly string[],
-  admin: AdminPort,
+  admin: Admin,
 ): Promise<{ partitions: TopicPartition[]; unknownTopics: Row[] }> {
   const { named, whole } = splitScopes(topics);
   const partitions = [...named];
@@ -80,9 +83,9 @@ async function partitionsToDelete(
 }
 
 /** Returns the failure of the whole request, because the table is printed for it too. */
-async function tryToDelete(groupId: string, partitions: readonly TopicPartition[], admin: AdminPort): Promise<PartitionResult[] | Error> {
+async function tryToDelete(groupId: string, partitions: readonly TopicPartition[], admin: Admin): Promise<PartitionResult[] | Error> {
   try {
-    return await admin.deleteOffsets(groupId, partitions);
+    return await admin.deleteConsumerGroupOffsets(groupId, partitions);
   } catch (error) {
     return error as Error;
   }

@@ -1,13 +1,13 @@
 /** `kafka-consumer-groups --describe --members`. */
-import type { AdminPort, GroupDescription, GroupMember, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, GroupDescription, MemberDescription, TopicPartition } from '@millrace/admin';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
-import { describedGroups, printStateMessage, type DescribeGroupsOptions } from './describe-states.js';
+import { describedGroups, groupJson, printStateMessage, type DescribeGroupsOptions } from './describe-states.js';
 
 export async function describeMembers(
   groupIds: readonly string[],
   { verbose, json }: DescribeGroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<number> {
   const groups = await describedGroups(groupIds, admin);
@@ -15,8 +15,12 @@ export async function describeMembers(
     printStateMessage(group.groupId, group.state, group.members.length, io);
     if (group.state !== 'Dead' && !json) printMembers(group, verbose === true, io);
   }
-  if (json) printJson(io, groups);
+  if (json) printJson(io, groups.map(membersJson));
   return 0;
+}
+
+function membersJson(group: GroupDescription): object {
+  return { ...groupJson(group), members: group.members.map(({ clientHost, ...member }) => ({ ...member, host: clientHost })) };
 }
 
 /** A classic group has no epochs and no target assignment. */
@@ -38,7 +42,7 @@ function printMembers({ groupId, members, targetAssignmentEpoch }: GroupDescript
       17,
     ),
     host: columnWidth(
-      members.map((member) => member.host),
+      members.map((member) => member.clientHost),
       15,
     ),
     clientId: columnWidth(
@@ -54,12 +58,21 @@ function printMembers({ groupId, members, targetAssignmentEpoch }: GroupDescript
       20,
     ),
   };
-  const line = ({ memberId, groupInstanceId, host, clientId, assignment, epoch, targetAssignment, upgraded }: GroupMember): string =>
+  const line = ({
+    memberId,
+    groupInstanceId,
+    clientHost,
+    clientId,
+    assignment,
+    epoch,
+    targetAssignment,
+    upgraded,
+  }: MemberDescription): string =>
     [
       cell(groupId, groupWidth),
       cell(memberId, widths.memberId),
       ...(isStatic ? [cell(groupInstanceId ?? '', widths.instance)] : []),
-      cell(host, widths.host),
+      cell(clientHost, widths.host),
       cell(clientId, widths.clientId),
       cell(assignment.length, 15),
       ...(verbose

@@ -1,6 +1,7 @@
 /** `kafka-consumer-groups --describe [--offsets]`: committed offsets, log end offsets, lag, and the members that read. */
-import type { AdminPort, CommittedOffset, GroupDescription, GroupMember, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, CommittedOffset, GroupDescription, MemberDescription, TopicPartition } from '@millrace/admin';
 import type { ToolIo } from '../../cli/io.js';
+import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
 import { describedGroups, printStateMessage, type DescribeGroupsOptions } from './describe-states.js';
 
@@ -20,7 +21,7 @@ interface OffsetRow {
 export async function describeOffsets(
   groupIds: readonly string[],
   { verbose, json }: DescribeGroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<number> {
   const described: object[] = [];
@@ -34,15 +35,15 @@ export async function describeOffsets(
 }
 
 /** Members with the most partitions come first, then committed partitions that no member reads. */
-async function offsetRows(group: GroupDescription, admin: AdminPort): Promise<OffsetRow[]> {
-  const committed = new Map((await admin.committedOffsets(group.groupId)).map((offset) => [keyOf(offset), offset]));
+async function offsetRows(group: GroupDescription, admin: Admin): Promise<OffsetRow[]> {
+  const committed = new Map((await admin.listConsumerGroupOffsets(group.groupId)).map((offset) => [keyOf(offset), offset]));
   const readers = group.members
     .filter((member) => member.assignment.length > 0)
     .toSorted((a, b) => b.assignment.length - a.assignment.length);
   const assigned = new Set(readers.flatMap((member) => member.assignment.map(keyOf)));
   const orphans = [...committed.values()].filter((offset) => !assigned.has(keyOf(offset)));
   const ends = await logEndOffsets([...readers.flatMap((member) => member.assignment), ...orphans], admin);
-  const rowsOf = (partitions: readonly TopicPartition[], reader: GroupMember | null): OffsetRow[] =>
+  const rowsOf = (partitions: readonly TopicPartition[], reader: MemberDescription | null): OffsetRow[] =>
     partitions
       .toSorted(byTopicAndPartition)
       .map((partition) => offsetRow(group.groupId, partition, committed.get(keyOf(partition)), ends.get(keyOf(partition)) ?? null, reader));
@@ -54,26 +55,26 @@ function offsetRow(
   { topic, partition }: TopicPartition,
   committed: CommittedOffset | undefined,
   logEndOffset: number | null,
-  reader: GroupMember | null,
+  reader: MemberDescription | null,
 ): OffsetRow {
   const offset = committed === undefined || committed.offset === -1 ? null : committed.offset;
   return {
     group,
     topic,
     partition,
-    leaderEpoch: committed?.leaderEpoch ?? null,
+    leaderEpoch: committed === undefined || committed.leaderEpoch < 0 ? null : committed.leaderEpoch,
     offset,
     logEndOffset,
     lag: offset === null || logEndOffset === null ? null : logEndOffset - offset,
     consumerId: reader?.memberId ?? null,
-    host: reader?.host ?? null,
+    host: reader?.clientHost ?? null,
     clientId: reader?.clientId ?? null,
   };
 }
 
-async function logEndOffsets(partitions: readonly TopicPartition[], admin: AdminPort): Promise<Map<string, number>> {
+async function logEndOffsets(partitions: readonly TopicPartition[], admin: Admin): Promise<Map<string, number>> {
   if (partitions.length === 0) return new Map();
-  const ends = await admin.listOffsets(partitions, 'latest');
+  const ends = await offsetsOrErrors(admin, partitions, 'latest');
   return new Map(ends.filter((end) => end.error === null).map((end) => [keyOf(end), end.offset]));
 }
 

@@ -1,5 +1,6 @@
 /** `kafka-consumer-groups --describe --state`. */
-import type { AdminPort, GroupDescription } from '../../cli/admin-port.js';
+import type { Admin, GroupDescription } from '@millrace/admin';
+import { describedConsumerGroups } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, printHeading, printJson } from '../../cli/output.js';
 
@@ -11,7 +12,7 @@ export interface DescribeGroupsOptions {
 export async function describeStates(
   groupIds: readonly string[],
   { verbose, json }: DescribeGroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<number> {
   const groups = await describedGroups(groupIds, admin);
@@ -21,24 +22,30 @@ export async function describeStates(
   if (json)
     printJson(
       io,
-      groups.map(({ members, ...group }) => ({ ...group, memberCount: members.length })),
+      groups.map((group) => ({ ...groupJson(group), memberCount: group.members.length })),
     );
   return 0;
 }
 
+/** A group as `--json` prints it, without its members. */
+export function groupJson({ groupId, state, assignor, coordinator, epoch, targetAssignmentEpoch }: GroupDescription): object {
+  const { nodeId: id, host, port } = coordinator;
+  return { groupId, state, protocol: assignor, coordinator: { id, host, port }, epoch, targetAssignmentEpoch };
+}
+
 /** Sorted by group ID. */
-export async function describedGroups(groupIds: readonly string[], admin: AdminPort): Promise<GroupDescription[]> {
-  const groups = await admin.describeGroups(groupIds);
+export async function describedGroups(groupIds: readonly string[], admin: Admin): Promise<GroupDescription[]> {
+  const groups = await describedConsumerGroups(admin, groupIds);
   return groups.toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1));
 }
 
 /** A classic group has no epochs. */
 function printState(
-  { groupId, coordinator, protocol, state, epoch, targetAssignmentEpoch, members }: GroupDescription,
+  { groupId, coordinator, assignor, state, epoch, targetAssignmentEpoch, members }: GroupDescription,
   verbose: boolean,
   io: ToolIo,
 ): void {
-  const address = `${coordinator.host}:${coordinator.port}  (${coordinator.id})`;
+  const address = `${coordinator.host}:${coordinator.port}  (${coordinator.nodeId})`;
   const groupWidth = Math.max(15, groupId.length);
   const line = (group: string, where: string, strategy: string, name: string, epochs: readonly string[], count: string | number): string =>
     [cell(group, groupWidth), cell(where, Math.max(25, address.length)), cell(strategy, 20), cell(name, 20), ...epochs, count].join(' ');
@@ -58,7 +65,7 @@ function printState(
     line(
       groupId,
       address,
-      protocol === '' ? '-' : protocol,
+      assignor === '' ? '-' : assignor,
       state,
       verbose ? [cell(epoch, 15), cell(targetAssignmentEpoch, 25)] : [],
       members.length,

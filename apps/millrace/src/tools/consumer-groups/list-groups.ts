@@ -1,5 +1,6 @@
 /** `kafka-consumer-groups --list`, and the selection of groups for other actions. */
-import type { AdminPort, GroupListing } from '../../cli/admin-port.js';
+import type { Admin, GroupListing } from '@millrace/admin';
+import { withPrintedType } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
 import { printable } from '../../cli/printable.js';
@@ -9,7 +10,7 @@ import type { GroupsOptions } from './groups-options.js';
 const states = ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling'];
 const types = ['Consumer', 'Classic'];
 
-export async function listGroups(options: GroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+export async function listGroups(options: GroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   const wantedStates = namesOf(options.state, states, 'state');
   const wantedTypes = namesOf(options.type, types, 'types');
   const groups = await consumerGroups(admin, { ...(wantedStates && { states: wantedStates }), ...(wantedTypes && { types: wantedTypes }) });
@@ -36,14 +37,14 @@ export async function listGroups(options: GroupsOptions, admin: AdminPort, io: T
 }
 
 /** The groups that flags name, or all. */
-export async function selectGroups(options: GroupsOptions, admin: AdminPort): Promise<string[]> {
+export async function selectGroups(options: GroupsOptions, admin: Admin): Promise<string[]> {
   if (!options.allGroups) return options.group ?? [];
   return (await consumerGroups(admin, {})).map((group) => group.groupId);
 }
 
 /** Leaves out groups of other protocols, such as those of Connect. */
-async function consumerGroups(admin: AdminPort, filter: { states?: string[]; types?: string[] }): Promise<GroupListing[]> {
-  const groups = await admin.listGroups(filter);
+async function consumerGroups(admin: Admin, filter: { states?: string[]; types?: string[] }): Promise<GroupListing[]> {
+  const groups = (await admin.listGroups(filter)).map(withPrintedType);
   return groups.filter((group) => types.includes(group.type) && (group.protocolType === 'consumer' || group.protocolType === ''));
 }
 

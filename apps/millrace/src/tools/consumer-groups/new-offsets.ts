@@ -1,6 +1,7 @@
 /** Computes the offset of each partition after a reset. */
-import type { AdminPort, OffsetTime, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, OffsetSpec, TopicPartition } from '@millrace/admin';
 import type { ToolIo } from '../../cli/io.js';
+import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { ToolError } from '../../cli/tool.js';
 import { durationMs, epochMs } from './datetime.js';
 import type { GroupsOptions } from './groups-options.js';
@@ -14,7 +15,7 @@ export async function newOffsets(
   partitions: readonly TopicPartition[],
   options: GroupsOptions,
   planned: readonly NewOffset[] | null,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<NewOffset[]> {
   if (partitions.length === 0) return [];
@@ -47,7 +48,7 @@ function shifted(partitions: readonly TopicPartition[], committed: ReadonlyMap<s
 async function currentOffsets(
   partitions: readonly TopicPartition[],
   committed: ReadonlyMap<string, number>,
-  admin: AdminPort,
+  admin: Admin,
 ): Promise<NewOffset[]> {
   const missing = partitions.filter((partition) => !committed.has(nameOf(partition)));
   const ends = missing.length === 0 ? [] : await logOffsets(missing, 'latest', admin);
@@ -56,8 +57,8 @@ async function currentOffsets(
 }
 
 /** The first offset at or after a time, or the end of the log if no record is that late. */
-async function offsetsAtTime(partitions: readonly TopicPartition[], timeMs: number, admin: AdminPort, io: ToolIo): Promise<NewOffset[]> {
-  const found = await logOffsets(partitions, timeMs, admin);
+async function offsetsAtTime(partitions: readonly TopicPartition[], timeMs: number, admin: Admin, io: ToolIo): Promise<NewOffset[]> {
+  const found = await logOffsets(partitions, { timestamp: timeMs }, admin);
   const late = found.filter(({ offset }) => offset === -1);
   if (late.length === 0) return found;
   const ends = new Map((await logOffsets(late, 'latest', admin)).map((end) => [nameOf(end), end.offset]));
@@ -68,7 +69,7 @@ async function offsetsAtTime(partitions: readonly TopicPartition[], timeMs: numb
   return found.map((partition) => ({ ...partition, offset: ends.get(nameOf(partition)) ?? partition.offset }));
 }
 
-async function withinLog(wanted: readonly NewOffset[], admin: AdminPort, io: ToolIo): Promise<NewOffset[]> {
+async function withinLog(wanted: readonly NewOffset[], admin: Admin, io: ToolIo): Promise<NewOffset[]> {
   const starts = new Map((await logOffsets(wanted, 'earliest', admin)).map((start) => [nameOf(start), start.offset]));
   const ends = new Map((await logOffsets(wanted, 'latest', admin)).map((end) => [nameOf(end), end.offset]));
   return wanted.map(({ topic, partition, offset }) => {
@@ -82,16 +83,16 @@ async function withinLog(wanted: readonly NewOffset[], admin: AdminPort, io: Too
   });
 }
 
-async function logOffsets(partitions: readonly TopicPartition[], time: OffsetTime, admin: AdminPort): Promise<NewOffset[]> {
-  return (await admin.listOffsets(partitions, time)).map(({ topic, partition, offset, error }) => {
+async function logOffsets(partitions: readonly TopicPartition[], time: OffsetSpec, admin: Admin): Promise<NewOffset[]> {
+  return (await offsetsOrErrors(admin, partitions, time)).map(({ topic, partition, offset, error }) => {
     if (error !== null) throw new ToolError(`Error getting offset of topic partition ${nameOf({ topic, partition })}: ${error.message}`);
     return { topic, partition, offset };
   });
 }
 
-async function committedOffsets(groupId: string, admin: AdminPort): Promise<Map<string, number>> {
+async function committedOffsets(groupId: string, admin: Admin): Promise<Map<string, number>> {
   return new Map(
-    (await admin.committedOffsets(groupId))
+    (await admin.listConsumerGroupOffsets(groupId))
       .filter((committed) => committed.offset >= 0)
       .map((committed) => [nameOf(committed), committed.offset]),
   );

@@ -1,5 +1,6 @@
 /** `kafka-consumer-groups --reset-offsets`. */
-import type { AdminPort, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, TopicPartition } from '@millrace/admin';
+import { describedConsumerGroups } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
 import { printable } from '../../cli/printable.js';
@@ -7,8 +8,8 @@ import type { GroupsOptions } from './groups-options.js';
 import { newOffsets, type NewOffset } from './new-offsets.js';
 import { partitionsOfTopics, requirePartitions } from './topic-scope.js';
 
-export async function resetOffsets(groupIds: readonly string[], options: GroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
-  const groups = await admin.describeGroups(groupIds);
+export async function resetOffsets(groupIds: readonly string[], options: GroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
+  const groups = await describedConsumerGroups(admin, groupIds);
   await resetInactiveGroups(groups, (groupId) => partitionsToReset(groupId, options, admin), options, admin, io);
   return 0;
 }
@@ -21,7 +22,7 @@ export async function resetInactiveGroups(
   groups: readonly { readonly groupId: string; readonly state: string }[],
   partitionsOf: (groupId: string) => Promise<readonly TopicPartition[]>,
   options: GroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<string[]> {
   const groupIds = groups.map(({ groupId }) => groupId);
@@ -44,7 +45,7 @@ export async function resetInactiveGroups(
     await requirePartitions(planned ?? [], admin);
     const partitions = planned ?? (await partitionsOf(group.groupId));
     const offsets = await newOffsets(group.groupId, partitions, options, planned, admin, io);
-    if (options.execute) await admin.commitOffsets(group.groupId, offsets);
+    if (options.execute && offsets.length > 0) await admin.alterConsumerGroupOffsets(group.groupId, offsets);
     results.set(group.groupId, offsets);
   }
   if (results.size > 0 && !options.execute && !options.dryRun)
@@ -70,9 +71,9 @@ function printExport(lines: readonly string[], io: ToolIo): void {
   io.write(`${lines.map((line) => (io.isOutputTerminal === true ? printable(line) : line)).join('\n')}\n`);
 }
 
-async function partitionsToReset(groupId: string, options: GroupsOptions, admin: AdminPort): Promise<TopicPartition[]> {
+async function partitionsToReset(groupId: string, options: GroupsOptions, admin: Admin): Promise<TopicPartition[]> {
   if (options.topic !== undefined && !options.allTopics) return partitionsOfTopics(options.topic, admin);
-  return (await admin.committedOffsets(groupId)).map(({ topic, partition }) => ({ topic, partition }));
+  return (await admin.listConsumerGroupOffsets(groupId)).map(({ topic, partition }) => ({ topic, partition }));
 }
 
 export function printOffsets(results: ReadonlyMap<string, readonly NewOffset[]>, io: ToolIo): void {

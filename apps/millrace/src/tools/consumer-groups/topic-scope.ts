@@ -1,9 +1,10 @@
 /** `--topic name` means all partitions of a topic, `--topic name:0,2` some of them. */
-import type { AdminPort, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, TopicPartition } from '@millrace/admin';
+import { describedTopics } from '../../cli/admin-results.js';
 import { ToolError } from '../../cli/tool.js';
 
 /** @throws Error if a named partition does not exist */
-export async function partitionsOfTopics(scopes: readonly string[], admin: AdminPort): Promise<TopicPartition[]> {
+export async function partitionsOfTopics(scopes: readonly string[], admin: Admin): Promise<TopicPartition[]> {
   const { named, whole } = splitScopes(scopes);
   await requirePartitions(named, admin);
   return [...named, ...(await partitionsOfWholeTopics(whole, admin))];
@@ -17,16 +18,16 @@ export function splitScopes(scopes: readonly string[]): { named: TopicPartition[
   };
 }
 
-export async function partitionsOfWholeTopics(topics: readonly string[], admin: AdminPort): Promise<TopicPartition[]> {
-  const described = topics.length === 0 ? [] : await admin.describeTopics(topics);
-  return described.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
+export async function partitionsOfWholeTopics(topics: readonly string[], admin: Admin): Promise<TopicPartition[]> {
+  const described = topics.length === 0 ? [] : await describedTopics(admin, topics);
+  return described.flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
 }
 
 /** Without this check, looking up an offset would wait for a partition that does not exist. */
-export async function requirePartitions(partitions: readonly TopicPartition[], admin: AdminPort): Promise<void> {
+export async function requirePartitions(partitions: readonly TopicPartition[], admin: Admin): Promise<void> {
   if (partitions.length === 0) return;
-  const described = await admin.describeTopics([...new Set(partitions.map(({ topic }) => topic))]);
-  const counts = new Map(described.map(({ name, partitions: all }) => [name, all.length]));
+  const described = await describedTopics(admin, [...new Set(partitions.map(({ topic }) => topic))]);
+  const counts = new Map(described.map(({ topic, partitions: all }) => [topic, all.length]));
   const missing = partitions.filter(({ topic, partition }) => partition >= (counts.get(topic) ?? 0));
   if (missing.length > 0)
     throw new Error(`The partitions ${missing.map(({ topic, partition }) => `"${topic}-${partition}"`).join(', ')} do not exist`);

@@ -1,6 +1,5 @@
 /** `kafka-metadata-quorum describe`. */
-import type { QuorumDescription, QuorumReplica } from '@millrace/admin';
-import type { AdminPort } from '../../cli/admin-port.js';
+import type { QuorumDescription, QuorumReplica, Admin } from '@millrace/admin';
 import type { CommonOptions } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson, printTable } from '../../cli/output.js';
@@ -20,7 +19,7 @@ export function checkDescribeOptions({ status, replication, humanReadable }: Des
   if (status && humanReadable) throw new ToolError('The option --human-readable is only supported along with --replication');
 }
 
-export async function describeQuorum(options: DescribeOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function describeQuorum(options: DescribeOptions, admin: Admin, io: ToolIo): Promise<void> {
   const quorum = await admin.describeMetadataQuorum();
   const leader = quorum.voters.find(({ replicaId }) => replicaId === quorum.leaderId);
   if (leader === undefined) throw new ToolError('The quorum has no leader at the moment. Try again.');

@@ -1,5 +1,5 @@
 /** `kafka-reassign-partitions --cancel`. */
-import type { AdminPort } from '../../cli/admin-port.js';
+import type { Admin } from '@millrace/admin';
 import type { ToolIo } from '../../cli/io.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';
 import { moveDirectories, throwFailures, type MoveOptions } from './execute.js';
@@ -11,7 +11,7 @@ import { directoryStates } from './verify.js';
 export async function cancelReassignments(
   targets: readonly Assignment[],
   options: MoveOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
   world: ReassignWorld,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /** Where partitions are now: their replicas, and the log directories of these. */
-import type { LogDirDescription } from '@millrace/admin';
-import type { AdminPort, TopicPartition } from '../../cli/admin-port.js';
+import type { LogDirDescription, Admin, TopicPartition } from '@millrace/admin';
+import { describedTopics } from '../../cli/admin-results.js';
 import type { Assignment } from './reassignment-json.js';
 
 /** The directories of one replica; null if no live directory has it. */
@@ -11,9 +11,9 @@ export interface ReplicaDirectories {
 }
 
 /** The assignments of all partitions of these topics. @throws for a topic that does not exist */
-export async function currentAssignments(topics: Iterable<string>, admin: AdminPort): Promise<Assignment[]> {
-  const described = await admin.describeTopics([...new Set(topics)]);
-  const partitions = described.flatMap(({ name: topic, partitions: all }) =>
+export async function currentAssignments(topics: Iterable<string>, admin: Admin): Promise<Assignment[]> {
+  const described = await describedTopics(admin, [...new Set(topics)]);
+  const partitions = described.flatMap(({ topic, partitions: all }) =>
     all.map(({ partition, replicas }) => ({ topic, partition, replicas })),
   );
   const directoriesOf = await replicaDirectories(
@@ -28,11 +28,8 @@ export interface Replica extends TopicPartition {
 }
 
 /** Looks up the log directories of replicas. Brokers that are not in the cluster are left out. */
-export async function replicaDirectories(
-  replicas: readonly Replica[],
-  admin: AdminPort,
-): Promise<(replica: Replica) => ReplicaDirectories> {
-  const live = (await admin.describeCluster()).nodes.map(({ id }) => id);
+export async function replicaDirectories(replicas: readonly Replica[], admin: Admin): Promise<(replica: Replica) => ReplicaDirectories> {
+  const live = (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId);
   const nodeIds = [...new Set(replicas.map(({ nodeId }) => nodeId))].filter((id) => live.includes(id));
   const directories: LogDirDescription[] =
     nodeIds.length === 0

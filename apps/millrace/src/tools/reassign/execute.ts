@@ -1,6 +1,5 @@
 /** `kafka-reassign-partitions --execute`. */
-import type { ReplicaMove } from '@millrace/admin';
-import type { AdminPort, PartitionResult } from '../../cli/admin-port.js';
+import type { ReplicaMove, Admin, ItemResult, TopicPartition } from '@millrace/admin';
 import type { ToolIo } from '../../cli/io.js';
 import { progressPace } from '../../cli/progress.js';
 import { oneLine } from '../../cli/run-tool.js';
@@ -22,7 +21,7 @@ export interface MoveOptions extends ReassignOptions {
 export async function executeReassignments(
   targets: readonly Assignment[],
   options: MoveOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
   world: ReassignWorld,
 ): Promise<void> {
@@ -54,19 +53,19 @@ export async function executeReassignments(
 }
 
 /** One line for all failures. */
-export function throwFailures(what: string, results: readonly PartitionResult[]): void {
+export function throwFailures(what: string, results: readonly (TopicPartition & ItemResult)[]): void {
   const failed = results.filter(({ error }) => error !== null).toSorted(byTopicAndPartition);
   if (failed.length > 0)
     throw new ToolError(`${what}: ${failed.map(({ topic, partition, error }) => `${topic}-${partition}: ${oneLine(error)}`).join('; ')}`);
 }
 
-async function requireBrokers(targets: readonly Assignment[], admin: AdminPort): Promise<void> {
-  const nodes = (await admin.describeCluster()).nodes.map(({ id }) => id);
+async function requireBrokers(targets: readonly Assignment[], admin: Admin): Promise<void> {
+  const nodes = (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId);
   const unknown = targets.flatMap(({ replicas }) => replicas).find((id) => !nodes.includes(id));
   if (unknown !== undefined) throw new ToolError(`Unknown broker id ${unknown}. The live brokers are ${nodes.join(',')}.`);
 }
 
-async function currentAssignmentsOf(targets: readonly Assignment[], admin: AdminPort): Promise<Assignment[]> {
+async function currentAssignmentsOf(targets: readonly Assignment[], admin: Admin): Promise<Assignment[]> {
   const all = await currentAssignments(
     targets.map(({ topic }) => topic),
     admin,
@@ -91,7 +90,7 @@ function directoryMoves(targets: readonly Assignment[]): ReplicaMove[] {
 export async function moveDirectories(
   moves: readonly ReplicaMove[],
   deadlineMs: number,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
   world: ReassignWorld,
 ): Promise<void> {

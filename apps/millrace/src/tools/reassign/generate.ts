@@ -1,7 +1,8 @@
 /** `kafka-reassign-partitions --generate`: proposes an assignment as the controller would make it for new topics. */
+import type { Admin } from '@millrace/admin';
 import { placeReplicas } from '@millrace/controller';
 import { ImmutableMap, MetadataImage, type BrokerRegistration } from '@millrace/metadata';
-import type { AdminPort, ClusterNode } from '../../cli/admin-port.js';
+import type { ClusterNode } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { brokerIds } from '../log-dirs.js';
 import { printJson } from '../../cli/output.js';
@@ -10,18 +11,22 @@ import { currentAssignments } from './current-assignments.js';
 import { parseTopics, reassignmentDocument, type Assignment } from './reassignment-json.js';
 import type { ReassignOptions, ReassignWorld } from './reassign-partitions.js';
 
-export async function generateAssignment(options: ReassignOptions, admin: AdminPort, io: ToolIo, world: ReassignWorld): Promise<void> {
+export async function generateAssignment(options: ReassignOptions, admin: Admin, io: ToolIo, world: ReassignWorld): Promise<void> {
   const file = options.topicsToMoveJsonFile ?? '';
   const topics = parseTopics(file, io.readText(file));
   const ids = brokerIds(options.brokerList ?? '', '--broker-list');
   const twice = ids.find((id, index) => ids.indexOf(id) < index);
   if (twice !== undefined) throw new ToolError(`--broker-list contains ${twice} more than once`);
-  const { nodes } = await admin.describeCluster();
-  const unknown = ids.filter((id) => !nodes.some((node) => node.id === id));
+  const { brokers: nodes } = await admin.describeCluster();
+  const unknown = ids.filter((id) => !nodes.some((node) => node.nodeId === id));
   if (unknown.length > 0)
-    throw new ToolError(`--broker-list contains ${unknown.join(',')}: expected some of the brokers ${nodes.map(({ id }) => id).join(',')}`);
+    throw new ToolError(
+      `--broker-list contains ${unknown.join(',')}: expected some of the brokers ${nodes.map(({ nodeId }) => nodeId).join(',')}`,
+    );
   const current = await currentAssignments(topics, admin);
-  const brokers = nodes.filter(({ id }) => ids.includes(id)).map((node) => (options.disableRackAware ? { ...node, rack: null } : node));
+  const brokers = nodes
+    .filter(({ nodeId }) => ids.includes(nodeId))
+    .map((node) => (options.disableRackAware ? { ...node, rack: null } : node));
   if (brokers.some(({ rack }) => rack === null) && brokers.some(({ rack }) => rack !== null))
     throw new ToolError('Not all brokers have rack information. Add --disable-rack-aware to ignore the racks.');
   const proposed = topics.flatMap((topic) =>
@@ -38,7 +43,7 @@ export async function generateAssignment(options: ReassignOptions, admin: AdminP
 
 /** New replicas for the partitions of one topic, as many as they have. */
 function spread(partitions: readonly Assignment[], brokers: readonly ClusterNode[], { below }: ReassignWorld): Assignment[] {
-  const registrations = new Map(brokers.map((broker) => [broker.id, registration(broker)]));
+  const registrations = new Map(brokers.map((broker) => [broker.nodeId, registration(broker)]));
   const image = new MetadataImage({
     ...MetadataImage.empty.parts,
     brokers: ImmutableMap.empty<number, BrokerRegistration>().with(registrations),
@@ -52,7 +57,7 @@ function spread(partitions: readonly Assignment[], brokers: readonly ClusterNode
   });
 }
 
-function registration({ id, rack }: ClusterNode): BrokerRegistration {
+function registration({ nodeId: id, rack }: ClusterNode): BrokerRegistration {
   return {
     id,
     rack,

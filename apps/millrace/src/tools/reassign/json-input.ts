@@ -1,6 +1,6 @@
 /** Reads the JSON files that Kafka's tools take. Errors name the file and the wrong member. */
+import type { TopicPartition } from '@millrace/admin';
 import { jsonText, parseJsonFile } from '@millrace/text';
-import type { TopicPartition } from '../../cli/admin-port.js';
 import { ToolError } from '../../cli/tool.js';
 
 type JsonObject = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 /** `kafka-reassign-partitions`: moves partitions to other brokers or log directories. */
+import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
-import type { AdminPort } from '../../cli/admin-port.js';
 import { withAdmin } from '../../cli/cluster.js';
 import {
   parseFlags,
@@ -111,7 +111,7 @@ export function reassignOptions(args: readonly string[], io: ToolIo): ReassignOp
   return options;
 }
 
-export async function reassignPartitions(options: ReassignOptions, admin: AdminPort, io: ToolIo, world: ReassignWorld): Promise<void> {
+export async function reassignPartitions(options: ReassignOptions, admin: Admin, io: ToolIo, world: ReassignWorld): Promise<void> {
   if (options.list) return listReassignments(admin, io, options.json === true);
   if (options.generate) return (await import('./generate.js')).generateAssignment(options, admin, io, world);
   const file = options.reassignmentJsonFile ?? '';
@@ -122,7 +122,7 @@ export async function reassignPartitions(options: ReassignOptions, admin: AdminP
   return executeReassignments(targets, { ...options, deadlineMs }, admin, io, world);
 }
 
-async function listReassignments(admin: AdminPort, io: ToolIo, isJson: boolean): Promise<void> {
+async function listReassignments(admin: Admin, io: ToolIo, isJson: boolean): Promise<void> {
   const ongoing = (await admin.listPartitionReassignments()).toSorted(byTopicAndPartition);
   if (isJson) return printJson(io, ongoing);
   if (ongoing.length === 0) return io.out('No partition reassignments found.');

@@ -1,5 +1,5 @@
 /** The JSON that `kafka-reassign-partitions` reads and prints. */
-import type { TopicPartition } from '../../cli/admin-port.js';
+import type { TopicPartition } from '@millrace/admin';
 import { ToolError } from '../../cli/tool.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';
 import { isId, jsonList, parseJson, partitionOf, shown } from './json-input.js';

@@ -1,6 +1,6 @@
 /** Limits the bandwidth of reassignments, with settings of the brokers and topics that take part (KIP-73). */
-import type { PartitionReassignment } from '@millrace/admin';
-import type { AdminPort, ConfigChange } from '../../cli/admin-port.js';
+import type { PartitionReassignment, Admin, ConfigChange } from '@millrace/admin';
+import { succeeded, topicNames } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import type { Assignment } from './reassignment-json.js';
 
@@ -40,7 +40,7 @@ export async function throttleReplication(
     current,
     ongoing,
   }: { targets: readonly Assignment[]; current: readonly Assignment[]; ongoing: readonly PartitionReassignment[] },
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<void> {
   const moves = allMoves(targets, current, ongoing);
@@ -48,10 +48,11 @@ export async function throttleReplication(
     const own = moves.filter((move) => move.topic === topic);
     const list = (brokersOf: (move: Move) => readonly number[]): string =>
       own.flatMap((move) => brokersOf(move).map((id) => `${move.partition}:${id}`)).join(',');
-    await admin.alterConfigs({ type: 'topic', name: topic }, [
+    const changes = [
       { name: LEADER_REPLICAS, value: list(({ sources }) => sources) },
       { name: FOLLOWER_REPLICAS, value: list(({ destinations }) => destinations) },
-    ]);
+    ];
+    succeeded(await admin.alterConfigs([{ type: 'topic', name: topic, changes }]));
   }
   const brokers = new Set(moves.flatMap(({ sources, destinations }) => [...sources, ...destinations]));
   const value = String(bytesPerSecond);
@@ -64,7 +65,7 @@ export async function throttleReplication(
   io.out(`The inter-broker throttle limit was set to ${bytesPerSecond} B/s`);
 }
 
-export async function throttleLogDirs(bytesPerSecond: number, brokers: Iterable<number>, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function throttleLogDirs(bytesPerSecond: number, brokers: Iterable<number>, admin: Admin, io: ToolIo): Promise<void> {
   await alterBrokers(brokers, [{ name: LOG_DIR_RATE, value: String(bytesPerSecond) }], admin, io);
   io.out(`The replica-alter-dir throttle limit was set to ${bytesPerSecond} B/s`);
 }
@@ -72,12 +73,14 @@ export async function throttleLogDirs(bytesPerSecond: number, brokers: Iterable<
 /** Removes the throttles of all brokers, because nothing records which of them took part. */
 export async function clearThrottles(
   targets: readonly Assignment[],
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
   print: (line: string) => void,
 ): Promise<void> {
-  const { nodes } = await admin.describeCluster();
-  const brokers = [...new Set([...nodes.map(({ id }) => id), ...targets.flatMap(({ replicas }) => replicas)])].toSorted((a, b) => a - b);
+  const { brokers: nodes } = await admin.describeCluster();
+  const brokers = [...new Set([...nodes.map(({ nodeId }) => nodeId), ...targets.flatMap(({ replicas }) => replicas)])].toSorted(
+    (a, b) => a - b,
+  );
   print(`Clearing broker-level throttles on broker${brokers.length === 1 ? '' : 's'} ${brokers.join(',')}`);
   await alterBrokers(
     brokers,
@@ -85,22 +88,19 @@ export async function clearThrottles(
     admin,
     io,
   );
-  const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+  const existing = new Set(await topicNames(admin));
   const topics = [...new Set(targets.map(({ topic }) => topic))].filter((topic) => existing.has(topic));
   if (topics.length === 0) return;
   print(`Clearing topic-level throttles on topic${topics.length === 1 ? '' : 's'} ${topics.join(',')}`);
-  for (const name of topics)
-    await admin.alterConfigs(
-      { type: 'topic', name },
-      [LEADER_REPLICAS, FOLLOWER_REPLICAS].map((setting) => ({ name: setting, value: null })),
-    );
+  const changes = [LEADER_REPLICAS, FOLLOWER_REPLICAS].map((name) => ({ name, value: null }));
+  for (const name of topics) succeeded(await admin.alterConfigs([{ type: 'topic', name, changes }]));
 }
 
 /** Only a broker itself accepts a change of its settings. One that is down moves no records, so it must not stop the others. */
-async function alterBrokers(brokers: Iterable<number>, changes: readonly ConfigChange[], admin: AdminPort, io: ToolIo): Promise<void> {
-  const live = new Set((await admin.describeCluster()).nodes.map(({ id }) => id));
+async function alterBrokers(brokers: Iterable<number>, changes: readonly ConfigChange[], admin: Admin, io: ToolIo): Promise<void> {
+  const live = new Set((await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId));
   for (const id of brokers) {
-    if (live.has(id)) await admin.alterConfigs({ type: 'broker', name: String(id) }, changes);
+    if (live.has(id)) succeeded(await admin.alterConfigs([{ type: 'broker', name: String(id), changes }]));
     else io.err(`Broker ${id} is not running, so its throttle stays as it is. If it comes back, run the command again.`);
   }
 }

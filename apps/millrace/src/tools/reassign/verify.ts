@@ -1,5 +1,6 @@
 /** `kafka-reassign-partitions --verify`. */
-import type { AdminPort } from '../../cli/admin-port.js';
+import type { Admin } from '@millrace/admin';
+import { describedTopics, topicNames } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
 import { replicaDirectories, type Replica, type ReplicaDirectories } from './current-assignments.js';
@@ -23,14 +24,14 @@ interface DirectoryState extends Replica, ReplicaDirectories {
 export async function verifyReassignments(
   targets: readonly Assignment[],
   options: ReassignOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<void> {
   const ongoing = await admin.listPartitionReassignments();
-  const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+  const existing = new Set(await topicNames(admin));
   const topics = [...new Set(targets.map(({ topic }) => topic))].filter((topic) => existing.has(topic));
   const described = new Map(
-    (topics.length === 0 ? [] : await admin.describeTopics(topics)).map(({ name, partitions }) => [name, partitions]),
+    (topics.length === 0 ? [] : await describedTopics(admin, topics)).map(({ topic, partitions }) => [topic, partitions]),
   );
   const partitions = targets.map(({ topic, partition, replicas: target }): PartitionState => {
     const move = ongoing.find((one) => one.topic === topic && one.partition === partition);
@@ -50,7 +51,7 @@ export async function verifyReassignments(
 }
 
 /** The log directories of the replicas that should be in a certain one. */
-export async function directoryStates(targets: readonly Assignment[], admin: AdminPort): Promise<DirectoryState[]> {
+export async function directoryStates(targets: readonly Assignment[], admin: Admin): Promise<DirectoryState[]> {
   const wanted = targets.flatMap(({ topic, partition, replicas, logDirs }) =>
     replicas.flatMap((nodeId, index) => {
       const target = logDirs[index] ?? null;

@@ -1,6 +1,7 @@
 /** `kafka-replica-verification`: fetches partitions from all their replicas and compares the record batches, until it is stopped. */
+import type { Admin, TopicPartition } from '@millrace/admin';
 import type { Command } from 'commander';
-import type { AdminPort, TopicPartition } from '../../cli/admin-port.js';
+import { describedTopics, topicNames } from '../../cli/admin-results.js';
 import { clusterAddress, withAdmin } from '../../cli/cluster.js';
 import {
   newerOf,
@@ -14,6 +15,7 @@ import {
   type CommonOptions,
 } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
+import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { oneLine } from '../../cli/run-tool.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { byTopicAndPartition, topicPattern } from '../../cli/topic-filter.js';
@@ -90,14 +92,14 @@ export interface VerifiedPartition extends FetchTarget {
 }
 
 /** The partitions of the chosen topics, each with the offset to begin at. */
-export async function replicasToVerify({ topicsInclude, time }: VerificationOptions, admin: AdminPort): Promise<VerifiedPartition[]> {
+export async function replicasToVerify({ topicsInclude, time }: VerificationOptions, admin: Admin): Promise<VerifiedPartition[]> {
   const isIncluded = topicPattern(topicsInclude);
-  const names = (await admin.listTopics()).map(({ name }) => name).filter(isIncluded);
+  const names = (await topicNames(admin)).filter(isIncluded);
   if (names.length === 0) throw new ToolError(`No topics found. No topic matches --topics-include ${topicsInclude}.`);
-  const partitions = (await admin.describeTopics(names)).flatMap(({ name: topic, partitions: all }) =>
+  const partitions = (await describedTopics(admin, names)).flatMap(({ topic, partitions: all }) =>
     all.map(({ partition, replicas }) => ({ topic, partition, replicas })),
   );
-  const offsets = await admin.listOffsets(partitions, time === -1 ? 'latest' : time === -2 ? 'earliest' : time);
+  const offsets = await offsetsOrErrors(admin, partitions, time === -1 ? 'latest' : time === -2 ? 'earliest' : { timestamp: time });
   return partitions
     .map((one) => {
       const found = offsets.find(({ topic, partition }) => topic === one.topic && partition === one.partition);

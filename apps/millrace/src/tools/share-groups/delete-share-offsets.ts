@@ -1,11 +1,11 @@
 /** `kafka-share-groups --delete-offsets`. */
-import type { AdminPort } from '../../cli/admin-port.js';
+import type { Admin } from '@millrace/admin';
 import { problemOf } from '../groups-of-kind.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';
 import { oneLine } from '../../cli/run-tool.js';
 
-export async function deleteShareOffsets(groupId: string, topics: readonly string[], admin: AdminPort, io: ToolIo): Promise<number> {
+export async function deleteShareOffsets(groupId: string, topics: readonly string[], admin: Admin, io: ToolIo): Promise<number> {
   const names = [...new Set(topics)].toSorted();
   const errors = new Map<string, string | null>();
   const problem = await problemOf(async () => {

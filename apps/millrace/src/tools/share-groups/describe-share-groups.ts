@@ -1,16 +1,16 @@
 /** `kafka-share-groups --describe`. */
-import type { AdminPort, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, TopicPartition, ShareGroupDescription } from '@millrace/admin';
 import type { ToolIo } from '../../cli/io.js';
 import { printColumns, printJson } from '../../cli/output.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';
 import type { ShareGroupsOptions } from './share-groups-options.js';
 
-type Described = Awaited<ReturnType<AdminPort['describeShareGroups']>>[number];
+type Described = ShareGroupDescription;
 
 export async function describeShareGroups(
   groupIds: readonly string[],
   options: ShareGroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<number> {
   const groups = (await admin.describeShareGroups(groupIds)).toSorted((one, other) => (one.groupId < other.groupId ? -1 : 1));

@@ -1,5 +1,5 @@
 /** `kafka-share-groups --reset-offsets`. */
-import type { AdminPort, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, TopicPartition } from '@millrace/admin';
 import { newOffsets } from '../consumer-groups/new-offsets.js';
 import { printOffsets } from '../consumer-groups/reset-offsets.js';
 import { partitionsOfTopics, requirePartitions } from '../consumer-groups/topic-scope.js';
@@ -7,7 +7,7 @@ import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import type { ShareGroupsOptions } from './share-groups-options.js';
 
-export async function resetShareOffsets(groupId: string, options: ShareGroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+export async function resetShareOffsets(groupId: string, options: ShareGroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   // The reader of CSV would delay --help.
   const { readResetPlan } = await import('../consumer-groups/reset-plan.js');
   const plan = options.fromFile === undefined ? null : (readResetPlan(options.fromFile, io, [groupId]).get(groupId) ?? []);
@@ -23,7 +23,7 @@ export async function resetShareOffsets(groupId: string, options: ShareGroupsOpt
   return 0;
 }
 
-async function partitionsToReset(groupId: string, options: ShareGroupsOptions, admin: AdminPort): Promise<TopicPartition[]> {
+async function partitionsToReset(groupId: string, options: ShareGroupsOptions, admin: Admin): Promise<TopicPartition[]> {
   if (options.topic !== undefined) return partitionsOfTopics(options.topic, admin);
   return (await admin.listShareGroupOffsets(groupId)).map(({ topic, partition }) => ({ topic, partition }));
 }

@@ -1,5 +1,5 @@
 /** `kafka-share-groups`: list, describe, reset and delete share groups. */
-import type { AdminPort } from '../../cli/admin-port.js';
+import type { Admin } from '@millrace/admin';
 import { withAdmin } from '../../cli/cluster.js';
 import { deleteGroupsOfKind, type GroupKind, listGroupsOfKind, selectGroupsOfKind } from '../groups-of-kind.js';
 import type { ToolIo } from '../../cli/io.js';
@@ -15,7 +15,7 @@ const shareGroups: GroupKind = { type: 'share', states: ['Empty', 'Stable', 'Dea
 export const shareGroupsTool: Tool = {
   async run(args, io) {
     const options = shareGroupsOptions(args, io);
-    const run = async (admin: AdminPort): Promise<number> => {
+    const run = async (admin: Admin): Promise<number> => {
       try {
         return await runShareGroups(options, admin, io);
       } catch (error) {
@@ -30,7 +30,7 @@ export const shareGroupsTool: Tool = {
   commands: (io) => ({ '': shareGroupsCommand(io) }),
 };
 
-export async function runShareGroups(options: ShareGroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+export async function runShareGroups(options: ShareGroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   if (options.list) return listGroupsOfKind(shareGroups, options, admin, io);
   const groupIds = await selectGroupsOfKind(shareGroups, options, admin);
   if (options.delete) {

@@ -1,12 +1,14 @@
 /** `kafka-streams-groups --describe`. */
-import type { AdminPort, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, TopicPartition, StreamsGroupDescription } from '@millrace/admin';
+import { topicNames } from '../../cli/admin-results.js';
+import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { partitionsOfWholeTopics } from '../consumer-groups/topic-scope.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printColumns, printJson } from '../../cli/output.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';
 import type { StreamsGroupsOptions } from './streams-groups-options.js';
 
-export type StreamsGroup = Awaited<ReturnType<AdminPort['describeStreamsGroups']>>[number];
+export type StreamsGroup = StreamsGroupDescription;
 type Assignment = StreamsGroup['members'][number]['assignment'];
 
 interface OffsetRow extends TopicPartition {
@@ -20,7 +22,7 @@ interface OffsetRow extends TopicPartition {
 export async function describeStreamsGroups(
   groupIds: readonly string[],
   { members: showsMembers, state: showsState, verbose: isVerbose, json }: StreamsGroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<number> {
   const verbose = isVerbose === true;
@@ -45,44 +47,40 @@ export async function describeStreamsGroups(
 }
 
 /** @throws KafkaError if one of them cannot be described */
-export async function describedGroups(groupIds: readonly string[], admin: AdminPort): Promise<StreamsGroup[]> {
+export async function describedGroups(groupIds: readonly string[], admin: Admin): Promise<StreamsGroup[]> {
   const groups = (await admin.describeStreamsGroups(groupIds)).toSorted((one, other) => (one.groupId < other.groupId ? -1 : 1));
   for (const { error } of groups) if (error !== null) throw error;
   return groups;
 }
 
 /** One row for each partition that the application reads, apart from changelogs. */
-async function offsetRows({ groupId, subtopologies }: StreamsGroup, admin: AdminPort): Promise<OffsetRow[]> {
-  const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+async function offsetRows({ groupId, subtopologies }: StreamsGroup, admin: Admin): Promise<OffsetRow[]> {
+  const existing = new Set(await topicNames(admin));
   const read = new Set(subtopologies.flatMap(({ sourceTopics, repartitionSourceTopics }) => [...sourceTopics, ...repartitionSourceTopics]));
   const partitions = await partitionsOfWholeTopics(
     [...read].filter((topic) => existing.has(topic)),
     admin,
   );
   if (partitions.length === 0) return [];
-  const committed = new Map((await admin.committedOffsets(groupId)).map((offset) => [nameOf(offset), offset]));
+  const committed = new Map((await admin.listConsumerGroupOffsets(groupId)).map((offset) => [nameOf(offset), offset]));
   const [starts, ends] = [await logOffsets(partitions, 'earliest', admin), await logOffsets(partitions, 'latest', admin)];
   return partitions.toSorted(byTopicAndPartition).map(({ topic, partition }) => {
     const name = nameOf({ topic, partition });
-    const { offset = -1, leaderEpoch = null } = committed.get(name) ?? {};
+    const { offset = -1, leaderEpoch = -1 } = committed.get(name) ?? {};
     const [position, end] = [offset === -1 ? starts.get(name) : offset, ends.get(name)];
     return {
       topic,
       partition,
       offset: offset === -1 ? null : offset,
-      leaderEpoch,
+      leaderEpoch: leaderEpoch < 0 ? null : leaderEpoch,
       logEndOffset: end ?? null,
       lag: end === undefined || position === undefined ? null : end - position,
     };
   });
 }
 
-async function logOffsets(
-  partitions: readonly TopicPartition[],
-  which: 'earliest' | 'latest',
-  admin: AdminPort,
-): Promise<Map<string, number>> {
-  const found = await admin.listOffsets(partitions, which);
+async function logOffsets(partitions: readonly TopicPartition[], which: 'earliest' | 'latest', admin: Admin): Promise<Map<string, number>> {
+  const found = await offsetsOrErrors(admin, partitions, which);
   return new Map(found.filter(({ error }) => error === null).map((partition) => [nameOf(partition), partition.offset]));
 }
 

@@ -1,5 +1,6 @@
 /** The topics that Kafka Streams creates for itself. */
-import type { AdminPort } from '../../cli/admin-port.js';
+import type { Admin, StreamsGroupDescription } from '@millrace/admin';
+import { succeeded, topicNames, withoutQuotaRetry } from '../../cli/admin-results.js';
 
 const internalEnds =
   /-(changelog|repartition|subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/;
@@ -10,10 +11,7 @@ export function isInternalTopic(topic: string, applicationId: string): boolean {
 }
 
 /** The internal topics in the topology of a group. */
-export function internalTopicsOf({
-  groupId,
-  subtopologies,
-}: Awaited<ReturnType<AdminPort['describeStreamsGroups']>>[number]): readonly string[] {
+export function internalTopicsOf({ groupId, subtopologies }: StreamsGroupDescription): readonly string[] {
   const input = subtopologies.flatMap(({ sourceTopics }) => sourceTopics);
   const own = subtopologies.flatMap(({ repartitionSourceTopics, stateChangelogTopics }) => [
     ...repartitionSourceTopics,
@@ -23,8 +21,8 @@ export function internalTopicsOf({
 }
 
 /** Leaves out topics that do not exist. */
-export async function deleteInternalTopics(topics: readonly string[], admin: AdminPort): Promise<void> {
-  const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+export async function deleteInternalTopics(topics: readonly string[], admin: Admin): Promise<void> {
+  const existing = new Set(await topicNames(admin));
   const deleted = topics.filter((topic) => existing.has(topic));
-  if (deleted.length > 0) await admin.deleteTopics(deleted);
+  if (deleted.length > 0) succeeded(await admin.deleteTopics(deleted, withoutQuotaRetry));
 }

@@ -1,5 +1,5 @@
 /** `kafka-streams-groups --reset-offsets` and `--delete-offsets`. */
-import type { AdminPort, TopicPartition } from '../../cli/admin-port.js';
+import type { Admin, TopicPartition } from '@millrace/admin';
 import { deleteOffsets } from '../consumer-groups/delete-groups.js';
 import { resetInactiveGroups } from '../consumer-groups/reset-offsets.js';
 import { partitionsOfTopics } from '../consumer-groups/topic-scope.js';
@@ -12,7 +12,7 @@ import type { StreamsGroupsOptions } from './streams-groups-options.js';
 export async function resetStreamsOffsets(
   groupIds: readonly string[],
   options: StreamsGroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<number> {
   const groups = await describedGroups(groupIds, admin);
@@ -33,7 +33,7 @@ export async function resetStreamsOffsets(
   return 0;
 }
 
-export async function deleteStreamsOffsets(groupId: string, options: StreamsGroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+export async function deleteStreamsOffsets(groupId: string, options: StreamsGroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   let scopes = options.inputTopic ?? [];
   if (options.allInputTopics) {
     const groups = await describedGroups([groupId], admin);
@@ -46,7 +46,7 @@ export async function deleteStreamsOffsets(groupId: string, options: StreamsGrou
 async function partitionsToReset(
   group: StreamsGroup,
   { inputTopic, allInputTopics }: StreamsGroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<TopicPartition[]> {
   const committed = await committedInput(group, admin);
@@ -60,8 +60,8 @@ async function partitionsToReset(
 }
 
 /** The partitions of input topics for which the group has offsets. */
-async function committedInput({ groupId, subtopologies }: StreamsGroup, admin: AdminPort): Promise<TopicPartition[]> {
+async function committedInput({ groupId, subtopologies }: StreamsGroup, admin: Admin): Promise<TopicPartition[]> {
   const input = new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics));
-  const committed = await admin.committedOffsets(groupId);
+  const committed = await admin.listConsumerGroupOffsets(groupId);
   return committed.filter(({ topic }) => input.has(topic)).map(({ topic, partition }) => ({ topic, partition }));
 }

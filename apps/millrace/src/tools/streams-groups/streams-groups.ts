@@ -1,5 +1,5 @@
 /** `kafka-streams-groups`: list, describe, reset and delete streams groups. */
-import type { AdminPort } from '../../cli/admin-port.js';
+import type { Admin } from '@millrace/admin';
 import { withAdmin } from '../../cli/cluster.js';
 import { deleteGroupsOfKind, type GroupKind, listGroupsOfKind, selectGroupsOfKind } from '../groups-of-kind.js';
 import type { ToolIo } from '../../cli/io.js';
@@ -24,7 +24,7 @@ export const streamsGroupsTool: Tool = {
   commands: (io) => ({ '': streamsGroupsCommand(io) }),
 };
 
-export async function runStreamsGroups(options: StreamsGroupsOptions, admin: AdminPort, io: ToolIo): Promise<number> {
+export async function runStreamsGroups(options: StreamsGroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   if (options.list) return listGroupsOfKind(streamsGroups, options, admin, io);
   const groupIds = await selectGroupsOfKind(streamsGroups, options, admin);
   if (options.delete) return deleteStreamsGroups(groupIds, options, admin, io);
@@ -36,7 +36,7 @@ export async function runStreamsGroups(options: StreamsGroupsOptions, admin: Adm
 async function deleteStreamsGroups(
   groupIds: readonly string[],
   { deleteAllInternalTopics }: StreamsGroupsOptions,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<number> {
   // Only the groups know their topics. One that cannot be described has none, and its deletion fails with the reason.

@@ -1,5 +1,6 @@
 /** `kafka-topics --create`. */
-import type { AdminPort, NewTopic } from '../../cli/admin-port.js';
+import type { Admin, NewTopic } from '@millrace/admin';
+import { succeeded, withoutQuotaRetry } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 
@@ -14,7 +15,7 @@ export interface CreateTopicOptions {
 export async function createTopic(
   options: CreateTopicOptions,
   configs: Readonly<Record<string, string>>,
-  admin: AdminPort,
+  admin: Admin,
   io: ToolIo,
 ): Promise<void> {
   const { topic: name, partitions, replicationFactor } = options;
@@ -26,14 +27,14 @@ export async function createTopic(
     throw new ToolError('The replication factor must be between 1 and 32767 inclusive');
   if (partitions !== undefined && partitions < 1) throw new ToolError('The partitions must be greater than 0');
   const topic: NewTopic = {
-    name,
+    topic: name,
     configs,
-    ...(partitions === undefined ? {} : { partitions }),
-    ...(replicationFactor === undefined ? {} : { replicationFactor }),
+    partitions,
+    replicationFactor,
     ...(options.replicaAssignment ? { assignments: parseReplicaAssignment(options.replicaAssignment) } : {}),
   };
   try {
-    await admin.createTopic(topic);
+    succeeded(await admin.createTopics([topic], withoutQuotaRetry));
   } catch (error) {
     if (options.ifNotExists && (error as Error).name === 'TOPIC_ALREADY_EXISTS') return;
     throw error;

@@ -1,5 +1,6 @@
 /** `kafka-topics --describe`. */
-import type { AdminPort, ConfigEntry, PartitionDescription, TopicDescription } from '../../cli/admin-port.js';
+import type { Admin, ConfigEntry, PartitionDescription, TopicDescription, TopicListing } from '@millrace/admin';
+import { describedConfigs, describedTopics } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
 import { requireTopics, selectTopics, type TopicSelection } from './select-topics.js';
@@ -22,7 +23,7 @@ interface ShownTopic {
   partitions: readonly PartitionDescription[];
 }
 
-export async function describeTopics(options: DescribeTopicsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function describeTopics(options: DescribeTopicsOptions, admin: Admin, io: ToolIo): Promise<void> {
   if (options.ifExists && options.topic !== undefined && options.topicId !== undefined && !options.json) {
     io.out('Only topic id will be used when both --topic and --topic-id are specified and topicId is not Uuid.ZERO_UUID');
   }
@@ -33,20 +34,19 @@ export async function describeTopics(options: DescribeTopicsOptions, admin: Admi
     return printJson(io, shown.filter(({ hasTopicLine, partitions }) => hasTopicLine || partitions.length > 0).map(topicJson));
   for (const { topic, overrides, hasTopicLine, partitions } of shown) {
     if (hasTopicLine) io.out(topicLine(topic, overrides));
-    for (const partition of partitions) io.out(partitionLine(topic.name, partition));
+    for (const partition of partitions) io.out(partitionLine(topic.topic, partition));
   }
 }
 
-async function shownTopics(
-  topics: readonly { name: string }[],
-  options: DescribeTopicsOptions,
-  admin: AdminPort,
-): Promise<readonly ShownTopic[]> {
-  const live = new Set((await admin.describeCluster()).nodes.map((node) => node.id));
-  const described = await admin.describeTopics(topics.map(({ name }) => name));
+async function shownTopics(topics: readonly TopicListing[], options: DescribeTopicsOptions, admin: Admin): Promise<readonly ShownTopic[]> {
+  const live = new Set((await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId));
+  const described = await describedTopics(
+    admin,
+    topics.map(({ topic }) => topic),
+  );
   const shown: ShownTopic[] = [];
-  for (const topic of described.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
-    const configs = await admin.describeConfigs({ type: 'topic', name: topic.name });
+  for (const topic of described.toSorted((a, b) => (a.topic < b.topic ? -1 : 1))) {
+    const configs = await describedConfigs(admin, { type: 'topic', name: topic.topic });
     shown.push(shownTopic(topic, configs, live, options));
   }
   return shown;
@@ -77,14 +77,14 @@ function shownTopic(
 
 /** With several reports, a partition is shown if any of them includes it. */
 function isReported(
-  { leader, replicas, isr }: PartitionDescription,
+  { leader, replicas, inSyncReplicas: isr }: PartitionDescription,
   options: DescribeTopicsOptions,
   minIsr: number,
   live: ReadonlySet<number>,
 ): boolean {
   return (
     (options.underReplicatedPartitions === true && isr.length < replicas.length) ||
-    (options.unavailablePartitions === true && (leader === null || !live.has(leader))) ||
+    (options.unavailablePartitions === true && (leader === null || !live.has(leader.nodeId))) ||
     (options.underMinIsrPartitions === true && (leader === null || isr.length < minIsr)) ||
     (options.atMinIsrPartitions === true && isr.length === minIsr)
   );
@@ -92,12 +92,17 @@ function isReported(
 
 function topicJson({ topic, overrides, partitions }: ShownTopic): object {
   const configs = Object.fromEntries(overrides.map(({ name, value }) => [name, value]));
-  return { name: topic.name, topicId: topic.topicId, isInternal: topic.isInternal, configs, partitions };
+  return { name: topic.topic, topicId: topic.topicId, isInternal: topic.isInternal, configs, partitions: partitions.map(partitionJson) };
+}
+
+function partitionJson({ partition, leader, replicas, ...rest }: PartitionDescription): object {
+  const { inSyncReplicas: isr, eligibleLeaderReplicas: elr, lastKnownEligibleLeaderReplicas: lastKnownElr } = rest;
+  return { partition, leader: leader?.nodeId ?? null, replicas, isr, elr, lastKnownElr };
 }
 
 function topicLine(topic: TopicDescription, overrides: readonly ConfigEntry[]): string {
   const configs = overrides.map(({ name, value }) => `${name}=${value}`).join(',');
-  return `Topic: ${topic.name}\tTopicId: ${topic.topicId}\tPartitionCount: ${topic.partitions.length}\tReplicationFactor: ${topic.partitions[0]?.replicas.length ?? 0}\tConfigs: ${configs}`;
+  return `Topic: ${topic.topic}\tTopicId: ${topic.topicId}\tPartitionCount: ${topic.partitions.length}\tReplicationFactor: ${topic.partitions[0]?.replicas.length ?? 0}\tConfigs: ${configs}`;
 }
 
 function partitionLine(topic: string, partition: PartitionDescription): string {
@@ -105,10 +110,10 @@ function partitionLine(topic: string, partition: PartitionDescription): string {
   return [
     `\tTopic: ${topic}`,
     `Partition: ${partition.partition}`,
-    `Leader: ${partition.leader ?? 'none'}`,
+    `Leader: ${partition.leader?.nodeId ?? 'none'}`,
     `Replicas: ${partition.replicas.join(',')}`,
-    `Isr: ${partition.isr.join(',')}`,
-    `Elr: ${elr(partition.elr)}`,
-    `LastKnownElr: ${elr(partition.lastKnownElr)}`,
+    `Isr: ${partition.inSyncReplicas.join(',')}`,
+    `Elr: ${elr(partition.eligibleLeaderReplicas)}`,
+    `LastKnownElr: ${elr(partition.lastKnownEligibleLeaderReplicas)}`,
   ].join('\t');
 }

@@ -1,5 +1,5 @@
 /** Selects topics by `--topic` or `--topic-id`. */
-import type { AdminPort, TopicListing } from '../../cli/admin-port.js';
+import type { Admin, TopicListing } from '@millrace/admin';
 import { ToolError } from '../../cli/tool.js';
 import { topicPattern } from '../../cli/topic-filter.js';
 
@@ -14,13 +14,14 @@ export interface TopicSelection {
 const NO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 /** Returns the topics sorted by name. A topic ID wins over a name, unless it is the zero UUID. */
-export async function selectTopics(selection: TopicSelection, admin: AdminPort): Promise<TopicListing[]> {
+export async function selectTopics(selection: TopicSelection, admin: Admin): Promise<TopicListing[]> {
   const { topicId } = selection;
   const matches = selection.topic === undefined ? () => true : topicPattern(selection.topic);
   const isSelected = (topic: TopicListing): boolean =>
-    topicId !== undefined && topicId !== NO_ID ? topic.topicId === topicId : matches(topic.name);
-  const topics = (await admin.listTopics()).filter((topic) => !(selection.excludeInternal && topic.isInternal) && isSelected(topic));
-  return topics.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    topicId !== undefined && topicId !== NO_ID ? topic.topicId === topicId : matches(topic.topic);
+  return (await admin.listTopics({ includeInternal: true })).filter(
+    (topic) => !(selection.excludeInternal && topic.isInternal) && isSelected(topic),
+  );
 }
 
 export function requireTopics(found: readonly TopicListing[], selection: TopicSelection): void {

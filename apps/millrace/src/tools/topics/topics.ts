@@ -1,6 +1,7 @@
 /** `kafka-topics`: create, list, describe, alter and delete topics. `--fork` is our own. */
+import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
-import type { AdminPort } from '../../cli/admin-port.js';
+import { describedTopics, succeeded, withoutQuotaRetry } from '../../cli/admin-results.js';
 import { withAdmin } from '../../cli/cluster.js';
 import {
   keyValues,
@@ -152,25 +153,24 @@ function checkOptions(options: TopicsOptions, io: ToolIo): void {
   if (options.topicsWithOverrides) refuseFlags({ ...options }, reports, '--topics-with-overrides');
 }
 
-export async function runTopics(options: TopicsOptions, admin: AdminPort, io: ToolIo): Promise<void> {
+export async function runTopics(options: TopicsOptions, admin: Admin, io: ToolIo): Promise<void> {
   if (options.create) return createTopic({ ...options, topic: options.topic ?? '' }, keyValues(options.config), admin, io);
   if (options.describe) return describeTopics(options, admin, io);
   const topics = await selectTopics(options, admin);
-  if (options.list) return options.json ? printJson(io, topics) : io.out(topics.map((topic) => topic.name).join('\n'));
+  const names = topics.map(({ topic }) => topic);
+  const listed = topics.map(({ topic: name, ...rest }) => ({ name, ...rest }));
+  if (options.list) return options.json ? printJson(io, listed) : io.out(names.join('\n'));
   requireTopics(topics, options);
   if (topics.length === 0) return;
-  if (options.delete) return admin.deleteTopics(topics.map((topic) => topic.name));
-  await alterTopics(
-    topics.map((topic) => topic.name),
-    options,
-    admin,
-  );
+  if (options.delete) succeeded(await admin.deleteTopics(names, withoutQuotaRetry));
+  else await alterTopics(names, options, admin);
 }
 
 /** A replica assignment lists all partitions; only those of the new partitions are sent. */
-async function alterTopics(names: readonly string[], options: TopicsOptions, admin: AdminPort): Promise<void> {
+async function alterTopics(names: readonly string[], options: TopicsOptions, admin: Admin): Promise<void> {
   const assignment = options.replicaAssignment === undefined ? null : parseReplicaAssignment(options.replicaAssignment);
-  for (const { name, partitions } of await admin.describeTopics(names)) {
-    await admin.createPartitions(name, options.partitions ?? 0, assignment?.slice(partitions.length) ?? null);
+  for (const { topic, partitions } of await describedTopics(admin, names)) {
+    const wanted = { topic, totalCount: options.partitions ?? 0, assignments: assignment?.slice(partitions.length) };
+    succeeded(await admin.createPartitions([wanted], withoutQuotaRetry));
   }
 }
