@@ -13,3 +13,4 @@ export type { GroupMembership, MembershipOwner } from './group/group-membership.
 export { PartitionState } from './partition-state.js';
 export { Positions } from './positions.js';
 export { TopicRefresher } from './topic-refresher.js';
+export { followTopic } from './follow-topic.js';
