@@ -5,3 +5,4 @@ export { checkHealth } from './health.js';
 export { abortable, checkSignal, onAbort, signalOf } from './signals.js';
 export { TimeSlice } from './time-slice.js';
 export type { ConnectionHooks, ObservedRequest } from './connection-hooks.js';
+export { RejoiningMember } from './rejoining-member.js';
