@@ -7,6 +7,8 @@ import type { Serde } from '@millrace/serialization';
 import { checkChoice } from '../arguments.js';
 import { StreamsError, TopologyError } from '../streams-error.js';
 import { Topology, type TopologyOptions } from '../topology/topology.js';
+import type { KStream } from './k-stream.js';
+import type { KTable } from './k-table.js';
 import { OptionUses } from './option-uses.js';
 
 /** What the optimizer and `suppress` need to know about a node. */
@@ -80,6 +82,8 @@ export class TopologyGraph {
   readonly root: GraphNode = new GraphNode('root', () => {});
   readonly topology: Topology;
   readonly optionUses: OptionUses = new OptionUses();
+  /** Streams and tables return each other. With their classes here, their files need not import each other in a circle. */
+  readonly classes: { readonly KStream: typeof KStream; readonly KTable: typeof KTable };
   #index = 0;
   #priority = 0;
   /** Nodes that change the key, with the repartitions of their results. */
@@ -87,7 +91,8 @@ export class TopologyGraph {
   readonly #merges = new Set<GraphNode>();
   readonly #tableSources: GraphNode[] = [];
 
-  constructor(options: TopologyOptions = {}) {
+  constructor(options: TopologyOptions, classes: TopologyGraph['classes']) {
+    this.classes = classes;
     this.topology = new Topology(options);
   }
 
