@@ -4,7 +4,7 @@
  */
 import type { Decoded } from '@millrace/protocol';
 import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { Access } from './node-authorizer.js';
 
 export interface Screened<Req, Res> {

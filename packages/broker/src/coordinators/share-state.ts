@@ -31,8 +31,8 @@ import {
   type WriteShareGroupStateRequestPartitionData,
 } from '@millrace/protocol/messages/write-share-group-state';
 import { ensureShareGroupStateTopic } from '../metadata/auto-create-topics.js';
-import { SHARE_GROUP_STATE_TOPIC } from '../metadata/internal-topics.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import { SHARE_GROUP_STATE_TOPIC } from '../internal-topics.js';
+import type { BrokerServices } from '../apis/services.js';
 import { shareCoordinatorKey } from './share-coordinators.js';
 
 export interface ShareStateRequest<Data> {

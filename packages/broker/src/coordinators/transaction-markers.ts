@@ -1,8 +1,8 @@
 /** Writes the markers that end a transaction: into the partitions of this node, or through the brokers that lead the others. */
 import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
 import { writeTxnMarkersApi, type WriteTxnMarkersRequestWritableTxnMarker } from '@millrace/protocol/messages/write-txn-markers';
-import { GROUP_METADATA_TOPIC } from '../metadata/internal-topics.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import { GROUP_METADATA_TOPIC } from '../internal-topics.js';
+import type { BrokerServices } from '../apis/services.js';
 import { findPartition } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
 import type { MarkerResult } from './transaction-coordinators.js';

@@ -6,8 +6,8 @@ import type { Histogram, Meter, Metrics } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { batchProducerEpoch, type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
-import { TRANSACTION_STATE_TOPIC } from '../metadata/internal-topics.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import { TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { Partition } from '../replication/partition.js';
 
 type Transaction = Decoded<AddPartitionsToTxnRequest>['transactions'][number];

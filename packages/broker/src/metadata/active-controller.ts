@@ -8,7 +8,7 @@ import type { Histogram, Platform, Timer } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { logEvents } from '../events/log-event.js';
 import { CommitWaiters, type WaitUntil } from './commit-waiters.js';
-import type { MetadataQuorum } from './metadata-quorum.js';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
 
 /** What is fixed while the node runs; the quorum knows the rest. */
 export type ControllerSettings = Omit<ControllerOptions, 'kraftVersion' | 'kraftVersionProblem' | 'controllerIds'> & {

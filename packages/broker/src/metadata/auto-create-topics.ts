@@ -4,9 +4,9 @@ import { ErrorCode } from '@millrace/protocol';
 import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import { checkTopicName } from '@millrace/controller';
 import type { ChangingClient } from '../events/change-log.js';
-import type { BrokerServices } from '../node/broker-services.js';
-import { withinRoom } from '../node/partition-room.js';
-import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from './internal-topics.js';
+import type { BrokerServices } from '../apis/services.js';
+import { withinRoom } from './partition-room.js';
+import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
 
 const BROKER_DEFAULT = -1;
 

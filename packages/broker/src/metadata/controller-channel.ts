@@ -24,9 +24,9 @@ import type { ClientQuotas, QuotaClient } from '../quotas/client-quotas.js';
 import type { ActiveController } from './active-controller.js';
 import { controllerRequest } from './controller-requests.js';
 import { encodePrincipal } from './forwarded-principal.js';
-import { CLUSTER_METADATA_TOPIC } from './internal-topics.js';
-import type { MetadataQuorum } from './metadata-quorum.js';
-import type { QuorumPeers } from './quorum-peers.js';
+import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
+import type { QuorumPeers } from '../quorum/quorum-peers.js';
 
 export interface ControllerChannelOptions {
   readonly nodeId: number;

@@ -34,8 +34,8 @@ import { renewDelegationTokenApi } from '@millrace/protocol/messages/renew-deleg
 import { updateFeaturesApi } from '@millrace/protocol/messages/update-features';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { VoterChangeMessage } from '@millrace/raft';
-import { CLUSTER_METADATA_TOPIC } from './internal-topics.js';
-import { addVoterFromWire, removeVoterFromWire } from './raft-wire.js';
+import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import { addVoterFromWire, removeVoterFromWire } from '../quorum/raft-wire.js';
 
 /** The first version of CreateDelegationToken and DescribeDelegationToken that names who asked for a token (KIP-373). */
 export const FIRST_VERSION_WITH_REQUESTER = 3;

@@ -1,8 +1,8 @@
 import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode, errorMessage } from '@millrace/protocol';
 import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
-import type { BrokerServices } from '../node/broker-services.js';
-import { withinRoom } from '../node/partition-room.js';
+import type { BrokerServices } from '../apis/services.js';
+import { withinRoom } from './partition-room.js';
 
 /** The errors of more topics are forgotten, and their creation is tried again earlier. */
 const MAX_ERRORS = 1_000;

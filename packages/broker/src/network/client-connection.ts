@@ -5,7 +5,7 @@
 import type { ConnectionTraffic } from '@millrace/network-client';
 import type { Clock, Connection, ConnectionHandler, Logger, Timer, Timers } from '@millrace/platform';
 import { ProtocolError } from '@millrace/protocol';
-import { CloseConnection } from '../handlers/handler.js';
+import { CloseConnection } from '../apis/handler.js';
 import type { ObservedConnection } from '../metrics/network-metrics.js';
 import { FrameAssembler } from './frame-assembler.js';
 import type { FrameMemory, FramePool } from './frame-pool.js';

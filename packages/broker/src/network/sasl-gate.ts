@@ -28,8 +28,8 @@ import {
   scramMechanisms,
   TokenRefused,
 } from '@millrace/protocol/sasl';
-import { CloseConnection } from '../handlers/handler.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import { CloseConnection } from '../apis/handler.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { ClientConnection, RequestRunner, Respond } from './client-connection.js';
 import type { FrameMemory } from './frame-pool.js';
 import { PendingLogins } from './pending-logins.js';

@@ -8,7 +8,7 @@ import { ErrorCode, errorName, isRetriable } from '@millrace/protocol';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
-import { StartError } from './start-error.js';
+import { StartError } from '../start-error.js';
 
 export interface AdvertisedListener {
   name: string;

@@ -1,7 +1,7 @@
 /** The pages `/ready`, `/caught-up` and `/can-stop`. Each check returns null, or why it fails. */
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
-import { CLUSTER_METADATA_TOPIC } from '../metadata/internal-topics.js';
-import type { BrokerServices } from './broker-services.js';
+import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import type { BrokerServices } from '../apis/services.js';
 import { type CheckedPartition, type CheckedVoter, isVoterInSync, stopProblem } from './stop-check.js';
 
 const QUORUM_TIMEOUT_MS = 2000;

@@ -35,17 +35,17 @@ import { RepeatedLines } from '../events/repeated-lines.js';
 import { ActiveController } from '../metadata/active-controller.js';
 import { BrokerPeers } from '../metadata/broker-peers.js';
 import { ControllerChannel } from '../metadata/controller-channel.js';
-import { CLUSTER_METADATA_TOPIC } from '../metadata/internal-topics.js';
-import { openMetadataLog } from '../metadata/metadata-log.js';
-import { MetadataPublisher } from '../metadata/metadata-publisher.js';
-import { MetadataQuorum, type QuorumListener } from '../metadata/metadata-quorum.js';
-import { MetadataStore } from '../metadata/metadata-store.js';
+import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import { openMetadataLog } from '../quorum/metadata-log.js';
+import { MetadataPublisher } from './metadata-publisher.js';
+import { MetadataQuorum, type QuorumListener } from '../quorum/metadata-quorum.js';
+import { MetadataStore } from '../quorum/metadata-store.js';
 import { ProducerIds } from '../metadata/producer-ids.js';
-import { QuorumPeers } from '../metadata/quorum-peers.js';
+import { QuorumPeers } from '../quorum/quorum-peers.js';
 import { StreamsTopics } from '../metadata/streams-topics.js';
-import { ControllerMetrics } from '../metrics/controller-metrics.js';
+import { ControllerMetrics } from './controller-metrics.js';
 import { DelayedOperations } from '../metrics/delayed-operations.js';
-import { registerNodeGauges } from '../metrics/node-gauges.js';
+import { registerNodeGauges } from './node-gauges.js';
 import { ReplicationMetrics } from '../metrics/replication-metrics.js';
 import { RequestMetrics } from '../metrics/request-metrics.js';
 import { ShareMetrics } from '../metrics/share-metrics.js';
@@ -61,14 +61,14 @@ import { ReplicaMoves } from '../replication/replica-moves.js';
 import { ClientQuotas } from '../quotas/client-quotas.js';
 import { replicationThrottles } from '../quotas/replication-throttles.js';
 import { type AdvertisedListener, BrokerLifecycle, type BrokerStatus } from './broker-lifecycle.js';
-import { type BrokerServices, brokerServices } from './broker-services.js';
+import { type BrokerServices, brokerServices } from '../apis/services.js';
 import { ControllerRegistration } from './controller-registration.js';
 import { formattedClusterId } from './format.js';
 import { nodeChecks } from './node-checks.js';
 import { NodeHealth } from './node-health.js';
 import { NodeListeners } from './node-listeners.js';
 import type { NodeSecurity } from './node-security.js';
-import { nodeSettings } from './node-settings.js';
+import { nodeSettings } from '../dynamic-config/node-settings.js';
 import {
   connectTimeouts,
   controllerListener,
@@ -80,7 +80,7 @@ import {
   replicaManagerOptions,
   shareCoordinatorOptions,
 } from './part-options.js';
-import { StartCancelledError, StartError } from './start-error.js';
+import { StartCancelledError, StartError } from '../start-error.js';
 
 const NO_EPOCH = -1;
 

@@ -2,7 +2,7 @@
 import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
 import { ErrorCode, MAX_LISTED_RECORDS, ProtocolError, RecordReader, type RecordView } from '@millrace/protocol';
 import { decompressTask } from '@millrace/storage';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { RecordPart, RecordProblem, RecordValidator } from './record-validator.js';
 
 export interface RecordsRefused {

@@ -1,7 +1,7 @@
 /** Finds the partition that a request names, among the replicas on this node. */
 import type { TopicImage } from '@millrace/metadata';
 import { ErrorCode } from '@millrace/protocol';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { Partition } from './partition.js';
 
 /** The partition, or the error code for the client. */

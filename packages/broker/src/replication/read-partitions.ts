@@ -1,7 +1,7 @@
 /** Reads several partitions for one Fetch within its byte limits. */
 import { ErrorCode } from '@millrace/protocol';
 import type { RecordsSlice } from '@millrace/storage';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { FetchPartition } from './fetch-session-cache.js';
 import { findPartition, findPartitionById, findReplica, findReplicaById } from './find-partition.js';
 import { currentLeader } from '../metadata/endpoints.js';

@@ -4,8 +4,8 @@ import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder } from '@millrace/protocol';
 import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { produceApi } from '@millrace/protocol/messages/produce';
-import { readBatches } from '../coordinators/log-records.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import { readBatches } from '../log-records.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { Partition } from '../replication/partition.js';
 
 const ENABLED = 'errors.deadletterqueue.group.enable';

@@ -15,7 +15,7 @@ import { ErrorCode, errorMessage } from '@millrace/protocol';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
 import { readShareState, requestShareState, writeShareState } from '../coordinators/share-state.js';
 import type { SharePartitionName } from '../metrics/share-metrics.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { DataWaiter, Partition } from '../replication/partition.js';
 import { writeDeadLetters } from './dead-letters.js';
 import { startOffsetOf } from './start-offset.js';

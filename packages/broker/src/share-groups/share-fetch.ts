@@ -3,7 +3,7 @@ import type { AcquiredRecords } from '@millrace/coordinator';
 import { ErrorCode } from '@millrace/protocol';
 import { type RecordsSlice, StorageError } from '@millrace/storage';
 import type { ClientConnection } from '../network/client-connection.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { DataWaiter } from '../replication/partition.js';
 import { fetchedBatches, recordsOf } from './fetched-batches.js';
 import type { LedSharePartition } from './led-share-partition.js';

@@ -2,7 +2,7 @@
 import type { GroupContext, NamedPartitions, ShareStateInitialization } from '@millrace/coordinator';
 import { ErrorCode } from '@millrace/protocol';
 import { deleteShareState, initializeShareState, requestShareState } from '../coordinators/share-state.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 
 type Given = Pick<GroupContext, 'now' | 'random' | 'token'>;
 

@@ -4,7 +4,7 @@ import { ErrorCode, errorMessage } from '@millrace/protocol';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
 import type { GroupSettings } from '../coordinators/group-environment.js';
 import type { ShareMetrics } from '../metrics/share-metrics.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import { findPartitionById } from '../replication/find-partition.js';
 import type { DeadLetterSettings } from './dead-letters.js';
 import { LedSharePartition } from './led-share-partition.js';

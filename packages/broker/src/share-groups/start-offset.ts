@@ -1,7 +1,7 @@
 /** Where a share group begins in a partition: `share.auto.offset.reset`. */
 import { durationMs } from '@millrace/config';
 import { runSteps } from '@millrace/platform';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { Partition } from '../replication/partition.js';
 
 const BY_DURATION = 'by_duration:';

@@ -17,7 +17,7 @@ import {
   type SegmentEvent,
   type TopicIdPartition,
 } from '@millrace/remote-storage';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 
 export const REMOTE_LOG_METADATA_TOPIC = '__remote_log_metadata';
 

@@ -19,7 +19,7 @@ import {
   type TieringProgress,
 } from '@millrace/remote-storage';
 import type { Log } from '@millrace/storage';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import { ReplicationQuota } from '../quotas/replication-throttles.js';
 import type { Partition } from '../replication/partition.js';
 import { MetadataTopic, type MetadataTopicSettings, REMOTE_LOG_METADATA_TOPIC } from './metadata-topic.js';

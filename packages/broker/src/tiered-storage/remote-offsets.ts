@@ -4,7 +4,7 @@ import { type Decoded, ErrorCode, ProtocolError } from '@millrace/protocol';
 import type { ListOffsetsRequest } from '@millrace/protocol/messages/list-offsets';
 import type { Limiter, SegmentReader } from '@millrace/remote-storage';
 import type { Log, TimestampOffset } from '@millrace/storage';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import { findLeader } from '../replication/find-partition.js';
 import type { MetadataTopic } from './metadata-topic.js';
 

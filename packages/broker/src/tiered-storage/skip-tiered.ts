@@ -8,7 +8,7 @@ import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { offsetForLeaderEpochApi } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import type { RemoteSegment, SegmentReader } from '@millrace/remote-storage';
 import { restartAfterRemote } from '@millrace/storage/tiering';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { BrokerServices } from '../apis/services.js';
 import type { Partition } from '../replication/partition.js';
 import type { MetadataTopic } from './metadata-topic.js';
 
