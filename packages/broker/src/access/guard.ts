@@ -2,9 +2,9 @@
  * A guard checks a request before its handler runs. It removes what the client may not do, and adds the errors for that to the response. So
  * handlers see only what is allowed.
  */
+import type { MetadataImage } from '@millrace/metadata';
 import type { Decoded } from '@millrace/protocol';
 import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
-import type { BrokerServices } from '../apis/services.js';
 import type { Access } from './node-authorizer.js';
 
 export interface Screened<Req, Res> {
@@ -15,7 +15,7 @@ export interface Screened<Req, Res> {
 }
 
 export interface GuardContext {
-  readonly node: BrokerServices;
+  readonly node: { readonly image: MetadataImage };
   readonly apiVersion: number;
 }
 

@@ -3,8 +3,8 @@
  * can be forgotten.
  */
 import { AclOperation } from '@millrace/protocol';
-import { CloseConnection } from '../apis/handler.js';
-import type { ListenerKind } from '../apis/table.js';
+import type { ListenerKind } from '../dynamic-config/node-settings.js';
+import { CloseConnection } from '../network/client-connection.js';
 import * as cluster from './cluster-guards.js';
 import * as groups from './group-guards.js';
 import { type AnyGuard, type Guard, type GuardContext, guard, ofNodes, onCluster, onGroup } from './guard.js';

@@ -5,8 +5,8 @@ import type { DescribeProducersRequest, DescribeProducersResponse } from '@millr
 import type { ListOffsetsRequest, ListOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
 import type { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import type { ProduceRequest, ProduceResponse } from '@millrace/protocol/messages/produce';
-import { CloseConnection } from '../apis/handler.js';
 import { hasTransactional } from '../apis/produce/transactions.js';
+import { CloseConnection } from '../network/client-connection.js';
 import { type AnyGuard, checkTopics, denied, guard, type GuardContext } from './guard.js';
 
 const { DELETE, DESCRIBE, READ, WRITE, CLUSTER_ACTION } = AclOperation;

@@ -7,9 +7,10 @@ import {
   type ApiVersionsRequest,
   type ApiVersionsResponse,
 } from '@millrace/protocol/messages/api-versions';
+import type { ListenerKind } from '../dynamic-config/node-settings.js';
 import type { BrokerServices } from './services.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
-import { type ListenerKind, servedApis } from './table.js';
+import { servedApis } from './table.js';
 
 const PRODUCE = 0;
 /** Clients use these APIs only if they are announced. */

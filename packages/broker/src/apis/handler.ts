@@ -52,11 +52,3 @@ export type AnyHandler = Handler<never, unknown>;
 export function handler<Req, Res>(definition: Handler<Req, Res>): AnyHandler {
   return definition as unknown as AnyHandler;
 }
-
-/** Thrown by a handler that cannot respond: the connection is closed with this reason. */
-export class CloseConnection extends Error {
-  constructor(reason: string) {
-    super(reason);
-    this.name = 'CloseConnection';
-  }
-}

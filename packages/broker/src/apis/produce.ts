@@ -14,13 +14,14 @@ import { batchCodec, batchMagic, batchProducerEpoch, batchProducerId, nextBatchS
 import { type CheckedBatch, mayBeLarge } from '@millrace/storage';
 import { clientErrorCode, joinTransaction } from '../coordinators/transaction-partitions.js';
 import type { ErrorCounter } from '../metrics/request-metrics.js';
+import { CloseConnection } from '../network/client-connection.js';
 import type { BrokerServices } from './services.js';
 import { currentLeader, nodeEndpoints } from '../metadata/endpoints.js';
 import { isInternalTopic } from '../internal-topics.js';
 import { type RecordsRefused, validateLargeRecords, validateRecords } from '../record-validation/validate-records.js';
 import { findPartition, findPartitionById, findReplica, findReplicaById, type FoundPartition } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
-import { type AnyHandler, CloseConnection, handler, type RequestContext } from './handler.js';
+import { type AnyHandler, handler, type RequestContext } from './handler.js';
 import { FIRST_VERSION_THAT_ADDS, hasSeveralProducers, hasTransactional, unverified } from './produce/transactions.js';
 
 const FIRST_VERSION_WITH_ABORTABLE = 11;

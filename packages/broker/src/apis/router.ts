@@ -3,11 +3,12 @@ import type { Logger } from '@millrace/platform';
 import { decodeRequestHeader, encodeResponseFrame, ErrorCode, MAX_REQUEST_ELEMENTS, Reader, Writer } from '@millrace/protocol';
 import { Access } from '../access/node-authorizer.js';
 import { runAllowed } from '../access/table.js';
-import { type AnyHandler, CloseConnection, type RequestContext } from './handler.js';
-import { type ApiRow, type ListenerKind, servedApis } from './table.js';
+import type { ListenerKind } from '../dynamic-config/node-settings.js';
+import type { AnyHandler, RequestContext } from './handler.js';
+import { type ApiRow, servedApis } from './table.js';
 import type { RequestTimes } from '../metrics/request-metrics.js';
-import type { BrokerServices } from './services.js';
-import type { ClientConnection, RequestRunner, Respond } from '../network/client-connection.js';
+import type { BrokerServices, NodeServices } from './services.js';
+import { type ClientConnection, CloseConnection, type RequestRunner, type Respond } from '../network/client-connection.js';
 import type { FrameMemory } from '../network/frame-pool.js';
 import { dropRepeats, refusalOf, requestProblem } from './shared/request-limits.js';
 import type { Piece } from '../network/response-writer.js';
@@ -31,7 +32,7 @@ interface Throttled {
 }
 
 export class Router implements RequestRunner {
-  readonly #node: BrokerServices;
+  readonly #node: NodeServices;
   readonly #kind: ListenerKind;
   readonly #logger: Logger;
   /** Both by API key. A handler is missing until it is loaded. */
@@ -40,7 +41,7 @@ export class Router implements RequestRunner {
   /** Shared by all responses, because memory of its own costs a small one more than its encoding. */
   #writer = new Writer();
 
-  constructor(node: BrokerServices, kind: ListenerKind) {
+  constructor(node: NodeServices, kind: ListenerKind) {
     this.#node = node;
     this.#kind = kind;
     this.#logger = node.platform.logger;
@@ -140,7 +141,9 @@ export class Router implements RequestRunner {
     if (apiKey === FETCH && this.#kind === 'broker') node.requestMetrics.fetch(times, apiVersion, exchange.requestBytes, isOfBroker);
     const hasQuotas = this.#kind === 'broker' && node.image.clientQuotas.size > 0 && !isOfBroker && !connection.awaitsLogin;
     const begunMs = hasQuotas ? node.platform.clock.monotonic() : 0;
-    let response = access.isUnlimited ? handler.handle(node, request, exchange) : this.#handleAllowed(handler, request, exchange);
+    let response = access.isUnlimited
+      ? handler.handle(node as BrokerServices, request, exchange)
+      : this.#handleAllowed(handler, request, exchange);
     if (node.changes.wants(apiKey, request, exchange)) response = node.changes.whenReady(apiKey, request, response, exchange);
     times.handled();
     const busyMs = hasQuotas ? node.platform.clock.monotonic() - begunMs : null;
@@ -161,7 +164,7 @@ export class Router implements RequestRunner {
 
   #handleAllowed(handler: AnyHandler, request: unknown, context: RequestContext): unknown {
     const node = this.#node;
-    const run = (allowed: unknown): unknown => handler.handle(node, allowed as never, context);
+    const run = (allowed: unknown): unknown => handler.handle(node as BrokerServices, allowed as never, context);
     return runAllowed(context.access, this.#kind, context.apiKey, request, { node, apiVersion: context.apiVersion }, run);
   }
 

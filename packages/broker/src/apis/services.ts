@@ -1,4 +1,4 @@
-/** The parts of a node that handlers use. */
+/** The parts of a node that the APIs use. The levels below the APIs name the few that they need in interfaces of their own. */
 import type { Platform } from '@millrace/platform';
 import type { MetadataImage } from '@millrace/metadata';
 import type { LogManager } from '@millrace/storage';
@@ -32,7 +32,8 @@ import type { ShareGroups } from '../share-groups/share-groups.js';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.js';
 import type { RemoteLogManager } from '../tiered-storage/remote-log-manager.js';
 
-export interface BrokerServices {
+/** What every node has. */
+export interface NodeServices {
   readonly platform: Platform;
   readonly nodeId: number;
   readonly clusterId: string;
@@ -40,14 +41,27 @@ export interface BrokerServices {
   /** The last committed image. */
   readonly image: MetadataImage;
   readonly logs: LogManager;
+  /** Empty on a node that is only a controller. */
   readonly partitions: Partitions;
+  readonly quorum: MetadataQuorum;
+  /** The way to the controller that leads. */
+  readonly controller: ControllerChannel;
+  readonly dynamicConfig: DynamicConfig;
+  readonly logLevels: LogLevels;
+  readonly changes: ChangeLog;
+  readonly requestMetrics: RequestMetrics;
+  /** Null if nobody could read what clients push. */
+  readonly telemetry: ClientTelemetry | null;
+  readonly clientQuotas: ClientQuotas;
+  /** Null without authorizer.class.name: then everybody may do everything. */
+  readonly authorizer: NodeAuthorizer | null;
+}
+
+export interface BrokerServices extends NodeServices {
   /** The replicas that move between log directories. */
   readonly moves: ReplicaMoves;
   /** Null without remote.log.storage.system.enable. */
   readonly remoteLogs: RemoteLogManager | null;
-  readonly quorum: MetadataQuorum;
-  /** The way to the controller that leads. */
-  readonly controller: ControllerChannel;
   /** The way to other brokers. */
   readonly peers: BrokerPeers;
   readonly groups: GroupCoordinators;
@@ -58,31 +72,22 @@ export interface BrokerServices {
   readonly verifications: Verifications;
   readonly producerIds: ProducerIds;
   readonly fetchSessions: FetchSessionCache;
-  readonly dynamicConfig: DynamicConfig;
-  readonly logLevels: LogLevels;
-  readonly changes: ChangeLog;
   /** Null without a schema registry. Topics that require validation then refuse records. */
   readonly recordValidator: RecordValidator | null;
   readonly trafficMetrics: TrafficMetrics;
-  readonly requestMetrics: RequestMetrics;
   readonly replicationMetrics: ReplicationMetrics;
   readonly shareMetrics: ShareMetrics;
   readonly delayed: DelayedOperations;
-  /** Null if nobody could read what clients push. */
-  readonly telemetry: ClientTelemetry | null;
   readonly throttles: ReplicationThrottles;
-  readonly clientQuotas: ClientQuotas;
-  /** Null without authorizer.class.name: then everybody may do everything. */
-  readonly authorizer: NodeAuthorizer | null;
   /** replica.selector.class: the replica that a consumer of a rack should read from, -1 for the leader (KIP-392). Null: always the leader. */
   readonly replicaSelector: ((partition: Partition, rack: string, fetchOffset: number) => number) | null;
 }
 
 /** Adds `image` afterwards: V8 stores an object literal with a getter as a hash table, and each request reads a dozen of these parts. */
-export function brokerServices(parts: Omit<BrokerServices, 'image'>): BrokerServices {
-  return Object.defineProperty(parts, 'image', { get: committedImage, configurable: true }) as BrokerServices;
+export function withImage<Services extends NodeServices>(parts: Omit<Services, 'image'>): Services {
+  return Object.defineProperty(parts, 'image', { get: committedImage, configurable: true }) as Services;
 }
 
-function committedImage(this: BrokerServices): MetadataImage {
+function committedImage(this: NodeServices): MetadataImage {
   return this.quorum.image;
 }

@@ -2,9 +2,8 @@
  * All supported APIs: versions, listeners, and the module of the handler, which is loaded by the first request. The router and the
  * ApiVersions response both use this table, so no other API is announced.
  */
+import type { ListenerKind } from '../dynamic-config/node-settings.js';
 import type { AnyHandler } from './handler.js';
-
-export type ListenerKind = 'broker' | 'controller';
 
 export interface ApiRow {
   readonly key: number;

@@ -30,10 +30,10 @@ import {
   writeShareGroupStateApi,
   type WriteShareGroupStateRequestPartitionData,
 } from '@millrace/protocol/messages/write-share-group-state';
-import { ensureShareGroupStateTopic } from '../metadata/auto-create-topics.js';
+import { ensureShareGroupStateTopic, type TopicCreationParts } from '../metadata/auto-create-topics.js';
 import { SHARE_GROUP_STATE_TOPIC } from '../internal-topics.js';
-import type { BrokerServices } from '../apis/services.js';
-import { shareCoordinatorKey } from './share-coordinators.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
+import { shareCoordinatorKey, type ShareCoordinators } from './share-coordinators.js';
 
 export interface ShareStateRequest<Data> {
   groupId: string;
@@ -99,9 +99,15 @@ const retried: ReadonlySet<number> = new Set([
   ErrorCode.NETWORK_EXCEPTION,
 ]);
 
+export interface ShareStateParts extends TopicCreationParts {
+  readonly nodeId: number;
+  readonly peers: BrokerPeers;
+  readonly shareStates: ShareCoordinators;
+}
+
 /** Sends a request for one share partition to its coordinator, and tries again while there is none. */
 export async function requestShareState<Data extends { partition: number }, Result extends PartitionResult>(
-  node: BrokerServices,
+  node: ShareStateParts,
   operation: ShareStateOperation<Data, Result>,
   key: SharePartitionKey,
   data: Data,
@@ -114,7 +120,7 @@ export async function requestShareState<Data extends { partition: number }, Resu
 }
 
 async function attemptRequest<Data extends { partition: number }, Result extends PartitionResult>(
-  node: BrokerServices,
+  node: ShareStateParts,
   operation: ShareStateOperation<Data, Result>,
   key: SharePartitionKey,
   data: Data,
@@ -137,7 +143,7 @@ async function attemptRequest<Data extends { partition: number }, Result extends
 
 /** Passes a request for one share partition to its coordinator on this node. */
 export function decideShareState<Data extends { partition: number }, Result extends PartitionResult>(
-  node: BrokerServices,
+  node: ShareStateParts,
   operation: ShareStateOperation<Data, Result>,
   key: SharePartitionKey,
   data: Decoded<Data>,

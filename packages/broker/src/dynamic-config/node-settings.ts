@@ -2,7 +2,8 @@
 import type { BrokerConfig } from '@millrace/config';
 import type { LogLevel, NodeLoggerOptions } from '@millrace/platform';
 import { type GroupConfig, type MigrationPolicy, supportedAssignors, type TransactionConfig } from '@millrace/coordinator';
-import type { ListenerKind } from '../apis/table.js';
+
+export type ListenerKind = 'broker' | 'controller';
 
 /** How an internal topic is created. */
 interface StateTopic {

@@ -3,19 +3,26 @@ import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
 import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import { checkTopicName } from '@millrace/controller';
-import type { ChangingClient } from '../events/change-log.js';
-import type { BrokerServices } from '../apis/services.js';
-import { withinRoom } from './partition-room.js';
+import type { NodeSettings } from '../dynamic-config/node-settings.js';
+import type { ChangeLog, ChangingClient } from '../events/change-log.js';
+import type { ControllerChannel } from './controller-channel.js';
+import { type RoomParts, withinRoom } from './partition-room.js';
 import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
 
 const BROKER_DEFAULT = -1;
+
+export interface TopicCreationParts extends RoomParts {
+  readonly settings: NodeSettings;
+  readonly controller: ControllerChannel;
+  readonly changes: ChangeLog;
+}
 
 /**
  * Creates missing topics. Returns an error code for each topic that does not exist afterwards. With `mayCreate` false, that is
  * every one.
  */
 export async function autoCreateTopics(
-  node: BrokerServices,
+  node: TopicCreationParts,
   names: readonly string[],
   mayCreate: boolean,
   client?: ChangingClient,
@@ -48,21 +55,21 @@ export async function autoCreateTopics(
 }
 
 /** Returns false if `__consumer_offsets` does not exist and cannot be created now. */
-export function ensureGroupMetadataTopic(node: BrokerServices): Promise<boolean> {
+export function ensureGroupMetadataTopic(node: TopicCreationParts): Promise<boolean> {
   return ensureTopic(node, GROUP_METADATA_TOPIC);
 }
 
 /** Returns false if `__transaction_state` does not exist and cannot be created now. */
-export function ensureTransactionStateTopic(node: BrokerServices): Promise<boolean> {
+export function ensureTransactionStateTopic(node: TopicCreationParts): Promise<boolean> {
   return ensureTopic(node, TRANSACTION_STATE_TOPIC);
 }
 
 /** Returns false if `__share_group_state` does not exist and cannot be created now. */
-export function ensureShareGroupStateTopic(node: BrokerServices): Promise<boolean> {
+export function ensureShareGroupStateTopic(node: TopicCreationParts): Promise<boolean> {
   return ensureTopic(node, SHARE_GROUP_STATE_TOPIC);
 }
 
-async function ensureTopic(node: BrokerServices, name: string): Promise<boolean> {
+async function ensureTopic(node: TopicCreationParts, name: string): Promise<boolean> {
   if (node.image.topicByName(name) !== undefined) return true;
   const errors = await autoCreateTopics(node, [name], true);
   return errors.size === 0 && node.image.topicByName(name) !== undefined;
@@ -72,7 +79,7 @@ function plainTopic(name: string): CreateTopicsRequestCreatableTopic {
   return { name, numPartitions: BROKER_DEFAULT, replicationFactor: BROKER_DEFAULT, assignments: [], configs: [] };
 }
 
-function internalTopic(node: BrokerServices, name: string): CreateTopicsRequestCreatableTopic {
+function internalTopic(node: TopicCreationParts, name: string): CreateTopicsRequestCreatableTopic {
   if (name === TRANSACTION_STATE_TOPIC) return transactionStateTopic(node);
   if (name === SHARE_GROUP_STATE_TOPIC) return shareGroupStateTopic(node);
   const { partitions, replicationFactor, segmentBytes } = node.settings.offsetsTopic;
@@ -89,7 +96,7 @@ function internalTopic(node: BrokerServices, name: string): CreateTopicsRequestC
   };
 }
 
-function shareGroupStateTopic(node: BrokerServices): CreateTopicsRequestCreatableTopic {
+function shareGroupStateTopic(node: TopicCreationParts): CreateTopicsRequestCreatableTopic {
   const { partitions, replicationFactor, segmentBytes, minInSyncReplicas } = node.settings.shareStateTopic;
   return {
     name: SHARE_GROUP_STATE_TOPIC,
@@ -107,7 +114,7 @@ function shareGroupStateTopic(node: BrokerServices): CreateTopicsRequestCreatabl
   };
 }
 
-function transactionStateTopic(node: BrokerServices): CreateTopicsRequestCreatableTopic {
+function transactionStateTopic(node: TopicCreationParts): CreateTopicsRequestCreatableTopic {
   const { partitions, replicationFactor, segmentBytes, minInSyncReplicas } = node.settings.transactionsTopic;
   return {
     name: TRANSACTION_STATE_TOPIC,

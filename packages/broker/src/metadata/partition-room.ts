@@ -3,20 +3,27 @@
  * that gets the request applies its own to all.
  */
 import type { MetadataImage } from '@millrace/metadata';
+import type { Platform } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import type { CreatePartitionsRequest, CreatePartitionsResponse } from '@millrace/protocol/messages/create-partitions';
 import type { CreateTopicsRequest, CreateTopicsResponse } from '@millrace/protocol/messages/create-topics';
+import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import { isInternalTopic } from '../internal-topics.js';
-import type { BrokerServices } from '../apis/services.js';
 
 const CREATE_TOPICS = 19;
 const CREATE_PARTITIONS = 37;
 /** The limit of the controller for one request. */
 const MAX_NEW_PARTITIONS = 10_000;
 
+export interface RoomParts {
+  readonly platform: Platform;
+  readonly image: MetadataImage;
+  readonly dynamicConfig: DynamicConfig;
+}
+
 /** Sends the part of a request that has room, and adds the refusals of the rest to its response. */
 export function withinRoom<Request, Response>(
-  node: BrokerServices,
+  node: RoomParts,
   apiKey: number,
   request: Request,
   send: (request: Request) => Promise<Response>,
@@ -41,7 +48,7 @@ export function withinRoom<Request, Response>(
 type Wanted = CreateTopicsRequest['topics'][number] | CreatePartitionsRequest['topics'][number];
 
 /** Replicas that the controller places count against the room of all brokers, so that adding a broker makes room. */
-function beyondLimit(node: BrokerServices, topics: readonly Wanted[], limit: number): Set<Wanted> {
+function beyondLimit(node: RoomParts, topics: readonly Wanted[], limit: number): Set<Wanted> {
   const { image } = node;
   const brokers = Math.max(1, image.brokers.size);
   let replicas = replicaCount(image);
@@ -75,7 +82,7 @@ function countByBroker(lists: Iterable<readonly number[]>): Map<number, number> 
 }
 
 /** 0 for what the controller refuses for another reason. */
-function newReplicas({ image, dynamicConfig }: BrokerServices, topic: Wanted, brokers: number): number {
+function newReplicas({ image, dynamicConfig }: RoomParts, topic: Wanted, brokers: number): number {
   const existing = image.topicByName(topic.name)?.partitions;
   const replicasOf = (partitions: number, factor: number): number =>
     factor > brokers || partitions > MAX_NEW_PARTITIONS ? 0 : Math.max(0, partitions) * factor;

@@ -1,7 +1,7 @@
 import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode, errorMessage } from '@millrace/protocol';
 import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
-import type { BrokerServices } from '../apis/services.js';
+import type { TopicCreationParts } from './auto-create-topics.js';
 import { withinRoom } from './partition-room.js';
 
 /** The errors of more topics are forgotten, and their creation is tried again earlier. */
@@ -21,7 +21,7 @@ export class StreamsTopics {
    * Creates the topics, except those that failed less than `retryAfterMs` ago.
    * @returns the reasons of these failures by topic
    */
-  create(node: BrokerServices, topics: readonly CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Map<string, string> {
+  create(node: TopicCreationParts, topics: readonly CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Map<string, string> {
     const now = node.platform.clock.now();
     for (const [name, { retryMs }] of this.#failures) if (retryMs <= now) this.#failures.delete(name);
     const missing = topics.filter(({ name }) => !this.#failures.has(name) && !this.#beingCreated.has(name));
@@ -31,7 +31,7 @@ export class StreamsTopics {
     );
   }
 
-  async #send(node: BrokerServices, topics: CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Promise<void> {
+  async #send(node: TopicCreationParts, topics: CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Promise<void> {
     const timeoutMs = node.controller.clientTimeoutMs;
     const fail = (name: string, reason: string): void => {
       if (this.#failures.size < MAX_ERRORS) this.#failures.set(name, { reason, retryMs: node.platform.clock.now() + retryAfterMs });

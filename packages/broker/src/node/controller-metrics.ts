@@ -2,7 +2,7 @@
 import { RECOVERING, type BrokerRegistration, type MetadataUpdate } from '@millrace/metadata';
 import type { Meter, Metrics } from '@millrace/platform';
 import type { ActiveController } from '../metadata/active-controller.js';
-import type { BrokerServices } from '../apis/services.js';
+import type { NodeServices } from '../apis/services.js';
 import { idleShare } from '../metrics/idle-time.js';
 import { count, sum } from '../metrics/sums.js';
 
@@ -13,13 +13,13 @@ const registration = { fenced: 10, shuttingDown: 20, active: 30 } as const;
 
 export class ControllerMetrics {
   readonly #metrics: Metrics;
-  readonly #node: BrokerServices;
+  readonly #node: NodeServices;
   readonly #controller: ActiveController;
   readonly #unclean: Meter;
   readonly #eligible: Meter;
   readonly #brokers = new Set<number>();
 
-  constructor(node: BrokerServices, controller: ActiveController) {
+  constructor(node: NodeServices, controller: ActiveController) {
     const { metrics } = node.platform;
     this.#metrics = metrics;
     this.#node = node;

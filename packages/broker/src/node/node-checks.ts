@@ -1,7 +1,7 @@
 /** The pages `/ready`, `/caught-up` and `/can-stop`. Each check returns null, or why it fails. */
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
-import type { BrokerServices } from '../apis/services.js';
+import type { NodeServices } from '../apis/services.js';
 import { type CheckedPartition, type CheckedVoter, isVoterInSync, stopProblem } from './stop-check.js';
 
 const QUORUM_TIMEOUT_MS = 2000;
@@ -9,7 +9,7 @@ const QUORUM_TIMEOUT_MS = 2000;
 type Check = () => Promise<{ readonly passes: boolean; readonly text: string }>;
 
 /** By the path of their page. `companions` are the brokers that stop together with this one. */
-export function nodeChecks(node: BrokerServices, isRunning: () => boolean, companions: readonly number[] = []): Map<string, Check> {
+export function nodeChecks(node: NodeServices, isRunning: () => boolean, companions: readonly number[] = []): Map<string, Check> {
   const check = (passed: string, failed: string, problemOf: () => Promise<string | null> | string | null): Check => {
     // Requests at the same time share one run, so that a flood of them cannot fill the queue to the controller.
     let running: ReturnType<Check> | null = null;
@@ -28,14 +28,14 @@ export function nodeChecks(node: BrokerServices, isRunning: () => boolean, compa
 }
 
 /** For a node that has started and does not stop. */
-export function readinessProblem({ quorum, image, nodeId, dynamicConfig }: BrokerServices): string | null {
+export function readinessProblem({ quorum, image, nodeId, dynamicConfig }: NodeServices): string | null {
   if (quorum.msWithoutLeader > 0) return 'the node has no contact with a leader of the quorum';
   if (quorum.isWaitingForRoom) return 'the disk of the metadata log is full';
   return dynamicConfig.broker.isBroker && image.brokers.get(nodeId)?.fenced !== false ? 'the broker is fenced' : null;
 }
 
 /** Leaves out partitions without a leader, which nobody can copy, and replicas that a reassignment adds, on which nothing relies yet. */
-export async function whyNodeIsBehind(node: BrokerServices): Promise<string | null> {
+export async function whyNodeIsBehind(node: NodeServices): Promise<string | null> {
   const { image, nodeId } = node;
   for (const { name, partitions } of image.topics.byId.values()) {
     const behind = partitions.findIndex(
@@ -50,7 +50,7 @@ export async function whyNodeIsBehind(node: BrokerServices): Promise<string | nu
 }
 
 export async function whyNodeMustStay(
-  node: BrokerServices,
+  node: NodeServices,
   skipsUnavoidable: boolean,
   companions: readonly number[] = [],
 ): Promise<string | null> {
@@ -59,7 +59,7 @@ export async function whyNodeMustStay(
   return stopProblem({ nodeId: node.nodeId, companions, partitions: partitionsOf(node), voters, skipsUnavoidable });
 }
 
-async function votersOf({ quorum, controller, nodeId }: BrokerServices): Promise<readonly CheckedVoter[] | null> {
+async function votersOf({ quorum, controller, nodeId }: NodeServices): Promise<readonly CheckedVoter[] | null> {
   if (quorum.voters.every(({ id }) => id !== nodeId)) return [];
   const partitions = [{ partitionIndex: 0, unknownTags: undefined }];
   const request = { topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions, unknownTags: undefined }], unknownTags: undefined };
@@ -74,7 +74,7 @@ async function votersOf({ quorum, controller, nodeId }: BrokerServices): Promise
   }));
 }
 
-function* partitionsOf({ image, nodeId, dynamicConfig }: BrokerServices): Generator<CheckedPartition> {
+function* partitionsOf({ image, nodeId, dynamicConfig }: NodeServices): Generator<CheckedPartition> {
   for (const { name: topic, partitions } of image.topics.byId.values()) {
     if (!partitions.some(({ isr }) => isr.includes(nodeId))) continue;
     const { minInSyncReplicas } = dynamicConfig.ofTopic(image, topic);

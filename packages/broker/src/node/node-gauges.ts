@@ -5,7 +5,7 @@ import { countOf, type MetricSample, type Metrics, sizeOf } from '@millrace/plat
 import { ZERO_UUID } from '@millrace/protocol';
 import type { Log, LogManager } from '@millrace/storage';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
-import type { BrokerServices } from '../apis/services.js';
+import type { BrokerServices, NodeServices } from '../apis/services.js';
 import type { Partition } from '../replication/partition.js';
 import { idleShare } from '../metrics/idle-time.js';
 import { count, sum } from '../metrics/sums.js';
@@ -31,14 +31,9 @@ const groupStates: Readonly<Record<string, readonly string[]>> = {
   Stable: ['classic', 'consumer', 'share', 'streams'],
 };
 
-/** Which parts a node has, and its state as Kafka numbers it. */
-export interface NodeRoles {
-  readonly isBroker: boolean;
-  readonly isController: boolean;
-  readonly state: () => number;
-}
-
-export function registerNodeGauges(node: BrokerServices, { isBroker, isController, state }: NodeRoles): void {
+/** @param state as Kafka numbers it */
+export function registerNodeGauges(node: NodeServices, broker: BrokerServices | null, state: () => number): void {
+  const { isBroker, isController } = node.dynamicConfig.broker;
   const { metrics, clock } = node.platform;
   const startedMs = clock.now();
   addAppInfo(metrics, 'kafka.server', String(node.nodeId), startedMs);
@@ -59,7 +54,7 @@ export function registerNodeGauges(node: BrokerServices, { isBroker, isControlle
   addQuorumMetrics(node, isIdle);
   addMetadataMetrics(node, isIdle);
   metrics.timer('kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs', 'calls');
-  if (isBroker) addBrokerMetrics(node, isIdle, state);
+  if (broker !== null) addBrokerMetrics(broker, isIdle, state);
 }
 
 function addBrokerMetrics(node: BrokerServices, isIdle: () => number, state: () => number): void {
@@ -125,7 +120,7 @@ function hasLateTransaction({ platform: { clock }, settings }: BrokerServices, {
   return false;
 }
 
-function addDiskCounters({ platform }: BrokerServices, server: string): void {
+function addDiskCounters({ platform }: NodeServices, server: string): void {
   if (!platform.files.exists(DISK_COUNTERS)) return;
   const read = (name: string): number => {
     const text = new TextDecoder().decode(platform.files.readAll(DISK_COUNTERS));
@@ -135,7 +130,7 @@ function addDiskCounters({ platform }: BrokerServices, server: string): void {
     platform.metrics.gauge(`kafka.server:type=${server},name=linux-disk-${name.replaceAll('_', '-')}`, () => read(name));
 }
 
-function addQuorumMetrics({ platform: { metrics }, quorum }: BrokerServices, isIdle: () => number): void {
+function addQuorumMetrics({ platform: { metrics }, quorum }: NodeServices, isIdle: () => number): void {
   metrics.attributes('kafka.server:type=raft-metrics', {
     'current-state': () => quorum.state,
     'current-leader': () => quorum.leaderId,
@@ -154,7 +149,7 @@ function addQuorumMetrics({ platform: { metrics }, quorum }: BrokerServices, isI
   });
 }
 
-function addMetadataMetrics(node: BrokerServices, isIdle: () => number): void {
+function addMetadataMetrics(node: NodeServices, isIdle: () => number): void {
   const { platform, quorum } = node;
   const { clock, metrics } = platform;
   metrics.attributes('kafka.server:type=broker-metadata-metrics', {

@@ -5,7 +5,8 @@ import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder } 
 import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { produceApi } from '@millrace/protocol/messages/produce';
 import { readBatches } from '../log-records.js';
-import type { BrokerServices } from '../apis/services.js';
+import type { TopicCreationParts } from '../metadata/auto-create-topics.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
 import type { Partition } from '../replication/partition.js';
 
 const ENABLED = 'errors.deadletterqueue.group.enable';
@@ -33,8 +34,12 @@ interface Copy {
   readonly value: Uint8Array | null;
 }
 
+interface DeadLetterParts extends TopicCreationParts {
+  readonly peers: BrokerPeers;
+}
+
 /** Writes the records to the dead-letter topic. @throws an error that says why that is impossible */
-export async function writeDeadLetters(node: BrokerServices, settings: DeadLetterSettings, letters: DeadLetters): Promise<void> {
+export async function writeDeadLetters(node: DeadLetterParts, settings: DeadLetterSettings, letters: DeadLetters): Promise<void> {
   await ensureTopic(node, settings.topic);
   const copies = settings.copiesRecords ? await readCopies(node, letters) : new Map<number, Copy>();
   const maxBytes = topicSettings(node, settings.topic).int('max.message.bytes');
@@ -51,7 +56,7 @@ export async function writeDeadLetters(node: BrokerServices, settings: DeadLette
   await send(node, settings.topic, letters.source.index, builder.build());
 }
 
-async function ensureTopic(node: BrokerServices, name: string): Promise<void> {
+async function ensureTopic(node: DeadLetterParts, name: string): Promise<void> {
   const broker: BrokerConfig = node.dynamicConfig.broker;
   const prefix = broker.string('errors.deadletterqueue.topic.name.prefix');
   if (name.startsWith('__')) throw new Error('its name must not begin with __');
@@ -76,11 +81,11 @@ async function ensureTopic(node: BrokerServices, name: string): Promise<void> {
   if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw new KafkaError(errorCode);
 }
 
-function topicSettings({ dynamicConfig, image }: BrokerServices, topic: string): ReturnType<typeof topicConfig> {
+function topicSettings({ dynamicConfig, image }: DeadLetterParts, topic: string): ReturnType<typeof topicConfig> {
   return topicConfig(dynamicConfig.topicOverrides(image, topic), dynamicConfig.broker);
 }
 
-async function readCopies(node: BrokerServices, { source, firstOffset, lastOffset }: DeadLetters): Promise<Map<number, Copy>> {
+async function readCopies(node: DeadLetterParts, { source, firstOffset, lastOffset }: DeadLetters): Promise<Map<number, Copy>> {
   const copies = new Map<number, Copy>();
   const from = Math.max(firstOffset, source.log.localLogStartOffset);
   for await (const batch of readBatches(node.platform.timers, source, from, lastOffset + 1)) {
@@ -103,7 +108,7 @@ function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offs
 }
 
 /** Writes a batch to the partition that belongs to the source, and tries again while that has no leader. */
-async function send(node: BrokerServices, topic: string, sourceIndex: number, records: Uint8Array): Promise<void> {
+async function send(node: DeadLetterParts, topic: string, sourceIndex: number, records: Uint8Array): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const errorCode = await attemptSend(node, topic, sourceIndex, records);
     if (errorCode === ErrorCode.NONE) return;
@@ -112,7 +117,7 @@ async function send(node: BrokerServices, topic: string, sourceIndex: number, re
   }
 }
 
-async function attemptSend(node: BrokerServices, topic: string, sourceIndex: number, records: Uint8Array): Promise<number> {
+async function attemptSend(node: DeadLetterParts, topic: string, sourceIndex: number, records: Uint8Array): Promise<number> {
   const found = node.image.topicByName(topic);
   if (found === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const index = sourceIndex % found.partitions.length;

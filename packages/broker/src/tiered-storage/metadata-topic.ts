@@ -3,6 +3,7 @@
  * and only when it needs them.
  */
 import type { Api } from '@millrace/network-client';
+import type { Platform } from '@millrace/platform';
 import { type Decoded, ErrorCode, errorName, ProtocolError, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
 import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
@@ -17,7 +18,11 @@ import {
   type SegmentEvent,
   type TopicIdPartition,
 } from '@millrace/remote-storage';
-import type { BrokerServices } from '../apis/services.js';
+import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
+import type { NodeSettings } from '../dynamic-config/node-settings.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
+import type { ControllerChannel } from '../metadata/controller-channel.js';
+import type { ReplicaParts } from '../replication/find-partition.js';
 
 export const REMOTE_LOG_METADATA_TOPIC = '__remote_log_metadata';
 
@@ -54,14 +59,23 @@ interface Replayed {
   nextRead: Promise<void> | null;
 }
 
+export interface TieringParts extends ReplicaParts {
+  readonly platform: Platform;
+  readonly clusterId: string;
+  readonly settings: NodeSettings;
+  readonly dynamicConfig: DynamicConfig;
+  readonly controller: ControllerChannel;
+  readonly peers: BrokerPeers;
+}
+
 export class MetadataTopic {
-  readonly #node: BrokerServices;
+  readonly #node: TieringParts;
   readonly #settings: MetadataTopicSettings;
   readonly #replayed = new Map<number, Replayed>();
   #topicId = '';
   #creating: Promise<void> | null = null;
 
-  constructor(node: BrokerServices, settings: MetadataTopicSettings) {
+  constructor(node: TieringParts, settings: MetadataTopicSettings) {
     this.#node = node;
     this.#settings = settings;
   }

@@ -19,10 +19,9 @@ import {
   type TieringProgress,
 } from '@millrace/remote-storage';
 import type { Log } from '@millrace/storage';
-import type { BrokerServices } from '../apis/services.js';
 import { ReplicationQuota } from '../quotas/replication-throttles.js';
 import type { Partition } from '../replication/partition.js';
-import { MetadataTopic, type MetadataTopicSettings, REMOTE_LOG_METADATA_TOPIC } from './metadata-topic.js';
+import { MetadataTopic, type MetadataTopicSettings, REMOTE_LOG_METADATA_TOPIC, type TieringParts } from './metadata-topic.js';
 import { RemoteMetrics } from './remote-metrics.js';
 import { RemoteOffsets } from './remote-offsets.js';
 import { openRemoteSettings } from './remote-settings.js';
@@ -65,7 +64,7 @@ export class RemoteLogManager {
   readonly #skipping = new Set<Partition>();
   // The logs need `reads` before the other parts of the node exist, so `attach` sets these.
   offsets!: RemoteOffsets;
-  #node!: BrokerServices;
+  #node!: TieringParts;
   #metadata!: MetadataTopic;
   #timer: Timer | null = null;
   #isClosed = false;
@@ -103,7 +102,7 @@ export class RemoteLogManager {
     });
   }
 
-  attach(node: BrokerServices): void {
+  attach(node: TieringParts): void {
     this.#node = node;
     this.#metadata = new MetadataTopic(node, this.#metadataSettings);
     this.offsets = new RemoteOffsets(node, this.#metadata, this.#reader, this.#readers);

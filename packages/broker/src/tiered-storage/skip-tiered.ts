@@ -8,21 +8,15 @@ import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { offsetForLeaderEpochApi } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import type { RemoteSegment, SegmentReader } from '@millrace/remote-storage';
 import { restartAfterRemote } from '@millrace/storage/tiering';
-import type { BrokerServices } from '../apis/services.js';
 import type { Partition } from '../replication/partition.js';
-import type { MetadataTopic } from './metadata-topic.js';
+import type { MetadataTopic, TieringParts } from './metadata-topic.js';
 
 const EARLIEST = -2;
 const EARLIEST_LOCAL = -4;
 const EARLIEST_PENDING_UPLOAD = -6;
 
 /** Does nothing if the role or the log of the replica changes meanwhile. Its fetcher then gets the error again. */
-export async function skipTiered(
-  node: BrokerServices,
-  metadata: MetadataTopic,
-  reader: SegmentReader,
-  partition: Partition,
-): Promise<void> {
+export async function skipTiered(node: TieringParts, metadata: MetadataTopic, reader: SegmentReader, partition: Partition): Promise<void> {
   const { log, leaderId, leaderEpoch: currentLeaderEpoch, topic, index } = partition;
   const { logEndOffset } = log;
 

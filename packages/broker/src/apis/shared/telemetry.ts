@@ -12,10 +12,11 @@ import {
   pushTelemetryResponse,
   type PushTelemetryResponse,
 } from '@millrace/protocol/messages/push-telemetry';
+import { CloseConnection } from '../../network/client-connection.js';
 import type { BrokerServices } from '../services.js';
 import type { ClientTelemetry } from '../../telemetry/client-telemetry.js';
 import type { ClientProperties } from '../../telemetry/subscriptions.js';
-import { type AnyHandler, CloseConnection, handler, type RequestContext } from '../handler.js';
+import { type AnyHandler, handler, type RequestContext } from '../handler.js';
 
 /** The codecs by their number, the best one first. */
 const acceptedCompression = [4, 3, 1, 2];
