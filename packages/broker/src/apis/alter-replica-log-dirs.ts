@@ -1,21 +1,28 @@
 /** AlterReplicaLogDirs (KIP-113): moves replicas of this broker to other log directories. The response does not wait for the moves. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { AclOperation, type Decoded, ErrorCode } from '@millrace/protocol';
 import {
-  alterReplicaLogDirsRequest,
-  alterReplicaLogDirsResponse,
+  alterReplicaLogDirsApi,
   type AlterReplicaLogDirsRequest,
   type AlterReplicaLogDirsResponse,
 } from '@millrace/protocol/messages/alter-replica-log-dirs';
 import { isTooLongToMove, StorageError } from '@millrace/storage';
+import { onCluster } from '../access/guard.js';
+import { byError } from '../events/requested-changes.js';
 import type { BrokerServices } from './services.js';
 import { findReplica } from '../replication/find-partition.js';
 import { type AnyHandler, handler } from './handler.js';
 
-export const alterReplicaLogDirs: AnyHandler = handler({
-  request: alterReplicaLogDirsRequest,
-  response: alterReplicaLogDirsResponse,
-  next: 'after-response',
-  handle(node: BrokerServices, request: Decoded<AlterReplicaLogDirsRequest>): AlterReplicaLogDirsResponse {
+export const alterReplicaLogDirs: AnyHandler = handler(alterReplicaLogDirsApi, {
+  permission: onCluster(AclOperation.ALTER, (errorCode, { dirs }) => ({
+    throttleTimeMs: 0,
+    results: dirs.flatMap(({ topics }) =>
+      topics.map(({ name, partitions }) => ({
+        topicName: name,
+        partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
+      })),
+    ),
+  })),
+  handle(node, request): AlterReplicaLogDirsResponse {
     const results = Array.from(pathsByTopic(request), ([topicName, paths]) => ({
       topicName,
       partitions: Array.from(paths, ([partitionIndex, path]) => ({
@@ -24,6 +31,16 @@ export const alterReplicaLogDirs: AnyHandler = handler({
       })),
     }));
     return { throttleTimeMs: 0, results };
+  },
+  changes({ dirs }, { results }) {
+    const paths = new Map(
+      dirs.flatMap(({ path, topics }) =>
+        topics.flatMap(({ name, partitions }) => partitions.map((index) => [`${name}-${index}`, path] as const)),
+      ),
+    );
+    return results.flatMap(({ topicName: topic, partitions }) =>
+      byError('move replicas', { topic }, partitions, 'directories', (index) => paths.get(`${topic}-${index}`)),
+    );
   },
 });
 

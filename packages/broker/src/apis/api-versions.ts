@@ -1,29 +1,22 @@
 /** ApiVersions (KIP-35, KIP-511, KIP-584, KIP-1242): the APIs of this listener, and the features of the cluster. */
 import { ErrorCode, type Decoded } from '@millrace/protocol';
 import { KRAFT_VERSION_FEATURE, supportedFeatures } from '@millrace/metadata';
-import {
-  apiVersionsRequest,
-  apiVersionsResponse,
-  type ApiVersionsRequest,
-  type ApiVersionsResponse,
-} from '@millrace/protocol/messages/api-versions';
+import { apiVersionsApi, type ApiVersionsRequest, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
+import { everybody } from '../access/guard.js';
 import type { ListenerKind } from '../dynamic-config/node-settings.js';
-import type { BrokerServices } from './services.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
-import { servedApis } from './table.js';
+import type { NodeServices } from './services.js';
+import { type NodeHandler, nodeHandler, type RequestContext } from './handler.js';
 
 const PRODUCE = 0;
 /** Clients use these APIs only if they are announced. */
-const telemetryKeys: ReadonlySet<number> = new Set([71, 72]);
+const telemetryApis: ReadonlySet<string> = new Set(['GetTelemetrySubscriptions', 'PushTelemetry']);
 /** The name and the version become labels of a metric. */
 const MAX_SOFTWARE_LENGTH = 256;
 const clientSoftware = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
-export const apiVersions: AnyHandler = handler({
-  request: apiVersionsRequest,
-  response: apiVersionsResponse,
-  next: 'after-response',
-  handle(node: BrokerServices, request: Decoded<ApiVersionsRequest>, context: RequestContext): ApiVersionsResponse {
+export const apiVersions: NodeHandler = nodeHandler(apiVersionsApi, {
+  permission: everybody,
+  handle(node, request, context): ApiVersionsResponse {
     const kind = node.settings.listenerKind(context.listenerName);
     const errorCode = check(node, request, context, kind);
     if (errorCode !== ErrorCode.NONE) return { errorCode, apiKeys: [], throttleTimeMs: 0 };
@@ -32,8 +25,8 @@ export const apiVersions: AnyHandler = handler({
     const finalized = [...node.image.features, [KRAFT_VERSION_FEATURE, node.quorum.kraftVersion] as const].filter(([, level]) => level > 0);
     return {
       errorCode,
-      apiKeys: [...servedApis(kind).values()]
-        .filter(({ key }) => node.telemetry !== null || !telemetryKeys.has(key))
+      apiKeys: [...context.servedApis.values()]
+        .filter(({ name }) => node.telemetry !== null || !telemetryApis.has(name))
         .map((api) => ({ apiKey: api.key, minVersion: listedMinVersion(api.key, api.minVersion, kind), maxVersion: api.maxVersion })),
       throttleTimeMs: 0,
       // Old clients misread a range that starts at 0 (KAFKA-17011).
@@ -51,7 +44,7 @@ function listedMinVersion(apiKey: number, minVersion: number, kind: ListenerKind
   return apiKey === PRODUCE && kind === 'broker' ? 0 : minVersion;
 }
 
-function check(node: BrokerServices, request: Decoded<ApiVersionsRequest>, context: RequestContext, kind: ListenerKind): number {
+function check(node: NodeServices, request: Decoded<ApiVersionsRequest>, context: RequestContext, kind: ListenerKind): number {
   if (context.apiVersion >= 3 && !(isName(request.clientSoftwareName) && isName(request.clientSoftwareVersion))) {
     return ErrorCode.INVALID_REQUEST;
   }

@@ -1,35 +1,23 @@
 /** ConsumerGroupDescribe (KIP-848, KIP-1099): consumer groups with their members and assignments. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
-import {
-  consumerGroupDescribeRequest,
-  consumerGroupDescribeResponse,
-  type ConsumerGroupDescribeRequest,
-  type ConsumerGroupDescribeResponse,
-} from '@millrace/protocol/messages/consumer-group-describe';
-import type { BrokerServices } from './services.js';
-import { supportsConsumerGroups } from './consumer-group-heartbeat.js';
-import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_REQUESTED } from './describe-groups.js';
-import { groupContext } from './shared/groups.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { ErrorCode } from '@millrace/protocol';
+import { consumerGroupDescribeApi, type ConsumerGroupDescribeResponse } from '@millrace/protocol/messages/consumer-group-describe';
+import { mayDescribeGroups, refusedGroup, supportsConsumerGroups } from './shared/consumer-groups.js';
+import { ALL_GROUP_OPERATIONS, groupContext, OPERATIONS_NOT_REQUESTED } from './shared/groups.js';
+import { type AnyHandler, handler } from './handler.js';
+import { inList } from './shared/request-limits.js';
 
 type Description = ConsumerGroupDescribeResponse['groups'][number];
 
-export const consumerGroupDescribe: AnyHandler = handler({
-  request: consumerGroupDescribeRequest,
-  response: consumerGroupDescribeResponse,
-  next: 'after-response',
-  async handle(
-    node: BrokerServices,
-    request: Decoded<ConsumerGroupDescribeRequest>,
-    context: RequestContext,
-  ): Promise<ConsumerGroupDescribeResponse> {
+export const consumerGroupDescribe: AnyHandler = handler(consumerGroupDescribeApi, {
+  permission: mayDescribeGroups,
+  async handle(node, request, context): Promise<ConsumerGroupDescribeResponse> {
     const authorizedOperations = request.includeAuthorizedOperations ? ALL_GROUP_OPERATIONS : OPERATIONS_NOT_REQUESTED;
     const describe = async (groupId: string): Promise<Description[]> => {
-      if (!supportsConsumerGroups(node)) return [refused(groupId, ErrorCode.UNSUPPORTED_VERSION)];
+      if (!supportsConsumerGroups(node)) return [refusedGroup(groupId, ErrorCode.UNSUPPORTED_VERSION)];
       const response = await node.groups.handle<ConsumerGroupDescribeResponse>(
         groupId,
         (core, given) => core.consumerGroupDescribe({ ...request, groupIds: [groupId] }, groupContext(context, given)),
-        (errorCode) => ({ throttleTimeMs: 0, groups: [refused(groupId, errorCode)] }),
+        (errorCode) => ({ throttleTimeMs: 0, groups: [refusedGroup(groupId, errorCode)] }),
       );
       return response.groups;
     };
@@ -39,8 +27,5 @@ export const consumerGroupDescribe: AnyHandler = handler({
       groups: groups.map((group) => (group.errorCode === ErrorCode.NONE ? { ...group, authorizedOperations } : group)),
     };
   },
+  dropRepeats: inList('groupIds'),
 });
-
-function refused(groupId: string, errorCode: number): Description {
-  return { errorCode, groupId, groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '', members: [] };
-}

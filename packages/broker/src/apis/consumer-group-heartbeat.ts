@@ -1,38 +1,18 @@
 /** ConsumerGroupHeartbeat (KIP-848): joins, keeps and leaves a consumer group, and returns the assignment of the member. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
-import {
-  consumerGroupHeartbeatRequest,
-  consumerGroupHeartbeatResponse,
-  type ConsumerGroupHeartbeatRequest,
-  type ConsumerGroupHeartbeatResponse,
-} from '@millrace/protocol/messages/consumer-group-heartbeat';
-import type { BrokerServices } from './services.js';
+import { ErrorCode } from '@millrace/protocol';
+import { consumerGroupHeartbeatApi, type ConsumerGroupHeartbeatResponse } from '@millrace/protocol/messages/consumer-group-heartbeat';
+import { maySubscribe, refusedGroupHeartbeat, supportsConsumerGroups } from './shared/consumer-groups.js';
 import { groupContext } from './shared/groups.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { type AnyHandler, handler } from './handler.js';
 
-export const consumerGroupHeartbeat: AnyHandler = handler({
-  request: consumerGroupHeartbeatRequest,
-  response: consumerGroupHeartbeatResponse,
-  next: 'after-response',
-  async handle(
-    node: BrokerServices,
-    request: Decoded<ConsumerGroupHeartbeatRequest>,
-    context: RequestContext,
-  ): Promise<ConsumerGroupHeartbeatResponse> {
-    if (!supportsConsumerGroups(node)) return failure(ErrorCode.UNSUPPORTED_VERSION);
+export const consumerGroupHeartbeat: AnyHandler = handler(consumerGroupHeartbeatApi, {
+  permission: maySubscribe,
+  async handle(node, request, context): Promise<ConsumerGroupHeartbeatResponse> {
+    if (!supportsConsumerGroups(node)) return refusedGroupHeartbeat(ErrorCode.UNSUPPORTED_VERSION);
     return node.groups.handle<ConsumerGroupHeartbeatResponse>(
       request.groupId,
       (core, given) => core.consumerGroupHeartbeat(request, groupContext(context, given)),
-      failure,
+      refusedGroupHeartbeat,
     );
   },
 });
-
-/** Older clusters have the feature only after `millrace features upgrade`. */
-export function supportsConsumerGroups(node: BrokerServices): boolean {
-  return node.settings.groupProtocols.has('consumer') && node.image.featureLevel('group.version') >= 1;
-}
-
-function failure(errorCode: number): ConsumerGroupHeartbeatResponse {
-  return { throttleTimeMs: 0, errorCode, memberEpoch: 0, heartbeatIntervalMs: 0 };
-}

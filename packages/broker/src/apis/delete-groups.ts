@@ -1,21 +1,28 @@
 /** DeleteGroups (KIP-229): deletes groups without members, and their offsets. */
-import { type Decoded, ErrorCode, errorMessage } from '@millrace/protocol';
-import {
-  deleteGroupsRequest,
-  deleteGroupsResponse,
-  type DeleteGroupsRequest,
-  type DeleteGroupsResponse,
-} from '@millrace/protocol/messages/delete-groups';
-import type { BrokerServices } from './services.js';
-import { deleteShareGroupStates } from './delete-share-group-offsets.js';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { deleteGroupsApi, type DeleteGroupsResponse } from '@millrace/protocol/messages/delete-groups';
+import { split } from '../access/guard.js';
+import { change } from '../events/requested-changes.js';
+import { deleteShareGroupStates } from '../share-groups/share-group-states.js';
 import { groupContext } from './shared/groups.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { type AnyHandler, handler } from './handler.js';
 
-export const deleteGroups: AnyHandler = handler({
-  request: deleteGroupsRequest,
-  response: deleteGroupsResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<DeleteGroupsRequest>, context: RequestContext): Promise<DeleteGroupsResponse> {
+export const deleteGroups: AnyHandler = handler(deleteGroupsApi, {
+  permission(access, request) {
+    const { allowed, denied: refused } = split(request.groupsNames, (groupId) =>
+      access.allows(AclOperation.DELETE, AclResourceType.GROUP, groupId),
+    );
+    if (refused.length === 0) return null;
+    const errorCode = ErrorCode.GROUP_AUTHORIZATION_FAILED;
+    return {
+      request: allowed.length === 0 ? null : { ...request, groupsNames: allowed },
+      complete: (response) => ({
+        throttleTimeMs: 0,
+        results: [...(response?.results ?? []), ...refused.map((groupId) => ({ groupId, errorCode }))],
+      }),
+    };
+  },
+  async handle(node, request, context): Promise<DeleteGroupsResponse> {
     const responses = await Promise.all(
       [...new Set(request.groupsNames)].map(async (groupId) => {
         // A share group also has state in `__share_group_state`. Other groups have none, and are refused here.
@@ -35,4 +42,5 @@ export const deleteGroups: AnyHandler = handler({
     );
     return { throttleTimeMs: 0, results: responses.flatMap((response) => response.results) };
   },
+  changes: (_, { results }) => results.map((result) => change('delete group', result, { groupId: result.groupId })),
 });

@@ -1,12 +1,13 @@
 /** DeleteRecords (KIP-107): increases the log start offset. Whole segments below it are deleted later. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol';
 import {
-  deleteRecordsRequest,
-  deleteRecordsResponse,
+  deleteRecordsApi,
   type DeleteRecordsRequest,
   type DeleteRecordsResponse,
   type DeleteRecordsResponseDeleteRecordsPartitionResult,
 } from '@millrace/protocol/messages/delete-records';
+import { onTopics, requestedName } from '../access/guard.js';
+import { byError, byKey, indexOf } from '../events/requested-changes.js';
 import type { BrokerServices } from './services.js';
 import { isInternalTopic } from '../internal-topics.js';
 import { findPartition } from '../replication/find-partition.js';
@@ -16,11 +17,12 @@ import { type AnyHandler, handler } from './handler.js';
 const UP_TO_HIGH_WATERMARK = -1;
 const NO_LOW_WATERMARK = -1;
 
-export const deleteRecords: AnyHandler = handler({
-  request: deleteRecordsRequest,
-  response: deleteRecordsResponse,
-  next: 'after-response',
-  handle(node: BrokerServices, request: Decoded<DeleteRecordsRequest>): DeleteRecordsResponse | Promise<DeleteRecordsResponse> {
+export const deleteRecords: AnyHandler = handler(deleteRecordsApi, {
+  permission: onTopics(AclOperation.DELETE, requestedName, ({ name, partitions }, errorCode) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode })),
+  })),
+  handle(node, request): DeleteRecordsResponse | Promise<DeleteRecordsResponse> {
     const pending: Pending[] = [];
     const topics = [...offsetsByTopic(request)].flatMap(([name, offsets]) =>
       offsets.size === 0
@@ -29,6 +31,14 @@ export const deleteRecords: AnyHandler = handler({
     );
     const response: DeleteRecordsResponse = { throttleTimeMs: 0, topics };
     return pending.length === 0 ? response : whenDeleted(node, pending, request.timeoutMs, response);
+  },
+  changes(request, { topics }) {
+    const requested = byKey(request.topics, ({ name }) => name);
+    return topics.flatMap(({ name, partitions }) => {
+      const [wanted, results] = [byKey(requested.get(name)?.partitions ?? [], indexOf), byKey(partitions, indexOf)];
+      const offsetOf = (index: number) => Math.max(results.get(index)!.lowWatermark, wanted.get(index)?.offset ?? -1);
+      return byError('delete records', { topic: name }, partitions, 'beforeOffsets', offsetOf);
+    });
   },
 });
 

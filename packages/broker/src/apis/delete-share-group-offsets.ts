@@ -1,28 +1,34 @@
 /** DeleteShareGroupOffsets (KIP-932): an empty share group forgets topics. */
-import type { NamedPartitions, ShareOffsetsRefusal } from '@millrace/coordinator';
-import { type Decoded, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
-import {
-  deleteShareGroupOffsetsRequest,
-  type DeleteShareGroupOffsetsRequest,
-  deleteShareGroupOffsetsResponse,
-  type DeleteShareGroupOffsetsResponse,
-} from '@millrace/protocol/messages/delete-share-group-offsets';
-import type { BrokerServices } from './services.js';
-import { deleteShareStates, ownContext } from '../share-groups/share-group-states.js';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
+import { deleteShareGroupOffsetsApi, type DeleteShareGroupOffsetsResponse } from '@millrace/protocol/messages/delete-share-group-offsets';
+import { denied, split } from '../access/guard.js';
+import { change, unlessRefused } from '../events/requested-changes.js';
+import { deleteShareGroupStates } from '../share-groups/share-group-states.js';
 import { supportsShareGroups } from '../share-groups/share-groups.js';
 import { type AnyHandler, handler } from './handler.js';
+import { hiddenTopic, refusedShareOffsets, withErrors } from './shared/share-offsets.js';
 
-export const deleteShareGroupOffsets: AnyHandler = handler({
-  request: deleteShareGroupOffsetsRequest,
-  response: deleteShareGroupOffsetsResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<DeleteShareGroupOffsetsRequest>): Promise<DeleteShareGroupOffsetsResponse> {
+export const deleteShareGroupOffsets: AnyHandler = handler(deleteShareGroupOffsetsApi, {
+  permission(access, request) {
+    if (!access.allows(AclOperation.DELETE, AclResourceType.GROUP, request.groupId))
+      return denied(refusedShareOffsets(ErrorCode.GROUP_AUTHORIZATION_FAILED));
+    const { allowed, denied: refused } = split(request.topics, ({ topicName }) =>
+      access.allows(AclOperation.READ, AclResourceType.TOPIC, topicName),
+    );
+    if (refused.length === 0) return null;
+    const errors = refused.map(({ topicName }) => ({ topicName, topicId: ZERO_UUID, ...hiddenTopic }));
+    return {
+      request: allowed.length === 0 ? null : { ...request, topics: allowed },
+      complete: (response) => withErrors(response, errors),
+    };
+  },
+  async handle(node, request): Promise<DeleteShareGroupOffsetsResponse> {
     const { groupId, topics } = request;
-    if (!supportsShareGroups(node)) return failure(ErrorCode.UNSUPPORTED_VERSION);
-    if (groupId === '') return failure(ErrorCode.INVALID_GROUP_ID);
+    if (!supportsShareGroups(node)) return refusedShareOffsets(ErrorCode.UNSUPPORTED_VERSION);
+    if (groupId === '') return refusedShareOffsets(ErrorCode.INVALID_GROUP_ID);
     const names = [...new Set(topics.map(({ topicName }) => topicName))];
     const errors = await deleteShareGroupStates(node, groupId, new Set(names.flatMap((name) => node.image.topicByName(name)?.id ?? [])));
-    if (!(errors instanceof Map)) return failure(errors.errorCode, errors.errorMessage);
+    if (!(errors instanceof Map)) return refusedShareOffsets(errors.errorCode, errors.errorMessage);
     const responses = names.map((topicName) => {
       const topicId = node.image.topicByName(topicName)?.id;
       const errorCode = topicId === undefined ? undefined : errors.get(topicId);
@@ -34,25 +40,8 @@ export const deleteShareGroupOffsets: AnyHandler = handler({
     });
     return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, responses };
   },
+  changes: ({ groupId }, response) =>
+    unlessRefused('delete offsets', response, { groupId }, () =>
+      response.responses.map((result) => change('delete offsets', result, { groupId, topic: result.topicName })),
+    ),
 });
-
-/**
- * Deletes what a group has processed of these topics, or of all. Returns an error code for each topic that the group knows, or the reason
- * why the group cannot be changed.
- */
-export async function deleteShareGroupStates(
-  node: BrokerServices,
-  groupId: string,
-  topicIds: ReadonlySet<string> | null,
-): Promise<Map<string, number> | ShareOffsetsRefusal> {
-  const found = await node.groups.handle<Map<string, NamedPartitions> | ShareOffsetsRefusal>(
-    groupId,
-    (core, given) => core.deleteShareOffsets(groupId, topicIds, ownContext(given)),
-    (errorCode) => ({ errorCode, errorMessage: errorMessage(errorCode) }),
-  );
-  return found instanceof Map ? deleteShareStates(node, groupId, found) : found;
-}
-
-function failure(errorCode: number, text: string | null = errorMessage(errorCode)): DeleteShareGroupOffsetsResponse {
-  return { throttleTimeMs: 0, errorCode, errorMessage: text, responses: [] };
-}

@@ -1,28 +1,27 @@
 /** DescribeAcls: the ACLs that match a filter. */
 import type { AccessControlEntry } from '@millrace/metadata';
 import { matchesAcl } from '@millrace/metadata/authorizer';
-import { ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol';
 import {
-  describeAclsRequest,
-  describeAclsResponse,
+  describeAclsApi,
   type DescribeAclsResponse,
   type DescribeAclsResponseDescribeAclsResource,
 } from '@millrace/protocol/messages/describe-acls';
-import { type AnyHandler, handler } from './handler.js';
+import { onCluster } from '../access/guard.js';
+import { type NodeHandler, nodeHandler } from './handler.js';
 
-export const describeAcls: AnyHandler = handler({
-  request: describeAclsRequest,
-  response: describeAclsResponse,
-  next: 'after-response',
+export const describeAcls: NodeHandler = nodeHandler(describeAclsApi, {
+  permission: onCluster(AclOperation.DESCRIBE, (errorCode) => refuse(errorCode, null)),
   handle({ authorizer, image }, filter): DescribeAclsResponse {
-    if (authorizer === null) {
-      const errorMessage = 'No Authorizer is configured on the broker';
-      return { throttleTimeMs: 0, errorCode: ErrorCode.SECURITY_DISABLED, errorMessage, resources: [] };
-    }
+    if (authorizer === null) return refuse(ErrorCode.SECURITY_DISABLED, 'No Authorizer is configured on the broker');
     const entries = [...image.acls.values()].filter((entry) => matchesAcl(filter, entry));
     return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null, resources: byResource(entries) };
   },
 });
+
+function refuse(errorCode: number, errorMessage: string | null): DescribeAclsResponse {
+  return { throttleTimeMs: 0, errorCode, errorMessage, resources: [] };
+}
 
 function byResource(entries: readonly AccessControlEntry[]): DescribeAclsResponseDescribeAclsResource[] {
   const resources = new Map<string, DescribeAclsResponseDescribeAclsResource>();

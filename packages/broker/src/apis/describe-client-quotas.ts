@@ -1,11 +1,11 @@
 /** DescribeClientQuotas (KIP-546): lists the quotas whose entities match all filters. */
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { AclOperation, ErrorCode, KafkaError } from '@millrace/protocol';
 import {
-  describeClientQuotasRequest,
-  describeClientQuotasResponse,
+  describeClientQuotasApi,
   type DescribeClientQuotasRequest,
   type DescribeClientQuotasResponse,
 } from '@millrace/protocol/messages/describe-client-quotas';
+import { onCluster } from '../access/guard.js';
 import { type AnyHandler, handler } from './handler.js';
 
 const EXACT = 0;
@@ -16,10 +16,8 @@ const types = ['user', 'client-id', 'ip'];
 /** The wanted name by entity type; null for the default, undefined for any name. */
 type Filter = ReadonlyMap<string, string | null | undefined>;
 
-export const describeClientQuotas: AnyHandler = handler({
-  request: describeClientQuotasRequest,
-  response: describeClientQuotasResponse,
-  next: 'after-response',
+export const describeClientQuotas: AnyHandler = handler(describeClientQuotasApi, {
+  permission: onCluster(AclOperation.DESCRIBE_CONFIGS, (errorCode) => refuse(errorCode, null)),
   handle({ image }, { components, strict }): DescribeClientQuotasResponse {
     try {
       const filter = filterOf(components);
@@ -39,10 +37,14 @@ export const describeClientQuotas: AnyHandler = handler({
       };
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      return { throttleTimeMs: 0, errorCode: error.code, errorMessage: error.message, entries: null };
+      return refuse(error.code, error.message);
     }
   },
 });
+
+function refuse(errorCode: number, errorMessage: string | null): DescribeClientQuotasResponse {
+  return { throttleTimeMs: 0, errorCode, errorMessage, entries: null };
+}
 
 function filterOf(components: DescribeClientQuotasRequest['components']): Filter {
   const filter = new Map<string, string | null | undefined>();

@@ -1,25 +1,26 @@
 /** DescribeCluster (KIP-700, KIP-919, KIP-1073): the brokers or the controllers of the cluster. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol';
 import {
-  describeClusterRequest,
-  describeClusterResponse,
+  describeClusterApi,
   type DescribeClusterRequest,
   type DescribeClusterResponse,
   type DescribeClusterResponseDescribeClusterBroker,
 } from '@millrace/protocol/messages/describe-cluster';
-import type { BrokerServices } from './services.js';
+import { denied } from '../access/guard.js';
+import type { NodeServices } from './services.js';
 import { allBrokers } from '../metadata/endpoints.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { type NodeHandler, nodeHandler, type RequestContext } from './handler.js';
 
 const BROKERS = 1;
 const CONTROLLERS = 2;
 const MAX_ELECTION_MS = 10_000;
 
-export const describeCluster: AnyHandler = handler({
-  request: describeClusterRequest,
-  response: describeClusterResponse,
-  next: 'after-response',
-  handle(node: BrokerServices, request: Decoded<DescribeClusterRequest>, context: RequestContext): DescribeClusterResponse {
+export const describeCluster: NodeHandler = nodeHandler(describeClusterApi, {
+  permission: (access, _, { listenerKind }) =>
+    listenerKind === 'broker' || access.allowsOnCluster(AclOperation.ALTER)
+      ? null
+      : denied(refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, null)),
+  handle(node, request, context): DescribeClusterResponse {
     const onController = node.settings.listenerKind(context.listenerName) === 'controller';
     const endpointType = context.apiVersion === 0 ? BROKERS : request.endpointType;
     if (endpointType !== (onController ? CONTROLLERS : BROKERS)) return wrongEndpoint(endpointType, onController);
@@ -39,13 +40,17 @@ export const describeCluster: AnyHandler = handler({
   },
 });
 
+function refuse(errorCode: number, errorMessage: string | null): DescribeClusterResponse {
+  return { throttleTimeMs: 0, errorCode, errorMessage, clusterId: '', brokers: [] };
+}
+
 /** Every broker forwards requests to the controller. */
-function anyBroker({ platform }: BrokerServices, brokers: readonly DescribeClusterResponseDescribeClusterBroker[]): number {
+function anyBroker({ platform }: NodeServices, brokers: readonly DescribeClusterResponseDescribeClusterBroker[]): number {
   return brokers[platform.random.below(brokers.length)]?.brokerId ?? -1;
 }
 
 function requestedBrokers(
-  node: BrokerServices,
+  node: NodeServices,
   request: Decoded<DescribeClusterRequest>,
   context: RequestContext,
 ): DescribeClusterResponseDescribeClusterBroker[] {
@@ -55,7 +60,7 @@ function requestedBrokers(
     .map(({ nodeId, host, port, rack, isFenced }) => ({ brokerId: nodeId, host, port, rack, isFenced }));
 }
 
-function controllers(node: BrokerServices, context: RequestContext): DescribeClusterResponseDescribeClusterBroker[] {
+function controllers(node: NodeServices, context: RequestContext): DescribeClusterResponseDescribeClusterBroker[] {
   return [...node.image.controllers.values()].flatMap((controller) => {
     const listener = controller.listeners.find((candidate) => candidate.name === context.listenerName);
     return listener === undefined ? [] : [{ brokerId: controller.id, host: listener.host, port: listener.port, rack: null }];
@@ -63,14 +68,8 @@ function controllers(node: BrokerServices, context: RequestContext): DescribeClu
 }
 
 function wrongEndpoint(requested: number, onController: boolean): DescribeClusterResponse {
-  const known = requested === BROKERS || requested === CONTROLLERS;
-  return {
-    throttleTimeMs: 0,
-    errorCode: known ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
-    errorMessage: known
-      ? `The request was sent to an endpoint of type ${onController ? 'CONTROLLER' : 'BROKER'}, but we wanted an endpoint of type ${onController ? 'BROKER' : 'CONTROLLER'}`
-      : `Unsupported endpoint type ${requested}`,
-    clusterId: '',
-    brokers: [],
-  };
+  if (requested !== BROKERS && requested !== CONTROLLERS)
+    return refuse(ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, `Unsupported endpoint type ${requested}`);
+  const message = `The request was sent to an endpoint of type ${onController ? 'CONTROLLER' : 'BROKER'}, but we wanted an endpoint of type ${onController ? 'BROKER' : 'CONTROLLER'}`;
+  return refuse(ErrorCode.MISMATCHED_ENDPOINT_TYPE, message);
 }

@@ -11,10 +11,9 @@ import {
 } from '@millrace/config';
 import { checkTopicName } from '@millrace/controller';
 import { ConfigResourceType } from '@millrace/metadata';
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol';
 import {
-  describeConfigsRequest,
-  describeConfigsResponse,
+  describeConfigsApi,
   type DescribeConfigsRequest,
   type DescribeConfigsRequestDescribeConfigsResource,
   type DescribeConfigsResponse,
@@ -22,22 +21,44 @@ import {
   type DescribeConfigsResponseDescribeConfigsResult,
 } from '@millrace/protocol/messages/describe-configs';
 import { loggerNames } from '../dynamic-config/log-levels.js';
-import type { BrokerServices } from './services.js';
-import { type AnyHandler, handler } from './handler.js';
+import type { NodeServices } from './services.js';
+import { type NodeHandler, nodeHandler } from './handler.js';
+import { checkResources } from './shared/config-refusals.js';
+import { withinLimit } from './shared/request-limits.js';
+
+/** Any name of a group or a subscription has settings, so their response is a thousand times as large as the request. */
+const MAX_DESCRIBED_RESOURCES = 10_000;
+/** How often DescribeConfigs may name one resource with different keys. */
+const MAX_RESOURCE_REPEATS = 100;
 
 type Resource = Decoded<DescribeConfigsRequestDescribeConfigsResource>;
 
-export const describeConfigs: AnyHandler = handler({
-  request: describeConfigsRequest,
-  response: describeConfigsResponse,
-  next: 'after-response',
-  handle(node: BrokerServices, request: Decoded<DescribeConfigsRequest>): DescribeConfigsResponse {
+export const describeConfigs: NodeHandler = nodeHandler(describeConfigsApi, {
+  permission(access, request) {
+    const { allowed, results } = checkResources(access, AclOperation.DESCRIBE_CONFIGS, request.resources);
+    if (results.length === 0) return null;
+    return {
+      request: allowed.length === 0 ? null : { ...request, resources: allowed },
+      complete: (response) => ({
+        throttleTimeMs: 0,
+        results: [...(response?.results ?? []), ...results.map((result) => ({ ...result, configs: [] }))],
+      }),
+    };
+  },
+  handle(node, request): DescribeConfigsResponse {
     return { throttleTimeMs: 0, results: request.resources.map((resource) => describe(node, resource, request)) };
+  },
+  problem({ resources }) {
+    if (resources.filter(({ resourceType }) => resourceType !== ConfigResourceType.TOPIC).length > MAX_DESCRIBED_RESOURCES)
+      return `the request names more than ${MAX_DESCRIBED_RESOURCES} resources that are not topics`;
+    const isKept = withinLimit(MAX_RESOURCE_REPEATS);
+    const isFine = resources.every(({ resourceType, resourceName }) => isKept(`${resourceType} ${resourceName}`));
+    return isFine ? null : `the request names one resource more than ${MAX_RESOURCE_REPEATS} times`;
   },
 });
 
 function describe(
-  node: BrokerServices,
+  node: NodeServices,
   resource: Resource,
   request: Decoded<DescribeConfigsRequest>,
 ): DescribeConfigsResponseDescribeConfigsResult {
@@ -52,7 +73,7 @@ function describe(
 
 type Found = { settings: ConfigDescription[] } | { errorCode: number; errorMessage: string };
 
-function settingsOf(node: BrokerServices, { resourceType, resourceName }: Resource): Found {
+function settingsOf(node: NodeServices, { resourceType, resourceName }: Resource): Found {
   const { broker } = node.dynamicConfig;
   switch (resourceType) {
     case ConfigResourceType.TOPIC: {
@@ -91,7 +112,7 @@ function isInteger(text: string): boolean {
   return /^[+-]?\d{1,10}$/.test(text);
 }
 
-function loggers({ nodeId, logLevels }: BrokerServices, id: string): Found {
+function loggers({ nodeId, logLevels }: NodeServices, id: string): Found {
   const errorCode = ErrorCode.INVALID_REQUEST;
   if (id === '') return { errorCode, errorMessage: 'Broker id must not be empty' };
   if (!isInteger(id)) return { errorCode, errorMessage: `Broker id must be an integer, but it is: ${id}` };
@@ -107,7 +128,7 @@ function loggers({ nodeId, logLevels }: BrokerServices, id: string): Found {
   return { settings: loggerNames.map((name) => ({ ...common, name, value: logLevels.levelOf(name) })) };
 }
 
-function clientMetrics(node: BrokerServices, name: string): ConfigDescription[] {
+function clientMetrics(node: NodeServices, name: string): ConfigDescription[] {
   const values = node.image.configValues(ConfigResourceType.CLIENT_METRICS, name);
   return [...clientMetricsTable.values()].map((setting) => {
     const own = values.get(setting.name);

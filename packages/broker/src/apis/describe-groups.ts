@@ -1,32 +1,36 @@
 /** DescribeGroups (KIP-430, KIP-1043): classic groups with their members. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
-import {
-  describeGroupsRequest,
-  describeGroupsResponse,
-  type DescribeGroupsRequest,
-  type DescribeGroupsResponse,
-} from '@millrace/protocol/messages/describe-groups';
-import type { BrokerServices } from './services.js';
-import { groupContext } from './shared/groups.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { describeGroupsApi, type DescribeGroupsResponse } from '@millrace/protocol/messages/describe-groups';
+import { split } from '../access/guard.js';
+import { ALL_GROUP_OPERATIONS, groupContext, OPERATIONS_NOT_REQUESTED, withOperations } from './shared/groups.js';
+import { type AnyHandler, handler } from './handler.js';
+import { inList } from './shared/request-limits.js';
 
-export const OPERATIONS_NOT_REQUESTED: number = -2147483648;
-export const ALL_GROUP_OPERATIONS: number = 3400;
-
-export const describeGroups: AnyHandler = handler({
-  request: describeGroupsRequest,
-  response: describeGroupsResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<DescribeGroupsRequest>, context: RequestContext): Promise<DescribeGroupsResponse> {
+export const describeGroups: AnyHandler = handler(describeGroupsApi, {
+  permission(access, request) {
+    const { allowed, denied: refused } = split(request.groups, (groupId) =>
+      access.allows(AclOperation.DESCRIBE, AclResourceType.GROUP, groupId),
+    );
+    const errorCode = ErrorCode.GROUP_AUTHORIZATION_FAILED;
+    return {
+      request: allowed.length === 0 ? null : { ...request, groups: allowed },
+      complete: (response) => ({
+        ...response,
+        groups: [
+          ...(response?.groups ?? []).map((group) => withOperations(access, group, request.includeAuthorizedOperations)),
+          ...refused.map((groupId) => failed(groupId, errorCode)),
+        ],
+      }),
+    };
+  },
+  async handle(node, request, context): Promise<DescribeGroupsResponse> {
     const authorizedOperations = request.includeAuthorizedOperations ? ALL_GROUP_OPERATIONS : OPERATIONS_NOT_REQUESTED;
     const responses = await Promise.all(
       request.groups.map((groupId) =>
         node.groups.handle<DescribeGroupsResponse>(
           groupId,
           (core, given) => core.describeGroups({ ...request, groups: [groupId] }, groupContext(context, given)),
-          (errorCode) => ({
-            groups: [{ errorCode, groupId, groupState: '', protocolType: '', protocolData: '', members: [] }],
-          }),
+          (errorCode) => ({ groups: [failed(groupId, errorCode)] }),
         ),
       ),
     );
@@ -35,4 +39,9 @@ export const describeGroups: AnyHandler = handler({
       .map((group) => (group.errorCode === ErrorCode.NONE ? { ...group, authorizedOperations } : group));
     return { throttleTimeMs: 0, groups };
   },
+  dropRepeats: inList('groups'),
 });
+
+function failed(groupId: string, errorCode: number): DescribeGroupsResponse['groups'][number] {
+  return { errorCode, groupId, groupState: '', protocolType: '', protocolData: '', members: [] };
+}

@@ -1,23 +1,20 @@
 /** DescribeLogDirs (KIP-113, KIP-827, KIP-1066): the size of partitions by log directory, and the free space. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol';
 import {
-  describeLogDirsRequest,
-  describeLogDirsResponse,
-  type DescribeLogDirsRequest,
+  describeLogDirsApi,
   type DescribeLogDirsResponse,
   type DescribeLogDirsResponseDescribeLogDirsTopic,
 } from '@millrace/protocol/messages/describe-log-dirs';
 import type { DescribedLog } from '@millrace/storage';
+import { onCluster } from '../access/guard.js';
 import type { BrokerServices } from './services.js';
 import { type AnyHandler, handler } from './handler.js';
 
 const UNKNOWN_LAG = -1;
 
-export const describeLogDirs: AnyHandler = handler({
-  request: describeLogDirsRequest,
-  response: describeLogDirsResponse,
-  next: 'after-response',
-  handle(node: BrokerServices, request: Decoded<DescribeLogDirsRequest>): DescribeLogDirsResponse {
+export const describeLogDirs: AnyHandler = handler(describeLogDirsApi, {
+  permission: onCluster(AclOperation.DESCRIBE, (errorCode) => ({ throttleTimeMs: 0, errorCode, results: [] })),
+  handle(node, request): DescribeLogDirsResponse {
     const wanted =
       request.topics === null
         ? null

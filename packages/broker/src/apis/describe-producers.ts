@@ -1,28 +1,35 @@
 /** DescribeProducers (KIP-664): the producers that are known to a partition. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, errorMessage } from '@millrace/protocol';
 import {
-  describeProducersRequest,
-  describeProducersResponse,
-  type DescribeProducersRequest,
+  describeProducersApi,
   type DescribeProducersResponse,
   type DescribeProducersResponsePartitionResponse,
 } from '@millrace/protocol/messages/describe-producers';
 import { checkTopicName } from '@millrace/controller';
+import { onTopics, requestedName } from '../access/guard.js';
 import type { BrokerServices } from './services.js';
 import { findPartition } from '../replication/find-partition.js';
 import { type AnyHandler, handler } from './handler.js';
+import { inTopics } from './shared/request-limits.js';
 
-export const describeProducers: AnyHandler = handler({
-  request: describeProducersRequest,
-  response: describeProducersResponse,
-  next: 'after-response',
-  handle(node: BrokerServices, request: Decoded<DescribeProducersRequest>): DescribeProducersResponse {
+export const describeProducers: AnyHandler = handler(describeProducersApi, {
+  permission: onTopics(AclOperation.READ, requestedName, ({ name, partitionIndexes }, errorCode) => ({
+    name,
+    partitions: partitionIndexes.map((partitionIndex) => ({
+      partitionIndex,
+      errorCode,
+      errorMessage: errorMessage(errorCode),
+      activeProducers: [],
+    })),
+  })),
+  handle(node, request): DescribeProducersResponse {
     const topics = request.topics.map((topic) => ({
       name: topic.name,
       partitions: topic.partitionIndexes.map((index) => describe(node, topic.name, index)),
     }));
     return { throttleTimeMs: 0, topics };
   },
+  dropRepeats: inTopics,
 });
 
 function describe(node: BrokerServices, topic: string, partitionIndex: number): DescribeProducersResponsePartitionResponse {

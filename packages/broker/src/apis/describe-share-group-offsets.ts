@@ -1,19 +1,21 @@
 /** DescribeShareGroupOffsets (KIP-932, KIP-1226): where share groups are in their partitions, and how many records are left. */
 import type { NamedPartitions } from '@millrace/coordinator';
-import { type Decoded, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
+import { AclOperation, AclResourceType, type Decoded, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
 import {
-  describeShareGroupOffsetsRequest,
+  describeShareGroupOffsetsApi,
   type DescribeShareGroupOffsetsRequest,
-  describeShareGroupOffsetsResponse,
   type DescribeShareGroupOffsetsResponse,
 } from '@millrace/protocol/messages/describe-share-group-offsets';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import { split } from '../access/guard.js';
 import { readShareStateSummary, requestShareState } from '../coordinators/share-state.js';
 import type { BrokerServices } from './services.js';
 import { findPartition } from '../replication/find-partition.js';
 import { ownContext } from '../share-groups/share-group-states.js';
 import { supportsShareGroups } from '../share-groups/share-groups.js';
 import { type AnyHandler, handler } from './handler.js';
+import { inGroups } from './shared/request-limits.js';
+import { hiddenTopic } from './shared/share-offsets.js';
 
 type Group = DescribeShareGroupOffsetsResponse['groups'][number];
 type Topic = Group['topics'][number];
@@ -22,13 +24,40 @@ type RequestedGroup = Decoded<DescribeShareGroupOffsetsRequest>['groups'][number
 const LATEST = -1;
 const UNKNOWN = -1;
 
-export const describeShareGroupOffsets: AnyHandler = handler({
-  request: describeShareGroupOffsetsRequest,
-  response: describeShareGroupOffsetsResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<DescribeShareGroupOffsetsRequest>): Promise<DescribeShareGroupOffsetsResponse> {
+export const describeShareGroupOffsets: AnyHandler = handler(describeShareGroupOffsetsApi, {
+  permission(access, request) {
+    const mayDescribe = ({ topicName }: { readonly topicName: string }): boolean =>
+      access.allows(AclOperation.DESCRIBE, AclResourceType.TOPIC, topicName);
+    const { allowed: groups, denied: refused } = split(request.groups, ({ groupId }) =>
+      access.allows(AclOperation.DESCRIBE, AclResourceType.GROUP, groupId),
+    );
+    const parts = groups.map((group) => ({ group, ...split(group.topics ?? [], mayDescribe) }));
+    return {
+      request: { ...request, groups: parts.map(({ group, allowed }) => ({ ...group, topics: group.topics && allowed })) },
+      complete: (response) => ({
+        throttleTimeMs: 0,
+        groups: [
+          ...(response?.groups ?? []).map((found, index) => {
+            const { group, denied: hidden } = parts[index]!;
+            if (found.errorCode !== ErrorCode.NONE) return found;
+            // Topics that the client did not name are left out.
+            if (group.topics === null) return { ...found, topics: found.topics.filter(mayDescribe) };
+            const errors = hidden.map(({ topicName, partitions }) => ({
+              topicName,
+              topicId: ZERO_UUID,
+              partitions: partitions.map((partitionIndex) => ({ partitionIndex, startOffset: -1, leaderEpoch: 0, ...hiddenTopic })),
+            }));
+            return { ...found, topics: [...found.topics, ...errors] };
+          }),
+          ...refused.map(({ groupId }) => ({ groupId, topics: [], errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED })),
+        ],
+      }),
+    };
+  },
+  async handle(node, request): Promise<DescribeShareGroupOffsetsResponse> {
     return { throttleTimeMs: 0, groups: await Promise.all(request.groups.map((group) => describeGroup(node, group))) };
   },
+  dropRepeats: inGroups,
 });
 
 async function describeGroup(node: BrokerServices, { groupId, topics }: RequestedGroup): Promise<Group> {

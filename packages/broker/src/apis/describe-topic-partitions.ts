@@ -2,8 +2,7 @@
 import { AclOperation, AclResourceType, ErrorCode, ZERO_UUID, type Decoded } from '@millrace/protocol';
 import type { PartitionRegistration, TopicImage } from '@millrace/metadata';
 import {
-  describeTopicPartitionsRequest,
-  describeTopicPartitionsResponse,
+  describeTopicPartitionsApi,
   type DescribeTopicPartitionsRequest,
   type DescribeTopicPartitionsResponse,
   type DescribeTopicPartitionsResponseDescribeTopicPartitionsResponsePartition,
@@ -11,19 +10,13 @@ import {
 } from '@millrace/protocol/messages/describe-topic-partitions';
 import { checkTopicName } from '@millrace/controller';
 import type { BrokerServices } from './services.js';
-import { split } from '../access/guard.js';
+import { checkedByHandler, split } from '../access/guard.js';
 import { isInternalTopic } from '../internal-topics.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { type AnyHandler, handler } from './handler.js';
 
-export const describeTopicPartitions: AnyHandler = handler({
-  request: describeTopicPartitionsRequest,
-  response: describeTopicPartitionsResponse,
-  next: 'after-response',
-  handle(
-    node: BrokerServices,
-    request: Decoded<DescribeTopicPartitionsRequest>,
-    { access }: RequestContext,
-  ): DescribeTopicPartitionsResponse {
+export const describeTopicPartitions: AnyHandler = handler(describeTopicPartitionsApi, {
+  permission: checkedByHandler,
+  handle(node, request, { access }): DescribeTopicPartitionsResponse {
     const { cursor } = request;
     if (cursor !== null && cursor.partitionIndex < 0) return refuseAll(request);
     const requested = request.topics.length > 0 ? request.topics.map((topic) => topic.name) : [...node.image.topics.idByName.keys()];

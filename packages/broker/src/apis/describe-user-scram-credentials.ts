@@ -1,17 +1,14 @@
 /** DescribeUserScramCredentials (KIP-554): names the mechanisms and iterations of users, never their keys. */
-import { ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol';
 import {
-  describeUserScramCredentialsRequest,
-  describeUserScramCredentialsResponse,
+  describeUserScramCredentialsApi,
   type DescribeUserScramCredentialsResponse,
 } from '@millrace/protocol/messages/describe-user-scram-credentials';
-import { occurrences } from '../access/guard.js';
+import { occurrences, onCluster } from '../access/guard.js';
 import { type AnyHandler, handler } from './handler.js';
 
-export const describeUserScramCredentials: AnyHandler = handler({
-  request: describeUserScramCredentialsRequest,
-  response: describeUserScramCredentialsResponse,
-  next: 'after-response',
+export const describeUserScramCredentials: AnyHandler = handler(describeUserScramCredentialsApi, {
+  permission: onCluster(AclOperation.DESCRIBE, (errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null, results: [] })),
   handle({ image }, { users }): DescribeUserScramCredentialsResponse {
     const byUser = new Map<string, { mechanism: number; iterations: number }[]>();
     for (const { name, mechanism, iterations } of image.scram.values()) {

@@ -1,20 +1,24 @@
 /** EndTxn (KIP-98, KIP-890): commits or aborts a transaction. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
-import { endTxnRequest, type EndTxnRequest, endTxnResponse, type EndTxnResponse } from '@millrace/protocol/messages/end-txn';
-import type { BrokerServices } from './services.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { endTxnApi, type EndTxnResponse } from '@millrace/protocol/messages/end-txn';
+import { denied } from '../access/guard.js';
+import { type AnyHandler, handler } from './handler.js';
 
-export const endTxn: AnyHandler = handler({
-  request: endTxnRequest,
-  response: endTxnResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<EndTxnRequest>, { apiVersion }: RequestContext): Promise<EndTxnResponse> {
-    const failure = (errorCode: number): EndTxnResponse => ({ throttleTimeMs: 0, errorCode });
-    if (request.transactionalId === '') return failure(ErrorCode.INVALID_REQUEST);
+export const endTxn: AnyHandler = handler(endTxnApi, {
+  permission: (access, { transactionalId }) =>
+    access.allows(AclOperation.WRITE, AclResourceType.TRANSACTIONAL_ID, transactionalId)
+      ? null
+      : denied(refuse(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)),
+  async handle(node, request, { apiVersion }): Promise<EndTxnResponse> {
+    if (request.transactionalId === '') return refuse(ErrorCode.INVALID_REQUEST);
     return node.transactions.handle<EndTxnResponse>(
       request.transactionalId,
       (core, means) => core.endTxn(request, { ...means, apiVersion }),
-      failure,
+      refuse,
     );
   },
 });
+
+function refuse(errorCode: number): EndTxnResponse {
+  return { throttleTimeMs: 0, errorCode };
+}

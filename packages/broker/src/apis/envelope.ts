@@ -1,65 +1,52 @@
 /** Envelope (KIP-590): a client's request that a broker forwards to the controller, with the client's principal and address. */
-import { decodeRequestHeader, encodeResponseFrame, ErrorCode, KafkaError, MAX_REQUEST_ELEMENTS, Reader } from '@millrace/protocol';
-import type { Api } from '@millrace/network-client';
-import { allocateProducerIdsApi } from '@millrace/protocol/messages/allocate-producer-ids';
-import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
-import { envelopeRequest, envelopeResponse, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
-import { controllerRequest } from '../metadata/controller-requests.js';
+import {
+  AclOperation,
+  decodeRequestHeader,
+  encodeResponseFrame,
+  ErrorCode,
+  KafkaError,
+  MAX_REQUEST_ELEMENTS,
+  Reader,
+} from '@millrace/protocol';
+import { envelopeApi, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
+import { onCluster, runAllowed } from '../access/guard.js';
 import { Access } from '../access/node-authorizer.js';
-import { runAllowed } from '../access/table.js';
 import { decodePrincipal } from '../metadata/forwarded-principal.js';
-import type { BrokerServices } from './services.js';
-import { type AnyHandler, handler } from './handler.js';
+import { type NodeHandler, nodeHandler } from './handler.js';
 
-export const envelope: AnyHandler = handler({
-  request: envelopeRequest,
-  response: envelopeResponse,
-  next: 'after-response',
-  async handle(node, request, { clientHost: forwardedBy }): Promise<EnvelopeResponse> {
+export const envelope: NodeHandler = nodeHandler(envelopeApi, {
+  permission: onCluster(AclOperation.CLUSTER_ACTION, refuse),
+  async handle(node, request, { clientHost: forwardedBy, servedApis }): Promise<EnvelopeResponse> {
     const user = decodePrincipal(request.requestPrincipal);
-    if (user === null) return { responseData: null, errorCode: ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE };
+    if (user === null) return refuse(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
     const reader = new Reader(request.requestData, 0, request.requestData.length, MAX_REQUEST_ELEMENTS);
     const { requestApiKey, requestApiVersion, correlationId, clientId } = decodeRequestHeader(reader);
-    const api = forwardable(requestApiKey);
-    if (api === undefined) return { responseData: null, errorCode: ErrorCode.INVALID_REQUEST };
-    const { request: codec, response: responseCodec } = api;
-    if (requestApiVersion < codec.minVersion || requestApiVersion > codec.maxVersion)
-      return { responseData: null, errorCode: ErrorCode.UNSUPPORTED_VERSION };
+    const api = await servedApis.get(requestApiKey)?.load();
+    if (api?.handleForwarded === undefined) return refuse(ErrorCode.INVALID_REQUEST);
+    const { request: codec, response: responseCodec, handleForwarded } = api;
+    if (requestApiVersion < codec.minVersion || requestApiVersion > codec.maxVersion) return refuse(ErrorCode.UNSUPPORTED_VERSION);
     try {
       const client = { user, clientId: clientId ?? '', clientHost: addressText(request.clientHostAddress) };
       // The ACLs are those for the client, not for the broker that forwards the request.
       const access = new Access(node.authorizer, { user, host: client.clientHost, api: api.name });
-      const run = (allowed: unknown): unknown =>
-        requestApiKey === describeQuorumApi.key
-          ? describeAsLeader(node, allowed, requestApiVersion)
-          : node.controller.decide(api, allowed, requestApiVersion, client);
-      const context = { node, apiVersion: requestApiVersion };
+      const run = (allowed: never): unknown => handleForwarded(node, allowed, requestApiVersion, client);
+      const context = { node, listenerKind: 'controller', apiVersion: requestApiVersion } as const;
       const forwarded = codec.decode(reader, requestApiVersion);
-      const response = await runAllowed(access, 'controller', requestApiKey, forwarded, context, run);
+      const response = await runAllowed(api.permission, access, forwarded, context, run);
       // The broker may end before it can log the change.
-      if (node.changes.wants(requestApiKey, forwarded, client))
-        node.changes.record(requestApiKey, forwarded, response, client, { forwardedBy });
+      if (node.changes.wants(api, forwarded, client)) node.changes.record(api, forwarded, response, client, { forwardedBy });
       const frame = encodeResponseFrame(correlationId, responseCodec, response, requestApiVersion) as Uint8Array[];
       // The size that begins a frame is not part of the forwarded response.
       return { responseData: Buffer.concat(frame).subarray(4), errorCode: ErrorCode.NONE };
     } catch (error) {
-      if (error instanceof KafkaError) return { responseData: null, errorCode: error.code };
+      if (error instanceof KafkaError) return refuse(error.code);
       throw error;
     }
   },
 });
 
-/** The APIs that Apache Kafka accepts in an Envelope. Its brokers forward two that ours send in their own name. */
-function forwardable(apiKey: number): Api<unknown, unknown> | undefined {
-  if (apiKey === describeQuorumApi.key) return describeQuorumApi as Api<unknown, unknown>;
-  const known = controllerRequest(apiKey);
-  return known?.isForwarded === true || apiKey === allocateProducerIdsApi.key ? (known?.api as Api<unknown, unknown>) : undefined;
-}
-
-/** The forwarding broker looks for the leader only if the Envelope itself fails with NOT_CONTROLLER. */
-function describeAsLeader({ nodeId, quorum }: BrokerServices, request: unknown, apiVersion: number): unknown {
-  if (quorum.leaderId !== nodeId) throw new KafkaError(ErrorCode.NOT_CONTROLLER);
-  return quorum.describe(request as Parameters<typeof quorum.describe>[0], apiVersion);
+function refuse(errorCode: number): EnvelopeResponse {
+  return { responseData: null, errorCode };
 }
 
 /** The address of a client, which the broker sends as 4 or 16 bytes. */

@@ -3,14 +3,8 @@
  * The response refers to ranges of the log, which are read when the socket can take them.
  */
 import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
-import {
-  fetchRequest,
-  fetchResponse,
-  type FetchRequest,
-  type FetchResponse,
-  type FetchResponsePartitionData,
-} from '@millrace/protocol/messages/fetch';
-import { occurrences } from '../access/guard.js';
+import { fetchApi, type FetchRequest, type FetchResponse, type FetchResponsePartitionData } from '@millrace/protocol/messages/fetch';
+import { checkedByHandler, occurrences } from '../access/guard.js';
 import { endpointOf } from '../metadata/endpoints.js';
 import type { BrokerServices } from './services.js';
 import { type FetchContext, type FetchPartition, moveToEnd, type OpenContext, partitionsOf } from '../replication/fetch-session-cache.js';
@@ -19,12 +13,10 @@ import type { QuietPartitions } from '../replication/quiet-partitions.js';
 import { type ReadLimits, type PartitionRead, readPartitions, recordProgress, releaseReads } from '../replication/read-partitions.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
 
-export const fetch: AnyHandler = handler({
-  request: fetchRequest,
-  response: fetchResponse,
-  next: 'after-response',
+export const fetch: AnyHandler = handler(fetchApi, {
+  permission: checkedByHandler,
   isOfBroker: ({ replicaId, replicaState }) => Math.max(replicaId, replicaState.replicaId) >= 0,
-  handle(node: BrokerServices, request: Decoded<FetchRequest>, context: RequestContext): FetchResponse | Promise<FetchResponse | null> {
+  handle(node, request, context): FetchResponse | Promise<FetchResponse | null> {
     const replicaId = context.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId;
     const follower = replicaId >= 0 ? { id: replicaId, brokerEpoch: request.replicaState.replicaEpoch } : null;
     const session = openSession(node, request, context);

@@ -1,12 +1,11 @@
 /** FindCoordinator (KIP-699): the coordinator of a group, of a transactional ID, or of a share partition (KIP-932). */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
 import {
-  findCoordinatorRequest,
-  findCoordinatorResponse,
-  type FindCoordinatorRequest,
+  findCoordinatorApi,
   type FindCoordinatorResponse,
   type FindCoordinatorResponseCoordinator,
 } from '@millrace/protocol/messages/find-coordinator';
+import { denied, deniedCode, split } from '../access/guard.js';
 import { ensureGroupMetadataTopic, ensureShareGroupStateTopic, ensureTransactionStateTopic } from '../metadata/auto-create-topics.js';
 import type { BrokerServices } from './services.js';
 import { endpointOf } from '../metadata/endpoints.js';
@@ -15,16 +14,37 @@ import { isShareCoordinatorKey } from '../coordinators/share-coordinators.js';
 import { findPartition } from '../replication/find-partition.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
 
+/** The resource that a client needs for each type of coordinator. */
+const coordinated: readonly number[] = [AclResourceType.GROUP, AclResourceType.TRANSACTIONAL_ID, AclResourceType.CLUSTER];
 const GROUP = 0;
 const TRANSACTION = 1;
 const SHARE = 2;
 const FIRST_VERSION_WITH_SHARE = 6;
 
-export const findCoordinator: AnyHandler = handler({
-  request: findCoordinatorRequest,
-  response: findCoordinatorResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<FindCoordinatorRequest>, context: RequestContext): Promise<FindCoordinatorResponse> {
+export const findCoordinator: AnyHandler = handler(findCoordinatorApi, {
+  permission(access, request, { apiVersion }) {
+    const keyType = apiVersion === 0 ? GROUP : request.keyType;
+    const type = coordinated[keyType];
+    // The handler refuses these types.
+    if (type === undefined || (keyType === SHARE && apiVersion < FIRST_VERSION_WITH_SHARE)) return null;
+    const isAllowed = (key: string): boolean =>
+      type === AclResourceType.CLUSTER
+        ? access.allowsOnCluster(AclOperation.CLUSTER_ACTION)
+        : access.allows(AclOperation.DESCRIBE, type, key);
+    const errorCode = deniedCode(type);
+    const nowhere = { errorCode, errorMessage: errorMessage(errorCode), nodeId: -1, host: '', port: -1 };
+    if (apiVersion < 4) return isAllowed(request.key) ? null : denied({ throttleTimeMs: 0, ...nowhere });
+    const { allowed, denied: refused } = split(request.coordinatorKeys, isAllowed);
+    if (refused.length === 0) return null;
+    return {
+      request: allowed.length === 0 ? null : { ...request, coordinatorKeys: allowed },
+      complete: (response) => ({
+        throttleTimeMs: 0,
+        coordinators: [...(response?.coordinators ?? []), ...refused.map((key) => ({ key, ...nowhere }))],
+      }),
+    };
+  },
+  async handle(node, request, context): Promise<FindCoordinatorResponse> {
     const keys = context.apiVersion >= 4 ? request.coordinatorKeys : [request.key];
     const keyType = context.apiVersion === 0 ? GROUP : request.keyType;
     const isKnown = coordinatorsOf(node, keyType, context.apiVersion) !== null;

@@ -1,19 +1,21 @@
 /** Heartbeat of a classic member. */
-import type { Decoded } from '@millrace/protocol';
-import { heartbeatRequest, heartbeatResponse, type HeartbeatRequest, type HeartbeatResponse } from '@millrace/protocol/messages/heartbeat';
-import type { BrokerServices } from './services.js';
+import { AclOperation } from '@millrace/protocol';
+import { heartbeatApi, type HeartbeatResponse } from '@millrace/protocol/messages/heartbeat';
+import { onGroup } from '../access/guard.js';
 import { groupContext } from './shared/groups.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { type AnyHandler, handler } from './handler.js';
 
-export const heartbeat: AnyHandler = handler({
-  request: heartbeatRequest,
-  response: heartbeatResponse,
-  next: 'after-response',
-  handle(node: BrokerServices, request: Decoded<HeartbeatRequest>, context: RequestContext): Promise<HeartbeatResponse> {
+export const heartbeat: AnyHandler = handler(heartbeatApi, {
+  permission: onGroup(AclOperation.READ, refuse),
+  handle(node, request, context): Promise<HeartbeatResponse> {
     return node.groups.handle<HeartbeatResponse>(
       request.groupId,
       (core, given) => core.heartbeat(request, groupContext(context, given)),
-      (errorCode) => ({ errorCode }),
+      refuse,
     );
   },
 });
+
+function refuse(errorCode: number): HeartbeatResponse {
+  return { throttleTimeMs: 0, errorCode };
+}

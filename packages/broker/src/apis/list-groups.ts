@@ -1,20 +1,22 @@
 /** ListGroups (KIP-518, KIP-848): the groups that this broker coordinates. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
-import {
-  listGroupsRequest,
-  listGroupsResponse,
-  type ListGroupsRequest,
-  type ListGroupsResponse,
-} from '@millrace/protocol/messages/list-groups';
-import type { BrokerServices } from './services.js';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { listGroupsApi, type ListGroupsResponse } from '@millrace/protocol/messages/list-groups';
 import { groupContext } from './shared/groups.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { type AnyHandler, handler } from './handler.js';
 
-export const listGroups: AnyHandler = handler({
-  request: listGroupsRequest,
-  response: listGroupsResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<ListGroupsRequest>, context: RequestContext): Promise<ListGroupsResponse> {
+export const listGroups: AnyHandler = handler(listGroupsApi, {
+  permission(access, request) {
+    if (access.allowsOnCluster(AclOperation.DESCRIBE, false)) return null;
+    return {
+      request,
+      complete: (response) =>
+        response && {
+          ...response,
+          groups: response.groups.filter(({ groupId }) => access.allows(AclOperation.DESCRIBE, AclResourceType.GROUP, groupId, false)),
+        },
+    };
+  },
+  async handle(node, request, context): Promise<ListGroupsResponse> {
     const responses = await node.groups.handleInAll<ListGroupsResponse>(
       (core, given) => core.listGroups(request, groupContext(context, given)),
       (errorCode) => ({ errorCode, groups: [] }),

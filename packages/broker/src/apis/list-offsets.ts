@@ -1,19 +1,19 @@
 /** ListOffsets (KIP-79, KIP-734, KIP-405): finds an offset by timestamp, or one of the special offsets. */
 import { runSteps, type Steps } from '@millrace/platform';
-import { ErrorCode, ProtocolError, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, ProtocolError, type Decoded } from '@millrace/protocol';
 import {
-  listOffsetsRequest,
-  listOffsetsResponse,
+  listOffsetsApi,
   type ListOffsetsRequest,
   type ListOffsetsRequestListOffsetsPartition,
   type ListOffsetsResponse,
   type ListOffsetsResponseListOffsetsPartitionResponse,
 } from '@millrace/protocol/messages/list-offsets';
+import { onTopics, requestedName } from '../access/guard.js';
 import type { BrokerServices } from './services.js';
 import { findLeader } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
 import type { TieredOffsets } from '../tiered-storage/remote-offsets.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { type AnyHandler, handler } from './handler.js';
 
 const LATEST = -1;
 const EARLIEST = -2;
@@ -49,15 +49,12 @@ const tooLate: Found = { ...nothing };
 /** A follower sees the whole log of its leader. */
 type ReaderKind = 'replica' | 'readCommitted' | 'readUncommitted';
 
-export const listOffsets: AnyHandler = handler({
-  request: listOffsetsRequest,
-  response: listOffsetsResponse,
-  next: 'after-response',
-  handle(
-    node: BrokerServices,
-    request: Decoded<ListOffsetsRequest>,
-    context: RequestContext,
-  ): ListOffsetsResponse | Promise<ListOffsetsResponse> {
+export const listOffsets: AnyHandler = handler(listOffsetsApi, {
+  permission: onTopics(AclOperation.DESCRIBE, requestedName, ({ name, partitions }, errorCode) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+  })),
+  handle(node, request, context): ListOffsetsResponse | Promise<ListOffsetsResponse> {
     const searching = node.remoteLogs?.offsets.search(request) ?? null;
     if (searching !== null)
       return searching.then((tiered) => runSteps(node.platform, responseSteps(node, request, context.apiVersion, tiered)));

@@ -1,25 +1,22 @@
 /** ListTransactions (KIP-664, KIP-994, KIP-1152): the transactional IDs that this broker coordinates. */
 import { MAX_PATTERN_WORK, patternSize, patternSizeProblem } from '@millrace/config/internal';
-import { ErrorCode, type Decoded } from '@millrace/protocol';
-import {
-  listTransactionsRequest,
-  type ListTransactionsRequest,
-  listTransactionsResponse,
-  type ListTransactionsResponse,
-} from '@millrace/protocol/messages/list-transactions';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { listTransactionsApi, type ListTransactionsResponse } from '@millrace/protocol/messages/list-transactions';
 import { RE2JS, RE2JSSyntaxException } from 're2js';
-import type { BrokerServices } from './services.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
 
-export const listTransactions: AnyHandler = handler({
-  request: listTransactionsRequest,
-  response: listTransactionsResponse,
-  next: 'after-response',
-  async handle(
-    node: BrokerServices,
-    request: Decoded<ListTransactionsRequest>,
-    { apiVersion, connection }: RequestContext,
-  ): Promise<ListTransactionsResponse> {
+export const listTransactions: AnyHandler = handler(listTransactionsApi, {
+  permission: (access, request) => ({
+    request,
+    complete: (response) =>
+      response && {
+        ...response,
+        transactionStates: response.transactionStates.filter(({ transactionalId }) =>
+          access.allows(AclOperation.DESCRIBE, AclResourceType.TRANSACTIONAL_ID, transactionalId, false),
+        ),
+      },
+  }),
+  async handle(node, request, { apiVersion, connection }): Promise<ListTransactionsResponse> {
     const failure = (errorCode: number): ListTransactionsResponse => ({
       throttleTimeMs: 0,
       errorCode,

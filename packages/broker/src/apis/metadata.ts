@@ -2,14 +2,13 @@
 import { AclOperation, AclResourceType, ErrorCode, ZERO_UUID, type Decoded } from '@millrace/protocol';
 import type { TopicImage } from '@millrace/metadata';
 import {
-  metadataRequest,
-  metadataResponse,
+  metadataApi,
   type MetadataRequest,
   type MetadataResponse,
   type MetadataResponseMetadataResponsePartition,
   type MetadataResponseMetadataResponseTopic,
 } from '@millrace/protocol/messages/metadata';
-import { split } from '../access/guard.js';
+import { checkedByHandler, split } from '../access/guard.js';
 import type { Access } from '../access/node-authorizer.js';
 import { autoCreateTopics } from '../metadata/auto-create-topics.js';
 import type { BrokerServices } from './services.js';
@@ -25,11 +24,9 @@ const withoutOperations: ReadonlySet<number> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
 ]);
 
-export const metadata: AnyHandler = handler({
-  request: metadataRequest,
-  response: metadataResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<MetadataRequest>, context: RequestContext): Promise<MetadataResponse> {
+export const metadata: AnyHandler = handler(metadataApi, {
+  permission: checkedByHandler,
+  async handle(node, request, context): Promise<MetadataResponse> {
     if (context.apiVersion < 12 && request.topics?.some((topic) => topic.name === null || topic.topicId !== ZERO_UUID) === true)
       return byIdTooEarly(request);
     const topics = await requestedTopics(node, request, context);

@@ -1,16 +1,16 @@
 /** Decodes a frame, runs its handler and encodes the response. There is one router per kind of listener. */
 import type { Logger } from '@millrace/platform';
 import { decodeRequestHeader, encodeResponseFrame, ErrorCode, MAX_REQUEST_ELEMENTS, Reader, Writer } from '@millrace/protocol';
+import { runAllowed } from '../access/guard.js';
 import { Access } from '../access/node-authorizer.js';
-import { runAllowed } from '../access/table.js';
 import type { ListenerKind } from '../dynamic-config/node-settings.js';
-import type { AnyHandler, RequestContext } from './handler.js';
-import { type ApiRow, servedApis } from './table.js';
+import type { AnyHandler, ApiRow, RequestContext } from './handler.js';
+import { servedApis } from './table.js';
 import type { RequestTimes } from '../metrics/request-metrics.js';
 import type { BrokerServices, NodeServices } from './services.js';
 import { type ClientConnection, CloseConnection, type RequestRunner, type Respond } from '../network/client-connection.js';
 import type { FrameMemory } from '../network/frame-pool.js';
-import { dropRepeats, refusalOf, requestProblem } from './shared/request-limits.js';
+import { refusalOf, requestProblem, withinLimit } from './shared/request-limits.js';
 import type { Piece } from '../network/response-writer.js';
 
 const PRODUCE = 0;
@@ -32,7 +32,8 @@ interface Throttled {
 }
 
 export class Router implements RequestRunner {
-  readonly #node: NodeServices;
+  readonly #node: BrokerServices;
+  readonly #served: ReadonlyMap<number, ApiRow>;
   readonly #kind: ListenerKind;
   readonly #logger: Logger;
   /** Both by API key. A handler is missing until it is loaded. */
@@ -42,15 +43,17 @@ export class Router implements RequestRunner {
   #writer = new Writer();
 
   constructor(node: NodeServices, kind: ListenerKind) {
-    this.#node = node;
+    // Only a broker has listeners for clients, and the table gives the others no handler that needs its parts.
+    this.#node = node as BrokerServices;
+    this.#served = servedApis(kind);
     this.#kind = kind;
     this.#logger = node.platform.logger;
-    for (const api of servedApis(kind).values()) this.#apis[api.key] = api;
+    for (const api of this.#served.values()) this.#apis[api.key] = api;
   }
 
   /** Loads every handler. Otherwise each one is loaded by its first request. */
   async preload(): Promise<void> {
-    for (const api of servedApis(this.#kind).values()) await this.#load(api);
+    for (const api of this.#served.values()) await this.#load(api);
   }
 
   run(connection: ClientConnection, frame: Uint8Array, respond: Respond, memory: FrameMemory | null): 'at-once' | 'after-response' {
@@ -74,6 +77,7 @@ export class Router implements RequestRunner {
       requestBytes: frame.length,
       memory,
       listenerName: connection.listenerName,
+      servedApis: this.#served,
       computeMs: 0,
       correlationId,
       respond,
@@ -110,13 +114,13 @@ export class Router implements RequestRunner {
   }
 
   #handle(handler: AnyHandler, reader: Reader, exchange: Exchange): 'at-once' | 'after-response' {
-    const { apiKey, apiVersion, clientId } = exchange;
+    const { apiVersion, clientId } = exchange;
     // Ignore bytes after the message, as Kafka does.
     const request = handler.request.decode(reader, apiVersion) as never;
     try {
-      const problem = requestProblem(apiKey, clientId, request, reader);
+      const problem = requestProblem(clientId, request, reader) ?? handler.problem?.(request) ?? null;
       if (problem !== null) return this.#refuse(handler, exchange, problem);
-      dropRepeats(apiKey, request);
+      handler.dropRepeats?.(request, withinLimit());
       return this.#execute(handler, request, exchange);
     } catch (error) {
       this.#onFailure(handler, exchange, error);
@@ -141,10 +145,8 @@ export class Router implements RequestRunner {
     if (apiKey === FETCH && this.#kind === 'broker') node.requestMetrics.fetch(times, apiVersion, exchange.requestBytes, isOfBroker);
     const hasQuotas = this.#kind === 'broker' && node.image.clientQuotas.size > 0 && !isOfBroker && !connection.awaitsLogin;
     const begunMs = hasQuotas ? node.platform.clock.monotonic() : 0;
-    let response = access.isUnlimited
-      ? handler.handle(node as BrokerServices, request, exchange)
-      : this.#handleAllowed(handler, request, exchange);
-    if (node.changes.wants(apiKey, request, exchange)) response = node.changes.whenReady(apiKey, request, response, exchange);
+    let response = access.isUnlimited ? handler.handle(node, request, exchange) : this.#handleAllowed(handler, request, exchange);
+    if (node.changes.wants(handler, request, exchange)) response = node.changes.whenReady(handler, request, response, exchange);
     times.handled();
     const busyMs = hasQuotas ? node.platform.clock.monotonic() - begunMs : null;
     if (response instanceof Promise) {
@@ -162,10 +164,10 @@ export class Router implements RequestRunner {
     return handler.next === 'after-effect' ? 'at-once' : 'after-response';
   }
 
-  #handleAllowed(handler: AnyHandler, request: unknown, context: RequestContext): unknown {
+  #handleAllowed(handler: AnyHandler, request: never, context: RequestContext): unknown {
     const node = this.#node;
-    const run = (allowed: unknown): unknown => handler.handle(node as BrokerServices, allowed as never, context);
-    return runAllowed(context.access, this.#kind, context.apiKey, request, { node, apiVersion: context.apiVersion }, run);
+    const run = (allowed: never): unknown => handler.handle(node, allowed, context);
+    return runAllowed(handler.permission, context.access, request, { node, listenerKind: this.#kind, apiVersion: context.apiVersion }, run);
   }
 
   /** @param busyMs how long the handler has run; null if no quota applies */

@@ -1,13 +1,8 @@
 /** ShareFetch (KIP-932): a member of a share group acquires records, and can acknowledge earlier ones in the same request. */
 import { sleep } from '@millrace/platform/internal/waiting';
-import { type Decoded, ErrorCode, errorMessage } from '@millrace/protocol';
-import {
-  shareFetchRequest,
-  type ShareFetchRequest,
-  shareFetchResponse,
-  type ShareFetchResponse,
-} from '@millrace/protocol/messages/share-fetch';
-import { occurrences, split } from '../access/guard.js';
+import { AclOperation, type Decoded, ErrorCode, errorMessage } from '@millrace/protocol';
+import { shareFetchApi, type ShareFetchRequest, type ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
+import { occurrences, onGroup, split } from '../access/guard.js';
 import { nodeEndpoints } from '../metadata/endpoints.js';
 import type { BrokerServices } from './services.js';
 import { type FetchedPartition, ShareFetch } from '../share-groups/share-fetch.js';
@@ -31,25 +26,25 @@ import {
   mayRead,
   noLeader,
   otherLeader,
+  refusedInSession,
   refusedMember,
-} from './share-acknowledge.js';
+} from './shared/share-sessions.js';
 
 const STRICT = 1;
 const noRecords = new Uint8Array(0);
 
-export const shareFetch: AnyHandler = handler({
-  request: shareFetchRequest,
-  response: shareFetchResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Decoded<ShareFetchRequest>, context: RequestContext): Promise<ShareFetchResponse> {
+export const shareFetch: AnyHandler = handler(shareFetchApi, {
+  // The handler checks the topics, because a session has more than the request names.
+  permission: onGroup(AclOperation.READ, refusedInSession),
+  async handle(node, request, context): Promise<ShareFetchResponse> {
     const refused = refusedMember(node, request.groupId, request.memberId) ?? invalidRenewal(request);
-    if (refused !== null) return failure(refused);
+    if (refused !== null) return refusedInSession(refused);
     const session = openSession(node, request, context);
     if (session === ErrorCode.SHARE_SESSION_LIMIT_REACHED) {
       // Otherwise the client would ask again at once.
       await sleep(node.platform.timers, Math.max(0, request.maxWaitMs), { keepAlive: false });
     }
-    if (typeof session === 'number') return failure(session);
+    if (typeof session === 'number') return refusedInSession(session);
     const withAcknowledgements = request.topics
       .map(({ topicId, partitions }) => ({ topicId, partitions: partitions.filter((one) => one.acknowledgementBatches.length > 0) }))
       .filter(({ partitions }) => partitions.length > 0);
@@ -184,16 +179,5 @@ function respond(
     acquisitionLockTimeoutMs: node.shareGroups.settingsOf(session.groupId).limits.lockMs,
     responses,
     nodeEndpoints: nodeEndpoints(node.image, context.listenerName, leadersOf([...partitions, ...acknowledged])),
-  };
-}
-
-function failure(errorCode: number): ShareFetchResponse {
-  return {
-    throttleTimeMs: 0,
-    errorCode,
-    errorMessage: errorMessage(errorCode),
-    acquisitionLockTimeoutMs: 0,
-    responses: [],
-    nodeEndpoints: [],
   };
 }

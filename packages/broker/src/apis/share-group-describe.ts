@@ -1,31 +1,20 @@
 /** ShareGroupDescribe (KIP-932). */
-import { type Decoded, ErrorCode, errorMessage } from '@millrace/protocol';
-import {
-  shareGroupDescribeRequest,
-  type ShareGroupDescribeRequest,
-  shareGroupDescribeResponse,
-  type ShareGroupDescribeResponse,
-} from '@millrace/protocol/messages/share-group-describe';
-import type { BrokerServices } from './services.js';
+import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { shareGroupDescribeApi, type ShareGroupDescribeResponse } from '@millrace/protocol/messages/share-group-describe';
 import { supportsShareGroups } from '../share-groups/share-groups.js';
-import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_REQUESTED } from './describe-groups.js';
-import { groupContext } from './shared/groups.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { mayDescribeGroups, refusedGroup } from './shared/consumer-groups.js';
+import { ALL_GROUP_OPERATIONS, groupContext, OPERATIONS_NOT_REQUESTED } from './shared/groups.js';
+import { type AnyHandler, handler } from './handler.js';
+import { inList } from './shared/request-limits.js';
 
-export const shareGroupDescribe: AnyHandler = handler({
-  request: shareGroupDescribeRequest,
-  response: shareGroupDescribeResponse,
-  next: 'after-response',
-  async handle(
-    node: BrokerServices,
-    request: Decoded<ShareGroupDescribeRequest>,
-    context: RequestContext,
-  ): Promise<ShareGroupDescribeResponse> {
+export const shareGroupDescribe: AnyHandler = handler(shareGroupDescribeApi, {
+  permission: mayDescribeGroups,
+  async handle(node, request, context): Promise<ShareGroupDescribeResponse> {
     const groupIds = [...new Set(request.groupIds)];
-    const failure = (groupId: string, errorCode: number): ShareGroupDescribeResponse => {
-      const state = { groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '', members: [] };
-      return { throttleTimeMs: 0, groups: [{ groupId, errorCode, errorMessage: errorMessage(errorCode), ...state }] };
-    };
+    const failure = (groupId: string, errorCode: number): ShareGroupDescribeResponse => ({
+      throttleTimeMs: 0,
+      groups: [refusedGroup(groupId, errorCode, errorMessage(errorCode))],
+    });
     const responses = await Promise.all(
       groupIds.map(async (groupId) => {
         if (!supportsShareGroups(node)) return failure(groupId, ErrorCode.UNSUPPORTED_VERSION);
@@ -43,4 +32,5 @@ export const shareGroupDescribe: AnyHandler = handler({
       .map((group) => (group.errorCode === ErrorCode.NONE ? { ...group, authorizedOperations } : group));
     return { throttleTimeMs: 0, groups };
   },
+  dropRepeats: inList('groupIds'),
 });

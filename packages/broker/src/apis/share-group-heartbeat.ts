@@ -1,27 +1,16 @@
 /** ShareGroupHeartbeat (KIP-932): a member joins a share group, gets its partitions, and leaves. */
 import type { ShareGroupHeartbeatResult } from '@millrace/coordinator';
-import { type Decoded, ErrorCode, errorMessage } from '@millrace/protocol';
-import {
-  shareGroupHeartbeatRequest,
-  type ShareGroupHeartbeatRequest,
-  shareGroupHeartbeatResponse,
-  type ShareGroupHeartbeatResponse,
-} from '@millrace/protocol/messages/share-group-heartbeat';
-import type { BrokerServices } from './services.js';
+import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { beginShareStates } from '../share-groups/share-group-states.js';
 import { supportsShareGroups } from '../share-groups/share-groups.js';
+import { maySubscribe, refusedGroupHeartbeat } from './shared/consumer-groups.js';
 import { groupContext } from './shared/groups.js';
-import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { type AnyHandler, handler } from './handler.js';
 
-export const shareGroupHeartbeat: AnyHandler = handler({
-  request: shareGroupHeartbeatRequest,
-  response: shareGroupHeartbeatResponse,
-  next: 'after-response',
-  async handle(
-    node: BrokerServices,
-    request: Decoded<ShareGroupHeartbeatRequest>,
-    context: RequestContext,
-  ): Promise<ShareGroupHeartbeatResponse> {
+export const shareGroupHeartbeat: AnyHandler = handler(shareGroupHeartbeatApi, {
+  permission: maySubscribe,
+  async handle(node, request, context): Promise<ShareGroupHeartbeatResponse> {
     if (!supportsShareGroups(node)) return failure(ErrorCode.UNSUPPORTED_VERSION).response;
     const { response, initialize } = await node.groups.handle<ShareGroupHeartbeatResult>(
       request.groupId,
@@ -39,6 +28,5 @@ export const shareGroupHeartbeat: AnyHandler = handler({
 });
 
 function failure(errorCode: number): ShareGroupHeartbeatResult {
-  const response = { throttleTimeMs: 0, errorCode, errorMessage: errorMessage(errorCode), memberEpoch: 0, heartbeatIntervalMs: 0 };
-  return { response, initialize: [] };
+  return { response: { ...refusedGroupHeartbeat(errorCode), errorMessage: errorMessage(errorCode) }, initialize: [] };
 }

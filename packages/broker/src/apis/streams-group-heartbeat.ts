@@ -1,28 +1,26 @@
 /** StreamsGroupHeartbeat (KIP-1071): a member joins a streams group, gets its tasks, and leaves. The broker creates missing internal topics. */
 import { checkTopicName } from '@millrace/controller';
 import { type StreamsGroupHeartbeatResult, StreamsStatusCode } from '@millrace/coordinator';
-import { AclOperation, AclResourceType, type Decoded, ErrorCode } from '@millrace/protocol';
-import {
-  streamsGroupHeartbeatRequest,
-  type StreamsGroupHeartbeatRequest,
-  streamsGroupHeartbeatResponse,
-  type StreamsGroupHeartbeatResponse,
-} from '@millrace/protocol/messages/streams-group-heartbeat';
-import { refusedHeartbeat, topicsOfTopology } from '../access/streams-guards.js';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { streamsGroupHeartbeatApi, type StreamsGroupHeartbeatResponse } from '@millrace/protocol/messages/streams-group-heartbeat';
+import { denied } from '../access/guard.js';
 import { isInternalTopic } from '../internal-topics.js';
 import type { BrokerServices } from './services.js';
 import { groupContext } from './shared/groups.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
+import { supportsStreamsGroups, topicsOfTopology } from './shared/streams-groups.js';
 
-export const streamsGroupHeartbeat: AnyHandler = handler({
-  request: streamsGroupHeartbeatRequest,
-  response: streamsGroupHeartbeatResponse,
-  next: 'after-response',
-  async handle(
-    node: BrokerServices,
-    request: Decoded<StreamsGroupHeartbeatRequest>,
-    context: RequestContext,
-  ): Promise<StreamsGroupHeartbeatResponse> {
+export const streamsGroupHeartbeat: AnyHandler = handler(streamsGroupHeartbeatApi, {
+  /** The handler checks who may create internal topics. */
+  permission(access, { groupId, topology }) {
+    if (!access.allows(AclOperation.READ, AclResourceType.GROUP, groupId))
+      return denied(refusedHeartbeat(ErrorCode.GROUP_AUTHORIZATION_FAILED));
+    const names = topology === null ? [] : topicsOfTopology(topology);
+    return names.every((name) => access.allows(AclOperation.DESCRIBE, AclResourceType.TOPIC, name))
+      ? null
+      : denied(refusedHeartbeat(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+  },
+  async handle(node, request, context): Promise<StreamsGroupHeartbeatResponse> {
     if (!supportsStreamsGroups(node)) return refusedHeartbeat(ErrorCode.UNSUPPORTED_VERSION);
     const problem = request.topology === null ? null : problemOf(topicsOfTopology(request.topology));
     if (problem !== null) return refusedHeartbeat(ErrorCode.STREAMS_INVALID_TOPOLOGY, problem);
@@ -34,11 +32,6 @@ export const streamsGroupHeartbeat: AnyHandler = handler({
     return topicsToCreate.length === 0 ? response : withDetail(response, createTopics(node, topicsToCreate, response, context));
   },
 });
-
-/** Older clusters have the feature only after `millrace features upgrade`. */
-export function supportsStreamsGroups(node: BrokerServices): boolean {
-  return node.settings.groupProtocols.has('streams') && node.image.featureLevel('streams.version') >= 1;
-}
 
 function problemOf(topics: readonly string[]): string | null {
   const internal = topics.filter(isInternalTopic);
@@ -68,4 +61,19 @@ function withDetail(response: StreamsGroupHeartbeatResponse, detail: string | nu
     one.statusCode === StreamsStatusCode.MISSING_INTERNAL_TOPICS ? { ...one, statusDetail: `${one.statusDetail}; ${detail}` } : one,
   );
   return { ...response, status };
+}
+
+function refusedHeartbeat(errorCode: number, message: string | null = errorMessage(errorCode)): StreamsGroupHeartbeatResponse {
+  return {
+    throttleTimeMs: 0,
+    errorCode,
+    errorMessage: message,
+    memberId: '',
+    memberEpoch: 0,
+    heartbeatIntervalMs: 0,
+    acceptableRecoveryLagLegacy: 0,
+    taskOffsetIntervalMs: 0,
+    status: [],
+    endpointInformationEpoch: 0,
+  };
 }

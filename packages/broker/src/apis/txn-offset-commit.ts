@@ -1,18 +1,18 @@
 /** TxnOffsetCommit (KIP-98, KIP-447, KIP-890): the offsets of a group as part of a transaction. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
 import {
-  txnOffsetCommitRequest,
+  txnOffsetCommitApi,
   type TxnOffsetCommitRequest,
-  txnOffsetCommitResponse,
   type TxnOffsetCommitResponse,
 } from '@millrace/protocol/messages/txn-offset-commit';
+import { denied } from '../access/guard.js';
 import { clientErrorCode, isInTransaction, joinTransaction } from '../coordinators/transaction-partitions.js';
 import { GROUP_METADATA_TOPIC } from '../internal-topics.js';
 import type { BrokerServices } from './services.js';
 import { findPartition } from '../replication/find-partition.js';
 import { groupContext } from './shared/groups.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
-import { splitTopic } from './offset-commit.js';
+import { mayCommit, refusedCommit, splitTopic } from './shared/offset-commits.js';
 
 type Request = Decoded<TxnOffsetCommitRequest>;
 
@@ -21,11 +21,12 @@ const FIRST_VERSION_WITH_TOPIC_IDS = 6;
 const FIRST_VERSION_THAT_ADDS = 5;
 const FIRST_VERSION_WITH_ABORTABLE = 4;
 
-export const txnOffsetCommit: AnyHandler = handler({
-  request: txnOffsetCommitRequest,
-  response: txnOffsetCommitResponse,
-  next: 'after-response',
-  async handle(node: BrokerServices, request: Request, context: RequestContext): Promise<TxnOffsetCommitResponse> {
+export const txnOffsetCommit: AnyHandler = handler(txnOffsetCommitApi, {
+  permission: (access, request, context) =>
+    access.allows(AclOperation.WRITE, AclResourceType.TRANSACTIONAL_ID, request.transactionalId)
+      ? mayCommit(access, request, context)
+      : denied(refusedCommit(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, request)),
+  async handle(node, request, context): Promise<TxnOffsetCommitResponse> {
     const split = request.topics.map((topic) => splitTopic(node, topic, context.apiVersion >= FIRST_VERSION_WITH_TOPIC_IDS));
     const known = split.flatMap(({ topic }) => (topic.partitions.length > 0 ? [topic] : []));
     const committed = known.length === 0 ? { topics: [] } : await commitKnown(node, { ...request, topics: known }, context);
@@ -40,14 +41,7 @@ export const txnOffsetCommit: AnyHandler = handler({
 });
 
 async function commitKnown(node: BrokerServices, request: Request, context: RequestContext): Promise<TxnOffsetCommitResponse> {
-  const failure = (errorCode: number): TxnOffsetCommitResponse => ({
-    throttleTimeMs: 0,
-    topics: request.topics.map(({ name, topicId, partitions }) => ({
-      name,
-      topicId,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-    })),
-  });
+  const failure = (errorCode: number): TxnOffsetCommitResponse => refusedCommit(errorCode, request);
   if (request.groupId === '') return failure(ErrorCode.INVALID_GROUP_ID);
   const commit = (): Promise<TxnOffsetCommitResponse> =>
     node.groups.handle(request.groupId, (core, means) => core.txnOffsetCommit(request, groupContext(context, means)), failure);

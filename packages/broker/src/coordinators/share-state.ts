@@ -125,19 +125,19 @@ async function attemptRequest<Data extends { partition: number }, Result extends
   key: SharePartitionKey,
   data: Data,
 ): Promise<Result> {
-  if (!(await ensureShareGroupStateTopic(node))) return failure(operation, key.partition, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  if (!(await ensureShareGroupStateTopic(node))) return failedShareState(operation, key.partition, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   const index = node.shareStates.partitionFor(shareCoordinatorKey(key));
   const leader = node.image.topicByName(SHARE_GROUP_STATE_TOPIC)?.partitions[index]?.leader ?? -1;
   // The codecs fill in the defaults of missing fields; here they are all given.
   if (leader === node.nodeId) return decideShareState(node, operation, key, data as Decoded<Data>);
-  if (leader < 0) return failure(operation, key.partition, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  if (leader < 0) return failedShareState(operation, key.partition, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   const { groupId, topicId } = key;
   try {
     const response = await node.peers.send(leader, operation.api, { groupId, topics: [{ topicId, partitions: [data] }] });
     const result = response.results[0]?.partitions[0] as Result | undefined;
-    return result ?? failure(operation, key.partition, ErrorCode.UNKNOWN_SERVER_ERROR);
+    return result ?? failedShareState(operation, key.partition, ErrorCode.UNKNOWN_SERVER_ERROR);
   } catch (error) {
-    return failure(operation, key.partition, error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION);
+    return failedShareState(operation, key.partition, error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION);
   }
 }
 
@@ -151,11 +151,11 @@ export function decideShareState<Data extends { partition: number }, Result exte
   return node.shareStates.handle<Result>(
     shareCoordinatorKey(key),
     (core, means) => operation.decide(core, key, data, means),
-    (errorCode) => failure(operation, key.partition, errorCode),
+    (errorCode) => failedShareState(operation, key.partition, errorCode),
   );
 }
 
-function failure<Data extends { partition: number }, Result extends PartitionResult>(
+export function failedShareState<Data extends { partition: number }, Result extends PartitionResult>(
   { failed }: ShareStateOperation<Data, Result>,
   partition: number,
   errorCode: number,

@@ -5,11 +5,13 @@ import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millra
 import { checkTopicName } from '@millrace/controller';
 import type { NodeSettings } from '../dynamic-config/node-settings.js';
 import type { ChangeLog, ChangingClient } from '../events/change-log.js';
+import { createdTopics } from '../events/requested-changes.js';
 import type { ControllerChannel } from './controller-channel.js';
 import { type RoomParts, withinRoom } from './partition-room.js';
 import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
 
 const BROKER_DEFAULT = -1;
+const logged = { key: createTopicsApi.key, changes: createdTopics };
 
 export interface TopicCreationParts extends RoomParts {
   readonly settings: NodeSettings;
@@ -38,12 +40,12 @@ export async function autoCreateTopics(
   const timeoutMs = node.controller.clientTimeoutMs;
   const request = { topics: wanted, timeoutMs, validateOnly: false };
   const send = (part: typeof request) => node.controller.send(createTopicsApi, part, timeoutMs);
-  const response = await withinRoom(node, createTopicsApi.key, request, send).catch((error: unknown) => {
+  const response = await withinRoom(node, 'topics', request, send).catch((error: unknown) => {
     if (isRetriableFailure(error)) return null;
     throw error;
   });
-  if (response !== null && client !== undefined && node.changes.wants(createTopicsApi.key, request, client))
-    node.changes.record(createTopicsApi.key, request, response, client, { isAutomatic: true });
+  if (response !== null && client !== undefined && node.changes.wants(logged, request, client))
+    node.changes.record(logged, request, response, client, { isAutomatic: true });
   // The cluster has no controller at the moment. The client will try again.
   if (response === null) for (const { name } of wanted) errors.set(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   for (const topic of response?.topics ?? []) {

@@ -10,8 +10,6 @@ import type { CreateTopicsRequest, CreateTopicsResponse } from '@millrace/protoc
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import { isInternalTopic } from '../internal-topics.js';
 
-const CREATE_TOPICS = 19;
-const CREATE_PARTITIONS = 37;
 /** The limit of the controller for one request. */
 const MAX_NEW_PARTITIONS = 10_000;
 
@@ -21,15 +19,14 @@ export interface RoomParts {
   readonly dynamicConfig: DynamicConfig;
 }
 
-/** Sends the part of a request that has room, and adds the refusals of the rest to its response. */
+/** Sends the part of a request that has room, and adds the refusals of the rest to this list of its response. */
 export function withinRoom<Request, Response>(
   node: RoomParts,
-  apiKey: number,
+  list: 'topics' | 'results',
   request: Request,
   send: (request: Request) => Promise<Response>,
 ): Promise<Response> {
-  const isCreation = (apiKey === CREATE_TOPICS || apiKey === CREATE_PARTITIONS) && node.dynamicConfig.broker.isBroker;
-  const limit = isCreation ? (node.platform.files.maxOpenFiles?.() ?? Infinity) : Infinity;
+  const limit = node.dynamicConfig.broker.isBroker ? (node.platform.files.maxOpenFiles?.() ?? Infinity) : Infinity;
   if (limit === Infinity) return send(request);
   const topics: readonly Wanted[] = (request as CreateTopicsRequest | CreatePartitionsRequest).topics;
   const refused = beyondLimit(node, topics, limit);
@@ -38,10 +35,7 @@ export function withinRoom<Request, Response>(
   const refusals = Array.from(refused, ({ name }) => ({ name, errorCode: ErrorCode.POLICY_VIOLATION, errorMessage }));
   node.platform.logger.warn(`refusing new partitions: the limit of open files allows ${limit} on a broker`);
   return send({ ...request, topics: topics.filter((topic) => !refused.has(topic)) }).then((response) => {
-    const { topics: created, results } = response as CreateTopicsResponse & CreatePartitionsResponse;
-    return apiKey === CREATE_TOPICS
-      ? { ...response, topics: [...created, ...refusals] }
-      : { ...response, results: [...results, ...refusals] };
+    return { ...response, [list]: [...(response as CreateTopicsResponse & CreatePartitionsResponse)[list], ...refusals] };
   });
 }
 

@@ -39,9 +39,7 @@ export class StreamsTopics {
     for (const { name } of topics) this.#beingCreated.add(name);
     try {
       const request = { topics, timeoutMs, validateOnly: false };
-      const response = await withinRoom(node, createTopicsApi.key, request, (part) =>
-        node.controller.send(createTopicsApi, part, timeoutMs),
-      );
+      const response = await withinRoom(node, 'topics', request, (part) => node.controller.send(createTopicsApi, part, timeoutMs));
       for (const { name, errorCode, errorMessage: message } of response.topics) {
         // Another member may have had them created at the same time.
         if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;

@@ -3,6 +3,13 @@ import { tlsListeners } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import { ZERO_UUID } from '@millrace/protocol';
 import { type Log, LogManager, readMetaProperties } from '@millrace/storage';
+import { allocateProducerIds } from '../apis/allocate-producer-ids.js';
+import { alterPartition } from '../apis/alter-partition.js';
+import { assignReplicasToDirs } from '../apis/assign-replicas-to-dirs.js';
+import { brokerHeartbeat } from '../apis/broker-heartbeat.js';
+import { brokerRegistration } from '../apis/broker-registration.js';
+import { controllerRegistration } from '../apis/controller-registration.js';
+import { createTopics } from '../apis/create-topics.js';
 import { type NodeServices, withImage } from '../apis/services.js';
 import { loadedLogConfig } from '../dynamic-config/log-config.js';
 import { nodeSettings } from '../dynamic-config/node-settings.js';
@@ -30,6 +37,16 @@ import {
 } from './part-options.js';
 
 export const NO_EPOCH: number = -1;
+/** What a node sends to the controller in its own name. These files are loaded at the start, because its own controller may decide. */
+const ownRequests = [
+  allocateProducerIds,
+  alterPartition,
+  assignReplicasToDirs,
+  brokerHeartbeat,
+  brokerRegistration,
+  controllerRegistration,
+  createTopics,
+];
 
 export interface SharedParts extends NodeBase {
   readonly logs: LogManager;
@@ -119,6 +136,7 @@ export function nodeServices(shared: SharedParts, local: ActiveController | null
   const clientQuotas = new ClientQuotas(platform, quotaOptions, () => quorum.image);
   const controller = new ControllerChannel(toControllers, quorum, quorumPeers, local, dynamicConfig, clientQuotas, {
     nodeId: config.nodeId,
+    ownRequests: ownRequests.map(({ decision }) => decision),
     requestTimeoutMs: config.int('request.timeout.ms'),
     socketTimeoutMs: config.int('controller.socket.timeout.ms'),
     connectTimeouts: connectTimeouts(config, config.int('request.timeout.ms')),

@@ -1,6 +1,6 @@
 /**
  * Converts raft's messages to and from Kafka's requests and responses for the partition `__cluster_metadata-0` (KIP-595, KIP-853).
- * `quorum-peers.ts` sends them, and `handlers/raft.ts` handles them.
+ * `quorum-peers.ts` sends them, and their files in `apis/` handle them.
  */
 import type { Api, Versioned } from '@millrace/network-client';
 import { type Decoded, ErrorCode, KafkaError, METADATA_TOPIC_ID, type Records } from '@millrace/protocol';

@@ -1,6 +1,6 @@
 /** Lets the share coordinators begin and delete the state of a group's partitions, and tells the group coordinator what became of it. */
-import type { GroupContext, NamedPartitions, ShareStateInitialization } from '@millrace/coordinator';
-import { ErrorCode } from '@millrace/protocol';
+import type { GroupContext, NamedPartitions, ShareOffsetsRefusal, ShareStateInitialization } from '@millrace/coordinator';
+import { ErrorCode, errorMessage } from '@millrace/protocol';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
 import { deleteShareState, initializeShareState, requestShareState, type ShareStateParts } from '../coordinators/share-state.js';
 
@@ -70,4 +70,21 @@ export async function deleteShareStates(
     () => null,
   );
   return errors;
+}
+
+/**
+ * Deletes what a group has processed of these topics, or of all. Returns an error code for each topic that the group knows, or the reason
+ * why the group cannot be changed.
+ */
+export async function deleteShareGroupStates(
+  node: GroupStateParts,
+  groupId: string,
+  topicIds: ReadonlySet<string> | null,
+): Promise<Map<string, number> | ShareOffsetsRefusal> {
+  const found = await node.groups.handle<Map<string, NamedPartitions> | ShareOffsetsRefusal>(
+    groupId,
+    (core, given) => core.deleteShareOffsets(groupId, topicIds, ownContext(given)),
+    (errorCode) => ({ errorCode, errorMessage: errorMessage(errorCode) }),
+  );
+  return found instanceof Map ? deleteShareStates(node, groupId, found) : found;
 }

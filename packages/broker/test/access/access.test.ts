@@ -8,7 +8,6 @@ import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';
 import { describeAclsApi } from '@millrace/protocol/messages/describe-acls';
 import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';
 import { describe, expect, test } from 'vitest';
-import { guardOf } from '../../src/access/table.js';
 import { apiTable, startCluster } from '../../src/index.js';
 import * as apis from '../apis.js';
 import { patientNodes } from '../patient-nodes.js';
@@ -82,9 +81,12 @@ const fetched = (...names: string[]) => ({
   topics: names.map((topic) => ({ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 2 ** 20 }] })),
 });
 
-test.each(apiTable.flatMap((row) => row.on.map((kind) => [row.name, kind, row.key] as const)))('%s on a %s has a guard', (_, kind, key) => {
-  expect(guardOf(kind, key)).toBeDefined();
-});
+test.each(apiTable.flatMap((row) => row.on.map((kind) => [row.name, kind, row] as const)))(
+  '%s on a %s has a guard',
+  async (_, _kind, row) => {
+    expect((await row.load()).permission).toBeTypeOf('function');
+  },
+);
 
 describe('without any ACL for it, a client gets an error from', () => {
   const group = { groupId: 'g', memberId: 'm', generationId: 1 };

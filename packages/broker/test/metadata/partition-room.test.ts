@@ -13,8 +13,8 @@ const node = {
 };
 const on = (...ids: number[]) => ids.map((id) => ({ brokerIds: [id] }));
 
-async function refusedOf(apiKey: number, topics: object[]) {
-  const response = await withinRoom(node as never, apiKey, { topics }, async () => ({ topics: [], results: [] }));
+async function refusedOf(list: 'topics' | 'results', topics: object[]) {
+  const response = await withinRoom(node as never, list, { topics }, async () => ({ topics: [], results: [] }));
   return [...response.topics, ...response.results].map(({ name }) => name);
 }
 
@@ -23,7 +23,7 @@ test('refuses topics that are assigned to a full broker, although the others hav
     name,
     assignments,
   }));
-  expect(await refusedOf(19, topics)).toEqual(['a', 'c']);
+  expect(await refusedOf('topics', topics)).toEqual(['a', 'c']);
 });
 
 test.each([
@@ -31,5 +31,5 @@ test.each([
   [on(1, 1, 2), []],
   [null, []],
 ])('for added partitions on %j it refuses %j', async (assignments, refused) => {
-  expect(await refusedOf(37, [{ name: 'orders', count: 5, assignments }])).toEqual(refused);
+  expect(await refusedOf('results', [{ name: 'orders', count: 5, assignments }])).toEqual(refused);
 });

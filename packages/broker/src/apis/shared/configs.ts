@@ -7,11 +7,8 @@ import { ConfigResourceType } from '@millrace/metadata';
 import { ErrorCode } from '@millrace/protocol';
 import type { AlterConfigsResponse } from '@millrace/protocol/messages/alter-configs';
 import { kafkaLogLevels, loggerNames, ROOT_LOGGER } from '../../dynamic-config/log-levels.js';
-import type { BrokerServices } from '../services.js';
+import type { NodeServices } from '../services.js';
 import type { RequestContext } from '../handler.js';
-
-export const ALTER_CONFIGS = 33;
-export const INCREMENTAL_ALTER_CONFIGS = 44;
 
 /** AlterConfigs has no operations. It replaces all settings of a resource. */
 interface Change {
@@ -38,12 +35,12 @@ interface Result {
 
 const operations = ['SET', 'DELETE', 'APPEND', 'SUBTRACT'] as const;
 
-export async function alterConfigs(
-  node: BrokerServices,
-  request: ConfigsRequest,
+export async function alterOnThisNode<Request extends ConfigsRequest>(
+  node: NodeServices,
+  request: Request,
   { listenerName }: RequestContext,
   isIncremental: boolean,
-  toController: (rest: ConfigsRequest) => Promise<AlterConfigsResponse>,
+  toController: (rest: Request) => Promise<AlterConfigsResponse>,
 ): Promise<AlterConfigsResponse> {
   const isOnBroker = node.settings.listenerKind(listenerName) === 'broker';
   const resultOf = (resource: Resource): Result | null => {
@@ -67,7 +64,7 @@ export async function alterConfigs(
 }
 
 /** As in Kafka, a broker accepts only changes of its own settings and of those of all brokers. */
-function brokerRefusal(node: BrokerServices, { resourceName, configs }: Resource, isIncremental: boolean): Result | null {
+function brokerRefusal(node: NodeServices, { resourceName, configs }: Resource, isIncremental: boolean): Result | null {
   if (!/^\d*$/.test(resourceName)) return null;
   const isForAll = resourceName === '';
   if (!isForAll && Number(resourceName) !== node.nodeId)
@@ -87,7 +84,7 @@ function brokerRefusal(node: BrokerServices, { resourceName, configs }: Resource
 }
 
 /** Without dynamic listeners, the controller would append to those in its own file, or subtract from them. */
-function controllerRefusal({ image, nodeId }: BrokerServices, { resourceName, configs }: Resource): Result | null {
+function controllerRefusal({ image, nodeId }: NodeServices, { resourceName, configs }: Resource): Result | null {
   if (!/^\d+$/.test(resourceName) || Number(resourceName) === nodeId || !configs.some(editsListeners)) return null;
   if (image.configValues(ConfigResourceType.BROKER, resourceName).has('listeners')) return null;
   return invalidRequest(
@@ -101,7 +98,7 @@ function editsListeners({ name, value, configOperation = 0 }: Change): boolean {
 }
 
 /** The controller does not know the file of this broker. It would append to the listeners in its own file, or subtract from them. */
-function withWholeListeners({ dynamicConfig }: BrokerServices, resource: Resource): Resource {
+function withWholeListeners({ dynamicConfig }: NodeServices, resource: Resource): Resource {
   if (resource.resourceType !== ConfigResourceType.BROKER || resource.resourceName === '') return resource;
   const configs = resource.configs.map((change) => {
     if (!editsListeners(change)) return change;
@@ -119,7 +116,7 @@ function valueAfter({ name, value, configOperation = 0 }: Change, broker: Broker
   return (operation === 'APPEND' ? [...others, ...named] : others).join(',');
 }
 
-function alterLoggers({ nodeId, logLevels, platform }: BrokerServices, { resourceName, configs }: Resource, validateOnly: boolean): Result {
+function alterLoggers({ nodeId, logLevels, platform }: NodeServices, { resourceName, configs }: Resource, validateOnly: boolean): Result {
   if (!/^[+-]?\d{1,10}$/.test(resourceName)) return invalidRequest(`Node id must be an integer, but it is: ${resourceName}`);
   if (Number(resourceName) !== nodeId) return invalidRequest(`Unexpected node id. Expected ${nodeId}, but received ${resourceName}`);
   const refusal = configs.map(loggerRefusal).find((result) => result !== null);

@@ -1,5 +1,5 @@
 /**
- * Limits on the names and lists in a request, for all APIs at once. Handlers use names as keys and repeat them in keys and responses, and V8
+ * Limits on the names and lists in a request. Handlers use names as keys and repeat them in keys and responses, and V8
  * hashes a text above 16,383 characters by its length alone. So without these limits one request can cost gigabytes or minutes.
  */
 import { ErrorCode, type MessageCodec, ProtocolError, Reader, Writer } from '@millrace/protocol';
@@ -10,19 +10,8 @@ const MAX_TRANSACTIONAL_ID_LENGTH = 16_000;
 const MAX_TEXT_LENGTH = 1_048_576;
 /** The longest name times the elements of all lists. It allows the most elements with the longest names of topics. */
 const MAX_NAMED_BYTES = 64_000_000;
-/** Each of these is compared with all ACLs, all tokens or the protocols of all members. */
-const MAX_ACL_FILTERS = 10_000;
-const MAX_TOKEN_OWNERS = 1000;
-const MAX_PROTOCOLS = 100;
-/** Any name of a group or a subscription has settings, so their response is a thousand times as large as the request. */
-const MAX_DESCRIBED_RESOURCES = 10_000;
-/** How often DescribeConfigs may name one resource with different keys. */
-const MAX_RESOURCE_REPEATS = 100;
 /** Kafka responds to each repetition of an item. Clients read responses by name, so more than a few only multiply the response. */
 const MAX_RESULTS_PER_ITEM = 3;
-/** An offset has at most a few kilobytes of metadata, so a request for this many gets Kafka's response whatever it repeats. */
-const FEW_OFFSETS = 200;
-const TOPIC_RESOURCE = 2;
 
 /** The fields that can hold a transactional ID. */
 const transactionalIds: ReadonlySet<string> = new Set([
@@ -45,16 +34,10 @@ const texts: ReadonlySet<string> = new Set([
 ]);
 
 /** Why a request is refused; null if it is within the limits. @param reader has read the header and the request */
-export function requestProblem(apiKey: number, clientId: string, request: unknown, reader: Reader): string | null {
+export function requestProblem(clientId: string, request: unknown, reader: Reader): string | null {
   // Hardly any request has a long text, so its fields need not be searched.
   const hasLongText = reader.longestText > MAX_NAME_LENGTH || reader.longestText * reader.elements > MAX_NAMED_BYTES;
-  const problem = hasLongText ? textProblem({ clientId, request }, '', reader.elements) : null;
-  return problem ?? listProblems[apiKey]?.(request as never) ?? null;
-}
-
-/** Removes items that the request repeats more often than they get a result. */
-export function dropRepeats(apiKey: number, request: unknown): void {
-  repeatRules[apiKey]?.(request as never, withinLimit());
+  return hasLongText ? textProblem({ clientId, request }, '', reader.elements) : null;
 }
 
 /** A response with INVALID_REQUEST; null if this version has no error code for the whole request. */
@@ -112,41 +95,21 @@ function textProblem(value: unknown, field: string, elements: number): string | 
   return null;
 }
 
-interface Resource {
-  readonly resourceType: number;
-  readonly resourceName: string;
-  readonly configurationKeys: readonly string[] | null;
-}
-
-/** By API key. */
-const listProblems: Readonly<Record<number, (request: never) => string | null>> = {
-  11: atMost('protocols', MAX_PROTOCOLS),
-  31: atMost('filters', MAX_ACL_FILTERS),
-  41: atMost('owners', MAX_TOKEN_OWNERS),
-  32: ({ resources }: { resources: Resource[] }) => {
-    if (resources.filter(({ resourceType }) => resourceType !== TOPIC_RESOURCE).length > MAX_DESCRIBED_RESOURCES)
-      return `the request names more than ${MAX_DESCRIBED_RESOURCES} resources that are not topics`;
-    const isKept = withinLimit(MAX_RESOURCE_REPEATS);
-    const isFine = resources.every(({ resourceType, resourceName }) => isKept(`${resourceType} ${resourceName}`));
-    return isFine ? null : `the request names one resource more than ${MAX_RESOURCE_REPEATS} times`;
-  },
-};
-
-function atMost<Field extends string>(field: Field, limit: number): (request: Record<Field, unknown[] | null>) => string | null {
+export function atMost<Field extends string>(field: Field, limit: number): (request: Record<Field, unknown[] | null>) => string | null {
   return (request) => {
     const length = request[field]?.length ?? 0;
     return length > limit ? `the request has ${length} ${field}, but the limit is ${limit}` : null;
   };
 }
 
-type IsKept = (item: string) => boolean;
+export type IsKept = (item: string) => boolean;
 
-function withinLimit(limit = MAX_RESULTS_PER_ITEM): IsKept {
+export function withinLimit(limit: number = MAX_RESULTS_PER_ITEM): IsKept {
   const counts = new Map<string, number>();
   return (item) => counts.set(item, (counts.get(item) ?? 0) + 1).get(item)! <= limit;
 }
 
-function inList<Field extends string>(field: Field): (request: Record<Field, string[]>, isKept: IsKept) => void {
+export function inList<Field extends string>(field: Field): (request: Record<Field, string[]>, isKept: IsKept) => void {
   return (request, isKept) => void (request[field] = request[field].filter((item) => isKept(item)));
 }
 
@@ -156,7 +119,7 @@ interface Topic {
   partitionIndexes: number[];
 }
 
-function inTopics({ groupId = '', topics }: { groupId?: string; topics: Topic[] | null }, isKept: IsKept): void {
+export function inTopics({ groupId = '', topics }: { groupId?: string; topics: Topic[] | null }, isKept: IsKept): void {
   for (const topic of topics ?? []) {
     const prefix = `${groupId}\n${topic.name}\n${topic.topicId}\n`;
     topic.partitionIndexes = topic.partitionIndexes.filter((partition) => isKept(prefix + partition));
@@ -164,24 +127,6 @@ function inTopics({ groupId = '', topics }: { groupId?: string; topics: Topic[] 
 }
 
 /** A group without topics stands for all of its offsets. */
-function inGroups(request: { groups: { groupId: string; topics: unknown }[] }, isKept: IsKept): void {
+export function inGroups(request: { groups: { groupId: string; topics: unknown }[] }, isKept: IsKept): void {
   request.groups = request.groups.filter(({ groupId, topics }) => topics !== null || isKept(groupId));
 }
-
-/** By API key: the requests in which one small item can have a large result. */
-const repeatRules: Readonly<Record<number, (request: never, isKept: IsKept) => void>> = {
-  9: (request: { topics: Topic[] | null; groups: { groupId: string; topics: Topic[] | null }[] }, isKept) => {
-    inGroups(request, isKept);
-    const groups = [request, ...request.groups];
-    const named = groups.flatMap(({ topics }) => topics ?? []).reduce((sum, topic) => sum + topic.partitionIndexes.length, 0);
-    if (named > FEW_OFFSETS) for (const group of groups) inTopics(group, isKept);
-  },
-  15: inList('groups'),
-  46: inTopics,
-  61: inTopics,
-  65: inList('transactionalIds'),
-  69: inList('groupIds'),
-  77: inList('groupIds'),
-  89: inList('groupIds'),
-  90: inGroups,
-};
