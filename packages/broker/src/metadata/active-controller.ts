@@ -59,12 +59,12 @@ export class ActiveController {
         return quorum.voters.map(({ id }) => id);
       },
     });
-    controller.load(this.#quorum.image, this.#quorum.inTransaction);
+    controller.load(this.#quorum.image, this.#quorum.copy.replay.inTransaction);
     this.#controller = controller;
     this.#epoch = epoch;
     this.#watchIdle();
     try {
-      await this.decide((active) => active.activate(this.#quorum.bootstrapRecords, this.#quorum.formerLeader));
+      await this.decide((active) => active.activate(this.#quorum.copy.bootstrapRecords, this.#quorum.formerLeader));
     } catch (error) {
       // Losing the leadership in the meantime is not an error.
       if (this.#controller === controller) this.#resign('the controller cannot be activated', error);

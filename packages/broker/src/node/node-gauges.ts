@@ -132,18 +132,18 @@ function addDiskCounters({ platform }: NodeServices, server: string): void {
 
 function addQuorumMetrics({ platform: { metrics }, quorum }: NodeServices, isIdle: () => number): void {
   metrics.attributes('kafka.server:type=raft-metrics', {
-    'current-state': () => quorum.state,
+    'current-state': () => quorum.status.state,
     'current-leader': () => quorum.leaderId,
     'current-epoch': () => quorum.epoch,
-    'current-vote': () => quorum.vote?.id ?? -1,
-    'current-vote-directory-id': () => quorum.vote?.directoryId ?? ZERO_UUID,
+    'current-vote': () => quorum.status.vote?.id ?? -1,
+    'current-vote-directory-id': () => quorum.status.vote?.directoryId ?? ZERO_UUID,
     'high-watermark': () => quorum.highWatermark,
     'log-end-offset': () => quorum.logEndOffset,
-    'log-end-epoch': () => quorum.logEndEpoch,
+    'log-end-epoch': () => quorum.copy.logEndEpoch,
     'number-of-voters': () => quorum.voters.length,
-    'number-of-observers': () => quorum.observerCount,
+    'number-of-observers': () => quorum.status.observerCount,
     'number-unknown-voter-connections': () => count(quorum.voters, ({ id }) => quorum.endpoint(id) === null),
-    'uncommitted-voter-change': () => Number(quorum.hasUncommittedVoters),
+    'uncommitted-voter-change': () => Number(quorum.status.hasUncommittedVoters),
     'poll-idle-ratio-avg': isIdle,
     ...quorum.metrics.readings,
   });
@@ -154,8 +154,8 @@ function addMetadataMetrics(node: NodeServices, isIdle: () => number): void {
   const { clock, metrics } = platform;
   metrics.attributes('kafka.server:type=broker-metadata-metrics', {
     'last-applied-record-offset': () => node.image.offset,
-    'last-applied-record-timestamp': () => quorum.lastRecordMs,
-    'last-applied-record-lag-ms': () => quorum.lagMs,
+    'last-applied-record-timestamp': () => quorum.copy.replay.lastRecordMs,
+    'last-applied-record-lag-ms': () => quorum.copy.lagMs,
     'ignored-static-voters': () => Number(quorum.ignoresStaticVoters),
   });
   const loader = 'kafka.server:type=MetadataLoader,name=';
@@ -173,8 +173,8 @@ function addMetadataMetrics(node: NodeServices, isIdle: () => number): void {
     });
   }
   const emitter = 'kafka.server:type=SnapshotEmitter,name=LatestSnapshotGenerated';
-  metrics.gauge(`${emitter}Bytes`, () => quorum.snapshot.bytes);
-  metrics.gauge(`${emitter}AgeMs`, () => clock.now() - quorum.snapshot.writtenMs);
+  metrics.gauge(`${emitter}Bytes`, () => quorum.copy.snapshots.latest.bytes);
+  metrics.gauge(`${emitter}AgeMs`, () => clock.now() - quorum.copy.snapshots.latest.writtenMs);
 }
 
 /** Kafka does not have these. With the ends of the logs, which their leaders know, they give the lag of each group. */

@@ -1,23 +1,15 @@
 /**
- * Drives the raft state machine over `__cluster_metadata-0`: keeps the log, its snapshots and `quorum-state`, and adds every committed
- * record to the image. Voters and observers (brokers) run the same code. The active controller decides on requests, and appends its
+ * Drives the raft state machine over `__cluster_metadata-0`: passes it events, and carries out its effects on the log, on `quorum-state`
+ * and on the network. Voters and observers (brokers) run the same code. The active controller decides on requests, and appends its
  * records with `append` while this node leads.
  */
 import type { FormerLeader } from '@millrace/controller';
-import {
-  decodeMetadataRecord,
-  encodeMetadataRecord,
-  type MetadataImage,
-  type MetadataRecord,
-  type MetadataUpdate,
-} from '@millrace/metadata';
+import type { MetadataImage, MetadataRecord, MetadataUpdate } from '@millrace/metadata';
 import type { Platform, Timer } from '@millrace/platform';
-import { type Decoded, ErrorCode, RecordBatchBuilder, RecordReader, type Records } from '@millrace/protocol';
+import { type Decoded, ErrorCode, type Records } from '@millrace/protocol';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
 import {
-  controlRecordBytes,
   describeQuorum,
-  type FetchResponse,
   type FetchSnapshotMessage,
   Raft,
   type RaftEffect,
@@ -25,35 +17,29 @@ import {
   type RaftRequest,
   type RaftResponse,
   type RaftTimeouts,
-  type ReplicaKey,
   sameReplica,
   type SnapshotId,
   type VoterChangeMessage,
   type VoterChangeResponse,
   type VoterEndpoint,
   type VoterSet,
-  type VotersEntry,
 } from '@millrace/raft';
 import type { Log } from '@millrace/storage';
-import { readBatches } from '../log-records.js';
 import { logEvents } from '../events/log-event.js';
 import { QuorumMetrics } from '../metrics/quorum-metrics.js';
 import { HistoryCheck } from './history-check.js';
-import { continueAt } from './metadata-log.js';
-import { type ControlChange, MetadataReplay, withControlRecord } from './metadata-replay.js';
-import { type SnapshotLimits, MetadataSnapshots } from './metadata-snapshots.js';
 import type { MetadataStore } from './metadata-store.js';
+import { type LogAppended, QuorumLog, type QuorumLogOptions } from './quorum-log.js';
 import type { QuorumPeers } from './quorum-peers.js';
+import { type QuorumStatus, quorumStatus } from './quorum-status.js';
 import { QuorumWarnings } from './quorum-warnings.js';
-import type { QuorumEndpoint } from './raft-wire.js';
+import { type QuorumEndpoint, unavailableResponse } from './raft-wire.js';
 
-export interface MetadataQuorumOptions extends SnapshotLimits {
+export interface MetadataQuorumOptions extends QuorumLogOptions {
   readonly nodeId: number;
   readonly clusterId: string;
   /** Of the metadata log's directory. */
   readonly directoryId: string;
-  /** controller.quorum.voters; empty if the log defines the voters (KIP-853). */
-  readonly staticVoters: VoterSet;
   /** The listener that every voter must have: the first of controller.listener.names. */
   readonly listenerName: string;
   /** The number of controller.quorum.bootstrap.servers, whose addresses `QuorumPeers` has. */
@@ -61,7 +47,6 @@ export interface MetadataQuorumOptions extends SnapshotLimits {
   /** controller.quorum.auto.join.enable; false for a node that is only a broker */
   readonly autoJoin: boolean;
   readonly timeouts: RaftTimeouts;
-  readonly fetchMaxBytes: number;
   readonly fetchSnapshotMaxBytes: number;
 }
 
@@ -100,10 +85,9 @@ export class MetadataQuorum {
   readonly #store: MetadataStore;
   readonly #peers: QuorumPeers;
   readonly #listener: QuorumListener;
-  readonly #snapshots: MetadataSnapshots;
   readonly #historyCheck: HistoryCheck;
   readonly #warnings: QuorumWarnings;
-  readonly #replay = new MetadataReplay();
+  readonly #copy: QuorumLog;
   readonly metrics: QuorumMetrics;
   readonly #queue: RaftEvent[] = [];
   /** What the state machine has decided, and what is not carried out yet. */
@@ -112,9 +96,6 @@ export class MetadataQuorum {
   #storing: Promise<void> | null = null;
   /** What has happened meanwhile, in order. The connections limit how many requests can wait here. */
   readonly #postponed: (() => void)[] = [];
-  /** What the start found. Afterwards the state machine keeps the history. */
-  #voterHistory: VotersEntry[];
-  #bootstrap: MetadataRecord[] = [];
   #raft: Raft | null = null;
   readonly #replies = new Map<number, (reply: RaftReply) => void>();
   #nextToken = 0;
@@ -150,33 +131,30 @@ export class MetadataQuorum {
     this.#peers = peers;
     this.#historyCheck = new HistoryCheck(platform, log, peers, this);
     this.#listener = listener;
-    this.#snapshots = new MetadataSnapshots(platform, store, log, options);
     this.metrics = new QuorumMetrics(platform.clock, platform.metrics);
     const { clusterId, nodeId: id, directoryId } = options;
     this.#warnings = new QuorumWarnings(platform.logger, clusterId, { id, directoryId });
-    this.#voterHistory = [{ offset: -1, voters: options.staticVoters, kraftVersion: 0 }];
+    this.#copy = new QuorumLog(platform, log, store, options, this.metrics, (update) => void listener.publish(update));
   }
 
   /** The last published image. */
   get image(): MetadataImage {
-    return this.#replay.image;
+    return this.#copy.replay.image;
   }
 
-  get inTransaction(): boolean {
-    return this.#replay.inTransaction;
+  /** Only this class may change the copy. */
+  get copy(): Pick<QuorumLog, 'bootstrapRecords' | 'lagMs' | 'logEndEpoch' | 'replay' | 'snapshots'> {
+    return this.#copy;
+  }
+
+  get status(): QuorumStatus {
+    const { nodeId: id, directoryId } = this.#options;
+    return quorumStatus(this.#raft, { id, directoryId }, this.#isLeader, this.#highWatermark);
   }
 
   /** -1 while no leader is known. */
   get leaderId(): number {
     return this.#raft?.leaderId ?? -1;
-  }
-
-  /** Kafka's name for the role of this node. */
-  get state(): 'leader' | 'candidate' | 'follower' | 'observer' | 'unattached' {
-    const name = this.#raft?.role.name ?? 'unattached';
-    if (name === 'leader' || name === 'candidate') return name;
-    const isVoter = this.voters.some(({ id }) => id === this.#options.nodeId);
-    return name === 'follower' ? (isVoter ? 'follower' : 'observer') : 'unattached';
   }
 
   /** The latest leader that this node has followed since it last led itself; null without one. */
@@ -214,60 +192,16 @@ export class MetadataQuorum {
   }
 
   get kraftVersion(): number {
-    return this.#raft?.kraftVersion ?? this.#voterHistory.at(-1)!.kraftVersion;
+    return this.#raft?.kraftVersion ?? this.#copy.voterHistory.at(-1)!.kraftVersion;
   }
 
   get voters(): VoterSet {
-    return this.#raft?.voters ?? this.#voterHistory.at(-1)!.voters;
-  }
-
-  /** The timestamp of the last record in the log. */
-  get lastRecordMs(): number {
-    return this.#replay.lastRecordMs;
-  }
-
-  /** How old the first record is that this node has not applied; 0 if it has applied all that it knows. */
-  get lagMs(): number {
-    return this.#replay.image.offset + 1 >= this.#log.logEndOffset
-      ? 0
-      : Math.max(0, this.#platform.clock.now() - this.#replay.lastRecordMs);
-  }
-
-  /** The epoch of the last record; -1 without records. */
-  get logEndEpoch(): number {
-    return this.#log.logEndOffset === 0 ? -1 : this.#log.leaderEpochs.epochAt(this.#log.logEndOffset - 1);
-  }
-
-  /** The candidate that this node voted for in this epoch. A leader was its own. */
-  get vote(): ReplicaKey | null {
-    const { nodeId: id, directoryId } = this.#options;
-    return this.#isLeader ? { id, directoryId } : (this.#raft?.quorumState.voted ?? null);
-  }
-
-  /** The nodes that fetch from this leader without a vote; 0 if another node leads. */
-  get observerCount(): number {
-    const role = this.#raft?.role;
-    return role?.name === 'leader' ? role.observers.size : 0;
-  }
-
-  /** Whether the last change of the voters is not committed yet. */
-  get hasUncommittedVoters(): boolean {
-    return this.#raft !== null && this.#raft.votersBefore(Math.max(0, this.#highWatermark)).voters !== this.#raft.voters;
+    return this.#raft?.voters ?? this.#copy.voterHistory.at(-1)!.voters;
   }
 
   /** Whether controller.quorum.voters has no effect, because the log defines the voters. */
   get ignoresStaticVoters(): boolean {
     return this.#options.staticVoters.length > 0 && this.voters !== this.#options.staticVoters;
-  }
-
-  /** The latest snapshot that this process has written. */
-  get snapshot(): { readonly writtenMs: number; readonly bytes: number } {
-    return this.#snapshots.latest;
-  }
-
-  /** The records of the bootstrap snapshot, for the first leader of a cluster; empty once the log has records. */
-  get bootstrapRecords(): readonly MetadataRecord[] {
-    return this.#bootstrap;
   }
 
   /** The address of a node of the quorum; null if it is unknown. */
@@ -282,7 +216,7 @@ export class MetadataQuorum {
 
   /** Reads the snapshot and the log, and joins the quorum. The image of the snapshot is published before this resolves. */
   async start(): Promise<void> {
-    await this.#load();
+    await this.#copy.load();
     // A crash can leave records that were not synced. The leader counts what this node has, so a loss of power must not take them back.
     if (this.#log.flushedOffset < this.#log.logEndOffset) await this.#log.flush();
     const { nodeId, directoryId, clusterId, timeouts, listenerName, bootstrapServers, autoJoin } = this.#options;
@@ -292,7 +226,7 @@ export class MetadataQuorum {
       clusterId,
       endpoints: this.#peers.ownEndpoints,
       listenerName,
-      voterHistory: this.#voterHistory,
+      voterHistory: this.#copy.voterHistory,
       bootstrapServers,
       autoJoin,
       quorumState: this.#store.readQuorumState(),
@@ -314,13 +248,13 @@ export class MetadataQuorum {
    * @throws Error if the quorum stops first. Topics that are missing in the image are then not deleted topics
    */
   async caughtUp(): Promise<void> {
-    if (this.#highWatermark >= 0 && this.#replay.image.offset >= this.#highWatermark - 1) return;
+    if (this.#highWatermark >= 0 && this.#copy.replay.image.offset >= this.#highWatermark - 1) return;
     await this.#committedTo(Math.max(0, this.#highWatermark));
   }
 
   /** Resolves when the image contains the record at `offset`. @throws as `caughtUp` does */
   async applied(offset: number): Promise<void> {
-    if (this.#replay.image.offset < offset) await this.#committedTo(offset + 1);
+    if (this.#copy.replay.image.offset < offset) await this.#committedTo(offset + 1);
   }
 
   #committedTo(offset: number): Promise<void> {
@@ -333,16 +267,13 @@ export class MetadataQuorum {
    */
   append(records: readonly MetadataRecord[]): void {
     if (this.#storing !== null) throw new Error('the metadata log takes no batch while the state of the quorum is being stored');
-    const now = this.#platform.clock.now();
-    const builder = new RecordBatchBuilder({});
-    for (const record of records) builder.append(now, null, encodeMetadataRecord(record));
-    this.#appendBatch(builder.build(), now, records);
+    this.#appendedAsLeader(this.#copy.append(records, this.epoch));
   }
 
   /** Handles a request of another node. */
   handle(request: RaftRequest): Promise<RaftReply> {
     if (this.#raft === null || this.#closed || this.#isBroken)
-      return Promise.resolve({ response: unavailable(request, this.#options.nodeId), records: null });
+      return Promise.resolve({ response: unavailableResponse(request, this.#options.nodeId), records: null });
     if (request.type === 'fetch' && this.#isLeader) this.#warnings.checkReplica(request.replica, this.voters);
     const token = this.#nextToken++;
     return new Promise((resolve) => {
@@ -402,58 +333,20 @@ export class MetadataQuorum {
     });
   }
 
-  async #load(): Promise<void> {
-    const snapshots = this.#store.snapshots();
-    const latest = snapshots.at(-1);
-    let from = this.#log.logStartOffset;
-    if (latest !== undefined) from = Math.max(from, this.#loadSnapshot(latest));
-    else this.#bootstrap = this.#store.readOldBootstrap()?.records.map(decodeMetadataRecord) ?? [];
-    if (from > this.#log.logEndOffset || this.#isOlderThan(latest)) continueAt(this.#log, from, this.#platform.logger);
-    for await (const batch of readBatches(this.#platform.timers, { log: this.#log }, from)) {
-      const offset = batch.baseOffset;
-      const change = this.#replay.read(batch, this.#log.leaderEpochs.epochAt(offset));
-      if (change !== undefined) this.#voterHistory.push({ ...this.#voterHistory.at(-1)!, ...change, offset });
-    }
-    if (this.#log.logEndOffset > 0) this.#bootstrap = [];
-    if (latest === undefined || latest.endOffset === 0) this.#snapshots.appended(this.#log.sizeInBytes);
-  }
-
-  /** Whether a crash came after this snapshot was fetched, and before the log was emptied. Its last records may never have been committed. */
-  #isOlderThan(snapshot: SnapshotId | undefined): boolean {
-    const epoch = this.logEndEpoch;
-    return snapshot !== undefined && epoch >= 0 && epoch < snapshot.epoch;
-  }
-
-  // Returns the offset at which the log continues.
-  #loadSnapshot(id: SnapshotId): number {
-    const content = this.#store.readSnapshot(id);
-    const voters = content.voters ?? this.#options.staticVoters;
-    this.#voterHistory = [{ offset: id.endOffset - 1, voters, kraftVersion: content.kraftVersion }];
-    const records = content.records.map(decodeMetadataRecord);
-    if (id.endOffset === 0) {
-      this.#bootstrap = records;
-      return 0;
-    }
-    this.metrics.loadedSnapshots++;
-    void this.#listener.publish(this.#replay.loadSnapshot(records, id.endOffset - 1, id.epoch));
-    return id.endOffset;
-  }
-
-  #appendBatch(batch: Uint8Array, timestamp: number, records: readonly MetadataRecord[], change?: ControlChange): void {
-    const { epoch } = this.#raft!;
-    const baseOffset = this.#log.logEndOffset;
-    const appended = this.#log.append(batch, { leaderEpoch: epoch, origin: 'raft', now: this.#platform.clock.now() });
-    if (appended.errorCode !== ErrorCode.NONE) {
-      throw new Error(`the metadata log refused a batch: error ${appended.errorCode} ${appended.errorMessage ?? ''}`);
-    }
-    this.metrics.appended(this.#log.logEndOffset - baseOffset, this.#log.logEndOffset);
-    this.#snapshots.appended(batch.length);
-    this.#replay.add({ records, baseOffset, lastOffset: this.#log.logEndOffset - 1, epoch }, timestamp);
-    this.#appended({ type: 'logAppended', baseOffset, endOffset: this.#log.logEndOffset, epoch, ...change });
+  #appendedAsLeader(event: LogAppended): void {
+    this.#appended(event);
     this.#flush();
   }
 
-  #appended(event: Extract<RaftEvent, { type: 'logAppended' }>): void {
+  #appendFetched(fetched: Uint8Array): void {
+    const before = this.#log.logEndOffset;
+    this.#copy.appendFetched(fetched, this.epoch, (event) => this.#appended(event));
+    // The response had no complete batch, so the follower fetches again.
+    if (this.#log.logEndOffset === before) this.#step({ type: 'logFlushed', offset: before });
+    else this.#flush();
+  }
+
+  #appended(event: LogAppended): void {
     if (event.voters !== undefined) {
       this.#peers.learnVoters(event.voters);
       this.#warnings.votersChanged();
@@ -565,11 +458,11 @@ export class MetadataQuorum {
         return;
       }
       case 'append':
-        return this.#appendControl(effect.records);
+        return this.#appendedAsLeader(this.#copy.appendControl(effect.records, this.epoch));
       case 'appendFetched':
         return this.#appendFetched(effect.records);
       case 'truncate':
-        return this.#truncate(effect.offset);
+        return this.#copy.truncate(effect.offset);
       case 'writeSnapshot':
         return this.#writeSnapshot(effect);
       case 'highWatermark':
@@ -621,49 +514,7 @@ export class MetadataQuorum {
   #respond(token: number, response: RaftResponse): void {
     const reply = this.#replies.get(token);
     this.#replies.delete(token);
-    reply?.({ response, records: response.type === 'fetch' ? this.#recordsFor(response) : null });
-  }
-
-  #recordsFor({ readFrom }: FetchResponse): Records | null {
-    if (readFrom === null || readFrom >= this.#log.logEndOffset) return null;
-    const found = this.#log.read(readFrom, this.#options.fetchMaxBytes, { upTo: 'logEnd', minOneBatch: true });
-    return found.errorCode === ErrorCode.NONE ? found.records : null;
-  }
-
-  #appendControl(records: Extract<RaftEffect, { type: 'append' }>['records']): void {
-    const now = this.#platform.clock.now();
-    const builder = new RecordBatchBuilder({ control: true });
-    for (const record of records) {
-      const { key, value } = controlRecordBytes(record);
-      builder.append(now, key, value);
-    }
-    this.#appendBatch(builder.build(), now, [], records.reduce<ControlChange | undefined>(withControlRecord, undefined));
-  }
-
-  #appendFetched(fetched: Uint8Array): void {
-    const before = this.#log.logEndOffset;
-    const appended = this.#log.appendAsFollower(fetched, this.#raft!.epoch);
-    if (appended.errorCode !== ErrorCode.NONE) {
-      throw new Error(`the metadata log refused what the leader sent: error ${appended.errorCode} ${appended.errorMessage ?? ''}`);
-    }
-    const reader = new RecordReader(fetched);
-    while (reader.nextBatch() && reader.lastOffset < this.#log.logEndOffset) {
-      const { baseOffset, lastOffset } = reader;
-      const epoch = this.#log.leaderEpochs.epochAt(baseOffset);
-      const change = this.#replay.read(reader, epoch);
-      this.#appended({ type: 'logAppended', baseOffset, endOffset: lastOffset + 1, epoch, ...change });
-    }
-    this.metrics.fetched(this.#log.logEndOffset - before);
-    this.#snapshots.appended(fetched.length);
-    // The response had no complete batch, so the follower fetches again.
-    if (this.#log.logEndOffset === before) this.#step({ type: 'logFlushed', offset: before });
-    else this.#flush();
-  }
-
-  #truncate(offset: number): void {
-    this.#platform.logger.info(`the metadata log is truncated to offset ${offset}, where it follows the leader's`);
-    this.#log.truncateTo(offset);
-    this.#replay.truncateTo(offset);
+    reply?.({ response, records: response.type === 'fetch' ? this.#copy.recordsFor(response) : null });
   }
 
   #writeSnapshot({ id, position, bytes, last }: Extract<RaftEffect, { type: 'writeSnapshot' }>): void {
@@ -672,9 +523,7 @@ export class MetadataQuorum {
   }
 
   #installSnapshot(id: SnapshotId): void {
-    this.#log.truncateFullyAndStartAt(id.endOffset);
-    this.#loadSnapshot(id);
-    const { voters, kraftVersion } = this.#voterHistory.at(-1)!;
+    const { voters, kraftVersion } = this.#copy.installSnapshot(id);
     this.#peers.learnVoters(voters);
     this.#step({ type: 'snapshotInstalled', id, voters, kraftVersion });
   }
@@ -682,9 +531,9 @@ export class MetadataQuorum {
   #commit(highWatermark: number): void {
     this.#highWatermark = highWatermark;
     this.#log.updateHighWatermark(highWatermark);
-    const records = highWatermark - this.#replay.image.offset - 1;
+    const records = highWatermark - this.#copy.replay.image.offset - 1;
     this.metrics.commit(highWatermark, records, () => {
-      const update = this.#replay.commit(highWatermark);
+      const update = this.#copy.replay.commit(highWatermark);
       const publishing = update === undefined ? null : this.#listener.publish(update);
       this.#listener.committed(highWatermark, publishing);
     });
@@ -707,10 +556,15 @@ export class MetadataQuorum {
   }
 
   #snapshotIfDue(): void {
-    if (this.#replay.inTransaction || this.#replay.image.offset < 0) return;
-    const { voters, kraftVersion } = this.#raft!.votersBefore(this.#replay.image.offset + 1);
-    this.#snapshots.writeIfDue(
-      { image: this.#replay.image, kraftVersion, voters: kraftVersion >= 1 ? voters : null, lastRecordMs: this.#replay.lastRecordMs },
+    if (this.#copy.replay.inTransaction || this.#copy.replay.image.offset < 0) return;
+    const { voters, kraftVersion } = this.#raft!.votersBefore(this.#copy.replay.image.offset + 1);
+    this.#copy.snapshots.writeIfDue(
+      {
+        image: this.#copy.replay.image,
+        kraftVersion,
+        voters: kraftVersion >= 1 ? voters : null,
+        lastRecordMs: this.#copy.replay.lastRecordMs,
+      },
       (id, keepFrom) => this.#whenStored(() => this.#snapshotWritten(id, keepFrom)),
     );
   }
@@ -727,33 +581,5 @@ export class MetadataQuorum {
   /** Reads the bytes and the size of a snapshot for a FetchSnapshot response. */
   readSnapshot({ snapshotId, position }: FetchSnapshotMessage): Promise<{ bytes: Uint8Array; size: number }> {
     return this.#store.readSnapshotPart(snapshotId, position, this.#options.fetchSnapshotMaxBytes);
-  }
-}
-
-/** The response of a node that is starting or stopping. */
-function unavailable(request: RaftRequest, nodeId: number): RaftResponse {
-  const common = { errorCode: ErrorCode.BROKER_NOT_AVAILABLE, leaderId: -1, leaderEpoch: -1 };
-  switch (request.type) {
-    case 'vote':
-      return { type: 'vote', ...common, voteGranted: false };
-    case 'beginQuorumEpoch':
-    case 'endQuorumEpoch':
-      return { type: request.type, ...common };
-    case 'fetch':
-      return {
-        type: 'fetch',
-        ...common,
-        highWatermark: -1,
-        divergingEpoch: null,
-        snapshotId: null,
-        readFrom: null,
-        records: new Uint8Array(0),
-      };
-    case 'addVoter':
-    case 'removeVoter':
-    case 'updateVoter':
-      return { type: request.type, ...common, errorMessage: `Node ${nodeId} is starting or stopping.` };
-    case 'fetchSnapshot':
-      return { type: 'fetchSnapshot', ...common, snapshotId: request.snapshotId, position: 0, size: 0, bytes: new Uint8Array(0) };
   }
 }

@@ -512,3 +512,31 @@ export function fetchSnapshotToWireResponse(
     ...(version >= 1 && leader !== null && { nodeEndpoints: [leader] }),
   };
 }
+
+/** The response of a node that is starting or stopping. */
+export function unavailableResponse(request: RaftRequest, nodeId: number): RaftResponse {
+  const common = { errorCode: ErrorCode.BROKER_NOT_AVAILABLE, leaderId: -1, leaderEpoch: -1 };
+  switch (request.type) {
+    case 'vote':
+      return { type: 'vote', ...common, voteGranted: false };
+    case 'beginQuorumEpoch':
+    case 'endQuorumEpoch':
+      return { type: request.type, ...common };
+    case 'fetch':
+      return {
+        type: 'fetch',
+        ...common,
+        highWatermark: -1,
+        divergingEpoch: null,
+        snapshotId: null,
+        readFrom: null,
+        records: new Uint8Array(0),
+      };
+    case 'addVoter':
+    case 'removeVoter':
+    case 'updateVoter':
+      return { type: request.type, ...common, errorMessage: `Node ${nodeId} is starting or stopping.` };
+    case 'fetchSnapshot':
+      return { type: 'fetchSnapshot', ...common, snapshotId: request.snapshotId, position: 0, size: 0, bytes: new Uint8Array(0) };
+  }
+}
