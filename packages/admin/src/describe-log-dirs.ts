@@ -16,6 +16,8 @@ export interface LogDirDescription extends ItemResult {
   /** -1 if the broker does not return it. */
   readonly totalBytes: number;
   readonly usableBytes: number;
+  /** The directory takes no new replicas (KIP-1066). */
+  readonly isCordoned?: boolean;
   readonly replicas: readonly ReplicaInfo[];
 }
 
@@ -40,6 +42,7 @@ export async function describeLogDirs(
       error: itemError(directory.errorCode, `log directory ${directory.logDir} of broker ${nodeId}`),
       totalBytes: directory.totalBytes,
       usableBytes: directory.usableBytes,
+      isCordoned: directory.isCordoned,
       replicas: directory.topics.flatMap(({ name: topic, partitions: replicas }) =>
         replicas.map((replica) => ({
           topic,
