@@ -1,10 +1,21 @@
-/** `kafka-cluster`: the ID and the nodes of a cluster, and nodes that do not come back. */
+/** `kafka-cluster`: the ID and the nodes of a cluster, and nodes that do not come back. `balance` and `drain` are our own. */
 import type { Admin } from '@millrace/admin';
-import type { Command } from 'commander';
+import type { Goal } from '@millrace/balancer';
+import { type Command, Option } from 'commander';
 import { action, actionTool } from '../cli/action-tool.js';
+import { brokerIds, type MoveFlags, withMoveFlags } from './balance/move-flags.js';
 import { printApiVersions } from './broker-api-versions.js';
 import { withAdmin, nodeJson } from '../cli/cluster.js';
-import { newerOf, olderName, wholeNumber, withController, withJson, type CommonOptions } from '../cli/command.js';
+import {
+  newerOf,
+  numberFrom,
+  olderName,
+  wholeNumber,
+  withBootstrap,
+  withController,
+  withJson,
+  type CommonOptions,
+} from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
 import { ToolError, type Tool } from '../cli/tool.js';
@@ -28,7 +39,21 @@ const shortFlags: Readonly<Record<string, string>> = {
 };
 
 function common(command: Command): Command {
-  withController(command).addOption(olderName('--config <file>', '--command-config'));
+  return withShortFlags(withController(command).addOption(olderName('--config <file>', '--command-config')));
+}
+
+/** A stray argument is refused: with `--id 3 4`, broker 4 would be taken for drained. */
+function moving(command: Command): Command {
+  return withMoveFlags(withJson(withShortFlags(withBootstrap(command))))
+    .allowExcessArguments(false)
+    .option(
+      '--traffic-seconds <seconds>',
+      'measure the traffic of partitions for this long, and take it into account',
+      numberFrom(1, 3600),
+    );
+}
+
+function withShortFlags(command: Command): Command {
   for (const option of command.options) {
     const short = shortFlags[option.long ?? ''];
     if (short === undefined) continue;
@@ -42,7 +67,7 @@ const withId = (command: Command): Command =>
   common(command).requiredOption('-i, --id <id>', 'the ID of the node, which must be stopped', wholeNumber);
 
 const actions: Tool = actionTool(
-  'Show the ID and the nodes of a cluster, and unregister nodes. With --nodes <count>, start a cluster on this machine.',
+  'Show the ID and the nodes of a cluster, balance it, and drain or unregister nodes. With --nodes <count>, start a cluster on this machine.',
   {
     'cluster-id': action<ClusterOptions>(
       'Print the ID of the cluster.',
@@ -53,6 +78,19 @@ const actions: Tool = actionTool(
           if (options.json) printJson(io, { clusterId });
           else io.out(`Cluster ID: ${clusterId}`);
         }),
+    ),
+    balance: action<ClusterOptions & MoveFlags & { id?: number[] }>(
+      'Even out the replicas, bytes and leaders of the brokers.',
+      (command) =>
+        moving(command)
+          .option('--tolerance <percent>', 'the difference between two brokers that counts as even (default: 10)', numberFrom(1, 100))
+          .addOption(new Option('-i, --id <id,…>', 'drained brokers that take replicas again').argParser(brokerIds).conflicts('cancel')),
+      (options, io) => pursue({ type: 'balance', brokerIds: options.id ?? [] }, options, io),
+    ),
+    drain: action<ClusterOptions & MoveFlags & { id: number[] }>(
+      'Move all replicas away from brokers, which may be dead.',
+      (command) => moving(command).requiredOption('-i, --id <id,…>', 'the IDs of the brokers', brokerIds),
+      (options, io) => pursue({ type: 'drain', brokerIds: options.id }, options, io),
     ),
     unregister: action<NodeOptions>('Unregister a broker that does not come back.', withId, (options, io) =>
       connected(options, io, async (admin) => {
@@ -88,6 +126,11 @@ export const clusterTool: Tool = {
     return startTool.run(args, io);
   },
 };
+
+async function pursue(goal: Goal, options: ClusterOptions & MoveFlags, io: ToolIo): Promise<number> {
+  const { runGoal } = await import('./balance/run-goal.js');
+  return connected(options, io, (admin) => runGoal(goal, options, admin, io));
+}
 
 async function connected(options: ClusterOptions, io: ToolIo, use: (admin: Admin) => Promise<void>): Promise<number> {
   const commandConfig = newerOf(

@@ -95,7 +95,7 @@ export const tools: Readonly<Record<string, ToolEntry>> = {
     load: async () => (await import('./replica-verification/replica-verification.js')).replicaVerificationTool,
   },
   cluster: {
-    summary: 'start a cluster on this machine with --nodes; show the ID and the nodes of a cluster',
+    summary: 'start a cluster on this machine with --nodes; show, balance or drain the nodes of a cluster',
     load: async () => (await import('./cluster-tool.js')).clusterTool,
   },
   transactions: {

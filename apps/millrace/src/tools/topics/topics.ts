@@ -1,4 +1,4 @@
-/** `kafka-topics`: create, list, describe, alter and delete topics. `--fork` is our own. */
+/** `kafka-topics`: create, list, describe, alter and delete topics. `--fork` and `--alter --replication-factor` are our own. */
 import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
 import { describedTopics, succeeded, withoutQuotaRetry } from '../../cli/admin-results.js';
@@ -20,11 +20,12 @@ import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
 import { oneLine } from '../../cli/run-tool.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
+import { moveFlagNames, type MoveFlags, withMoveFlags } from '../balance/move-flags.js';
 import { createTopic, parseReplicaAssignment } from './create-topic.js';
 import { describeTopics } from './describe-topics.js';
 import { requireTopics, selectTopics } from './select-topics.js';
 
-export interface TopicsOptions extends CommonOptions {
+export interface TopicsOptions extends CommonOptions, MoveFlags {
   list?: true;
   create?: true;
   delete?: true;
@@ -67,7 +68,7 @@ export const topicsTool: Tool = {
     else
       await withAdmin(options, io, (admin) =>
         runTopics(options, admin, io).catch((error: unknown) => {
-          throw new ToolError(`Error while executing topic command : ${oneLine(error)}`);
+          throw new ToolError(`Error while executing topic command : ${oneLine(error)}`, error instanceof ToolError ? error.exitCode : 1);
         }),
       );
     return 0;
@@ -76,11 +77,11 @@ export const topicsTool: Tool = {
 };
 
 function topicsCommand(io: ToolIo): Command {
-  return withJson(withBootstrap(toolCommand('Create, list, describe, alter, fork or delete topics.', io)))
+  const command = withJson(withBootstrap(toolCommand('Create, list, describe, alter, fork or delete topics.', io)))
     .option('--list', 'list topics')
     .option('--create', 'create a topic')
     .option('--delete', 'delete topics')
-    .option('--alter', 'change the number of partitions')
+    .option('--alter', 'change the number of partitions, or the replication factor')
     .option('--describe', 'show partitions, replicas and settings')
     .option('--fork', 'copy a topic with its partitions, settings and committed records to a new topic')
     .option('--topic <name>', 'the topic; a regular expression, except with --create and --fork')
@@ -103,6 +104,7 @@ function topicsCommand(io: ToolIo): Command {
     .option('--if-not-exists', 'do nothing if the topic exists')
     .option('--exclude-internal', 'leave out internal topics')
     .option('--partition-size-limit-per-response <count>', 'the maximum number of partitions per response', wholeNumber);
+  return withMoveFlags(command, 'with --alter --replication-factor: ');
 }
 
 export function topicsOptions(args: readonly string[], io: ToolIo): TopicsOptions {
@@ -125,15 +127,18 @@ function checkOptions(options: TopicsOptions, io: ToolIo): void {
     throw new ToolError(
       `Option "[config]" can't be used with option "[alter]" (To alter topic configurations, the kafka-configs tool can be used.)`,
     );
-  if (action === 'alter' && options.partitions === undefined) throw new ToolError('Missing required argument "[partitions]"');
+  const changesFactor = action === 'alter' && options.replicationFactor !== undefined;
+  checkMoveFlags(options, changesFactor);
+  if (action === 'alter' && !changesFactor && options.partitions === undefined)
+    throw new ToolError('Missing required argument "[partitions]"');
   if (action === 'fork' && options.to === undefined) throw new ToolError('--fork needs --to with the name of the new topic');
   if (action !== 'fork') refuseFlags({ ...options }, { to: '--to', at: '--at' }, flag);
   const isCreating = action === 'create' || action === 'fork';
-  if (!isCreating)
-    refuseFlags({ ...options }, { config: '--config', replicationFactor: '--replication-factor', ifNotExists: '--if-not-exists' }, flag);
+  if (!isCreating) refuseFlags({ ...options }, { config: '--config', ifNotExists: '--if-not-exists' }, flag);
+  if (!isCreating && !changesFactor) refuseFlags({ ...options }, { replicationFactor: '--replication-factor' }, flag);
   if (action !== 'create' && action !== 'alter')
     refuseFlags({ ...options }, { partitions: '--partitions', replicaAssignment: '--replica-assignment' }, flag);
-  if (action !== 'list' && action !== 'describe') refuseFlags({ ...options }, { json: '--json' }, flag);
+  if (action !== 'list' && action !== 'describe' && !changesFactor) refuseFlags({ ...options }, { json: '--json' }, flag);
   if (action !== 'describe')
     refuseFlags(
       { ...options },
@@ -153,6 +158,16 @@ function checkOptions(options: TopicsOptions, io: ToolIo): void {
   if (options.topicsWithOverrides) refuseFlags({ ...options }, reports, '--topics-with-overrides');
 }
 
+function checkMoveFlags(options: TopicsOptions, changesFactor: boolean): void {
+  if (changesFactor) {
+    refuseFlags({ ...options }, { partitions: '--partitions', replicaAssignment: '--replica-assignment' }, '--replication-factor');
+    if (options.replicationFactor! < 1)
+      throw new ToolError(`--replication-factor ${options.replicationFactor}: expected a whole number ≥ 1`);
+  } else
+    for (const [name, flag] of Object.entries(moveFlagNames))
+      if (name in options) throw new ToolError(`${flag} needs --alter and --replication-factor`);
+}
+
 export async function runTopics(options: TopicsOptions, admin: Admin, io: ToolIo): Promise<void> {
   if (options.create) return createTopic({ ...options, topic: options.topic ?? '' }, keyValues(options.config), admin, io);
   if (options.describe) return describeTopics(options, admin, io);
@@ -163,7 +178,11 @@ export async function runTopics(options: TopicsOptions, admin: Admin, io: ToolIo
   requireTopics(topics, options);
   if (topics.length === 0) return;
   if (options.delete) succeeded(await admin.deleteTopics(names, withoutQuotaRetry));
-  else await alterTopics(names, options, admin);
+  else if (options.replicationFactor === undefined) await alterTopics(names, options, admin);
+  else {
+    const { runGoal } = await import('../balance/run-goal.js');
+    await runGoal({ type: 'replication-factor', topics: names, replicationFactor: options.replicationFactor }, options, admin, io);
+  }
 }
 
 /** A replica assignment lists all partitions; only those of the new partitions are sent. */
