@@ -271,7 +271,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   /**
    * Calls `eachMessage` or `eachBatch` for the records, until `stop`, `close` or its signal. The records of a partition are processed in
-   * order, and only processed records are committed. Heartbeats and rebalances go on meanwhile.
+   * order, or with `recordsConcurrentlyProcessed` those of a key. Only processed records are committed. Heartbeats and rebalances go on.
    * @returns a promise that resolves after the stop. It rejects if a record fails for good and there is no dead-letter topic
    */
   async run(options: RunOptions): Promise<void> {
@@ -410,7 +410,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   resume(partitions: readonly TopicPartition[]): void {
     checkPartitions('resume', partitions);
-    for (const partition of partitions) this.#state(partition, 'resume').isPaused = false;
+    for (const partition of partitions) {
+      const state = this.#state(partition, 'resume');
+      state.isPaused = false;
+      this.#runs.runner?.onResume?.(state);
+    }
     this.#changed.raise();
   }
 

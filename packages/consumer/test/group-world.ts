@@ -41,6 +41,8 @@ export class GroupWorld {
   readonly listErrors: Map<number, number> = new Map();
   /** Partitions whose records are damaged. */
   readonly damaged: Set<number> = new Set();
+  keyOf: (offset: number) => Uint8Array | null = () => null;
+  onCommit: (partition: number, offset: number) => void = () => {};
   beforeListResponse: () => void = () => {};
   beforeJoinResponse: () => Promise<void> = () => Promise.resolve();
 
@@ -111,6 +113,7 @@ export class GroupWorld {
         topics: topics.map(({ name, partitions }) => ({
           name,
           partitions: partitions.map(({ partitionIndex, committedOffset: offset }) => {
+            this.onCommit(partitionIndex, offset);
             if (errorCode === 0) this.commits.push({ partition: partitionIndex, offset, generation });
             return { partitionIndex, errorCode };
           }),
@@ -178,7 +181,7 @@ export class GroupWorld {
     if (offset >= this.end) return new Uint8Array(0);
     const builder = new RecordBatchBuilder({ baseOffset: offset });
     for (let next = offset; next < Math.min(offset + 10, this.end); next++)
-      builder.append(1, null, new TextEncoder().encode(String(next)), trace);
+      builder.append(1, this.keyOf(next), new TextEncoder().encode(String(next)), trace);
     const bytes = builder.build().slice();
     if (this.damaged.has(partition)) bytes[bytes.length - 1]! ^= 1;
     return bytes;

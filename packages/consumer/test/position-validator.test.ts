@@ -146,3 +146,19 @@ test('reads a topic that was created again from its beginning', async () => {
   });
   expect(world.logger.lines).toEqual([expect.stringContaining('deleted and created again')]);
 });
+
+test('run by key processes the records that replace truncated ones, after the call in progress', async () => {
+  const world = new EpochWorld();
+  const done: string[] = [];
+  const eachMessage = async ({ message: { offset, leaderEpoch } }) => {
+    if (offset === 3 && leaderEpoch === 1) {
+      world.log = [0, 0, 2, 2, 2];
+      world.topic.leaderEpochs = [2];
+      await new Promise<void>((resolve) => world.simulation.after(5_000, resolve));
+    }
+    done.push(`${offset}/${leaderEpoch}`);
+    if (offset === 4) void world.consumer.stop();
+  };
+  await world.simulation.complete(world.broker.listen().then(() => world.consumer.run({ eachMessage, recordsConcurrentlyProcessed: 4 })));
+  expect(done).toEqual(['0/0', '1/0', '2/1', '3/1', '2/2', '3/2', '4/2']);
+});

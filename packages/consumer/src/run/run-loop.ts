@@ -5,8 +5,10 @@ import type { Assignment } from '../assignment.js';
 import type { PolledRecords } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import { LONGEST_SLEEP_MS, type Poller, type PollParts } from '../poller.js';
-import { RecordRunner } from './record-runner.js';
+import { KeyRunner } from './key-runner.js';
+import { PartitionRunner } from './partition-runner.js';
 import type { RunSettings } from './run-options.js';
+import type { Runner, RunnerOwner } from './runner.js';
 
 export interface RunParts extends PollParts {
   readonly poller: Poller;
@@ -17,7 +19,7 @@ export interface RunParts extends PollParts {
 
 export class RunLoop {
   readonly #parts: RunParts;
-  #runner: RecordRunner | null = null;
+  #runner: Runner | null = null;
   #running: Promise<void> = Promise.resolve();
   #isStopping = false;
 
@@ -26,7 +28,7 @@ export class RunLoop {
   }
 
   /** Null unless `run` is on. */
-  get runner(): RecordRunner | null {
+  get runner(): Runner | null {
     return this.#runner;
   }
 
@@ -51,45 +53,50 @@ export class RunLoop {
     return this.#running;
   }
 
-  #newRunner(settings: RunSettings): RecordRunner {
+  #newRunner(settings: RunSettings): Runner {
     const { client, slice, poller, changed } = this.#parts;
-    const runner: RecordRunner = new RecordRunner(settings, {
+    const owner: RunnerOwner = {
       slice,
       platform: client.platform,
       groupId: this.#parts.settings.groupId,
       clientId: client.settings.clientId,
       instrumentation: client.settings.instrumentation,
+      fetchMaxBytes: this.#parts.settings.fetchMaxBytes,
+      isAssigned: (state) => this.#isAssigned(state),
       pause: (state) => this.#parts.pause(state),
       resume: (state) => {
         if (this.#isAssigned(state)) this.#parts.resume(state);
       },
-      onProgress: () => (runner.hasFailed ? poller.wakeup() : changed.raise()),
-    });
+      onProgress: () => (runner.failure !== null ? poller.wakeup() : changed.raise()),
+    };
+    const runner: Runner =
+      settings.recordsConcurrentlyProcessed > 1 ? new KeyRunner(settings, owner) : new PartitionRunner(settings, owner);
     return runner;
   }
 
-  async #feed(runner: RecordRunner): Promise<void> {
+  async #feed(runner: Runner): Promise<void> {
     const { assigned, poller, settings, commits } = this.#parts;
-    const isEnding = (): boolean => runner.hasFailed || this.#isStopping || this.#parts.isClosing();
+    const isEnding = (): boolean => runner.failure !== null || this.#isStopping || this.#parts.isClosing();
     const dispatch = (records: PolledRecords): void => {
       for (const list of records.byPartition()) {
         const { topic, partition, offset, leaderEpoch } = list[0]!;
-        const state = assigned.get(partitionKey(topic, partition));
-        if (state === undefined) continue;
+        const state = assigned.get(partitionKey(topic, partition))!;
         if (isEnding()) state.seek(offset, leaderEpoch);
         else runner.add(state, list);
       }
+      // Only now, because a call may commit or seek: the runner must know all records that have moved the positions.
+      runner.start();
     };
     try {
       while (!isEnding()) {
         await poller.poll({ timeoutMs: LONGEST_SLEEP_MS, maxRecords: settings.maxPollRecords, signal: undefined }, dispatch);
-        runner.abandonUnless((state) => this.#isAssigned(state));
+        runner.abandonUnassigned();
       }
     } finally {
       await runner.release();
       if (!this.#parts.isClosing()) await commits.autoCommit();
     }
-    runner.throwFailure();
+    if (runner.failure !== null) throw runner.failure.error;
   }
 
   #isAssigned(state: PartitionState): boolean {
