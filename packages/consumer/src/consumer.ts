@@ -43,12 +43,14 @@ import { listenerProblems } from './group/assigned-partitions.js';
 import { ClassicMembership } from './group/classic-membership.js';
 import { ConsumerGroupMembership } from './group/consumer-group-membership.js';
 import type { GroupMembership, MembershipOwner } from './group/group-membership.js';
+import { RebalanceTrace } from './group/rebalance-trace.js';
 import { StreamsGroupMembership } from './group/streams-group-membership.js';
 import { HandedOut } from './handed-out.js';
 import { Lookups } from './lookups.js';
 import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS, Poller, type PollParts } from './poller.js';
 import { Positions } from './positions.js';
+import { ProcessSpans } from './process-spans.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
 import { RunLoop } from './run/run-loop.js';
 import { runSettings, type RunOptions } from './run/run-options.js';
@@ -69,6 +71,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   readonly #fetcher: Fetcher;
   readonly #metrics: ClientMetrics;
   readonly #rebalances: RebalanceMetrics;
+  readonly #rebalanceTrace: RebalanceTrace;
+  readonly #spans: ProcessSpans;
   readonly #positions: Positions;
   readonly #membership: GroupMembership | null;
   readonly #subscription: SubscriptionState;
@@ -90,6 +94,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#changed = new ChangeSignal(this.#client.platform.timers);
     for (const problem of listenerProblems(this.#settings.rebalanceListener)) this.#client.platform.logger.warn(problem);
     this.#slice = new TimeSlice(this.#client.platform);
+    this.#spans = new ProcessSpans(this.#client, this.#settings.groupId);
     feeds.set(this, this.#newFeed());
     this.#subscription = new SubscriptionState(this.#client, this.#settings, this.#assigned, this.#changed, () => this.#membership);
     const { retryTopics } = this.#subscription;
@@ -99,7 +104,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#fetcher = new Fetcher(this.#client, this.#settings, this.#assigned, this.#changed, this.#metrics, retryTopics);
     const { clock } = this.#client.platform;
     const polls = new PollMetrics(clock);
-    this.#rebalances = new RebalanceMetrics(clock);
+    this.#rebalanceTrace = new RebalanceTrace(this.#client.settings.clientId, this.#settings.groupId, () => this.assignment());
+    this.#rebalances = new RebalanceMetrics(clock, this.#rebalanceTrace);
     const nanoseconds = (of: Measurement) => (): number => Math.round(of.total * 1e6);
     this.#metrics.add('consumer-metrics', {
       ...this.#client.traffic.readings,
@@ -125,6 +131,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       positions: this.#positions,
       handed: this.#handed,
       slice: this.#slice,
+      rebalanceTrace: this.#rebalanceTrace,
       polls,
       membership,
       isClosing: () => this.#closing !== null,
@@ -133,6 +140,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#runs = new RunLoop({
       ...parts,
       poller: this.#poller,
+      spans: this.#spans,
       assigned: this.#assigned,
       pause: (partition) => this.pause([partition]),
       resume: (partition) => this.resume([partition]),
@@ -188,6 +196,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     } finally {
       const left = this.#membership.leave('the consumer unsubscribed');
       this.#assigned.clear();
+      this.#rebalanceTrace.leave();
       await left;
     }
   }
@@ -253,7 +262,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const records = await this.#poller.poll(settings, (polled) => {
       progress = this.#handed.polled(polled);
     });
-    return new ConsumerRecords(records, progress);
+    if (!this.#spans.isOn) return new ConsumerRecords(records, progress);
+    // Each iteration would make other objects, and tracers find a span by its records.
+    const list = [...records];
+    this.#spans.polled(list);
+    return new ConsumerRecords(list, progress);
   }
 
   /**
@@ -464,6 +477,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const handed = this.#handed;
     return {
       handed,
+      spans: this.#spans,
       platform: this.#client.platform,
       begin: (caller) => {
         this.#ensureFree(caller);
@@ -481,6 +495,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   #readOn(): void {
+    this.#spans.endAll();
     const doubt = this.#handed.readOn();
     if (doubt === undefined || this.#hasWarnedOfDoubt || !this.#settings.enableAutoCommit) return;
     this.#hasWarnedOfDoubt = true;
@@ -494,6 +509,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#changed.raise();
     await waitForFarewell(this.#client.platform.timers, this.#farewell(timeoutMs, operation), timeoutMs, this.#hurry.signal);
     this.#membership?.stop();
+    this.#rebalanceTrace.leave();
+    this.#spans.endAll();
     if (!this.#hurry.signal.aborted) await this.#metrics.finish();
     this.#client.close();
     this.#metrics.close();

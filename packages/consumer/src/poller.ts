@@ -9,6 +9,7 @@ import type { ConsumerSettings } from './consumer-options.js';
 import { PolledRecords } from './consumer-record.js';
 import type { Fetcher } from './fetcher.js';
 import type { GroupMembership } from './group/group-membership.js';
+import type { RebalanceTrace } from './group/rebalance-trace.js';
 import type { HandedOut } from './handed-out.js';
 import type { Positions } from './positions.js';
 import type { SubscriptionState } from './subscription-state.js';
@@ -27,6 +28,7 @@ export interface PollParts {
   readonly positions: Positions;
   readonly handed: HandedOut;
   readonly polls: PollMetrics;
+  readonly rebalanceTrace: RebalanceTrace;
   readonly slice: TimeSlice;
   /** Null without a group, and while the partitions are chosen with `assign`. */
   membership(): GroupMembership | null;
@@ -125,10 +127,16 @@ export class Poller {
 
   /** An aborted poll leaves its step of a rebalance running, and the next poll waits for that. */
   #step(membership: GroupMembership): Promise<void> {
-    this.#stepping ??= membership.step().finally(() => {
-      this.#stepping = null;
-      this.#parts.handed.dropUnassigned();
-    });
+    this.#stepping ??= membership
+      .step()
+      .catch((error: unknown) => {
+        this.#parts.rebalanceTrace.fail(error);
+        throw error;
+      })
+      .finally(() => {
+        this.#stepping = null;
+        this.#parts.handed.dropUnassigned();
+      });
     return this.#stepping;
   }
 }

@@ -36,6 +36,7 @@ import {
 import { RecordAccumulator, type TopicQueues } from './record-accumulator.js';
 import { PendingRecord, PromiseOnDemand } from './record-promise.js';
 import { RecordSerializer } from './record-serializer.js';
+import { traceSend } from './send-trace.js';
 import { Sender } from './sender.js';
 import { coordinatorFailure } from './transaction-error.js';
 import { TransactionRequests } from './transaction-requests.js';
@@ -368,11 +369,12 @@ export class Producer<K = Data, V = Data> {
     signal: AbortSignal | undefined,
   ): Promise<RecordMetadata> {
     if (record.value === undefined) return this.#take(this.#tombstone(record), transaction, signal);
-    const { settings } = this.#client;
-    const traced = settings.instrumentation?.send(record as ProducerRecord & { value: Data }, settings) ?? null;
-    if (traced === null) return this.#takeTraced(record, transaction, null, signal);
+    const traced = traceSend(record, this.#client.settings);
+    if (traced === null || traced.headers.length === 0) return this.#takeTraced(record, transaction, traced, signal);
     const headers = [...headerEntries((record.headers ?? []) as RecordHeaders), ...traced.headers];
-    return this.#takeTraced({ ...record, headers }, transaction, traced, signal);
+    // A spread would lose the key and value of a consumed record, which are getters.
+    const { topic, partition, key, value, timestamp } = record;
+    return this.#takeTraced({ topic, partition, key, value, headers, timestamp }, transaction, traced, signal);
   }
 
   #tombstone({ topic, partition, key, headers, timestamp }: ProducerRecord<unknown, unknown>): ProducerRecord<unknown, unknown> {
@@ -397,6 +399,8 @@ export class Producer<K = Data, V = Data> {
       return this.#refuse(record, refusal, transaction);
     }
     try {
+      // A tracer may have added headers.
+      if (traced !== null) ensureRecord(record);
       const written = this.#serializer.serialize(record);
       if (!(written instanceof Promise)) {
         const pending = this.#blocked.hasBefore(written) ? null : this.#append(written);

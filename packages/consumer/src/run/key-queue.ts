@@ -3,11 +3,8 @@
  * must be processed one after the other. A record joins the chain of its key only when the search for another key passes it, so a
  * frequent key cannot keep older records waiting.
  */
-import type { ConsumerRecord } from '../consumer-record.js';
+import { heldBytes, type ConsumerRecord } from '../consumer-record.js';
 import type { FetchedResponse } from '../partition-state.js';
-
-/** About what the objects of a record take here. Without it, empty records would have no limit. */
-const RECORD_OVERHEAD_BYTES = 128;
 
 /** The records of one poll. */
 interface Chunk {
@@ -81,7 +78,7 @@ export class KeyQueue {
 
   /** All earlier records must be in chains. */
   add(records: readonly ConsumerRecord[], response: FetchedResponse): void {
-    const bytes = records.reduce((sum, record) => sum + sizeOf(record), 0);
+    const bytes = records.reduce((sum, record) => sum + heldBytes(record), 0);
     const chunk: Chunk = { entries: [], unprocessed: records.length, bytes, response };
     chunk.entries = records.map((record) => ({ record, chunk, isProcessed: false, next: null }));
     for (let index = 1; index < records.length; index++) chunk.entries[index - 1]!.next = chunk.entries[index]!;
@@ -136,10 +133,4 @@ const latin1 = new TextDecoder('latin1');
 
 function keyOf({ key }: ConsumerRecord): string | null {
   return key === null ? null : latin1.decode(key);
-}
-
-function sizeOf({ key, value, headers }: ConsumerRecord): number {
-  let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
-  for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0);
-  return bytes;
 }

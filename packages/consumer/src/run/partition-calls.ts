@@ -1,6 +1,6 @@
 /** Calls the application for records of one partition, and decides what follows a failure: a retry, another topic, or the end of the run. */
-import { Backoff } from '@millrace/network-client';
 import type { LogFields } from '@millrace/platform';
+import { Backoff } from '@millrace/platform/internal/waiting';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import { sendWhatFits } from '../send-what-fits.js';
@@ -31,13 +31,15 @@ export class PartitionCalls {
     return record.timestamp + this.#settings.retryTopics[this.#stage]!.delayMs - this.#owner.platform.clock.now();
   }
 
-  eachMessage(message: ConsumerRecord, failures: number, signal: AbortSignal): Promise<unknown> {
+  eachMessage(message: ConsumerRecord, failures: number, signal: AbortSignal): unknown {
     const { eachMessage } = this.#settings;
     const { topic, partition } = message;
     const history = this.#stage < 0 ? null : historyOf(message);
     const attempt = (history?.attempts ?? 0) + failures + 1;
     const origin = history?.origin ?? message;
-    return this.#traced([message], () => eachMessage!({ topic, partition, signal, pause: this.#pause, message, attempt, origin }));
+    return this.#owner.spans.around([message], () =>
+      eachMessage!({ topic, partition, signal, pause: this.#pause, message, attempt, origin }),
+    );
   }
 
   eachBatch(
@@ -45,9 +47,9 @@ export class PartitionCalls {
     messages: readonly ConsumerRecord[],
     resolveOffset: (offset: number) => void,
     signal: AbortSignal,
-  ): Promise<unknown> {
+  ): unknown {
     const { eachBatch } = this.#settings;
-    return this.#traced(messages, () => eachBatch!({ topic, partition, signal, pause: this.#pause, messages, resolveOffset }));
+    return this.#owner.spans.around(messages, () => eachBatch!({ topic, partition, signal, pause: this.#pause, messages, resolveOffset }));
   }
 
   /** Returns the wait before a failed call is repeated, and logs that. Null if it is time to give up. */
@@ -86,12 +88,6 @@ export class PartitionCalls {
       const omitted = await sendWhatFits(letter, sendTo(deadLetter.topic));
       if (omitted !== '') logger.error('a dead letter was too large, and is written in part', { ...where, omitted });
     }
-  }
-
-  async #traced(records: readonly ConsumerRecord[], run: () => unknown): Promise<void> {
-    const { instrumentation } = this.#owner;
-    if (instrumentation === null) await run();
-    else await instrumentation.process(records, this.#owner, async () => await run());
   }
 }
 

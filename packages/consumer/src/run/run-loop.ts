@@ -5,12 +5,14 @@ import type { Assignment } from '../assignment.js';
 import type { PolledRecords } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import { LONGEST_SLEEP_MS, type Poller, type PollParts } from '../poller.js';
+import type { ProcessSpans } from '../process-spans.js';
 import { KeyRunner } from './key-runner.js';
 import { PartitionRunner } from './partition-runner.js';
 import type { RunSettings } from './run-options.js';
 import type { Runner, RunnerOwner } from './runner.js';
 
 export interface RunParts extends PollParts {
+  readonly spans: ProcessSpans;
   readonly poller: Poller;
   readonly assigned: Assignment;
   pause(partition: TopicPartition): void;
@@ -59,8 +61,7 @@ export class RunLoop {
       slice,
       platform: client.platform,
       groupId: this.#parts.settings.groupId,
-      clientId: client.settings.clientId,
-      instrumentation: client.settings.instrumentation,
+      spans: this.#parts.spans,
       fetchMaxBytes: this.#parts.settings.fetchMaxBytes,
       isAssigned: (state) => this.#isAssigned(state),
       pause: (state) => this.#parts.pause(state),

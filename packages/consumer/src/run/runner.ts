@@ -1,10 +1,10 @@
 /** A runner decides when the polled records of `consumer.run` are processed: in the order of each partition, or of each key. */
-import type { Instrumentation } from '@millrace/network-client';
 import type { TimeSlice } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { MemoryUser } from '../fetch-memory.js';
 import type { PartitionState } from '../partition-state.js';
+import type { ProcessSpans } from '../process-spans.js';
 
 export interface Runner extends MemoryUser {
   /** The first error that processing failed with after its last retry. It ends the run; the others are in the log. */
@@ -31,8 +31,7 @@ export interface RunnerOwner {
   readonly platform: Platform;
   readonly slice: TimeSlice;
   readonly groupId: string | null;
-  readonly clientId: string;
-  readonly instrumentation: Instrumentation | null;
+  readonly spans: ProcessSpans;
   readonly fetchMaxBytes: number;
   isAssigned(state: PartitionState): boolean;
   pause(state: PartitionState): void;
