@@ -15,6 +15,7 @@ import {
 import { abortable, checkHealth, checkSignal, onAbort, signalOf } from '@millrace/network-client/internal';
 import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ensureCodec, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol';
 import { BlockedRecords } from './blocked-records.js';
+import { IgnoredMembers } from './ignored-members.js';
 import { OpenTransaction } from './open-transaction.js';
 import type { Partitioner } from './partitioner.js';
 import { ProducerIdentity } from './producer-identity.js';
@@ -55,6 +56,7 @@ export class Producer<K = Data, V = Data> {
   readonly #metrics: ProducerMetrics;
   readonly #blocked: BlockedRecords;
   readonly #failures: UnawaitedFailures;
+  readonly #ignored: IgnoredMembers;
   readonly #serializer: RecordSerializer;
   readonly #partitioner: Partitioner | undefined;
   readonly #codecReady: Promise<void>;
@@ -106,6 +108,7 @@ export class Producer<K = Data, V = Data> {
       isKnown: (topic, partition) => (this.#topicQueues(topic)?.partitionCount ?? 0) > (partition ?? 0),
       append: (record) => this.#append(record),
     });
+    this.#ignored = new IgnoredMembers(platform.logger);
     this.#failures = new UnawaitedFailures(platform, options.onError, () => this.#lastFlush);
     this.#sender = new Sender(this.#client, this.#settings, this.#accumulator, identity, this.#metrics, {
       transaction: () => this.#transaction,
@@ -311,6 +314,7 @@ export class Producer<K = Data, V = Data> {
     let signal: AbortSignal | undefined;
     try {
       ensureRecord(record);
+      this.#ignored.check('send', record.topic, record);
       signal = signalOf('send', options);
     } catch (error) {
       return this.#refuse(record, error, transaction);
@@ -328,6 +332,7 @@ export class Producer<K = Data, V = Data> {
     let signal: AbortSignal | undefined;
     try {
       ensureBatch(topic, records);
+      for (const record of records) this.#ignored.check('sendBatch', topic, record);
       signal = signalOf('sendBatch', options);
     } catch (error) {
       return this.#refuseBatch(topic, error, transaction);
