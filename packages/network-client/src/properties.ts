@@ -21,13 +21,13 @@ export function scalarOptions<Row extends Pick<OptionRow, 'type' | 'kafka'>>(
 }
 
 /**
- * TLS and the login. `prefix` begins the names of all settings, such as `kafkastore.`.
+ * TLS and the login. `prefix` begins the names of all settings, such as `kafkastore.`. `login` replaces that of the settings.
  * @throws Error that names the setting and never has the password
  */
-export function securityOptions(settings: Settings, prefix: string = ''): SecurityOptions {
+export function securityOptions(settings: Settings, prefix: string = '', login?: ClientOptions['sasl']): SecurityOptions {
   // The tables allow only these names, also in small letters.
   const securityProtocol = settings.string(`${prefix}security.protocol`).toUpperCase() as SecurityProtocol;
-  const sasl = clientLogin(settings, prefix);
+  const sasl = login ?? clientLogin(settings, prefix);
   const textOf = (name: string): string | null => (settings.isGiven(prefix + name) ? settings.text(prefix + name) : null);
   return { securityProtocol, ...(securityProtocol.endsWith('SSL') && { ssl: sslOptionsOf(textOf) }), ...(sasl !== null && { sasl }) };
 }

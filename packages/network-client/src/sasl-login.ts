@@ -144,8 +144,15 @@ async function saslClient(sasl: SaslOptions, platform: Platform): Promise<SaslCl
   return new ScramClient({ mechanism, username, password, isToken: tokenAuth, nonce });
 }
 
+/** The libraries of providers return other shapes. The error does not show the result, because that has the token. */
+async function providedToken(sasl: TokenLogin): Promise<Token> {
+  const token = (await sasl.oauthBearerProvider()) as Token | undefined;
+  if (token?.value === undefined) throw new SaslError('sasl.oauthBearerProvider: expected { value: token } as its result');
+  return token;
+}
+
 function tokenOf(sasl: TokenLogin | OAuthLogin | UnsecuredLogin, platform: Platform): Promise<Token> {
-  if ('oauthBearerProvider' in sasl) return sasl.oauthBearerProvider();
+  if ('oauthBearerProvider' in sasl) return providedToken(sasl);
   const source = tokenSources.get(sasl) ?? new TokenSource(sasl, platform);
   tokenSources.set(sasl, source);
   return source.token();

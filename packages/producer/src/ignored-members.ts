@@ -1,5 +1,5 @@
 /** Warns of members of records that are not sent, such as a misspelt `header`. They are no error, because programs pass objects with more. */
-import { similarOption, valueText } from '@millrace/network-client';
+import { similarOption, valueText } from '@millrace/config/internal/options';
 import type { Logger } from '@millrace/platform';
 
 /** The number of names that are remembered, and their length. Further ones get no warning. */

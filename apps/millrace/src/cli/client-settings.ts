@@ -3,6 +3,7 @@ import { givenRecord, problemText, readSettings, type Settings, type SettingsTab
 import type { OptionRow } from '@millrace/config/internal/options';
 import { type ClientOptions, clientOptionTable } from '@millrace/network-client';
 import { scalarOptions, securityOptions } from '@millrace/network-client/internal/properties';
+import { mskLogin } from './msk-login.js';
 import { ToolError } from './tool.js';
 
 /**
@@ -34,7 +35,7 @@ export function clientOptions(settings: Settings, table: Readonly<Record<string,
       if (!['number', 'boolean'].includes(typeof row.default) || dependent.includes(name)) return null;
       return name === 'enable.metrics.push' && !settings.isGiven(name) ? null : settings.text(name);
     }),
-    ...securityOptions(settings),
+    ...securityOptions(settings, '', mskLogin(settings, process.env)),
     bootstrapServers: settings.list('bootstrap.servers'),
     ...(settings.string('client.id') !== '' && { clientId: settings.string('client.id') }),
     ...(settings.isGiven('socket.connection.setup.timeout.max.ms') && {
