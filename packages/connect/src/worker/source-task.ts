@@ -159,7 +159,7 @@ export class SourceTask implements Task {
         this.#passed = 0;
         await (this.#transactions === null ? this.#sendAll(batch) : this.#sendTogether(batch, this.#transactions));
         metrics.passed.record(this.#passed);
-        await this.#waitForRoom();
+        await (batch.at(-1)!.flushesOffsets === true ? this.#flushOffsets() : this.#waitForRoom());
       }
       if (this.#failure !== null) throw this.#failure;
     } catch (error) {
@@ -325,8 +325,18 @@ export class SourceTask implements Task {
       });
   }
 
-  async #waitForRoom(): Promise<void> {
-    while ((this.#submitted.pending > MAX_PENDING || this.#pendingBytes > MAX_PENDING_BYTES) && !this.#stopping.signal.aborted)
+  async #flushOffsets(): Promise<void> {
+    await this.#waitForRoom(0);
+    if (this.#stopping.signal.aborted) return;
+    // A stop must not wait for this write, because Kafka may be away.
+    await new Promise<void>((resolve) => {
+      this.#onStop = resolve;
+      this.#flushing = this.#flushing.then(() => this.#storeOffsets()).then(resolve);
+    });
+  }
+
+  async #waitForRoom(maxPending: number = MAX_PENDING): Promise<void> {
+    while ((this.#submitted.pending > maxPending || this.#pendingBytes > MAX_PENDING_BYTES) && !this.#stopping.signal.aborted)
       await new Promise<void>((resolve) => {
         this.#onWritten = resolve;
       });
@@ -335,9 +345,11 @@ export class SourceTask implements Task {
   #scheduleFlush(): void {
     const { platform, flushIntervalMs } = this.#services;
     this.#flushTimer = platform.timers.schedule(flushIntervalMs, () => {
-      this.#flushing = this.#storeOffsets().then(() => {
-        if (!this.#stopping.signal.aborted) this.#scheduleFlush();
-      });
+      this.#flushing = this.#flushing
+        .then(() => this.#storeOffsets())
+        .then(() => {
+          if (!this.#stopping.signal.aborted) this.#scheduleFlush();
+        });
     });
   }
 
