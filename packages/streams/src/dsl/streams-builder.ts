@@ -16,7 +16,8 @@ export class StreamsBuilder {
   readonly #graph: TopologyGraph;
 
   constructor(options: TopologyOptions = {}) {
-    this.#graph = new TopologyGraph(options, { KStream, KTable });
+    this.#graph = new TopologyGraph(options);
+    this.#graph.classes = { KStream, KTable };
   }
 
   /** Reads topics. Without serdes, keys are text and values JSON. */

@@ -82,8 +82,8 @@ export class TopologyGraph {
   readonly root: GraphNode = new GraphNode('root', () => {});
   readonly topology: Topology;
   readonly optionUses: OptionUses = new OptionUses();
-  /** Streams and tables return each other. With their classes here, their files need not import each other in a circle. */
-  readonly classes: { readonly KStream: typeof KStream; readonly KTable: typeof KTable };
+  /** Streams and tables return each other. The builder puts their classes here, so that their files form no circle of imports. */
+  classes!: { readonly KStream: typeof KStream; readonly KTable: typeof KTable };
   #index = 0;
   #priority = 0;
   /** Nodes that change the key, with the repartitions of their results. */
@@ -91,8 +91,7 @@ export class TopologyGraph {
   readonly #merges = new Set<GraphNode>();
   readonly #tableSources: GraphNode[] = [];
 
-  constructor(options: TopologyOptions, classes: TopologyGraph['classes']) {
-    this.classes = classes;
+  constructor(options: TopologyOptions = {}) {
     this.topology = new Topology(options);
   }
 
