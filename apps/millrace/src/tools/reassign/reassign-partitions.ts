@@ -1,5 +1,6 @@
 /** `kafka-reassign-partitions`: moves partitions to other brokers or log directories. */
 import type { Admin } from '@millrace/admin';
+import { sleep } from '@millrace/platform/internal/waiting';
 import type { Command } from 'commander';
 import { withAdmin } from '../../cli/cluster.js';
 import {
@@ -71,9 +72,9 @@ export const reassignPartitionsTool: Tool = {
   async run(args, io) {
     const options = reassignOptions(args, io);
     // Loaded only here, because `--help` must not load a client.
-    const [{ pause }, { nodePlatform }] = await Promise.all([import('@millrace/network-client'), import('@millrace/platform')]);
+    const { nodePlatform } = await import('@millrace/platform');
     const { random, timers } = nodePlatform({ log: { level: 'silent' } });
-    const world = { below: (limit: number) => random.below(limit), pause: (ms: number) => pause(timers, ms) };
+    const world = { below: (limit: number) => random.below(limit), pause: (ms: number) => sleep(timers, ms) };
     await withAdmin(options, io, (admin) => reassignPartitions(options, admin, io, world));
     return 0;
   },
