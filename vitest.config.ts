@@ -42,7 +42,8 @@ export default defineConfig({
     // Halves the processor time of a run with few tests.
     experimental: { fsModuleCache: true },
     projects: [
-      ...['packages', 'connectors', 'apps'].flatMap((group) => readdirSync(group).map((name) => project(name, `${group}/${name}/test`))),
+      ...readdirSync('packages').map((name) => project(name, `packages/${name}/test`)),
+      ...readdirSync('apps').map((name) => project(name, `apps/${name}/test`)),
       ...(existsSync('benchmarks') ? [project('benchmarks', 'benchmarks/test')] : []),
       project('tests', 'tests/*'),
     ],

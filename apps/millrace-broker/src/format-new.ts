@@ -10,7 +10,6 @@ import {
 import type { Address, BrokerConfig } from '@millrace/config';
 import { isOfBitnami, parseInitialVoters } from '@millrace/config/internal';
 import type { Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
 import { scramUsers } from './bitnami.js';
 import { type Machine, variableOf } from './machine.js';
 
@@ -117,7 +116,7 @@ async function anyListens({ network, clock, timers }: Platform, addresses: reado
   };
   do {
     if ((await Promise.allSettled(addresses.map(attempt))).some(({ status }) => status === 'fulfilled')) return true;
-    await sleep(timers, SEARCH_INTERVAL_MS);
+    await new Promise<void>((resolve) => timers.schedule(SEARCH_INTERVAL_MS, resolve));
     if (signal.aborted) throw new StartCancelledError();
   } while (clock.monotonic() < endMs);
   return false;

@@ -1,8 +1,9 @@
+import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
-import { createAclsApi } from '@millrace/protocol/messages/create-acls';
-import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';
-import { describeAclsApi } from '@millrace/protocol/messages/describe-acls';
+import { createAclsRequest, createAclsResponse } from '@millrace/protocol/messages/create-acls';
+import { deleteAclsRequest, deleteAclsResponse } from '@millrace/protocol/messages/delete-acls';
+import { describeAclsRequest, describeAclsResponse } from '@millrace/protocol/messages/describe-acls';
 import { expect, test } from 'vitest';
 import { type Acl, Admin } from '../src/index.js';
 
@@ -28,7 +29,7 @@ function world() {
 test('creates ACLs, with a result for each', async () => {
   const { broker, admin, complete } = world();
   let received: unknown;
-  broker.handle(createAclsApi, (request) => {
+  broker.handle(api(createAclsRequest, createAclsResponse), (request) => {
     received = request.creations;
     return { throttleTimeMs: 0, results: [0, 54].map((errorCode) => ({ errorCode, errorMessage: null })) };
   });
@@ -42,11 +43,11 @@ test('creates ACLs, with a result for each', async () => {
 test('finds and deletes ACLs by filters, in which missing members match everything', async () => {
   const { broker, admin, complete } = world();
   const received: unknown[] = [];
-  broker.handle(describeAclsApi, (request) => {
+  broker.handle(api(describeAclsRequest, describeAclsResponse), (request) => {
     received.push(request);
     return { throttleTimeMs: 0, errorCode: 0, errorMessage: null, resources: [{ ...resource, acls: [entry] }] };
   });
-  broker.handle(deleteAclsApi, (request) => {
+  broker.handle(api(deleteAclsRequest, deleteAclsResponse), (request) => {
     received.push(...request.filters);
     const matchingAcls = [{ errorCode: 0, errorMessage: null, ...resource, ...entry }];
     return { throttleTimeMs: 0, filterResults: [{ errorCode: 0, errorMessage: null, matchingAcls }] };

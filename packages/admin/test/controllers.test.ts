@@ -1,7 +1,8 @@
+import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
-import { describeClusterApi } from '@millrace/protocol/messages/describe-cluster';
-import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
+import { describeClusterRequest, describeClusterResponse } from '@millrace/protocol/messages/describe-cluster';
+import { describeConfigsRequest, describeConfigsResponse } from '@millrace/protocol/messages/describe-configs';
 import { expect, test } from 'vitest';
 import { Admin } from '../src/index.js';
 
@@ -13,7 +14,7 @@ test('sends to the active controller, also for the configs of one broker', async
     received: [] as string[],
   }));
   for (const { broker, received } of controllers) {
-    broker.handle(describeClusterApi, ({ endpointType }) => ({
+    broker.handle(api(describeClusterRequest, describeClusterResponse), ({ endpointType }) => ({
       throttleTimeMs: 0,
       errorCode: endpointType === 2 ? 0 : 115,
       errorMessage: null,
@@ -23,7 +24,7 @@ test('sends to the active controller, also for the configs of one broker', async
       clusterAuthorizedOperations: 0,
       brokers: controllers.map((one) => ({ brokerId: one.id, host: one.broker.host, port: one.broker.port, rack: null, isFenced: false })),
     }));
-    broker.handle(describeConfigsApi, ({ resources }) => {
+    broker.handle(api(describeConfigsRequest, describeConfigsResponse), ({ resources }) => {
       received.push(...resources.map(({ resourceName }) => resourceName));
       return {
         throttleTimeMs: 0,
@@ -54,7 +55,7 @@ test('sends to the active controller, also for the configs of one broker', async
 test('refuses a broker as bootstrapControllers at once, and refuses both options together', async () => {
   const simulation = new Simulation(1);
   const broker = new FakeBroker(simulation.node('b').platform, 'b');
-  broker.handle(describeClusterApi, () => ({
+  broker.handle(api(describeClusterRequest, describeClusterResponse), () => ({
     throttleTimeMs: 0,
     errorCode: 114,
     errorMessage: 'The request was sent to an endpoint of type BROKER',

@@ -1,13 +1,26 @@
 import { pbkdf2Sync } from 'node:crypto';
+import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
-import { alterClientQuotasApi, type AlterClientQuotasRequest } from '@millrace/protocol/messages/alter-client-quotas';
 import {
-  alterUserScramCredentialsApi,
+  alterClientQuotasRequest,
+  alterClientQuotasResponse,
+  type AlterClientQuotasRequest,
+} from '@millrace/protocol/messages/alter-client-quotas';
+import {
+  alterUserScramCredentialsRequest,
+  alterUserScramCredentialsResponse,
   type AlterUserScramCredentialsRequest,
 } from '@millrace/protocol/messages/alter-user-scram-credentials';
-import { describeClientQuotasApi, type DescribeClientQuotasRequest } from '@millrace/protocol/messages/describe-client-quotas';
-import { describeUserScramCredentialsApi } from '@millrace/protocol/messages/describe-user-scram-credentials';
+import {
+  describeClientQuotasRequest,
+  describeClientQuotasResponse,
+  type DescribeClientQuotasRequest,
+} from '@millrace/protocol/messages/describe-client-quotas';
+import {
+  describeUserScramCredentialsRequest,
+  describeUserScramCredentialsResponse,
+} from '@millrace/protocol/messages/describe-user-scram-credentials';
 import { expect, test } from 'vitest';
 import { Admin } from '../src/index.js';
 
@@ -21,7 +34,7 @@ function world() {
 test('finds quotas by name, by default and by type', async () => {
   const { broker, admin, complete } = world();
   let received: DescribeClientQuotasRequest | undefined;
-  broker.handle(describeClientQuotasApi, (request) => {
+  broker.handle(api(describeClientQuotasRequest, describeClientQuotasResponse), (request) => {
     received = request;
     return {
       throttleTimeMs: 0,
@@ -55,7 +68,7 @@ test('finds quotas by name, by default and by type', async () => {
 test('sets and removes quotas, with a result for each entity', async () => {
   const { broker, admin, complete } = world();
   let received: AlterClientQuotasRequest | undefined;
-  broker.handle(alterClientQuotasApi, (request) => {
+  broker.handle(api(alterClientQuotasRequest, alterClientQuotasResponse), (request) => {
     received = request;
     return {
       throttleTimeMs: 0,
@@ -97,7 +110,7 @@ test('sets and removes quotas, with a result for each entity', async () => {
 test('sends a password only salted and hashed', async () => {
   const { broker, admin, complete } = world();
   let received: AlterUserScramCredentialsRequest | undefined;
-  broker.handle(alterUserScramCredentialsApi, (request) => {
+  broker.handle(api(alterUserScramCredentialsRequest, alterUserScramCredentialsResponse), (request) => {
     received = {
       deletions: request.deletions,
       upsertions: request.upsertions.map((one) => ({ ...one, salt: one.salt.slice(), saltedPassword: one.saltedPassword.slice() })),
@@ -129,7 +142,7 @@ test('sends a password only salted and hashed', async () => {
 
 test('describes the credentials of all users', async () => {
   const { broker, admin, complete } = world();
-  broker.handle(describeUserScramCredentialsApi, ({ users }) => {
+  broker.handle(api(describeUserScramCredentialsRequest, describeUserScramCredentialsResponse), ({ users }) => {
     expect(users).toBeNull();
     return {
       throttleTimeMs: 0,

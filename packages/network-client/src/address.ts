@@ -1,5 +1,5 @@
 /** Addresses of brokers: `host:port` lists from settings, and nodes from metadata. */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from './options.js';
 
 export interface BrokerAddress {
   readonly host: string;

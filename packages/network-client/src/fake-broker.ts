@@ -1,8 +1,10 @@
 /** A fake broker for tests of clients. The test decides how it responds to each API. */
 import type { Connection, Platform } from '@millrace/platform';
 import { decodeRequestHeader, encodeResponseFrame, Reader, type Decoded } from '@millrace/protocol';
-import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
-import { metadataApi, type MetadataResponse } from '@millrace/protocol/messages/metadata';
+import type { ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
+import type { MetadataResponse } from '@millrace/protocol/messages/metadata';
+import { metadataApi } from './cluster-metadata.js';
+import { apiVersions } from './open-connection.js';
 import { FrameReader, type Api } from './index.js';
 
 /** What a handler may do in place of a response. `no answer` is a deprecated name of `no response`. */
@@ -37,7 +39,7 @@ export class FakeBroker {
     this.platform = platform;
     this.host = host;
     this.nodeId = nodeId;
-    this.handle(apiVersionsApi, () => this.#versions());
+    this.handle(apiVersions, () => this.#versions());
     this.handle(metadataApi, (request) => this.metadata(request.topics?.map(({ name, topicId }) => name ?? this.#nameOf(topicId)) ?? null));
   }
 
@@ -70,9 +72,9 @@ export class FakeBroker {
     const limit = this.maxVersions.get(api.key) ?? api.request.maxVersion;
     if (version > limit) {
       // Only ApiVersions has a response then, in version 0.
-      if (api !== (apiVersionsApi as Api<unknown, unknown>)) return connection.destroy();
+      if (api !== (apiVersions as Api<unknown, unknown>)) return connection.destroy();
       connection.writeAll(
-        encodeResponseFrame(header.correlationId, apiVersionsApi.response, { ...this.#versions(), errorCode: 35 }, 0) as Uint8Array[],
+        encodeResponseFrame(header.correlationId, apiVersions.response, { ...this.#versions(), errorCode: 35 }, 0) as Uint8Array[],
       );
       return;
     }

@@ -1,8 +1,9 @@
+import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { ErrorCode } from '@millrace/protocol';
-import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
-import { produceApi } from '@millrace/protocol/messages/produce';
+import { initProducerIdRequest, initProducerIdResponse } from '@millrace/protocol/messages/init-producer-id';
 import { expect, test } from 'vitest';
+import { produce } from '../src/produce-request.js';
 import { FakePartitionLog } from './fake-partition-log.js';
 import { ProducerWorld, TOPIC_ID } from './producer-world.js';
 
@@ -15,14 +16,14 @@ test('fails waiting records when no producer id can be obtained, but not those i
   let identities = 0;
   let isExhausted = false;
   for (const broker of [world.broker, other]) {
-    broker.handle(initProducerIdApi, () => {
+    broker.handle(api(initProducerIdRequest, initProducerIdResponse), () => {
       if (identities++ === 0) return { throttleTimeMs: 0, errorCode: 0, producerId: 9, producerEpoch: 32_767 };
       isExhausted = true;
       return { throttleTimeMs: 0, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, producerId: -1, producerEpoch: -1 };
     });
   }
   let refuses = false;
-  other.handle(produceApi, ({ topicData }) => ({
+  other.handle(produce, ({ topicData }) => ({
     responses: topicData.map(({ topicId: id, partitionData }) => ({
       topicId: id,
       partitionResponses: partitionData.map(({ index, records }) =>
@@ -53,7 +54,7 @@ test('fails waiting records when no producer id can be obtained, but not those i
 test('lets each record wait for the producer id for its own deliveryTimeoutMs', async () => {
   const world = new ProducerWorld(32);
   let isLoading = true;
-  world.broker.handle(initProducerIdApi, () => ({
+  world.broker.handle(api(initProducerIdRequest, initProducerIdResponse), () => ({
     throttleTimeMs: 0,
     errorCode: isLoading ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : 0,
     producerId: 9,

@@ -4,30 +4,41 @@
  * The bytes of the response are appended unchanged. If the logs have diverged, the leader returns where to truncate (KIP-595).
  */
 import {
+  api,
+  type Api,
   type BrokerConnection,
   type BrokerNode,
   ConnectionPool,
   type ConnectTimeouts,
   FetchSession,
   type FetchTarget,
+  pause,
   type SessionRequest,
   type SaslOptions,
 } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, errorName, type Records } from '@millrace/protocol';
 import {
-  fetchApi,
+  fetchRequest,
+  fetchResponse,
   type FetchRequest,
   type FetchRequestFetchTopic,
+  type FetchResponse,
   type FetchResponsePartitionData,
 } from '@millrace/protocol/messages/fetch';
-import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import {
+  listOffsetsRequest,
+  listOffsetsResponse,
+  type ListOffsetsRequest,
+  type ListOffsetsResponse,
+} from '@millrace/protocol/messages/list-offsets';
 import type { FetcherMeters, ReplicationMetrics } from '../metrics/replication-metrics.js';
 import type { Partition } from './partition.js';
 import { ResponseMemory } from './response-memory.js';
 import type { ReplicationQuota } from '../quotas/replication-throttles.js';
 
+const fetchApi: Api<FetchRequest, FetchResponse> = api(fetchRequest, fetchResponse);
+const listOffsetsApi: Api<ListOffsetsRequest, ListOffsetsResponse> = api(listOffsetsRequest, listOffsetsResponse, { keepsBytes: false });
 const EARLIEST = -2;
 const LATEST = -1;
 const FIRST_VERSION_WITH_TOPIC_IDS = 13;
@@ -285,7 +296,7 @@ class ReplicaFetcher {
         this.#startNewSession();
         const log = this.#failures++ === 0 ? 'warn' : 'debug';
         this.#platform.logger[log](`cannot fetch from broker ${this.#leaderId}`, { error: String(error) });
-        await sleep(this.#platform.timers, this.#backoffMs(this.#failures));
+        await pause(this.#platform.timers, this.#backoffMs(this.#failures));
       }
     }
   }
@@ -452,7 +463,7 @@ class ReplicaFetcher {
   }
 
   #backoffMs(failures: number): number {
-    return backoffMs(failures, FIRST_BACKOFF_MS, this.#settings.backoffMs);
+    return Math.min(this.#settings.backoffMs, FIRST_BACKOFF_MS * 2 ** (failures - 1));
   }
 
   // This log ends before the leader's begins, or goes beyond its end after an unclean election. Otherwise the leader has the offset by now.

@@ -8,7 +8,6 @@ import type * as Jose from 'jose';
 export interface DiagnosticsChannel {
   readonly hasSubscribers: boolean;
   publish(event: unknown): void;
-  runStores<T>(context: object, run: () => T): T;
 }
 
 export interface Runtime {

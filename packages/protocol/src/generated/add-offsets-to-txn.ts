@@ -1,5 +1,4 @@
 // Generated from definitions/add-offsets-to-txn.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unsupportedField } from '../protocol-error.js';
@@ -138,11 +137,3 @@ function writeAddOffsetsToTxnResponse(writer: Writer, message: AddOffsetsToTxnRe
     throw locate(error, field, -1);
   }
 }
-
-export const addOffsetsToTxnApi: Api<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse> = {
-  key: 25,
-  name: 'AddOffsetsToTxn',
-  request: addOffsetsToTxnRequest,
-  response: addOffsetsToTxnResponse,
-  keepsBytes: false,
-};

@@ -1,5 +1,4 @@
 // Generated from definitions/alter-replica-log-dirs.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -352,11 +351,3 @@ function writeAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(write
     throw locate(error, field, -1);
   }
 }
-
-export const alterReplicaLogDirsApi: Api<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> = {
-  key: 34,
-  name: 'AlterReplicaLogDirs',
-  request: alterReplicaLogDirsRequest,
-  response: alterReplicaLogDirsResponse,
-  keepsBytes: false,
-};

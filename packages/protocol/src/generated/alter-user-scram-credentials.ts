@@ -1,5 +1,4 @@
 // Generated from definitions/alter-user-scram-credentials.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -298,11 +297,3 @@ function writeAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(w
     throw locate(error, field, -1);
   }
 }
-
-export const alterUserScramCredentialsApi: Api<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> = {
-  key: 51,
-  name: 'AlterUserScramCredentials',
-  request: alterUserScramCredentialsRequest,
-  response: alterUserScramCredentialsResponse,
-  keepsBytes: false,
-};

@@ -11,7 +11,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 13,
     flexibleVersion: 9,
     listeners: ['broker'],
-    load: async () => (await import('./produce.js')).produceApi,
+    load: async () => {
+      const { produceRequest, produceResponse } = await import('./produce.js');
+      return { request: produceRequest, response: produceResponse };
+    },
   },
   {
     key: 1,
@@ -21,7 +24,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 18,
     flexibleVersion: 12,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./fetch.js')).fetchApi,
+    load: async () => {
+      const { fetchRequest, fetchResponse } = await import('./fetch.js');
+      return { request: fetchRequest, response: fetchResponse };
+    },
   },
   {
     key: 2,
@@ -31,7 +37,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 11,
     flexibleVersion: 6,
     listeners: ['broker'],
-    load: async () => (await import('./list-offsets.js')).listOffsetsApi,
+    load: async () => {
+      const { listOffsetsRequest, listOffsetsResponse } = await import('./list-offsets.js');
+      return { request: listOffsetsRequest, response: listOffsetsResponse };
+    },
   },
   {
     key: 3,
@@ -41,7 +50,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 13,
     flexibleVersion: 9,
     listeners: ['broker'],
-    load: async () => (await import('./metadata.js')).metadataApi,
+    load: async () => {
+      const { metadataRequest, metadataResponse } = await import('./metadata.js');
+      return { request: metadataRequest, response: metadataResponse };
+    },
   },
   {
     key: 8,
@@ -51,7 +63,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 10,
     flexibleVersion: 8,
     listeners: ['broker'],
-    load: async () => (await import('./offset-commit.js')).offsetCommitApi,
+    load: async () => {
+      const { offsetCommitRequest, offsetCommitResponse } = await import('./offset-commit.js');
+      return { request: offsetCommitRequest, response: offsetCommitResponse };
+    },
   },
   {
     key: 9,
@@ -61,7 +76,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 10,
     flexibleVersion: 6,
     listeners: ['broker'],
-    load: async () => (await import('./offset-fetch.js')).offsetFetchApi,
+    load: async () => {
+      const { offsetFetchRequest, offsetFetchResponse } = await import('./offset-fetch.js');
+      return { request: offsetFetchRequest, response: offsetFetchResponse };
+    },
   },
   {
     key: 10,
@@ -71,7 +89,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 6,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => (await import('./find-coordinator.js')).findCoordinatorApi,
+    load: async () => {
+      const { findCoordinatorRequest, findCoordinatorResponse } = await import('./find-coordinator.js');
+      return { request: findCoordinatorRequest, response: findCoordinatorResponse };
+    },
   },
   {
     key: 11,
@@ -81,7 +102,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 9,
     flexibleVersion: 6,
     listeners: ['broker'],
-    load: async () => (await import('./join-group.js')).joinGroupApi,
+    load: async () => {
+      const { joinGroupRequest, joinGroupResponse } = await import('./join-group.js');
+      return { request: joinGroupRequest, response: joinGroupResponse };
+    },
   },
   {
     key: 12,
@@ -91,7 +115,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 4,
     listeners: ['broker'],
-    load: async () => (await import('./heartbeat.js')).heartbeatApi,
+    load: async () => {
+      const { heartbeatRequest, heartbeatResponse } = await import('./heartbeat.js');
+      return { request: heartbeatRequest, response: heartbeatResponse };
+    },
   },
   {
     key: 13,
@@ -101,7 +128,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 4,
     listeners: ['broker'],
-    load: async () => (await import('./leave-group.js')).leaveGroupApi,
+    load: async () => {
+      const { leaveGroupRequest, leaveGroupResponse } = await import('./leave-group.js');
+      return { request: leaveGroupRequest, response: leaveGroupResponse };
+    },
   },
   {
     key: 14,
@@ -111,7 +141,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 4,
     listeners: ['broker'],
-    load: async () => (await import('./sync-group.js')).syncGroupApi,
+    load: async () => {
+      const { syncGroupRequest, syncGroupResponse } = await import('./sync-group.js');
+      return { request: syncGroupRequest, response: syncGroupResponse };
+    },
   },
   {
     key: 15,
@@ -121,7 +154,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 6,
     flexibleVersion: 5,
     listeners: ['broker'],
-    load: async () => (await import('./describe-groups.js')).describeGroupsApi,
+    load: async () => {
+      const { describeGroupsRequest, describeGroupsResponse } = await import('./describe-groups.js');
+      return { request: describeGroupsRequest, response: describeGroupsResponse };
+    },
   },
   {
     key: 16,
@@ -131,7 +167,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => (await import('./list-groups.js')).listGroupsApi,
+    load: async () => {
+      const { listGroupsRequest, listGroupsResponse } = await import('./list-groups.js');
+      return { request: listGroupsRequest, response: listGroupsResponse };
+    },
   },
   {
     key: 17,
@@ -141,7 +180,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 32767,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./sasl-handshake.js')).saslHandshakeApi,
+    load: async () => {
+      const { saslHandshakeRequest, saslHandshakeResponse } = await import('./sasl-handshake.js');
+      return { request: saslHandshakeRequest, response: saslHandshakeResponse };
+    },
   },
   {
     key: 18,
@@ -151,7 +193,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 3,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./api-versions.js')).apiVersionsApi,
+    load: async () => {
+      const { apiVersionsRequest, apiVersionsResponse } = await import('./api-versions.js');
+      return { request: apiVersionsRequest, response: apiVersionsResponse };
+    },
   },
   {
     key: 19,
@@ -161,7 +206,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 7,
     flexibleVersion: 5,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./create-topics.js')).createTopicsApi,
+    load: async () => {
+      const { createTopicsRequest, createTopicsResponse } = await import('./create-topics.js');
+      return { request: createTopicsRequest, response: createTopicsResponse };
+    },
   },
   {
     key: 20,
@@ -171,7 +219,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 6,
     flexibleVersion: 4,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./delete-topics.js')).deleteTopicsApi,
+    load: async () => {
+      const { deleteTopicsRequest, deleteTopicsResponse } = await import('./delete-topics.js');
+      return { request: deleteTopicsRequest, response: deleteTopicsResponse };
+    },
   },
   {
     key: 21,
@@ -181,7 +232,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => (await import('./delete-records.js')).deleteRecordsApi,
+    load: async () => {
+      const { deleteRecordsRequest, deleteRecordsResponse } = await import('./delete-records.js');
+      return { request: deleteRecordsRequest, response: deleteRecordsResponse };
+    },
   },
   {
     key: 22,
@@ -191,7 +245,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => (await import('./init-producer-id.js')).initProducerIdApi,
+    load: async () => {
+      const { initProducerIdRequest, initProducerIdResponse } = await import('./init-producer-id.js');
+      return { request: initProducerIdRequest, response: initProducerIdResponse };
+    },
   },
   {
     key: 23,
@@ -201,7 +258,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 4,
     listeners: ['broker'],
-    load: async () => (await import('./offset-for-leader-epoch.js')).offsetForLeaderEpochApi,
+    load: async () => {
+      const { offsetForLeaderEpochRequest, offsetForLeaderEpochResponse } = await import('./offset-for-leader-epoch.js');
+      return { request: offsetForLeaderEpochRequest, response: offsetForLeaderEpochResponse };
+    },
   },
   {
     key: 24,
@@ -211,7 +271,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => (await import('./add-partitions-to-txn.js')).addPartitionsToTxnApi,
+    load: async () => {
+      const { addPartitionsToTxnRequest, addPartitionsToTxnResponse } = await import('./add-partitions-to-txn.js');
+      return { request: addPartitionsToTxnRequest, response: addPartitionsToTxnResponse };
+    },
   },
   {
     key: 25,
@@ -221,7 +284,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => (await import('./add-offsets-to-txn.js')).addOffsetsToTxnApi,
+    load: async () => {
+      const { addOffsetsToTxnRequest, addOffsetsToTxnResponse } = await import('./add-offsets-to-txn.js');
+      return { request: addOffsetsToTxnRequest, response: addOffsetsToTxnResponse };
+    },
   },
   {
     key: 26,
@@ -231,7 +297,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => (await import('./end-txn.js')).endTxnApi,
+    load: async () => {
+      const { endTxnRequest, endTxnResponse } = await import('./end-txn.js');
+      return { request: endTxnRequest, response: endTxnResponse };
+    },
   },
   {
     key: 27,
@@ -241,7 +310,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 1,
     listeners: ['broker'],
-    load: async () => (await import('./write-txn-markers.js')).writeTxnMarkersApi,
+    load: async () => {
+      const { writeTxnMarkersRequest, writeTxnMarkersResponse } = await import('./write-txn-markers.js');
+      return { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse };
+    },
   },
   {
     key: 28,
@@ -251,7 +323,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 6,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => (await import('./txn-offset-commit.js')).txnOffsetCommitApi,
+    load: async () => {
+      const { txnOffsetCommitRequest, txnOffsetCommitResponse } = await import('./txn-offset-commit.js');
+      return { request: txnOffsetCommitRequest, response: txnOffsetCommitResponse };
+    },
   },
   {
     key: 29,
@@ -261,7 +336,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./describe-acls.js')).describeAclsApi,
+    load: async () => {
+      const { describeAclsRequest, describeAclsResponse } = await import('./describe-acls.js');
+      return { request: describeAclsRequest, response: describeAclsResponse };
+    },
   },
   {
     key: 30,
@@ -271,7 +349,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./create-acls.js')).createAclsApi,
+    load: async () => {
+      const { createAclsRequest, createAclsResponse } = await import('./create-acls.js');
+      return { request: createAclsRequest, response: createAclsResponse };
+    },
   },
   {
     key: 31,
@@ -281,7 +362,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./delete-acls.js')).deleteAclsApi,
+    load: async () => {
+      const { deleteAclsRequest, deleteAclsResponse } = await import('./delete-acls.js');
+      return { request: deleteAclsRequest, response: deleteAclsResponse };
+    },
   },
   {
     key: 32,
@@ -291,7 +375,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 4,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./describe-configs.js')).describeConfigsApi,
+    load: async () => {
+      const { describeConfigsRequest, describeConfigsResponse } = await import('./describe-configs.js');
+      return { request: describeConfigsRequest, response: describeConfigsResponse };
+    },
   },
   {
     key: 33,
@@ -301,7 +388,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./alter-configs.js')).alterConfigsApi,
+    load: async () => {
+      const { alterConfigsRequest, alterConfigsResponse } = await import('./alter-configs.js');
+      return { request: alterConfigsRequest, response: alterConfigsResponse };
+    },
   },
   {
     key: 34,
@@ -311,7 +401,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => (await import('./alter-replica-log-dirs.js')).alterReplicaLogDirsApi,
+    load: async () => {
+      const { alterReplicaLogDirsRequest, alterReplicaLogDirsResponse } = await import('./alter-replica-log-dirs.js');
+      return { request: alterReplicaLogDirsRequest, response: alterReplicaLogDirsResponse };
+    },
   },
   {
     key: 35,
@@ -321,7 +414,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => (await import('./describe-log-dirs.js')).describeLogDirsApi,
+    load: async () => {
+      const { describeLogDirsRequest, describeLogDirsResponse } = await import('./describe-log-dirs.js');
+      return { request: describeLogDirsRequest, response: describeLogDirsResponse };
+    },
   },
   {
     key: 36,
@@ -331,7 +427,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./sasl-authenticate.js')).saslAuthenticateApi,
+    load: async () => {
+      const { saslAuthenticateRequest, saslAuthenticateResponse } = await import('./sasl-authenticate.js');
+      return { request: saslAuthenticateRequest, response: saslAuthenticateResponse };
+    },
   },
   {
     key: 37,
@@ -341,7 +440,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./create-partitions.js')).createPartitionsApi,
+    load: async () => {
+      const { createPartitionsRequest, createPartitionsResponse } = await import('./create-partitions.js');
+      return { request: createPartitionsRequest, response: createPartitionsResponse };
+    },
   },
   {
     key: 38,
@@ -351,7 +453,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./create-delegation-token.js')).createDelegationTokenApi,
+    load: async () => {
+      const { createDelegationTokenRequest, createDelegationTokenResponse } = await import('./create-delegation-token.js');
+      return { request: createDelegationTokenRequest, response: createDelegationTokenResponse };
+    },
   },
   {
     key: 39,
@@ -361,7 +466,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./renew-delegation-token.js')).renewDelegationTokenApi,
+    load: async () => {
+      const { renewDelegationTokenRequest, renewDelegationTokenResponse } = await import('./renew-delegation-token.js');
+      return { request: renewDelegationTokenRequest, response: renewDelegationTokenResponse };
+    },
   },
   {
     key: 40,
@@ -371,7 +479,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./expire-delegation-token.js')).expireDelegationTokenApi,
+    load: async () => {
+      const { expireDelegationTokenRequest, expireDelegationTokenResponse } = await import('./expire-delegation-token.js');
+      return { request: expireDelegationTokenRequest, response: expireDelegationTokenResponse };
+    },
   },
   {
     key: 41,
@@ -381,7 +492,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./describe-delegation-token.js')).describeDelegationTokenApi,
+    load: async () => {
+      const { describeDelegationTokenRequest, describeDelegationTokenResponse } = await import('./describe-delegation-token.js');
+      return { request: describeDelegationTokenRequest, response: describeDelegationTokenResponse };
+    },
   },
   {
     key: 42,
@@ -391,7 +505,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => (await import('./delete-groups.js')).deleteGroupsApi,
+    load: async () => {
+      const { deleteGroupsRequest, deleteGroupsResponse } = await import('./delete-groups.js');
+      return { request: deleteGroupsRequest, response: deleteGroupsResponse };
+    },
   },
   {
     key: 43,
@@ -401,7 +518,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./elect-leaders.js')).electLeadersApi,
+    load: async () => {
+      const { electLeadersRequest, electLeadersResponse } = await import('./elect-leaders.js');
+      return { request: electLeadersRequest, response: electLeadersResponse };
+    },
   },
   {
     key: 44,
@@ -411,7 +531,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./incremental-alter-configs.js')).incrementalAlterConfigsApi,
+    load: async () => {
+      const { incrementalAlterConfigsRequest, incrementalAlterConfigsResponse } = await import('./incremental-alter-configs.js');
+      return { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
+    },
   },
   {
     key: 45,
@@ -421,7 +544,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./alter-partition-reassignments.js')).alterPartitionReassignmentsApi,
+    load: async () => {
+      const { alterPartitionReassignmentsRequest, alterPartitionReassignmentsResponse } = await import('./alter-partition-reassignments.js');
+      return { request: alterPartitionReassignmentsRequest, response: alterPartitionReassignmentsResponse };
+    },
   },
   {
     key: 46,
@@ -431,7 +557,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./list-partition-reassignments.js')).listPartitionReassignmentsApi,
+    load: async () => {
+      const { listPartitionReassignmentsRequest, listPartitionReassignmentsResponse } = await import('./list-partition-reassignments.js');
+      return { request: listPartitionReassignmentsRequest, response: listPartitionReassignmentsResponse };
+    },
   },
   {
     key: 47,
@@ -441,7 +570,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 32767,
     listeners: ['broker'],
-    load: async () => (await import('./offset-delete.js')).offsetDeleteApi,
+    load: async () => {
+      const { offsetDeleteRequest, offsetDeleteResponse } = await import('./offset-delete.js');
+      return { request: offsetDeleteRequest, response: offsetDeleteResponse };
+    },
   },
   {
     key: 48,
@@ -451,7 +583,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['broker'],
-    load: async () => (await import('./describe-client-quotas.js')).describeClientQuotasApi,
+    load: async () => {
+      const { describeClientQuotasRequest, describeClientQuotasResponse } = await import('./describe-client-quotas.js');
+      return { request: describeClientQuotasRequest, response: describeClientQuotasResponse };
+    },
   },
   {
     key: 49,
@@ -461,7 +596,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./alter-client-quotas.js')).alterClientQuotasApi,
+    load: async () => {
+      const { alterClientQuotasRequest, alterClientQuotasResponse } = await import('./alter-client-quotas.js');
+      return { request: alterClientQuotasRequest, response: alterClientQuotasResponse };
+    },
   },
   {
     key: 50,
@@ -471,7 +609,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./describe-user-scram-credentials.js')).describeUserScramCredentialsApi,
+    load: async () => {
+      const { describeUserScramCredentialsRequest, describeUserScramCredentialsResponse } = await import('./describe-user-scram-credentials.js');
+      return { request: describeUserScramCredentialsRequest, response: describeUserScramCredentialsResponse };
+    },
   },
   {
     key: 51,
@@ -481,7 +622,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./alter-user-scram-credentials.js')).alterUserScramCredentialsApi,
+    load: async () => {
+      const { alterUserScramCredentialsRequest, alterUserScramCredentialsResponse } = await import('./alter-user-scram-credentials.js');
+      return { request: alterUserScramCredentialsRequest, response: alterUserScramCredentialsResponse };
+    },
   },
   {
     key: 52,
@@ -491,7 +635,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./vote.js')).voteApi,
+    load: async () => {
+      const { voteRequest, voteResponse } = await import('./vote.js');
+      return { request: voteRequest, response: voteResponse };
+    },
   },
   {
     key: 53,
@@ -501,7 +648,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['controller'],
-    load: async () => (await import('./begin-quorum-epoch.js')).beginQuorumEpochApi,
+    load: async () => {
+      const { beginQuorumEpochRequest, beginQuorumEpochResponse } = await import('./begin-quorum-epoch.js');
+      return { request: beginQuorumEpochRequest, response: beginQuorumEpochResponse };
+    },
   },
   {
     key: 54,
@@ -511,7 +661,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['controller'],
-    load: async () => (await import('./end-quorum-epoch.js')).endQuorumEpochApi,
+    load: async () => {
+      const { endQuorumEpochRequest, endQuorumEpochResponse } = await import('./end-quorum-epoch.js');
+      return { request: endQuorumEpochRequest, response: endQuorumEpochResponse };
+    },
   },
   {
     key: 55,
@@ -521,7 +674,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./describe-quorum.js')).describeQuorumApi,
+    load: async () => {
+      const { describeQuorumRequest, describeQuorumResponse } = await import('./describe-quorum.js');
+      return { request: describeQuorumRequest, response: describeQuorumResponse };
+    },
   },
   {
     key: 56,
@@ -531,7 +687,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./alter-partition.js')).alterPartitionApi,
+    load: async () => {
+      const { alterPartitionRequest, alterPartitionResponse } = await import('./alter-partition.js');
+      return { request: alterPartitionRequest, response: alterPartitionResponse };
+    },
   },
   {
     key: 57,
@@ -541,7 +700,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./update-features.js')).updateFeaturesApi,
+    load: async () => {
+      const { updateFeaturesRequest, updateFeaturesResponse } = await import('./update-features.js');
+      return { request: updateFeaturesRequest, response: updateFeaturesResponse };
+    },
   },
   {
     key: 58,
@@ -551,7 +713,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./envelope.js')).envelopeApi,
+    load: async () => {
+      const { envelopeRequest, envelopeResponse } = await import('./envelope.js');
+      return { request: envelopeRequest, response: envelopeResponse };
+    },
   },
   {
     key: 59,
@@ -561,7 +726,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./fetch-snapshot.js')).fetchSnapshotApi,
+    load: async () => {
+      const { fetchSnapshotRequest, fetchSnapshotResponse } = await import('./fetch-snapshot.js');
+      return { request: fetchSnapshotRequest, response: fetchSnapshotResponse };
+    },
   },
   {
     key: 60,
@@ -571,7 +739,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./describe-cluster.js')).describeClusterApi,
+    load: async () => {
+      const { describeClusterRequest, describeClusterResponse } = await import('./describe-cluster.js');
+      return { request: describeClusterRequest, response: describeClusterResponse };
+    },
   },
   {
     key: 61,
@@ -581,7 +752,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./describe-producers.js')).describeProducersApi,
+    load: async () => {
+      const { describeProducersRequest, describeProducersResponse } = await import('./describe-producers.js');
+      return { request: describeProducersRequest, response: describeProducersResponse };
+    },
   },
   {
     key: 62,
@@ -591,7 +765,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./broker-registration.js')).brokerRegistrationApi,
+    load: async () => {
+      const { brokerRegistrationRequest, brokerRegistrationResponse } = await import('./broker-registration.js');
+      return { request: brokerRegistrationRequest, response: brokerRegistrationResponse };
+    },
   },
   {
     key: 63,
@@ -601,7 +778,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./broker-heartbeat.js')).brokerHeartbeatApi,
+    load: async () => {
+      const { brokerHeartbeatRequest, brokerHeartbeatResponse } = await import('./broker-heartbeat.js');
+      return { request: brokerHeartbeatRequest, response: brokerHeartbeatResponse };
+    },
   },
   {
     key: 64,
@@ -611,7 +791,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./unregister-broker.js')).unregisterBrokerApi,
+    load: async () => {
+      const { unregisterBrokerRequest, unregisterBrokerResponse } = await import('./unregister-broker.js');
+      return { request: unregisterBrokerRequest, response: unregisterBrokerResponse };
+    },
   },
   {
     key: 65,
@@ -621,7 +804,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./describe-transactions.js')).describeTransactionsApi,
+    load: async () => {
+      const { describeTransactionsRequest, describeTransactionsResponse } = await import('./describe-transactions.js');
+      return { request: describeTransactionsRequest, response: describeTransactionsResponse };
+    },
   },
   {
     key: 66,
@@ -631,7 +817,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./list-transactions.js')).listTransactionsApi,
+    load: async () => {
+      const { listTransactionsRequest, listTransactionsResponse } = await import('./list-transactions.js');
+      return { request: listTransactionsRequest, response: listTransactionsResponse };
+    },
   },
   {
     key: 67,
@@ -641,7 +830,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./allocate-producer-ids.js')).allocateProducerIdsApi,
+    load: async () => {
+      const { allocateProducerIdsRequest, allocateProducerIdsResponse } = await import('./allocate-producer-ids.js');
+      return { request: allocateProducerIdsRequest, response: allocateProducerIdsResponse };
+    },
   },
   {
     key: 68,
@@ -651,7 +843,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./consumer-group-heartbeat.js')).consumerGroupHeartbeatApi,
+    load: async () => {
+      const { consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse } = await import('./consumer-group-heartbeat.js');
+      return { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse };
+    },
   },
   {
     key: 69,
@@ -661,7 +856,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./consumer-group-describe.js')).consumerGroupDescribeApi,
+    load: async () => {
+      const { consumerGroupDescribeRequest, consumerGroupDescribeResponse } = await import('./consumer-group-describe.js');
+      return { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
+    },
   },
   {
     key: 70,
@@ -671,7 +869,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./controller-registration.js')).controllerRegistrationApi,
+    load: async () => {
+      const { controllerRegistrationRequest, controllerRegistrationResponse } = await import('./controller-registration.js');
+      return { request: controllerRegistrationRequest, response: controllerRegistrationResponse };
+    },
   },
   {
     key: 71,
@@ -681,7 +882,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./get-telemetry-subscriptions.js')).getTelemetrySubscriptionsApi,
+    load: async () => {
+      const { getTelemetrySubscriptionsRequest, getTelemetrySubscriptionsResponse } = await import('./get-telemetry-subscriptions.js');
+      return { request: getTelemetrySubscriptionsRequest, response: getTelemetrySubscriptionsResponse };
+    },
   },
   {
     key: 72,
@@ -691,7 +895,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./push-telemetry.js')).pushTelemetryApi,
+    load: async () => {
+      const { pushTelemetryRequest, pushTelemetryResponse } = await import('./push-telemetry.js');
+      return { request: pushTelemetryRequest, response: pushTelemetryResponse };
+    },
   },
   {
     key: 73,
@@ -701,7 +908,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./assign-replicas-to-dirs.js')).assignReplicasToDirsApi,
+    load: async () => {
+      const { assignReplicasToDirsRequest, assignReplicasToDirsResponse } = await import('./assign-replicas-to-dirs.js');
+      return { request: assignReplicasToDirsRequest, response: assignReplicasToDirsResponse };
+    },
   },
   {
     key: 74,
@@ -711,7 +921,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./list-config-resources.js')).listConfigResourcesApi,
+    load: async () => {
+      const { listConfigResourcesRequest, listConfigResourcesResponse } = await import('./list-config-resources.js');
+      return { request: listConfigResourcesRequest, response: listConfigResourcesResponse };
+    },
   },
   {
     key: 75,
@@ -721,7 +934,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./describe-topic-partitions.js')).describeTopicPartitionsApi,
+    load: async () => {
+      const { describeTopicPartitionsRequest, describeTopicPartitionsResponse } = await import('./describe-topic-partitions.js');
+      return { request: describeTopicPartitionsRequest, response: describeTopicPartitionsResponse };
+    },
   },
   {
     key: 76,
@@ -731,7 +947,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./share-group-heartbeat.js')).shareGroupHeartbeatApi,
+    load: async () => {
+      const { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } = await import('./share-group-heartbeat.js');
+      return { request: shareGroupHeartbeatRequest, response: shareGroupHeartbeatResponse };
+    },
   },
   {
     key: 77,
@@ -741,7 +960,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./share-group-describe.js')).shareGroupDescribeApi,
+    load: async () => {
+      const { shareGroupDescribeRequest, shareGroupDescribeResponse } = await import('./share-group-describe.js');
+      return { request: shareGroupDescribeRequest, response: shareGroupDescribeResponse };
+    },
   },
   {
     key: 78,
@@ -751,7 +973,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./share-fetch.js')).shareFetchApi,
+    load: async () => {
+      const { shareFetchRequest, shareFetchResponse } = await import('./share-fetch.js');
+      return { request: shareFetchRequest, response: shareFetchResponse };
+    },
   },
   {
     key: 79,
@@ -761,7 +986,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./share-acknowledge.js')).shareAcknowledgeApi,
+    load: async () => {
+      const { shareAcknowledgeRequest, shareAcknowledgeResponse } = await import('./share-acknowledge.js');
+      return { request: shareAcknowledgeRequest, response: shareAcknowledgeResponse };
+    },
   },
   {
     key: 80,
@@ -771,7 +999,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['controller', 'broker'],
-    load: async () => (await import('./add-raft-voter.js')).addRaftVoterApi,
+    load: async () => {
+      const { addRaftVoterRequest, addRaftVoterResponse } = await import('./add-raft-voter.js');
+      return { request: addRaftVoterRequest, response: addRaftVoterResponse };
+    },
   },
   {
     key: 81,
@@ -781,7 +1012,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller', 'broker'],
-    load: async () => (await import('./remove-raft-voter.js')).removeRaftVoterApi,
+    load: async () => {
+      const { removeRaftVoterRequest, removeRaftVoterResponse } = await import('./remove-raft-voter.js');
+      return { request: removeRaftVoterRequest, response: removeRaftVoterResponse };
+    },
   },
   {
     key: 82,
@@ -791,7 +1025,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => (await import('./update-raft-voter.js')).updateRaftVoterApi,
+    load: async () => {
+      const { updateRaftVoterRequest, updateRaftVoterResponse } = await import('./update-raft-voter.js');
+      return { request: updateRaftVoterRequest, response: updateRaftVoterResponse };
+    },
   },
   {
     key: 83,
@@ -801,7 +1038,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./initialize-share-group-state.js')).initializeShareGroupStateApi,
+    load: async () => {
+      const { initializeShareGroupStateRequest, initializeShareGroupStateResponse } = await import('./initialize-share-group-state.js');
+      return { request: initializeShareGroupStateRequest, response: initializeShareGroupStateResponse };
+    },
   },
   {
     key: 84,
@@ -811,7 +1051,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./read-share-group-state.js')).readShareGroupStateApi,
+    load: async () => {
+      const { readShareGroupStateRequest, readShareGroupStateResponse } = await import('./read-share-group-state.js');
+      return { request: readShareGroupStateRequest, response: readShareGroupStateResponse };
+    },
   },
   {
     key: 85,
@@ -821,7 +1064,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./write-share-group-state.js')).writeShareGroupStateApi,
+    load: async () => {
+      const { writeShareGroupStateRequest, writeShareGroupStateResponse } = await import('./write-share-group-state.js');
+      return { request: writeShareGroupStateRequest, response: writeShareGroupStateResponse };
+    },
   },
   {
     key: 86,
@@ -831,7 +1077,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./delete-share-group-state.js')).deleteShareGroupStateApi,
+    load: async () => {
+      const { deleteShareGroupStateRequest, deleteShareGroupStateResponse } = await import('./delete-share-group-state.js');
+      return { request: deleteShareGroupStateRequest, response: deleteShareGroupStateResponse };
+    },
   },
   {
     key: 87,
@@ -841,7 +1090,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./read-share-group-state-summary.js')).readShareGroupStateSummaryApi,
+    load: async () => {
+      const { readShareGroupStateSummaryRequest, readShareGroupStateSummaryResponse } = await import('./read-share-group-state-summary.js');
+      return { request: readShareGroupStateSummaryRequest, response: readShareGroupStateSummaryResponse };
+    },
   },
   {
     key: 88,
@@ -851,7 +1103,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./streams-group-heartbeat.js')).streamsGroupHeartbeatApi,
+    load: async () => {
+      const { streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse } = await import('./streams-group-heartbeat.js');
+      return { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
+    },
   },
   {
     key: 89,
@@ -861,7 +1116,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./streams-group-describe.js')).streamsGroupDescribeApi,
+    load: async () => {
+      const { streamsGroupDescribeRequest, streamsGroupDescribeResponse } = await import('./streams-group-describe.js');
+      return { request: streamsGroupDescribeRequest, response: streamsGroupDescribeResponse };
+    },
   },
   {
     key: 90,
@@ -871,7 +1129,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./describe-share-group-offsets.js')).describeShareGroupOffsetsApi,
+    load: async () => {
+      const { describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse } = await import('./describe-share-group-offsets.js');
+      return { request: describeShareGroupOffsetsRequest, response: describeShareGroupOffsetsResponse };
+    },
   },
   {
     key: 91,
@@ -881,7 +1142,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./alter-share-group-offsets.js')).alterShareGroupOffsetsApi,
+    load: async () => {
+      const { alterShareGroupOffsetsRequest, alterShareGroupOffsetsResponse } = await import('./alter-share-group-offsets.js');
+      return { request: alterShareGroupOffsetsRequest, response: alterShareGroupOffsetsResponse };
+    },
   },
   {
     key: 92,
@@ -891,7 +1155,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./delete-share-group-offsets.js')).deleteShareGroupOffsetsApi,
+    load: async () => {
+      const { deleteShareGroupOffsetsRequest, deleteShareGroupOffsetsResponse } = await import('./delete-share-group-offsets.js');
+      return { request: deleteShareGroupOffsetsRequest, response: deleteShareGroupOffsetsResponse };
+    },
   },
   {
     key: 93,
@@ -901,7 +1168,10 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => (await import('./streams-group-topology-description-update.js')).streamsGroupTopologyDescriptionUpdateApi,
+    load: async () => {
+      const { streamsGroupTopologyDescriptionUpdateRequest, streamsGroupTopologyDescriptionUpdateResponse } = await import('./streams-group-topology-description-update.js');
+      return { request: streamsGroupTopologyDescriptionUpdateRequest, response: streamsGroupTopologyDescriptionUpdateResponse };
+    },
   },
   {
     key: 94,
@@ -911,6 +1181,9 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => (await import('./unregister-controller.js')).unregisterControllerApi,
+    load: async () => {
+      const { unregisterControllerRequest, unregisterControllerResponse } = await import('./unregister-controller.js');
+      return { request: unregisterControllerRequest, response: unregisterControllerResponse };
+    },
   },
 ];

@@ -1,5 +1,4 @@
 // Generated from definitions/broker-heartbeat.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -244,11 +243,3 @@ function writeBrokerHeartbeatResponse(writer: Writer, message: BrokerHeartbeatRe
     throw locate(error, field, -1);
   }
 }
-
-export const brokerHeartbeatApi: Api<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = {
-  key: 63,
-  name: 'BrokerHeartbeat',
-  request: brokerHeartbeatRequest,
-  response: brokerHeartbeatResponse,
-  keepsBytes: false,
-};

@@ -1,5 +1,4 @@
 // Generated from definitions/consumer-group-describe.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -465,11 +464,3 @@ function writeConsumerGroupDescribeResponseMember(writer: Writer, message: Consu
     throw locate(error, field, index);
   }
 }
-
-export const consumerGroupDescribeApi: Api<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> = {
-  key: 69,
-  name: 'ConsumerGroupDescribe',
-  request: consumerGroupDescribeRequest,
-  response: consumerGroupDescribeResponse,
-  keepsBytes: false,
-};

@@ -1,5 +1,4 @@
 // Generated from definitions/consumer-group-heartbeat.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -401,11 +400,3 @@ function writeConsumerGroupHeartbeatResponseAssignment(writer: Writer, message: 
     throw locate(error, field, index);
   }
 }
-
-export const consumerGroupHeartbeatApi: Api<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> = {
-  key: 68,
-  name: 'ConsumerGroupHeartbeat',
-  request: consumerGroupHeartbeatRequest,
-  response: consumerGroupHeartbeatResponse,
-  keepsBytes: false,
-};

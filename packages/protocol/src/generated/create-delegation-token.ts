@@ -1,5 +1,4 @@
 // Generated from definitions/create-delegation-token.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -285,11 +284,3 @@ function writeCreateDelegationTokenResponse(writer: Writer, message: CreateDeleg
     throw locate(error, field, -1);
   }
 }
-
-export const createDelegationTokenApi: Api<CreateDelegationTokenRequest, CreateDelegationTokenResponse> = {
-  key: 38,
-  name: 'CreateDelegationToken',
-  request: createDelegationTokenRequest,
-  response: createDelegationTokenResponse,
-  keepsBytes: true,
-};

@@ -1,5 +1,4 @@
 // Generated from definitions/create-topics.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -555,11 +554,3 @@ function writeCreateTopicsResponseCreatableTopicConfigs(writer: Writer, message:
     throw locate(error, field, -1);
   }
 }
-
-export const createTopicsApi: Api<CreateTopicsRequest, CreateTopicsResponse> = {
-  key: 19,
-  name: 'CreateTopics',
-  request: createTopicsRequest,
-  response: createTopicsResponse,
-  keepsBytes: false,
-};

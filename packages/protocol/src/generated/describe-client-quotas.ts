@@ -1,5 +1,4 @@
 // Generated from definitions/describe-client-quotas.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -373,11 +372,3 @@ function writeDescribeClientQuotasResponseEntityData(writer: Writer, message: De
     throw locate(error, field, -1);
   }
 }
-
-export const describeClientQuotasApi: Api<DescribeClientQuotasRequest, DescribeClientQuotasResponse> = {
-  key: 48,
-  name: 'DescribeClientQuotas',
-  request: describeClientQuotasRequest,
-  response: describeClientQuotasResponse,
-  keepsBytes: false,
-};

@@ -1,5 +1,4 @@
 // Generated from definitions/describe-configs.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -466,11 +465,3 @@ function writeDescribeConfigsResponseDescribeConfigsSynonym(writer: Writer, mess
     throw locate(error, field, -1);
   }
 }
-
-export const describeConfigsApi: Api<DescribeConfigsRequest, DescribeConfigsResponse> = {
-  key: 32,
-  name: 'DescribeConfigs',
-  request: describeConfigsRequest,
-  response: describeConfigsResponse,
-  keepsBytes: false,
-};

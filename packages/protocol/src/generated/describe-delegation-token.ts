@@ -1,5 +1,4 @@
 // Generated from definitions/describe-delegation-token.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -368,11 +367,3 @@ function writeDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(wri
     throw locate(error, field, -1);
   }
 }
-
-export const describeDelegationTokenApi: Api<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse> = {
-  key: 41,
-  name: 'DescribeDelegationToken',
-  request: describeDelegationTokenRequest,
-  response: describeDelegationTokenResponse,
-  keepsBytes: true,
-};

@@ -1,5 +1,4 @@
 // Generated from definitions/describe-share-group-offsets.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -440,11 +439,3 @@ function writeDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponse
     throw locate(error, field, -1);
   }
 }
-
-export const describeShareGroupOffsetsApi: Api<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> = {
-  key: 90,
-  name: 'DescribeShareGroupOffsets',
-  request: describeShareGroupOffsetsRequest,
-  response: describeShareGroupOffsetsResponse,
-  keepsBytes: false,
-};

@@ -1,5 +1,4 @@
 // Generated from definitions/metadata.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -605,11 +604,3 @@ function writeMetadataResponseMetadataResponseBroker(writer: Writer, message: Me
     throw locate(error, field, -1);
   }
 }
-
-export const metadataApi: Api<MetadataRequest, MetadataResponse> = {
-  key: 3,
-  name: 'Metadata',
-  request: metadataRequest,
-  response: metadataResponse,
-  keepsBytes: false,
-};

@@ -1,5 +1,4 @@
 // Generated from definitions/offset-commit.api; change that and run `npm run generate`.
-import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -447,11 +446,3 @@ function writeOffsetCommitResponseOffsetCommitResponsePartition(writer: Writer, 
     throw locate(error, field, -1);
   }
 }
-
-export const offsetCommitApi: Api<OffsetCommitRequest, OffsetCommitResponse> = {
-  key: 8,
-  name: 'OffsetCommit',
-  request: offsetCommitRequest,
-  response: offsetCommitResponse,
-  keepsBytes: false,
-};

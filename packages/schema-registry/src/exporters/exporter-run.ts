@@ -1,6 +1,5 @@
 /** Runs one exporter: copies everything that is missing at the destination, and again after each change. */
 import type { Logger, Platform, Timer } from '@millrace/platform';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { exporterStatus, updateExporterProgress, type Exporter, type ExporterStatus } from '../core/exporter.js';
 import { contextOf } from '../core/qualified-subject.js';
 import type { RegistryNode } from '../registry-node.js';
@@ -47,7 +46,7 @@ export class ExporterRun {
   #isCopying = false;
   #hasChanged = false;
   #isStopped = false;
-  #failures = 0;
+  #retryMs = FIRST_RETRY_MS;
   #turn: Promise<void> = Promise.resolve();
 
   constructor(options: ExporterRunOptions) {
@@ -94,7 +93,7 @@ export class ExporterRun {
   async #work(): Promise<void> {
     try {
       await this.#copy();
-      this.#failures = 0;
+      this.#retryMs = FIRST_RETRY_MS;
       this.#isCopying = false;
       if (this.#hasChanged) this.#next(SETTLE_MS);
     } catch (error) {
@@ -136,7 +135,7 @@ export class ExporterRun {
     for (const item of items) {
       work(item);
       if (clock.monotonic() < restAt || this.#isStopped) continue;
-      await sleep(timers, 0);
+      await new Promise<void>((resolve) => void timers.schedule(0, resolve));
       restAt = clock.monotonic() + MAX_TURN_MS;
     }
   }
@@ -171,7 +170,8 @@ export class ExporterRun {
     const status = exporterStatus(node.registry, name);
     if (!isPassing || status.trace !== trace) await this.#saveStatus({ ...status, state: isPassing ? status.state : 'PAUSED', trace });
     if (!isPassing) return;
-    this.#next(backoffMs(++this.#failures, FIRST_RETRY_MS, MAX_RETRY_MS));
+    this.#next(this.#retryMs);
+    this.#retryMs = Math.min(this.#retryMs * 2, MAX_RETRY_MS);
   }
 
   /** Progress that could not be logged is only lost time, because copying again changes nothing. */

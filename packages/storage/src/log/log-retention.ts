@@ -1,5 +1,4 @@
 /** Deletes segments by age, by size of the log, or because they are before its start. Oldest first, never beyond the high watermark. */
-import { sleep } from '@millrace/platform/internal/waiting';
 import type { LogSegment } from '../segment/log-segment.js';
 import { isDiskFull } from '../storage-error.js';
 import type { TieringConfig } from './log-tiering.js';
@@ -41,7 +40,8 @@ async function deleteAfterSync(log: Log, first: LogSegment, now: number, maxSegm
     if (isDiskFull(error)) return;
     throw error;
   }
-  while (!log.isClosed && startDeletingOldSegments(log, now, maxSegments) === maxSegments) await sleep(log.environment.timers, 0);
+  while (!log.isClosed && startDeletingOldSegments(log, now, maxSegments) === maxSegments)
+    await new Promise<void>((resolve) => log.environment.timers.schedule(0, resolve));
 }
 
 function runPass(pass: Pass, now: number, maxSegments: number): number {

@@ -1,0 +1,65 @@
+/** `kafka-broker-api-versions`: the API versions that each broker supports. */
+import type { Command } from 'commander';
+import { apiByKey, apis } from '@millrace/protocol';
+import type { AdminPort, ApiVersionRange, ClusterNode } from './admin-port.js';
+import { withAdmin } from './cluster.js';
+import { parseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from './command.js';
+import type { ToolIo } from './io.js';
+import { printJson } from './output.js';
+import { oneLine } from './run-tool.js';
+import type { Tool } from './tool.js';
+
+/** Short, because people use this tool to see whether a broker is up. */
+const TIMEOUT_MS = '5000';
+
+export const brokerApiVersionsTool: Tool = {
+  async run(args, io) {
+    const options = parseFlags<CommonOptions>(versionsCommand(io), args);
+    await withAdmin(options, io, (admin) => printApiVersions(admin, io, options.json === true), {
+      defaults: { 'default.api.timeout.ms': TIMEOUT_MS, 'request.timeout.ms': TIMEOUT_MS },
+    });
+    return 0;
+  },
+  commands: (io) => ({ '': versionsCommand(io) }),
+};
+
+function versionsCommand(io: ToolIo): Command {
+  return withJson(withBootstrap(toolCommand('Print the API versions that each broker supports.', io)));
+}
+
+export async function printApiVersions(admin: AdminPort, io: ToolIo, isJson: boolean = false): Promise<void> {
+  const { nodes } = await admin.describeCluster();
+  const described = [];
+  for (const node of nodes) {
+    try {
+      const versions = await admin.apiVersions(node.id);
+      if (isJson) described.push({ ...node, apis: versions.map((range) => ({ name: apiByKey(range.apiKey)?.name ?? null, ...range })) });
+      else io.out(`${nodeText(node)} -> (\n${versionLines(versions).join(',\n')}\n)`);
+    } catch (error) {
+      if (isJson) described.push({ ...node, error: oneLine(error) });
+      else io.out(`${nodeText(node)} -> ERROR: ${oneLine(error)}`);
+    }
+  }
+  if (isJson) printJson(io, described);
+}
+
+/** By API key, including the APIs that this broker lacks. */
+function versionLines(versions: readonly ApiVersionRange[]): string[] {
+  const lines = new Map(versions.map((range) => [range.apiKey, versionText(range)]));
+  for (const { key, name, listeners } of apis)
+    if (listeners.includes('broker') && !lines.has(key)) lines.set(key, `\t${name}(${key}): UNSUPPORTED`);
+  return [...lines].toSorted(([a], [b]) => a - b).map(([, text]) => text);
+}
+
+function nodeText({ host, port, id, rack, isFenced }: ClusterNode): string {
+  return `${host}:${port} (id: ${id} rack: ${rack ?? 'null'} isFenced: ${isFenced})`;
+}
+
+/** `usable` is the highest version that both the broker and this client support. */
+function versionText({ apiKey, minVersion, maxVersion }: ApiVersionRange): string {
+  const api = apiByKey(apiKey);
+  const range = minVersion === maxVersion ? `${minVersion}` : `${minVersion} to ${maxVersion}`;
+  if (api === undefined) return `\tUNKNOWN(${apiKey}): ${range}`;
+  const usable = Math.min(maxVersion, api.maxStableVersion);
+  return `\t${api.name}(${apiKey}): ${range} [${usable >= Math.max(minVersion, api.minVersion) ? `usable: ${usable}` : 'unusable: node too new'}]`;
+}

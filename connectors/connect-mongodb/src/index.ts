@@ -1,3 +1,0 @@
-/** Connectors for MongoDB. */
-export { mongoSink } from './sink/sink.js';
-export { mongoSource } from './source/source.js';

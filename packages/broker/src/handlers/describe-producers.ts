@@ -1,0 +1,47 @@
+/** DescribeProducers (KIP-664): the producers that are known to a partition. */
+import { ErrorCode, type Decoded } from '@millrace/protocol';
+import {
+  describeProducersRequest,
+  describeProducersResponse,
+  type DescribeProducersRequest,
+  type DescribeProducersResponse,
+  type DescribeProducersResponsePartitionResponse,
+} from '@millrace/protocol/messages/describe-producers';
+import { checkTopicName } from '@millrace/controller';
+import type { BrokerServices } from '../node/broker-services.js';
+import { findPartition } from '../replication/find-partition.js';
+import { type AnyHandler, handler } from './handler.js';
+
+export const describeProducers: AnyHandler = handler({
+  request: describeProducersRequest,
+  response: describeProducersResponse,
+  next: 'after-response',
+  handle(node: BrokerServices, request: Decoded<DescribeProducersRequest>): DescribeProducersResponse {
+    const topics = request.topics.map((topic) => ({
+      name: topic.name,
+      partitions: topic.partitionIndexes.map((index) => describe(node, topic.name, index)),
+    }));
+    return { throttleTimeMs: 0, topics };
+  },
+});
+
+function describe(node: BrokerServices, topic: string, partitionIndex: number): DescribeProducersResponsePartitionResponse {
+  const partition = findPartition(node, topic, partitionIndex);
+  if (typeof partition === 'number') return { partitionIndex, ...errorOf(node, topic, partition), activeProducers: [] };
+  const activeProducers = partition.log.activeProducers().map((producer) => ({
+    producerId: producer.producerId,
+    producerEpoch: producer.producerEpoch,
+    lastSequence: producer.lastSequence,
+    lastTimestamp: producer.lastTimestamp,
+    coordinatorEpoch: producer.coordinatorEpoch,
+    currentTxnStartOffset: producer.currentTransactionStartOffset,
+  }));
+  return { partitionIndex, errorCode: ErrorCode.NONE, errorMessage: null, activeProducers };
+}
+
+function errorOf(node: BrokerServices, topic: string, errorCode: number): { errorCode: number; errorMessage: string | null } {
+  const problem = checkTopicName(topic);
+  if (problem !== null) return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: problem };
+  const exists = node.image.topicByName(topic) !== undefined;
+  return { errorCode, errorMessage: exists ? null : 'This server does not host this topic-partition.' };
+}

@@ -1,0 +1,36 @@
+/** ListConfigResources (KIP-1142): resources that can have settings. Version 0 lists only client metrics subscriptions. */
+import { ConfigResourceType } from '@millrace/metadata';
+import { ErrorCode, type Decoded } from '@millrace/protocol';
+import {
+  listConfigResourcesRequest,
+  listConfigResourcesResponse,
+  type ListConfigResourcesRequest,
+  type ListConfigResourcesResponse,
+} from '@millrace/protocol/messages/list-config-resources';
+import type { BrokerServices } from '../node/broker-services.js';
+import { type AnyHandler, handler, type RequestContext } from './handler.js';
+
+const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType;
+const listable: readonly number[] = [TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP];
+
+export const listConfigResources: AnyHandler = handler({
+  request: listConfigResourcesRequest,
+  response: listConfigResourcesResponse,
+  next: 'after-response',
+  handle(node: BrokerServices, request: Decoded<ListConfigResourcesRequest>, context: RequestContext): ListConfigResourcesResponse {
+    const requested = context.apiVersion === 0 ? [CLIENT_METRICS] : request.resourceTypes.length === 0 ? listable : request.resourceTypes;
+    if (requested.some((type) => !listable.includes(type))) {
+      return { throttleTimeMs: 0, errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] };
+    }
+    const configResources = [...new Set(requested)].flatMap((resourceType) =>
+      namesOf(node, resourceType).map((resourceName) => ({ resourceName, resourceType })),
+    );
+    return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, configResources };
+  },
+});
+
+function namesOf(node: BrokerServices, type: number): string[] {
+  if (type === TOPIC) return [...node.image.topics.idByName.keys()];
+  if (type === BROKER || type === BROKER_LOGGER) return [...node.image.brokers.keys()].map(String);
+  return [...node.image.configs.values()].filter((resource) => resource.type === type).map((resource) => resource.name);
+}
