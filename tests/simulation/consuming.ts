@@ -72,10 +72,13 @@ class Member {
   readonly #positions: Map<string, { topic: string; partition: number; offset: number }> = new Map();
   /** When the partitions were assigned. After a failure there can be another group with this generation or the next one. */
   #assignedIn = { era: -1, restarts: -1, generation: -1 };
+  /** The era of the last assignment, or of the start. */
+  #era: number;
 
   constructor(world: World, node: SimulatedNode, plan: MemberPlan) {
     this.#world = world;
     this.#node = node;
+    this.#era = world.group.era;
     this.#instance = plan.isStatic ? plan.name : null;
     this.#isCooperative = plan.assignors === 'broker' || plan.assignors.includes('cooperative-sticky');
     this.consumer = new Consumer({
@@ -181,7 +184,10 @@ class Member {
     const { generation, memberId } = this.consumer.groupMetadata();
     if (generation < 0) return;
     const { group } = this.#world;
-    this.#assignedIn = { era: group.era, restarts: group.restarts, generation };
+    this.#assignedIn = { era: this.#era, restarts: group.restarts, generation };
+    this.#era = group.era;
+    // A member learns of an assignment at its next poll, so the first one after a power failure can be that of a forgotten group.
+    if (this.#assignedIn.era !== group.era) return;
     group.assigned(generation);
     group.owns(
       generation,

@@ -21,18 +21,23 @@ export interface PlantedBug {
 
 export type RunSeed = (seed: number, options: StoryOptions) => Promise<unknown>;
 
-/** Runs seeds with the bug, and returns the message of the first one that fails. @throws if none fails */
+/** Runs seeds with the bug, and returns the message of the first one that fails as expected, or else of any. @throws if none fails */
 export async function firstFailure(bug: PlantedBug, run: RunSeed, maxSeeds: number): Promise<string> {
+  let otherFailure: string | undefined;
   for (let seed = 1; seed <= maxSeeds; seed++) {
     const { remove, ...options } = bug.plant();
     try {
       await run(seed, options);
     } catch (error) {
-      return (error as Error).message;
+      const { message } = error as Error;
+      if (bug.found.test(message)) return message;
+      // A bug has many consequences, and which one a seed meets first changes with the timing of the code.
+      otherFailure ??= message;
     } finally {
       remove?.();
     }
   }
+  if (otherFailure !== undefined) return otherFailure;
   throw new Error(`none of ${maxSeeds} seeds found that ${bug.name}`);
 }
 
