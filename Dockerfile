@@ -7,8 +7,8 @@ RUN npm run pack -- /packages && npm install --omit=dev --no-audit --no-fund --p
 
 FROM docker.io/library/node:22-bookworm-slim
 COPY --from=build /opt/millrace /opt/millrace
-COPY container/server.properties /etc/millrace/server.properties
-COPY container/run.sh /opt/millrace/run.sh
+COPY deploy/container/server.properties /etc/millrace/server.properties
+COPY deploy/container/run.sh /opt/millrace/run.sh
 ENV PATH=/opt/millrace/node_modules/.bin:$PATH
 # A new volume takes the owner of its directory. The other ones are where compose files mount volumes for other images.
 RUN mkdir -p /var/lib/millrace /var/lib/kafka/data /bitnami/kafka/data /tmp/kafka-logs /tmp/kraft-combined-logs \

@@ -42,8 +42,7 @@ export default defineConfig({
     // Halves the processor time of a run with few tests.
     experimental: { fsModuleCache: true },
     projects: [
-      ...readdirSync('packages').map((name) => project(name, `packages/${name}/test`)),
-      ...readdirSync('apps').map((name) => project(name, `apps/${name}/test`)),
+      ...['packages', 'connectors', 'apps'].flatMap((group) => readdirSync(group).map((name) => project(name, `${group}/${name}/test`))),
       ...(existsSync('benchmarks') ? [project('benchmarks', 'benchmarks/test')] : []),
       project('tests', 'tests/*'),
     ],

@@ -13,7 +13,7 @@ const root = join(import.meta.dirname, '..');
 const isCheck = process.argv.includes('--check');
 let changed = 0;
 
-for (const group of ['packages', 'apps']) {
+for (const group of ['packages', 'connectors', 'apps']) {
   for (const name of readdirSync(join(root, group)).toSorted()) {
     const script = join(root, group, name, 'scripts/generated.ts');
     if (!existsSync(script)) continue;

@@ -42,25 +42,14 @@ function version({ isDryRun }) {
   if (output('git', 'tag', '--list', tag) !== '') throw new Error(`the tag ${tag} exists already`);
   if (isDryRun) return;
   run('npx', 'changeset', 'version');
-  replaceVersionInCode(next.oldVersion, next.newVersion);
+  const constant = join(root, 'packages/config/src/version.ts');
+  writeFileSync(constant, readFileSync(constant, 'utf8').replace(next.oldVersion, next.newVersion));
   run('npm', 'install', '--package-lock-only', '--omit-lockfile-registry-resolved', '--loglevel=error');
   run('npm', 'run', '-s', 'format');
   run('git', 'add', '--all');
   run('git', 'commit', '--quiet', '--message', `release: publish ${next.newVersion}`);
   run('git', 'tag', '--annotate', '--message', `Millrace ${next.newVersion}`, tag);
   console.log(`Committed and tagged. To publish it: git push --atomic origin main ${tag}`);
-}
-
-/** Programs, clients and connectors report their version from constants, because a bundle has no package.json. */
-function replaceVersionInCode(oldVersion, newVersion) {
-  const pattern = `(Millrace |VERSION = '|version: ')${oldVersion.replaceAll('.', '\\.')}([')])`;
-  for (const path of output('git', 'grep', '-lE', pattern, '--', 'packages/*.ts', 'apps/millrace*.ts').split('\n')) {
-    const file = join(root, path);
-    writeFileSync(
-      file,
-      readFileSync(file, 'utf8').replace(new RegExp(pattern, 'g'), (_, before, after) => before + newVersion + after),
-    );
-  }
 }
 
 async function publish({ isDryRun, hasProvenance }) {

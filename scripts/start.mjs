@@ -45,7 +45,7 @@ function isOutdated() {
   if (!existsSync(launcher)) return true;
   const builtMs = statSync(launcher).mtimeMs;
   const isNewer = (path) => statSync(path).mtimeMs > builtMs;
-  const sources = ['packages', 'apps']
+  const sources = ['packages', 'connectors', 'apps']
     .flatMap((group) => readdirSync(join(root, group)).map((name) => join(root, group, name, 'src')))
     .filter((directory) => existsSync(directory))
     .flatMap((directory) => readdirSync(directory, { recursive: true }).map((name) => join(directory, name)));

@@ -9,7 +9,7 @@ import { root } from './prepare.mjs';
 
 /** Returns `{ path, manifest }` of each package that is not private, after those that it depends on. */
 export function publishedPackages() {
-  const all = ['packages', 'apps']
+  const all = ['packages', 'connectors', 'apps']
     .flatMap((group) => readdirSync(join(root, group)).map((name) => `${group}/${name}`))
     // Git leaves what was built in the directory of a package that another branch has.
     .filter((path) => existsSync(join(root, path, 'package.json')))

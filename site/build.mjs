@@ -43,7 +43,15 @@ export async function serveSite(base) {
 
 /** The Markdown files that are meant for readers, by their path. New files count before they are committed. */
 function writtenPages() {
-  const patterns = ['*.md', 'docs/**/*.md', 'examples/**/*.md', 'packages/*/README.md', 'apps/*/README.md', 'benchmarks/README.md'];
+  const patterns = [
+    '*.md',
+    'docs/**/*.md',
+    'examples/**/*.md',
+    'packages/*/README.md',
+    'connectors/*/README.md',
+    'apps/*/README.md',
+    'benchmarks/README.md',
+  ];
   const list = ['ls-files', '--cached', '--others', '--exclude-standard', '-z', ...patterns.map((pattern) => `:(glob)${pattern}`)];
   const paths = execFileSync('git', list, { cwd: root, encoding: 'utf8' }).split('\0');
   return new Map(paths.filter((path) => path !== '' && existsSync(join(root, path))).map((path) => [path, textOf(path)]));

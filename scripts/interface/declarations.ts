@@ -22,7 +22,7 @@ interface Import {
 }
 
 /** The inner parts of a running node, which no package exports. They are recorded as `unknown`, so that the broker's inside can change. */
-const innerParts: ReadonlySet<string> = new Set(['ActiveController', 'AnyHandler', 'BrokerServices']);
+const innerParts: ReadonlySet<string> = new Set(['ActiveController', 'AnyHandler', 'NodeServices']);
 
 const printer = ts.createPrinter({ removeComments: true });
 

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { tools } from '../../apps/millrace/src/tools.js';
+import { tools } from '../../apps/millrace/src/tools/table.js';
 import { fakeIo } from '../../apps/millrace/test/fake-io.js';
 import * as config from '../../packages/config/src/index.js';
 import { groupSettings } from '../../packages/config/src/tables/group.js';

@@ -72,6 +72,12 @@ export function javaDebezium(): { classPath: string; missing: string | null } {
   return { classPath: `${connect.classPath}:${debezium.classPath}`, missing: connect.missing ?? debezium.missing };
 }
 
+/** The class path of Apache Connect with MongoDB's connectors, and null or what is missing. */
+export function javaMongoConnector(): { classPath: string; missing: string | null } {
+  const [connect, mongo] = [javaConnect(), jars('mongodb-connector', /^mongo-kafka-connect-.*\.jar$/, 'MILLRACE_MONGODB_JARS')];
+  return { classPath: `${connect.classPath}:${mongo.classPath}`, missing: connect.missing ?? mongo.missing };
+}
+
 /** The class path of the OpenSearch server, and null or what is missing. */
 export function javaOpenSearch(): { classPath: string; missing: string | null } {
   return jars('opensearch', /^opensearch-\d.*\.jar$/, 'MILLRACE_OPENSEARCH_JARS');

@@ -46,6 +46,6 @@ export function recordsOf(
 
 /** The configs in the curl commands of the README of a package. */
 export function readmeConfigs(name: string): Config[] {
-  const readme = readFileSync(new URL(`../../packages/${name}/README.md`, import.meta.url), 'utf8');
+  const readme = readFileSync(new URL(`../../connectors/${name}/README.md`, import.meta.url), 'utf8');
   return Array.from(readme.matchAll(/-d '([^']+)'/g), ([, json]) => JSON.parse(json!) as Config);
 }

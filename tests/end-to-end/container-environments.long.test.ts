@@ -1,4 +1,4 @@
-/** Runs container/run.sh with environments in the style of public compose files. Each must start, write and read. */
+/** Runs deploy/container/run.sh with environments in the style of public compose files. Each must start, write and read. */
 import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -54,13 +54,13 @@ async function compose() {
   const start = (environment: Environment, volume = 'volume') => {
     const data = join(directory, volume);
     mkdirSync(data, { recursive: true });
-    const image = readFileSync(join(root, 'container/server.properties'), 'utf8')
+    const image = readFileSync(join(root, 'deploy/container/server.properties'), 'utf8')
       .replaceAll(/\/\/(localhost)?:9092/g, '//@1')
       .replaceAll('localhost:9093', '@2');
     writeFileSync(`${data}.properties`, here(image).replace('/var/lib/millrace', data));
     const variables = Object.fromEntries(Object.entries(environment).map(([name, text]) => [name, here(text)]));
     const env = { PATH: `${home}:${process.env['PATH']}`, MILLRACE_PROPERTIES: `${data}.properties`, MILLRACE_SECRETS: home, ...variables };
-    const child = spawn(join(root, 'container/run.sh'), { env });
+    const child = spawn(join(root, 'deploy/container/run.sh'), { env });
     const ended = new Promise((resolve) => child.once('close', resolve));
     const stop = (signal: NodeJS.Signals) => (child.kill(signal), ended);
     onTestFinished(async () => void (await stop('SIGKILL')));

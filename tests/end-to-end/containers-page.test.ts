@@ -23,7 +23,7 @@ test('the compose file of docs/containers.md has one address for services and on
   const directory = mkdtempSync(join(root, 'tests/.cache/container-'));
   const program = bundleProgram('millrace-broker');
   const quorum = here('--override=controller.quorum.bootstrap.servers=localhost:9093');
-  const settings = [join(root, 'container/server.properties'), ...overrides, quorum, `--override=log.dirs=${directory}/data`];
+  const settings = [join(root, 'deploy/container/server.properties'), ...overrides, quorum, `--override=log.dirs=${directory}/data`];
   const broker = spawn(process.execPath, [program.path, '--format-if-new', ...settings], { stdio: 'inherit' });
   const ended = new Promise((resolve) => broker.once('close', resolve));
   try {

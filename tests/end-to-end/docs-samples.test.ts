@@ -194,6 +194,10 @@ test('a test runs each block of TypeScript or JavaScript', () => {
     ...pages.flatMap((page) => blocksOf(page).filter(({ language, code }) => ['js', 'ts'].includes(language) && !code.startsWith(' '))),
     ...fragments.map(({ page, has }) => blockWith(page, has)),
     ...sessions(),
+    // In cloud-guides.test.ts.
+    ...['amazon-msk', 'aws-lambda', 'azure-event-hubs', 'confluent-cloud'].flatMap((name) =>
+      blocksOf(`docs/guides/${name}.md`).filter(isProgram),
+    ),
     // In workers.test.ts, browser.long.test.ts and fresh-clone.long.test.ts.
     blockWith('packages/connect/README.md', 'defineSource({'),
     blockWith('packages/connect/README.md', 'defineSink({'),

@@ -110,10 +110,10 @@ test.skipIf(!hasOpenssl)('a worker with HTTPS accepts only clients with a certif
 test('a webhook with a secret from the environment writes Avro', async () => {
   const broker = await newBroker();
   const registry = await newRegistry(broker);
-  const converter = codeWith('packages/connect-schema-registry/README.md', 'AvroConverter');
+  const converter = codeWith('connectors/connect-schema-registry/README.md', 'AvroConverter');
   const text = workerFile(broker) + codeWith(CONNECT, 'config.providers') + edited(converter, { 'http://localhost:8081': registry.url });
   const port = await freePort();
-  const webhook = propertiesRecord(edited(codeWith('packages/connect-http/README.md', 'WebhookSource'), { '8090': `${port}` }));
+  const webhook = propertiesRecord(edited(codeWith('connectors/connect-http/README.md', 'WebhookSource'), { '8090': `${port}` }));
   const plugins = { connectors: [webhookSource], converters: [avroConverter] };
   const environment = { HOOK_SECRET: 'secret' };
   // Avro needs a schema, which JSON bodies do not have.
@@ -137,7 +137,7 @@ test('a registry stores a schema and exports it to another one', async () => {
   await expect.poll(() => request(second, 'GET', '/subjects/:.copies:greetings-value/versions')).toBe('[1]');
 });
 
-const MIRROR = 'packages/connect-mirror/README.md';
+const MIRROR = 'connectors/connect-mirror/README.md';
 
 test.each([
   {

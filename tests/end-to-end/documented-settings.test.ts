@@ -15,7 +15,7 @@ const blocksOf = (page: string): Config[] =>
 
 /** Most samples are additions to the file of a node. */
 function problemsOfBroker(properties: Config): unknown[] {
-  const { 'advertised.listeners': _advertised, ...defaults } = propertiesRecord(read('container/server.properties'));
+  const { 'advertised.listeners': _advertised, ...defaults } = propertiesRecord(read('deploy/container/server.properties'));
   const providers = { readText: () => 'keystore=secret', environment: {} };
   const { errors, warnings } = loadBrokerConfig({ defaults, properties, providers });
   return [...errors, ...warnings];
@@ -52,7 +52,7 @@ test('the connectors for SQL databases in their READMEs', () => {
   const connectors = [mysqlSink, mysqlSource, postgresCdcSource, postgresSink, postgresSource, sqliteSink, sqliteSource];
   const configs = [
     ...['connect-mysql', 'connect-postgres', 'connect-sqlite'].flatMap(readmeConfigs),
-    ...blocksOf('packages/connect-sql/README.md'),
+    ...blocksOf('connectors/connect-sql/README.md'),
   ];
   expect(configs.length).toBeGreaterThanOrEqual(8);
   const ofWorker = ['name', 'connector.class', 'topics', 'topics.regex'];

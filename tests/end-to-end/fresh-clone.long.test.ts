@@ -204,7 +204,9 @@ describe('the packages', () => {
     const packed = join(home, 'packed');
     // After `npm start`, which left out the development tools and the declarations.
     execFileSync('npm', ['run', 'pack', '--', packed], { cwd: clone, env: environment, stdio: 'pipe' });
-    const all = ['packages', 'apps'].flatMap((group) => readdirSync(join(clone, group)).map((name) => join(clone, group, name)));
+    const all = ['packages', 'connectors', 'apps'].flatMap((group) =>
+      readdirSync(join(clone, group)).map((name) => join(clone, group, name)),
+    );
     const published = all.filter((path) => !readFileSync(join(path, 'package.json'), 'utf8').includes('"private": true'));
     expect(readdirSync(packed)).toHaveLength(published.length);
     mkdirSync(installed);

@@ -6,7 +6,7 @@ import { AggregationTemporality, InMemoryMetricExporter, MeterProvider, Periodic
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
 import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
-import { openTelemetry } from '@millrace/client/opentelemetry';
+import { contextOf, openTelemetry } from '@millrace/client/opentelemetry';
 import { afterAll, expect, test } from 'vitest';
 
 const spans = new InMemorySpanExporter();
@@ -79,4 +79,27 @@ test('a consumer continues the trace of the request that sent the record', async
     'messaging.client.consumed.messages': 1,
     'messaging.process.duration': 1,
   });
+});
+
+test.each(['poll', 'for await'])('%s continues the trace, and contextOf gives its span to the body', async (way) => {
+  spans.reset();
+  const broker = await startBroker();
+  const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers, instrumentation: openTelemetry() });
+  const producer = kafka.producer();
+  const consumer = kafka.consumer({ groupId: 'mails', autoOffsetReset: 'earliest' });
+  await producer.send({ topic: 'orders', value: 'one lamp' });
+  consumer.subscribe('orders');
+  for await (const record of way === 'poll' ? await consumer.poll({ timeoutMs: 60_000 }) : consumer) {
+    context.with(contextOf(record), () => trace.getTracer('test').startSpan('mail').end());
+    break;
+  }
+  await Promise.all([producer.close(), consumer.close()]);
+  const finished = [...spans.getFinishedSpans()];
+  await broker.stop();
+  const nameOf = (id) => finished.find((span) => span.spanContext().spanId === id)?.name;
+  expect(finished.map((span) => [span.name, nameOf(span.parentSpanContext?.spanId)])).toEqual([
+    ['send orders', undefined],
+    ['mail', 'process orders'],
+    ['process orders', 'send orders'],
+  ]);
 });

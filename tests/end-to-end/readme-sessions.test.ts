@@ -49,7 +49,9 @@ async function runSession(name: string, code: string, port: number): Promise<End
 describe('READMEs', () => {
   test('every package and program has one', () => {
     const has = (directory: string, file: string): boolean => existsSync(join(root, directory, file));
-    const directories = ['packages', 'apps'].flatMap((group) => readdirSync(join(root, group)).map((name) => `${group}/${name}`));
+    const directories = ['packages', 'connectors', 'apps'].flatMap((group) =>
+      readdirSync(join(root, group)).map((name) => `${group}/${name}`),
+    );
     // Git leaves what was built in the directory of a package that another branch has.
     expect(directories.filter((directory) => has(directory, 'package.json') && !has(directory, 'README.md'))).toEqual([]);
   });

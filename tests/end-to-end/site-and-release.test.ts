@@ -49,7 +49,7 @@ describe('the site', () => {
     ['docs/guides/new.md', 'Guides'],
     ['docs/new.md', 'Operations'],
     ['docs/reference/api/new.md', 'API'],
-    ['packages/connect-new/README.md', 'Connect'],
+    ['connectors/connect-new/README.md', 'Connect'],
     ['NEW.md', 'The project'],
   ])('lists the new page %s under %s', (path, section) => {
     const filled = sidebarOf(new Map([[path, '# New\n']])).filter(({ items }) => items.length > 0);

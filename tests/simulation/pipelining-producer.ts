@@ -2,24 +2,18 @@
  * A transactional producer that behaves like Java's: it sends several batches to a partition without waiting for the first response, also the
  * first ones, and repeats those that failed in their order. Our own producer is more careful, and so cannot show what a broker owes Java's.
  */
-import { api, type Api, type BrokerConnection, isRetriableFailure, openConnection } from '@millrace/network-client';
+import { type Api, type BrokerConnection, isRetriableFailure, openConnection } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { type Decoded, ErrorCode, KafkaError, RecordBatchBuilder } from '@millrace/protocol';
-import { addPartitionsToTxnRequest, addPartitionsToTxnResponse } from '@millrace/protocol/messages/add-partitions-to-txn';
-import { endTxnRequest, endTxnResponse } from '@millrace/protocol/messages/end-txn';
-import { findCoordinatorRequest, findCoordinatorResponse } from '@millrace/protocol/messages/find-coordinator';
-import { initProducerIdRequest, initProducerIdResponse } from '@millrace/protocol/messages/init-producer-id';
-import { metadataRequest, metadataResponse } from '@millrace/protocol/messages/metadata';
-import { produceRequest, produceResponse } from '@millrace/protocol/messages/produce';
+import { addPartitionsToTxnApi } from '@millrace/protocol/messages/add-partitions-to-txn';
+import { endTxnApi } from '@millrace/protocol/messages/end-txn';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
+import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
+import { metadataApi } from '@millrace/protocol/messages/metadata';
+import { produceApi } from '@millrace/protocol/messages/produce';
 import { hostOf } from './cluster-shape.js';
 import { pause } from './world.js';
 
-const addPartitions = api(addPartitionsToTxnRequest, addPartitionsToTxnResponse);
-const endTxn = api(endTxnRequest, endTxnResponse);
-const findCoordinator = api(findCoordinatorRequest, findCoordinatorResponse);
-const initProducerId = api(initProducerIdRequest, initProducerIdResponse);
-const metadata = api(metadataRequest, metadataResponse);
-const produce = api(produceRequest, produceResponse);
 const BACKOFF_MS = 100;
 const limits = { requestTimeoutMs: 3_000, connectTimeoutMs: 2_000, maxInFlightRequests: 5, maxResponseBytes: 2 ** 20 };
 
@@ -44,13 +38,13 @@ export class PipeliningProducer {
     this.#transactionalId = transactionalId;
     this.#coordinator = -1;
     const request = { transactionalId, transactionTimeoutMs: 120_000, producerId: -1, producerEpoch: -1 };
-    const { producerId, producerEpoch } = await this.#coordinated(initProducerId, request, 5, ({ errorCode }) => errorCode);
+    const { producerId, producerEpoch } = await this.#coordinated(initProducerIdApi, request, 5, ({ errorCode }) => errorCode);
     this.#producer = { producerId, producerEpoch };
   }
 
   /** Returns the leader of a partition; -1 if it is not known now. */
   async leaderOf(topic: string, partition: number): Promise<number> {
-    const response = await this.#send(this.#anyBroker(), metadata, { topics: [{ name: topic }], allowAutoTopicCreation: false }, 12);
+    const response = await this.#send(this.#anyBroker(), metadataApi, { topics: [{ name: topic }], allowAutoTopicCreation: false }, 12);
     return response?.topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === partition)?.leaderId ?? -1;
   }
 
@@ -69,7 +63,12 @@ export class PipeliningProducer {
       await pause(this.#platform, BACKOFF_MS);
     }
     const request = { transactionalId, ...this.#producer, committed: true };
-    const { producerId, producerEpoch } = await this.#coordinated(endTxn, request, this.#bumpsEpoch ? 5 : 4, ({ errorCode }) => errorCode);
+    const { producerId, producerEpoch } = await this.#coordinated(
+      endTxnApi,
+      request,
+      this.#bumpsEpoch ? 5 : 4,
+      ({ errorCode }) => errorCode,
+    );
     if (this.#bumpsEpoch) this.#producer = { producerId, producerEpoch };
   }
 
@@ -85,7 +84,7 @@ export class PipeliningProducer {
       v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
     };
     await this.#coordinated(
-      addPartitions,
+      addPartitionsToTxnApi,
       request,
       3,
       (response) => response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode,
@@ -97,7 +96,7 @@ export class PipeliningProducer {
     batch.append(Math.floor(this.#platform.clock.now()), null, new TextEncoder().encode(value));
     const topicData = [{ name, partitionData: [{ index, records: batch.build().slice() }] }];
     const request = { transactionalId: this.#transactionalId, acks: -1, timeoutMs: 2_000, topicData };
-    const response = await connection.sendVersion(produce, request, this.#bumpsEpoch ? 12 : 11).catch(nullIfRetriable);
+    const response = await connection.sendVersion(produceApi, request, this.#bumpsEpoch ? 12 : 11).catch(nullIfRetriable);
     const errorCode = response?.responses[0]!.partitionResponses[0]!.errorCode ?? ErrorCode.NETWORK_EXCEPTION;
     if (errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) mustBeRetriable(errorCode);
     return errorCode;
@@ -107,7 +106,7 @@ export class PipeliningProducer {
   async #coordinated<Req, Res>(of: Api<Req, Res>, request: Req, version: number, errorOf: (response: Decoded<Res>) => number) {
     for (;;) {
       if (this.#coordinator < 0) {
-        const found = await this.#send(this.#anyBroker(), findCoordinator, { keyType: 1, coordinatorKeys: [this.#transactionalId] }, 4);
+        const found = await this.#send(this.#anyBroker(), findCoordinatorApi, { keyType: 1, coordinatorKeys: [this.#transactionalId] }, 4);
         this.#coordinator = found?.coordinators[0]?.nodeId ?? -1;
       }
       const response = await this.#send(this.#coordinator, of, request, version);

@@ -205,39 +205,44 @@ test('empty retry topics do not slow down a topic with a backlog', () =>
   }));
 
 test.each([
-  [6, 'classic'],
-  [7, 'consumer'],
-] as const)('loses no record and retries none early while members crash, leave and join: seed %i, %s', (seed, groupProtocol) =>
-  inShop(seed, 3, async (shop) => {
-    const { random } = shop.simulation;
-    const letters = shop.deadLetters();
-    const done = new Set<number>();
-    const failedAtMs = new Map<string, number>();
-    const early: string[] = [];
-    // Record n fails n % 4 times, so every fourth becomes a dead letter.
-    const eachMessage = async ({ message, attempt }: MessageProcessing): Promise<void> => {
-      const id = Number(message.valueText);
-      const dueMs = attempt === 1 ? 0 : failedAtMs.get(`${id} ${attempt - 1}`)! + retryTopics[attempt - 2]!.delayMs;
-      if (!(shop.simulation.timeMs + 1 >= dueMs)) early.push(`${id} #${attempt}`);
-      await shop.wait(random.below(200));
-      if (attempt > id % 4) return void done.add(id);
-      if (!failedAtMs.has(`${id} ${attempt}`)) failedAtMs.set(`${id} ${attempt}`, shop.simulation.timeMs);
-      throw new Error('no');
-    };
-    const start = (): Member => shop.member({ eachMessage }, { groupProtocol, autoCommitIntervalMs: 200 });
-    const members = [start(), start()];
-    const ids = Array.from({ length: 120 }, (_, id) => id);
-    for (let round = 0; round < 12; round++) {
-      await shop.send(...ids.slice(round * 10, round * 10 + 10).map(String));
-      await shop.wait(random.below(12_000));
-      const [gone] = members.splice(random.below(2), 1, start());
-      if (round % 2 === 0) gone!.node.crash();
-      else void gone!.consumer.close();
-    }
-    const dead = (): Set<number> => new Set(letters.map(({ valueText }) => Number(valueText)));
-    await shop.until(() => done.size + dead().size >= ids.length);
-    expect(done).toEqual(new Set(ids.filter((id) => id % 4 < 3)));
-    expect(dead()).toEqual(new Set(ids.filter((id) => id % 4 === 3)));
-    expect(early).toEqual([]);
-  }),
+  [6, 'classic', 1],
+  [7, 'consumer', 1],
+  [8, 'classic', 8],
+  [9, 'consumer', 8],
+] as const)(
+  'loses no record and retries none early while members crash, leave and join: seed %i, %s, %i at once',
+  (seed, groupProtocol, count) =>
+    inShop(seed, 3, async (shop) => {
+      const { random } = shop.simulation;
+      const letters = shop.deadLetters();
+      const done = new Set<number>();
+      const failedAtMs = new Map<string, number>();
+      const early: string[] = [];
+      // Record n fails n % 4 times, so every fourth becomes a dead letter.
+      const eachMessage = async ({ message, attempt }: MessageProcessing): Promise<void> => {
+        const id = Number(message.valueText);
+        const dueMs = attempt === 1 ? 0 : failedAtMs.get(`${id} ${attempt - 1}`)! + retryTopics[attempt - 2]!.delayMs;
+        if (!(shop.simulation.timeMs + 1 >= dueMs)) early.push(`${id} #${attempt}`);
+        await shop.wait(random.below(200));
+        if (attempt > id % 4) return void done.add(id);
+        if (!failedAtMs.has(`${id} ${attempt}`)) failedAtMs.set(`${id} ${attempt}`, shop.simulation.timeMs);
+        throw new Error('no');
+      };
+      const start = (): Member =>
+        shop.member({ eachMessage, recordsConcurrentlyProcessed: count }, { groupProtocol, autoCommitIntervalMs: 200 });
+      const members = [start(), start()];
+      const ids = Array.from({ length: 120 }, (_, id) => id);
+      for (let round = 0; round < 12; round++) {
+        await shop.send(...ids.slice(round * 10, round * 10 + 10).map(String));
+        await shop.wait(random.below(12_000));
+        const [gone] = members.splice(random.below(2), 1, start());
+        if (round % 2 === 0) gone!.node.crash();
+        else void gone!.consumer.close();
+      }
+      const dead = (): Set<number> => new Set(letters.map(({ valueText }) => Number(valueText)));
+      await shop.until(() => done.size + dead().size >= ids.length);
+      expect(done).toEqual(new Set(ids.filter((id) => id % 4 < 3)));
+      expect(dead()).toEqual(new Set(ids.filter((id) => id % 4 === 3)));
+      expect(early).toEqual([]);
+    }),
 );

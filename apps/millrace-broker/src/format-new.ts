@@ -10,6 +10,7 @@ import {
 import type { Address, BrokerConfig } from '@millrace/config';
 import { isOfBitnami, parseInitialVoters } from '@millrace/config/internal';
 import type { Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { scramUsers } from './bitnami.js';
 import { type Machine, variableOf } from './machine.js';
 
@@ -116,7 +117,7 @@ async function anyListens({ network, clock, timers }: Platform, addresses: reado
   };
   do {
     if ((await Promise.allSettled(addresses.map(attempt))).some(({ status }) => status === 'fulfilled')) return true;
-    await new Promise<void>((resolve) => timers.schedule(SEARCH_INTERVAL_MS, resolve));
+    await sleep(timers, SEARCH_INTERVAL_MS);
     if (signal.aborted) throw new StartCancelledError();
   } while (clock.monotonic() < endMs);
   return false;

@@ -1,6 +1,7 @@
 /** Runs a node. The exit code is 0 after a clean shutdown, and 1 if the node could not start or failed. */
 import { logOptions, StartCancelledError, startNode, type StartNodeOptions } from '@millrace/broker';
 import { problemText, type BrokerConfig } from '@millrace/config';
+import { MILLRACE_VERSION } from '@millrace/config/internal/version';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { fetchAfterLookup } from '@millrace/platform/internal';
 import { parseArguments, usage, type BrokerArguments } from './arguments.js';
@@ -22,7 +23,7 @@ export interface BrokerProcess {
   onStarted?(): void;
 }
 
-const VERSION = '4.4.0 (Millrace 0.1.0)';
+const VERSION = `4.4.0 (Millrace ${MILLRACE_VERSION})`;
 
 export async function runBroker(args: readonly string[], process: BrokerProcess): Promise<number> {
   const parsed = parseArguments(args);

@@ -10,7 +10,7 @@ import { loadSettings } from '../src/load-settings.js';
 import type { Machine } from '../src/machine.js';
 
 type Texts = Record<string, string>;
-const imageText = readFileSync(new URL('../../../container/server.properties', import.meta.url), 'utf8');
+const imageText = readFileSync(new URL('../../../deploy/container/server.properties', import.meta.url), 'utf8');
 const addresses: Record<string, string[]> = {
   kafka: ['10.0.0.1'],
   other: ['10.0.0.2'],

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
+import manifest from '../package.json' with { type: 'json' };
 import { parseArguments } from '../src/arguments.js';
 import { runBroker } from '../src/run-broker.js';
 
@@ -198,7 +199,7 @@ describe('millrace-broker', () => {
     const help = await runAndStop(['--help']);
     expect(help).toMatchObject({ code: 0, err: [] });
     expect(help.out.join('\n')).toContain('Usage: millrace-broker [server.properties] [--override key=value …]');
-    expect((await runAndStop(['--version'])).out).toEqual(['4.4.0 (Millrace 0.1.0)']);
+    expect((await runAndStop(['--version'])).out).toEqual([`4.4.0 (Millrace ${manifest.version})`]);
   });
 
   test('accepts --override=key=value', () => {

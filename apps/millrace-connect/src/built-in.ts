@@ -4,6 +4,7 @@ import { datagenSource } from '@millrace/connect-datagen';
 import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsearch';
 import { httpSink, httpSource, webhookSource } from '@millrace/connect-http';
 import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
+import { mongoSink, mongoSource } from '@millrace/connect-mongodb';
 import { mysqlDialect, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
 import { debeziumPostgresSource, postgresCdcSource, postgresDialect, postgresSink, postgresSource } from '@millrace/connect-postgres';
 import { redisSink, redisStreamSource } from '@millrace/connect-redis';
@@ -32,6 +33,8 @@ export const builtInConnectors: readonly Connector[] = [
   defineJdbcSink(dialects),
   defineJdbcSource(dialects),
   defineDebeziumJdbcSink(dialects),
+  mongoSink,
+  mongoSource,
   redisSink,
   redisStreamSource,
   s3Sink,

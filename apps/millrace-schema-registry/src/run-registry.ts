@@ -1,4 +1,5 @@
 /** Runs a registry from its arguments. The exit code is 0 after a normal stop and 1 if the registry could not start. */
+import { MILLRACE_VERSION } from '@millrace/config/internal/version';
 import { nodeFiles } from '@millrace/platform';
 import { startRegistry } from '@millrace/schema-registry';
 import { decodeText } from '@millrace/text/decode-text';
@@ -13,7 +14,7 @@ export interface RegistryProcess {
   stopRequested: Promise<void>;
 }
 
-const VERSION = '8.2.0 (Millrace 0.1.0)';
+const VERSION = `8.2.0 (Millrace ${MILLRACE_VERSION})`;
 
 export async function runRegistry(args: readonly string[], process: RegistryProcess): Promise<number> {
   const parsed = parseArguments(args);

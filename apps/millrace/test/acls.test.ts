@@ -1,8 +1,8 @@
 import type { Acl } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { aclsOptions, runAcls } from '../src/acls.js';
-import { fakeAdmin } from './fake-admin.js';
+import { aclsOptions, runAcls } from '../src/tools/acls.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
 const acl: Acl = {
   resourceType: 'topic',
@@ -14,10 +14,13 @@ const acl: Acl = {
   permission: 'allow',
 };
 
+const properties = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS' };
+
 async function acls(args: string, { existing = [] as Acl[], input = [] as string[], file = '' } = {}) {
   const io = { ...fakeIo({ input }), readText: () => file };
-  const admin = fakeAdmin({ responses: { describeAcls: existing } });
-  await runAcls(aclsOptions(args.split(' '), io), admin, io);
+  const options = aclsOptions(args.split(' '), io);
+  const admin = await brokerWith({ properties, prepare: async (setup) => existing.length > 0 && setup.createAcls(existing) });
+  await runAcls(options, admin, io);
   const changes = admin.calls.filter(([name]) => name !== 'describeAcls').map(([name, list]) => [name, ...(list as Acl[]).map(short)]);
   return { printed: io.printed(), complaints: io.complaints, changes };
 }
@@ -100,7 +103,9 @@ describe('kafka-acls', () => {
       'ACLs for principal `User:bob`\nCurrent ACLs for resource `ResourcePattern(resourceType=TOPIC, name=t, patternType=LITERAL)`:\n' +
         '\t(principal=User:bob, host=*, operation=READ, permissionType=ALLOW)\n\n',
     );
-    expect(JSON.parse((await acls('--list --json', { existing })).printed)).toEqual(existing);
+    // The broker lists ACLs in the order of their random IDs.
+    const listed = JSON.parse((await acls('--list --json', { existing })).printed);
+    expect(listed.toSorted((a, b) => a.principal.localeCompare(b.principal))).toEqual(existing);
   });
 
   test.each([

@@ -7,9 +7,9 @@ import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
 import { codecByName, ensureCodec } from '@millrace/protocol';
 import { expect, test } from 'vitest';
-import { backup } from '../src/backup/backup.js';
-import { readCompleteManifest } from '../src/backup/manifest.js';
-import { restore } from '../src/backup/restore.js';
+import { backup } from '../src/tools/backup/backup.js';
+import { readCompleteManifest } from '../src/tools/backup/manifest.js';
+import { restore } from '../src/tools/backup/restore.js';
 import { fakeIo } from './fake-io.js';
 
 const BROKER = 'broker:9092';

@@ -2,7 +2,7 @@ import { readTls, type Tls } from '@millrace/key-stores';
 import { propertiesRecord } from '@millrace/config/properties';
 import { X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { certificatesTool } from '../src/certificates.js';
+import { certificatesTool } from '../src/tools/certificates.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
 
 const nowMs = Date.parse('2027-01-01');

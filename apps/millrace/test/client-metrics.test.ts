@@ -1,20 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { clientMetricsOptions, runClientMetrics } from '../src/client-metrics.js';
-import { fakeAdmin } from './fake-admin.js';
+import { clientMetricsOptions, runClientMetrics } from '../src/tools/client-metrics.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
-const entry = (name: string, value: string, source: string) => ({ name, value, source, isSensitive: false, synonyms: [] });
-const configs = {
-  'client-metrics:shops': [
-    entry('interval.ms', '300000', 'DEFAULT_CONFIG'),
-    entry('metrics', 'org.apache.kafka.producer', 'CLIENT_METRICS_CONFIG'),
-  ],
-};
+const configs = { 'client-metrics:shops': { metrics: 'org.apache.kafka.producer' } };
 
 async function run(args: string, changes: unknown[] = []): Promise<string> {
   const io = fakeIo();
-  const admin = { ...fakeAdmin({ configs }), alterConfigs: (...change: unknown[]) => Promise.resolve(void changes.push(change)) };
+  const admin = await brokerWith({ configs });
   await runClientMetrics(clientMetricsOptions(args.split(' '), io), admin, io);
+  for (const [, [{ changes: list, ...resource }]] of admin.calls) changes.push([resource, list]);
   return io.printed();
 }
 
@@ -50,7 +45,7 @@ describe('kafka-client-metrics', () => {
   test("lists, describes and deletes subscriptions with the words of Kafka's tool", async () => {
     expect(await run('--list')).toBe('shops\n');
     expect(await run('--describe')).toBe(
-      'Client metrics configs for shops are:\n  interval.ms=300000\n  metrics=org.apache.kafka.producer\n',
+      'Client metrics configs for shops are:\n  interval.ms=300000\n  match=\n  metrics=org.apache.kafka.producer\n',
     );
     const changes: unknown[] = [];
     expect(await run('--delete --name shops', changes)).toBe('Deleted client metrics config for shops.\n');

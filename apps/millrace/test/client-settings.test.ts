@@ -2,9 +2,9 @@ import { consumerTable, producerTable } from '@millrace/config';
 import { consumerOptionTable } from '@millrace/consumer';
 import { Producer, producerOptionTable } from '@millrace/producer';
 import { expect, test } from 'vitest';
-import { clientSettings } from '../src/client-settings.js';
-import { consumerOptions } from '../src/console/connect-consumer.js';
-import { producerOptions } from '../src/console/connect-producer.js';
+import { clientSettings } from '../src/cli/client-settings.js';
+import { consumerOptions } from '../src/tools/console/connect-consumer.js';
+import { producerOptions } from '../src/tools/console/connect-producer.js';
 
 const given = { 'bootstrap.servers': '127.0.0.1:1', 'enable.metrics.push': 'false', 'enable.idempotence': 'true' };
 const ofProducer = (more = {}) => producerOptions(clientSettings(producerTable, { ...given, ...more }));

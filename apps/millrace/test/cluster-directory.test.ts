@@ -1,7 +1,7 @@
 import { memoryFiles } from '@millrace/platform/memory';
 import { formatDirectory } from '@millrace/storage';
 import { expect, test } from 'vitest';
-import { clusterDirectory } from '../src/local-cluster/cluster-directory.js';
+import { clusterDirectory } from '../src/tools/local-cluster/cluster-directory.js';
 
 const CLUSTER_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 

@@ -1,16 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { clusterTool, listEndpoints } from '../src/cluster-tool.js';
-import { describeLogDirs } from '../src/log-dirs.js';
-import { fakeAdmin, node } from './fake-admin.js';
+import { clusterTool, listEndpoints } from '../src/tools/cluster-tool.js';
+import { describeLogDirs } from '../src/tools/log-dirs.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
-const nodes = [node(2, { host: 'broker-two', isFenced: true }), node(1, { rack: 'r1' })];
+const node = (nodeId: number, more = {}) => ({ nodeId, host: 'localhost', port: 9091 + nodeId, rack: null, isFenced: false, ...more });
+const describeCluster = { brokers: [node(2, { host: 'broker-two', isFenced: true }), node(1, { rack: 'r1' })] };
 
 describe('kafka-cluster', () => {
   test('list-endpoints prints brokers with their state, and controllers without', async () => {
     const io = fakeIo();
-    await listEndpoints({}, fakeAdmin({ nodes }), io);
-    await listEndpoints({ bootstrapController: 'c:1' }, fakeAdmin({ nodes: [node(1)] }), io);
+    await listEndpoints({}, await brokerWith({ responses: { describeCluster } }), io);
+    await listEndpoints({ bootstrapController: 'c:1' }, await brokerWith({ responses: { describeCluster: { brokers: [node(1)] } } }), io);
     expect(
       io
         .printed()
@@ -51,7 +52,7 @@ describe('kafka-log-dirs', () => {
     const io = fakeIo();
     await describeLogDirs(
       { topicList: '', brokerList: '', ...options },
-      fakeAdmin({ nodes, responses: { describeLogDirs: directories } }),
+      await brokerWith({ responses: { describeCluster, describeLogDirs: directories } }),
       io,
     );
     return io.printed();
@@ -67,6 +68,18 @@ describe('kafka-log-dirs', () => {
       ].join('\n'),
     );
     expect(JSON.parse(await describeWith({ json: true }))).toMatchObject({ brokers: [{ broker: 1 }, { broker: 2, logDirs: [] }] });
+  });
+
+  test('prints the endpoint and the replicas that the broker reports', async () => {
+    const admin = await brokerWith({ topics: { t: 1 } });
+    const [{ port }] = (await admin.describeCluster()).brokers;
+    const [endpoints, dirs] = [fakeIo(), fakeIo()];
+    await listEndpoints({ json: true }, admin, endpoints);
+    expect(JSON.parse(endpoints.printed())).toEqual([
+      { id: 1, host: '127.0.0.1', port, rack: null, isFenced: false, endpointType: 'broker' },
+    ]);
+    await describeLogDirs({ topicList: 't', brokerList: '', json: true }, admin, dirs);
+    expect(JSON.parse(dirs.printed()).brokers).toMatchObject([{ broker: 1, logDirs: [{ partitions: [{ partition: 't-0', size: 0 }] }] }]);
   });
 
   test('refuses brokers that do not exist', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { clusterAddress } from '../src/cluster.js';
+import { clusterAddress } from '../src/cli/cluster.js';
 import { fakeIo } from './fake-io.js';
 
 describe('the address of the cluster', () => {

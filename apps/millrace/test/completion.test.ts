@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { allCompletions, completionTool } from '../src/completion.js';
-import { tools } from '../src/tools.js';
+import { allCompletions, completionTool } from '../src/tools/completion.js';
+import { tools } from '../src/tools/table.js';
 import { fakeIo } from './fake-io.js';
 
 async function scriptFor(shell: string): Promise<string> {

@@ -1,32 +1,38 @@
 import { describe, expect, test } from 'vitest';
-import { parseAddConfig } from '../src/configs/config-changes.js';
-import { configsOptions } from '../src/configs/configs-options.js';
-import { runConfigs } from '../src/configs/configs.js';
-import { configEntry, fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
+import { describedConfigs } from '../src/cli/admin-results.js';
+import { parseAddConfig } from '../src/tools/configs/config-changes.js';
+import { configsOptions } from '../src/tools/configs/configs-options.js';
+import { runConfigs } from '../src/tools/configs/configs.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
+import { brokerWith, type Content } from './test-cluster.js';
 
-async function configs(args: string, cluster: FakeCluster = {}, files: FakeIoOptions = {}) {
+async function configs(args: string, cluster: Content = {}, files: FakeIoOptions = {}) {
   const io = fakeIo(files);
-  const admin = fakeAdmin(cluster);
-  await runConfigs(configsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io), admin, io);
+  const options = configsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io);
+  const admin = await brokerWith(cluster);
+  await runConfigs(options, admin, io);
   return { printed: io.printed(), calls: admin.calls };
 }
 
-const cluster: FakeCluster = {
-  topics: [topic('t', 1)],
+const cluster: Content = {
+  properties: { 'log.retention.ms': 2 },
+  topics: { t: 1 },
   configs: {
-    'topic:t': [
-      configEntry('retention.ms', '1', 'DYNAMIC_TOPIC_CONFIG', [
-        { name: 'retention.ms', value: '1', source: 'DYNAMIC_TOPIC_CONFIG' },
-        { name: 'log.retention.ms', value: '2', source: 'STATIC_BROKER_CONFIG' },
-      ]),
-      configEntry('flush.ms', '5', 'DEFAULT_CONFIG'),
-    ],
-    'broker:': [configEntry('log.retention.ms', '3', 'DYNAMIC_DEFAULT_BROKER_CONFIG')],
-    'broker:1': [configEntry('log.retention.ms', '4', 'DYNAMIC_BROKER_CONFIG'), configEntry('node.id', '1', 'STATIC_BROKER_CONFIG')],
-    'group:g': [configEntry('consumer.session.timeout.ms', '46000', 'DYNAMIC_GROUP_CONFIG')],
+    'topic:t': { 'retention.ms': '1' },
+    'broker:': { 'log.roll.ms': '3' },
+    'broker:1': { 'log.roll.jitter.ms': '4' },
+    'group:g': { 'consumer.session.timeout.ms': '46000' },
   },
 };
+
+/** Content with quotas, and with credentials of the user u by their iterations. */
+const withQuotas = (quotas, iterations = {}): Content => ({
+  async prepare(admin) {
+    if (quotas.length > 0) await admin.alterClientQuotas(quotas);
+    for (const [mechanism, count] of Object.entries(iterations))
+      await admin.alterUserScramCredentials([{ user: 'u', mechanism, password: 'p', iterations: count }]);
+  },
+});
 
 describe('kafka-configs', () => {
   test.each([
@@ -38,23 +44,28 @@ describe('kafka-configs', () => {
 
   test('describes a topic', async () => {
     const row =
-      '  retention.ms=1 sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:retention.ms=1, STATIC_BROKER_CONFIG:log.retention.ms=2}\n';
+      '  retention.ms=1 sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:retention.ms=1, STATIC_BROKER_CONFIG:log.retention.ms=2, DEFAULT_CONFIG:log.retention.hours=168}\n';
     expect((await configs('--describe --topic t', cluster)).printed).toBe(`Dynamic configs for topic t are:\n${row}`);
     expect((await configs('--describe --entity-type topics --entity-name t', cluster)).printed).toBe(
       `Dynamic configs for topic t are:\n${row}`,
     );
     expect((await configs('--describe --entity-type topics', cluster)).printed).toBe(`Dynamic configs for topic t are:\n${row}`);
-    expect((await configs('--describe --topic t --all', cluster)).printed).toBe(
-      `All configs for topic t are:\n  flush.ms=5 sensitive=false synonyms={}\n${row}`,
-    );
+    const [title, ...rows] = (await configs('--describe --topic t --all', cluster)).printed.split(/(?<=\n)/);
+    expect(title).toBe('All configs for topic t are:\n');
+    const names = (await describedConfigs(await brokerWith(cluster), { type: 'topic', name: 't' })).map(({ name }) => name);
+    expect(rows.map((line) => line.trim().split('=')[0])).toEqual(names.toSorted());
+    expect(rows.filter((line) => /^ {2}(flush|retention)\.ms=/.test(line))).toEqual([
+      '  flush.ms=9223372036854775807 sensitive=false synonyms={}\n',
+      row,
+    ]);
   });
 
   test('describes brokers, their defaults, and groups', async () => {
     expect((await configs('--describe --broker 1', cluster)).printed).toBe(
-      'Dynamic configs for broker 1 are:\n  log.retention.ms=4 sensitive=false synonyms={}\n',
+      'Dynamic configs for broker 1 are:\n  log.roll.jitter.ms=4 sensitive=false synonyms={DYNAMIC_BROKER_CONFIG:log.roll.jitter.ms=4, DEFAULT_CONFIG:log.roll.jitter.hours=0}\n',
     );
     expect((await configs('--describe --broker-defaults', cluster)).printed).toBe(
-      'Default configs for brokers in the cluster are:\n  log.retention.ms=3 sensitive=false synonyms={}\n',
+      'Default configs for brokers in the cluster are:\n  log.roll.ms=3 sensitive=false synonyms={DYNAMIC_DEFAULT_BROKER_CONFIG:log.roll.ms=3}\n',
     );
     expect((await configs('--describe --entity-type brokers', cluster)).printed).toMatch(
       /^Dynamic configs for broker 1 are:\n.*\nDefault configs for brokers in the cluster are:\n/,
@@ -66,31 +77,41 @@ describe('kafka-configs', () => {
   });
 
   test('sets values from flags and files, and deletes settings', async () => {
-    expect(await configs('--alter --topic t --add-config retention.ms=5,cleanup.policy=[compact,delete]')).toEqual({
+    expect(await configs('--alter --topic t --add-config retention.ms=5,cleanup.policy=[compact,delete]', cluster)).toEqual({
       printed: 'Completed updating config for topic t.\n',
       calls: [
         [
           'alterConfigs',
-          { type: 'topic', name: 't' },
           [
-            { name: 'retention.ms', value: '5' },
-            { name: 'cleanup.policy', value: 'compact,delete' },
+            {
+              type: 'topic',
+              name: 't',
+              changes: [
+                { name: 'retention.ms', value: '5' },
+                { name: 'cleanup.policy', value: 'compact,delete' },
+              ],
+            },
           ],
         ],
       ],
     });
     expect((await configs('--alter --topic t --delete-config retention.ms', cluster)).calls).toEqual([
-      ['alterConfigs', { type: 'topic', name: 't' }, [{ name: 'retention.ms', value: null }]],
+      ['alterConfigs', [{ type: 'topic', name: 't', changes: [{ name: 'retention.ms', value: null }] }]],
     ]);
     expect(await configs('--alter --broker-defaults --add-config-file f', {}, { files: { f: 'a=1\nb = 2\n' } })).toEqual({
       printed: 'Completed updating default config for brokers in the cluster.\n',
       calls: [
         [
           'alterConfigs',
-          { type: 'broker', name: '' },
           [
-            { name: 'a', value: '1' },
-            { name: 'b', value: '2' },
+            {
+              type: 'broker',
+              name: '',
+              changes: [
+                { name: 'a', value: '1' },
+                { name: 'b', value: '2' },
+              ],
+            },
           ],
         ],
       ],
@@ -159,50 +180,43 @@ describe('kafka-configs', () => {
   ])('refuses %j', async (args, message) => await expect(configs(args, cluster)).rejects.toThrow(message));
 
   test("describes quotas and credentials in Kafka's format", async () => {
-    const some: FakeCluster = {
-      quotas: [
-        {
-          entity: { 'client-id': null, user: 'u' },
-          quotas: new Map([
-            ['producer_byte_rate', 10_000_000],
-            ['consumer_byte_rate', 0.5],
-          ]),
-        },
-        { entity: { ip: '10.0.0.1' }, quotas: new Map([['connection_creation_rate', 3]]) },
+    const some = withQuotas(
+      [
+        { entity: { user: 'u' }, quotas: { producer_byte_rate: 7 } },
+        { entity: { user: null }, quotas: { producer_byte_rate: 8 } },
+        { entity: { 'client-id': null, user: 'u' }, quotas: { request_percentage: 0.5, producer_byte_rate: 10_000_000 } },
+        { entity: { ip: '10.0.0.1' }, quotas: { connection_creation_rate: 3 } },
       ],
-      credentials: [
-        {
-          user: 'u',
-          credentials: [
-            { mechanism: 'SCRAM-SHA-256', iterations: 8192 },
-            { mechanism: 'SCRAM-SHA-512', iterations: 4096 },
-          ],
-        },
-      ],
-    };
-    const quotas =
-      "Quota configs for user-principal 'u', the default client-id are consumer_byte_rate=0.5, producer_byte_rate=1.0E7\nQuota configs for ip '10.0.0.1' are connection_creation_rate=3.0\n";
+      { 'SCRAM-SHA-256': 8192, 'SCRAM-SHA-512': 4096 },
+    );
+    expect((await configs('--describe --user u --client-defaults', some)).printed).toBe(
+      "Quota configs for user-principal 'u', the default client-id are producer_byte_rate=1.0E7, request_percentage=0.5\n",
+    );
+    expect((await configs('--describe --entity-type ips', some)).printed).toBe(
+      "Quota configs for ip '10.0.0.1' are connection_creation_rate=3.0\n",
+    );
+    const quotas = "Quota configs for user-principal 'u' are producer_byte_rate=7.0\n";
     const credentials =
       "SCRAM credential configs for user-principal 'u' are SCRAM-SHA-256=iterations=8192, SCRAM-SHA-512=iterations=4096\n";
     expect(await configs('--describe --user u', some)).toEqual({
       printed: quotas + credentials,
       calls: [
-        ['describeQuotas', [{ type: 'user', name: 'u' }]],
-        ['describeCredentials', ['u']],
+        ['describeClientQuotas', [{ type: 'user', name: 'u' }]],
+        ['describeUserScramCredentials', ['u']],
       ],
     });
     expect((await configs('--describe --entity-type users', some)).calls).toEqual([
-      ['describeQuotas', [{ type: 'user' }]],
-      ['describeCredentials', null],
+      ['describeClientQuotas', [{ type: 'user' }]],
+      ['describeUserScramCredentials', null],
     ]);
     // Credentials belong to one user, and to no client.
     expect(await configs('--describe --user-defaults', some)).toEqual({
-      printed: quotas,
-      calls: [['describeQuotas', [{ type: 'user', name: null }]]],
+      printed: 'Quota configs for the default user-principal are producer_byte_rate=8.0\n',
+      calls: [['describeClientQuotas', [{ type: 'user', name: null }]]],
     });
     expect((await configs('--describe --user u --client-defaults', some)).calls).toEqual([
       [
-        'describeQuotas',
+        'describeClientQuotas',
         [
           { type: 'user', name: 'u' },
           { type: 'client-id', name: null },
@@ -211,54 +225,64 @@ describe('kafka-configs', () => {
     ]);
     expect((await configs('--describe --entity-type clients --entity-default --entity-type users --entity-name u', some)).calls).toEqual([
       [
-        'describeQuotas',
+        'describeClientQuotas',
         [
           { type: 'client-id', name: null },
           { type: 'user', name: 'u' },
         ],
       ],
     ]);
-    expect((await configs('--describe --entity-type ips', some)).calls).toEqual([['describeQuotas', [{ type: 'ip' }]]]);
+    expect((await configs('--describe --entity-type ips', some)).calls).toEqual([['describeClientQuotas', [{ type: 'ip' }]]]);
   });
 
   test('prints JSON with --json', async () => {
-    const some: FakeCluster = {
-      ...cluster,
-      topics: [topic('t', 1)],
-      configs: { 'topic:t': [configEntry('retention.ms', '7', 'DYNAMIC_TOPIC_CONFIG'), configEntry('x', '1', 'DEFAULT_CONFIG')] },
-      quotas: [{ entity: { user: 'u' }, quotas: new Map([['producer_byte_rate', 5]]) }],
-      credentials: [{ user: 'u', credentials: [{ mechanism: 'SCRAM-SHA-256', iterations: 4096 }] }],
+    const some = {
+      topics: { t: 1 },
+      configs: { 'topic:t': { 'retention.ms': '7' } },
+      ...withQuotas([{ entity: { user: 'u' }, quotas: { producer_byte_rate: 5 } }], { 'SCRAM-SHA-256': 4096 }),
     };
+    const entry = { name: 'retention.ms', value: '7', source: 'DYNAMIC_TOPIC_CONFIG' };
     expect(JSON.parse((await configs('--describe --topic t --json', some)).printed)).toEqual([
-      { type: 'topic', name: 't', configs: [configEntry('retention.ms', '7', 'DYNAMIC_TOPIC_CONFIG')] },
+      {
+        type: 'topic',
+        name: 't',
+        configs: [{ ...entry, type: 'LONG', isReadOnly: false, isSensitive: false, documentation: null, synonyms: [entry] }],
+      },
     ]);
     expect(JSON.parse((await configs('--describe --user u --json', some)).printed)).toEqual({
       quotas: [{ entity: { user: 'u' }, quotas: { producer_byte_rate: 5 } }],
-      credentials: some.credentials,
+      credentials: [{ user: 'u', error: null, credentials: [{ mechanism: 'SCRAM-SHA-256', iterations: 4096 }] }],
     });
   });
 
   test('alters quotas and credentials', async () => {
     expect(await configs('--alter --user u --client-defaults --add-config producer_byte_rate=1e3,request_percentage=50.5')).toEqual({
       printed: 'Completed updating config for user u.\n',
-      calls: [['alterQuotas', { user: 'u', 'client-id': null }, { producer_byte_rate: 1000, request_percentage: 50.5 }]],
+      calls: [
+        [
+          'alterClientQuotas',
+          [{ entity: { user: 'u', 'client-id': null }, quotas: { producer_byte_rate: 1000, request_percentage: 50.5 } }],
+        ],
+      ],
     });
     expect((await configs('--alter --ip-defaults --add-config connection_creation_rate=4')).printed).toBe(
       'Completed updating default config for ips in the cluster.\n',
     );
-    const some: FakeCluster = { quotas: [{ entity: { 'client-id': 'c' }, quotas: new Map([['consumer_byte_rate', 1]]) }] };
+    const some: Content = withQuotas([{ entity: { 'client-id': 'c' }, quotas: { consumer_byte_rate: 1 } }]);
     expect(await configs('--alter --client c --delete-config consumer_byte_rate', some)).toEqual({
       printed: 'Completed updating config for client c.\n',
       calls: [
-        ['describeQuotas', [{ type: 'client-id', name: 'c' }]],
-        ['alterQuotas', { 'client-id': 'c' }, { consumer_byte_rate: null }],
+        ['describeClientQuotas', [{ type: 'client-id', name: 'c' }]],
+        ['alterClientQuotas', [{ entity: { 'client-id': 'c' }, quotas: { consumer_byte_rate: null } }]],
       ],
     });
-    expect(await configs('--alter --user u --add-config SCRAM-SHA-512=[password=a=b] --delete-config SCRAM-SHA-256')).toEqual({
+    const both = '--alter --user u --add-config SCRAM-SHA-512=[password=a=b] --delete-config SCRAM-SHA-256';
+    await expect(configs(both, withQuotas([], { 'SCRAM-SHA-256': 4096 }))).rejects.toThrow('cannot be altered twice in the same request');
+    expect(await configs(both, { responses: { alterUserScramCredentials: [] } })).toEqual({
       printed: 'Completed updating config for user u.\n',
       calls: [
         [
-          'alterCredentials',
+          'alterUserScramCredentials',
           [
             { user: 'u', mechanism: 'SCRAM-SHA-512', password: 'a=b', iterations: 4096 },
             { user: 'u', mechanism: 'SCRAM-SHA-256' },
@@ -269,13 +293,13 @@ describe('kafka-configs', () => {
   });
 
   test('alters log levels of a broker', async () => {
-    const some: FakeCluster = { configs: { 'broker-logger:1': [configEntry('root', 'INFO', 'DYNAMIC_BROKER_LOGGER_CONFIG')] } };
+    const some: Content = { configs: { 'broker-logger:1': { root: 'FATAL' } } };
     expect(await configs('--alter --broker-logger 1 --add-config root=WARN', some)).toEqual({
       printed: 'Completed updating config for broker-logger 1.\n',
-      calls: [['alterConfigs', { type: 'broker-logger', name: '1' }, [{ name: 'root', value: 'WARN' }]]],
+      calls: [['alterConfigs', [{ type: 'broker-logger', name: '1', changes: [{ name: 'root', value: 'WARN' }] }]]],
     });
     expect((await configs('--describe --broker-logger 1', some)).printed).toBe(
-      'Dynamic configs for broker-logger 1 are:\n  root=INFO sensitive=false synonyms={}\n',
+      'Dynamic configs for broker-logger 1 are:\n  kafka.authorizer.logger=FATAL sensitive=false synonyms={}\n  root=FATAL sensitive=false synonyms={}\n',
     );
     expect((await configs('--describe --broker-logger 7', some)).printed).toBe(
       "The broker-logger '7' doesn't exist and doesn't have dynamic config.\n",
@@ -304,8 +328,8 @@ describe('kafka-configs', () => {
     ['5.', 5],
     ['+1e3', 1000],
   ])("accepts numbers in Java's notation: %s", async (text, value) => {
-    expect((await configs(`--alter --user u --add-config producer_byte_rate=${text}`)).calls).toEqual([
-      ['alterQuotas', { user: 'u' }, { producer_byte_rate: value }],
+    expect((await configs(`--alter --user u --add-config request_percentage=${text}`)).calls).toEqual([
+      ['alterClientQuotas', [{ entity: { user: 'u' }, quotas: { request_percentage: value } }]],
     ]);
   });
 

@@ -1,6 +1,6 @@
 import { NetworkError, type Connection, type ConnectionHandler, type Network, type Platform, type Tls } from '@millrace/platform';
 import { describe, expect, test } from 'vitest';
-import { ConnectionWatch } from '../src/connection-watch.js';
+import { ConnectionWatch } from '../src/cli/connection-watch.js';
 
 /** A fake network and clock, controlled by the test. */
 function world(connect: () => Error | null) {

@@ -2,11 +2,11 @@ import { consumerTable } from '@millrace/config';
 import { encodeCoordinatorRecord, transactionLogKey, transactionLogValue, type CoordinatorRecord } from '@millrace/coordinator';
 import { Writer } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { clientSettings } from '../src/client-settings.js';
-import { consumerOptions } from '../src/console/connect-consumer.js';
-import { consoleConsumerOptions } from '../src/console/console-consumer-options.js';
-import { consumeToConsole } from '../src/console/console-consumer.js';
-import type { ConsumedRecord, ConsumerPort } from '../src/console/ports.js';
+import { clientSettings } from '../src/cli/client-settings.js';
+import { consumerOptions } from '../src/tools/console/connect-consumer.js';
+import { consoleConsumerOptions } from '../src/tools/console/console-consumer-options.js';
+import { consumeToConsole } from '../src/tools/console/console-consumer.js';
+import type { ConsumedRecord, ConsumerPort } from '../src/tools/console/ports.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
 
 const bytes = (text: string | null): Uint8Array | null => (text === null ? null : new TextEncoder().encode(text));

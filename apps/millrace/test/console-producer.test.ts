@@ -2,11 +2,11 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { producerTable } from '@millrace/config';
 import { describe, expect, test } from 'vitest';
-import { clientOptions, clientSettings } from '../src/client-settings.js';
-import { producerOptions } from '../src/console/connect-producer.js';
-import { consoleProducerOptions } from '../src/console/console-producer-options.js';
-import { produceLines } from '../src/console/console-producer.js';
-import type { ProducerPort, RecordToSend } from '../src/console/ports.js';
+import { clientOptions, clientSettings } from '../src/cli/client-settings.js';
+import { producerOptions } from '../src/tools/console/connect-producer.js';
+import { consoleProducerOptions } from '../src/tools/console/console-producer-options.js';
+import { produceLines } from '../src/tools/console/console-producer.js';
+import type { ProducerPort, RecordToSend } from '../src/tools/console/ports.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
 
 const to = ['--bootstrap-server', 'b:1', '--topic', 't'];

@@ -1,9 +1,9 @@
 import { consumerTable } from '@millrace/config';
 import { expect, test } from 'vitest';
-import { clientSettings } from '../src/client-settings.js';
-import { shareConsumerOptions } from '../src/console/connect-consumer.js';
-import { consoleShareConsumerOptions, shareToConsole } from '../src/console/console-share-consumer.js';
-import type { ConsumedRecord } from '../src/console/ports.js';
+import { clientSettings } from '../src/cli/client-settings.js';
+import { shareConsumerOptions } from '../src/tools/console/connect-consumer.js';
+import { consoleShareConsumerOptions, shareToConsole } from '../src/tools/console/console-share-consumer.js';
+import type { ConsumedRecord } from '../src/tools/console/ports.js';
 import { fakeIo } from './fake-io.js';
 
 const from = ['--bootstrap-server', 'b:1', '--topic', 't', '--timeout-ms', '500'];

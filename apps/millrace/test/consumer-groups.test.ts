@@ -1,66 +1,60 @@
+import { KafkaError, type GroupDescription } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import type { GroupDescription } from '../src/admin-port.js';
-import { consumerGroupsTool, runConsumerGroups } from '../src/consumer-groups/consumer-groups.js';
-import { durationMs, epochMs } from '../src/consumer-groups/datetime.js';
-import { groupsOptions } from '../src/consumer-groups/groups-options.js';
-import { parseResetPlan } from '../src/consumer-groups/reset-plan.js';
-import { fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
+import { consumerGroupsTool, runConsumerGroups } from '../src/tools/consumer-groups/consumer-groups.js';
+import { durationMs, epochMs } from '../src/tools/consumer-groups/datetime.js';
+import { groupsOptions } from '../src/tools/consumer-groups/groups-options.js';
+import { parseResetPlan } from '../src/tools/consumer-groups/reset-plan.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
+import { brokerWith, type Content, consuming } from './test-cluster.js';
 
-const coordinator = { id: 1, host: 'localhost', port: 9092 };
-const empty: GroupDescription = {
-  groupId: 'g',
-  state: 'Empty',
-  protocol: '',
-  coordinator,
-  epoch: null,
-  targetAssignmentEpoch: null,
-  members: [],
-};
+const coordinator = { nodeId: 1, host: 'localhost', port: 9092 };
 const classic = { groupInstanceId: null, epoch: null, targetAssignment: null, upgraded: null };
 const stable: GroupDescription = {
   groupId: 'g',
+  error: null,
   state: 'Stable',
-  protocol: 'range',
+  assignor: 'range',
   coordinator,
   epoch: null,
   targetAssignmentEpoch: null,
   members: [
-    { ...classic, memberId: 'm1', clientId: 'c1', host: '/10.0.0.1', assignment: [{ topic: 't', partition: 1 }] },
+    { ...classic, memberId: 'm1', clientId: 'c1', clientHost: '/10.0.0.1', assignment: [{ topic: 't', partition: 1 }] },
     {
       ...classic,
       memberId: 'm2',
       clientId: 'c2',
-      host: '/10.0.0.2',
+      clientHost: '/10.0.0.2',
       assignment: [
         { topic: 't', partition: 2 },
         { topic: 't', partition: 0 },
       ],
     },
-    { ...classic, memberId: 'm3', clientId: 'c3', host: '/10.0.0.3', assignment: [] },
+    { ...classic, memberId: 'm3', clientId: 'c3', clientHost: '/10.0.0.3', assignment: [] },
   ],
 };
-const cluster: FakeCluster = {
-  topics: [topic('t', 4)],
-  committed: [
-    { topic: 't', partition: 0, offset: 5, leaderEpoch: 0 },
-    { topic: 't', partition: 1, offset: 6, leaderEpoch: 0 },
-    { topic: 't', partition: 3, offset: 7, leaderEpoch: null },
-  ],
-  ends: { 't-0': 10, 't-1': 6, 't-2': 3, 't-3': 20 },
-  starts: { 't-0': 2, 't-1': 0, 't-2': 0, 't-3': 0 },
+const cluster: Content = {
+  topics: { t: [[2, 10], [0, 6], [0, 3], [0, 20]] }, // prettier-ignore
+  committed: {
+    g: [
+      { topic: 't', partition: 0, offset: 5, leaderEpoch: 0 },
+      { topic: 't', partition: 1, offset: 6, leaderEpoch: 0 },
+      { topic: 't', partition: 3, offset: 7 },
+    ],
+  },
 };
+const describing = (group): Content => ({ responses: { describeConsumerGroups: [group] } });
 
-async function groups(args: string, more: FakeCluster = {}, files: FakeIoOptions = {}) {
+async function groups(args: string, more: Content = {}, files: FakeIoOptions = {}) {
   const io = fakeIo(files);
-  const admin = fakeAdmin({ ...cluster, ...more });
-  const code = await runConsumerGroups(groupsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io), admin, io);
+  const options = groupsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io);
+  const admin = await brokerWith({ ...cluster, ...more });
+  const code = await runConsumerGroups(options, admin, io);
   return { code, printed: io.printed(), complaints: io.complaints, calls: admin.calls };
 }
 
 describe('kafka-consumer-groups --describe', () => {
   test('shows offsets and lag, first for the members with the most partitions, last for unread partitions', async () => {
-    expect((await groups('--describe --group g', { groups: [stable] })).printed).toBe(
+    expect((await groups('--describe --group g', describing(stable))).printed).toBe(
       [
         '',
         'GROUP           TOPIC           PARTITION  CURRENT-OFFSET  LOG-END-OFFSET  LAG             CONSUMER-ID     HOST            CLIENT-ID',
@@ -74,7 +68,7 @@ describe('kafka-consumer-groups --describe', () => {
   });
 
   test('adds the leader epoch with --verbose', async () => {
-    const { printed } = await groups('--describe --group g --verbose', { groups: [stable] });
+    const { printed } = await groups('--describe --group g --verbose', describing(stable));
     expect(printed).toContain('PARTITION  LEADER-EPOCH    CURRENT-OFFSET');
     expect(printed).toContain('g               t               0          0               5 ');
     expect(printed).toContain('g               t               3          -               7 ');
@@ -83,19 +77,19 @@ describe('kafka-consumer-groups --describe', () => {
   test('shows only the header for a group without members', async () => {
     const long = 'a-name-that-needs-more-room';
     for (const groupId of ['g', long]) {
-      expect((await groups(`--describe --group ${groupId} --members`, { groups: [{ ...empty, groupId }] })).printed).toBe(
+      expect((await groups(`--describe --group ${groupId} --members`, { committed: { [groupId]: cluster.committed.g } })).printed).toBe(
         '\nGROUP           CONSUMER-ID     HOST            CLIENT-ID       #PARTITIONS     \n',
       );
     }
   });
 
   test('shows a dash instead of the assignor for a group without members', async () => {
-    const { printed } = await groups('--describe --group g --state', { groups: [{ ...empty, protocol: '' }] });
+    const { printed } = await groups('--describe --group g --state');
     expect(printed.split('\n')[2]).toMatch(/^g +\S+  \(1\) +- +Empty +0$/);
   });
 
   test('shows members', async () => {
-    expect((await groups('--describe --group g --members', { groups: [stable] })).printed).toBe(
+    expect((await groups('--describe --group g --members', describing(stable))).printed).toBe(
       [
         '',
         'GROUP           CONSUMER-ID     HOST            CLIENT-ID       #PARTITIONS     ',
@@ -105,13 +99,11 @@ describe('kafka-consumer-groups --describe', () => {
         '',
       ].join('\n'),
     );
-    const verbose = (await groups('--describe --group g --members --verbose', { groups: [stable] })).printed;
+    const verbose = (await groups('--describe --group g --members --verbose', describing(stable))).printed;
     expect(verbose).toContain('#PARTITIONS     CURRENT-EPOCH   CURRENT-ASSIGNMENT   TARGET-EPOCH    TARGET-ASSIGNMENT   ');
     expect(verbose).toContain('t:0,2');
     const named = { ...stable, members: stable.members.map((member) => ({ ...member, groupInstanceId: 'one' })) };
-    expect((await groups('--describe --group g --members', { groups: [named] })).printed).toContain(
-      'CONSUMER-ID     GROUP-INSTANCE-ID HOST',
-    );
+    expect((await groups('--describe --group g --members', describing(named))).printed).toContain('CONSUMER-ID     GROUP-INSTANCE-ID HOST');
   });
 
   test('shows epochs and target assignments of a group with the consumer protocol', async () => {
@@ -124,7 +116,7 @@ describe('kafka-consumer-groups --describe', () => {
       ],
     }));
     const newer = { ...stable, epoch: 5, targetAssignmentEpoch: 4, members };
-    expect((await groups('--describe --group g --members --verbose', { groups: [newer] })).printed).toBe(
+    expect((await groups('--describe --group g --members --verbose', describing(newer))).printed).toBe(
       [
         '',
         'GROUP           CONSUMER-ID     HOST            CLIENT-ID       #PARTITIONS     CURRENT-EPOCH   CURRENT-ASSIGNMENT   TARGET-EPOCH    TARGET-ASSIGNMENT           ',
@@ -132,15 +124,13 @@ describe('kafka-consumer-groups --describe', () => {
         '',
       ].join('\n'),
     );
-    expect((await groups('--describe --group g --state --verbose', { groups: [newer] })).printed).toMatch(/Stable {15}5 {15}4 {25}1\n$/);
+    expect((await groups('--describe --group g --state --verbose', describing(newer))).printed).toMatch(/Stable {15}5 {15}4 {25}1\n$/);
   });
 
   test('shows during a change of the protocol which members are upgraded', async () => {
     const verbose = async (...upgraded: boolean[]) => {
       const members = stable.members.slice(0, 2).map((member, index) => ({ ...member, upgraded: upgraded[index]! }));
-      return (await groups('--describe --group g --members --verbose', { groups: [{ ...stable, members }] })).printed
-        .split('\n')
-        .slice(1, 4);
+      return (await groups('--describe --group g --members --verbose', describing({ ...stable, members }))).printed.split('\n').slice(1, 4);
     };
     const [header, ...rows] = await verbose(false, true);
     expect(header).toMatch(/ TARGET-ASSIGNMENT {4}UPGRADED$/);
@@ -149,7 +139,7 @@ describe('kafka-consumer-groups --describe', () => {
   });
 
   test('shows the state', async () => {
-    expect((await groups('--describe --group g --state', { groups: [stable] })).printed).toBe(
+    expect((await groups('--describe --group g --state', describing(stable))).printed).toBe(
       [
         '',
         'GROUP           COORDINATOR (ID)          ASSIGNMENT-STRATEGY  STATE                #MEMBERS',
@@ -160,11 +150,11 @@ describe('kafka-consumer-groups --describe', () => {
   });
 
   test.each([
-    [{ ...empty }, "\nConsumer group 'g' has no active members."],
-    [{ ...stable, state: 'PreparingRebalance' }, "\nWarning: Consumer group 'g' is rebalancing."],
-    [{ ...empty, state: 'Dead' }, "\nError: Consumer group 'g' does not exist."],
-  ])('prints a message about the state of the group', async (group, complaint) => {
-    expect((await groups('--describe --group g', { groups: [group] })).complaints).toEqual([complaint]);
+    [{}, "\nConsumer group 'g' has no active members."],
+    [describing({ ...stable, state: 'PreparingRebalance' }), "\nWarning: Consumer group 'g' is rebalancing."],
+    [{ committed: {} }, "\nError: Consumer group 'g' does not exist."],
+  ])('prints a message about the state of the group', async (content, complaint) => {
+    expect((await groups('--describe --group g', content)).complaints).toEqual([complaint]);
   });
 });
 
@@ -175,27 +165,27 @@ describe('kafka-consumer-groups --list', () => {
     { groupId: 'b', state: 'Empty', type: 'Consumer', protocolType: '' },
   ];
   test('lists consumer groups, with types and states on request', async () => {
-    expect((await groups('--list', { listings })).printed).toBe('a\nb\n');
-    expect((await groups('--list --all-groups', { listings })).printed).toBe('a\nb\n');
-    expect((await groups('--list --state', { listings })).printed).toBe(
+    expect((await groups('--list', { responses: { listGroups: listings } })).printed).toBe('a\nb\n');
+    expect((await groups('--list --all-groups', { responses: { listGroups: listings } })).printed).toBe('a\nb\n');
+    expect((await groups('--list --state', { responses: { listGroups: listings } })).printed).toBe(
       `${'GROUP'.padEnd(25)} ${'STATE'.padEnd(20)}\n${'a'.padEnd(25)} ${'Stable'.padEnd(20)}\n${'b'.padEnd(25)} ${'Empty'.padEnd(20)}\n`,
     );
-    expect((await groups('--list --type --state', { listings })).printed).toContain(
+    expect((await groups('--list --type --state', { responses: { listGroups: listings } })).printed).toContain(
       `${'b'.padEnd(25)} ${'Consumer'.padEnd(20)} ${'Empty'.padEnd(20)}`,
     );
-    await expect(groups('--list --state sleepy', { listings })).rejects.toThrow(
+    await expect(groups('--list --state sleepy', { responses: { listGroups: listings } })).rejects.toThrow(
       "Invalid state list 'sleepy'. Valid states are: PreparingRebalance",
     );
   });
 });
 
 describe('kafka-consumer-groups --json', () => {
-  const json = async (args: string, more: FakeCluster = {}): Promise<unknown> => JSON.parse((await groups(`${args} --json`, more)).printed);
+  const json = async (args: string, more: Content = {}): Promise<unknown> => JSON.parse((await groups(`${args} --json`, more)).printed);
 
   test('lists and describes groups', async () => {
-    const listing = { groupId: 'g', state: 'Stable', type: 'Classic', protocolType: 'consumer' };
-    expect(await json('--list', { listings: [listing] })).toEqual([listing]);
-    const some = { groups: [stable] };
+    const listing = { groupId: 'g', state: 'Empty', type: 'Classic', protocolType: '' };
+    expect(await json('--list')).toEqual([listing]);
+    const some = describing(stable);
     expect(await json('--describe --group g', some)).toMatchObject([
       {
         groupId: 'g',
@@ -207,16 +197,36 @@ describe('kafka-consumer-groups --json', () => {
     expect(await json('--describe --state --group g', some)).toMatchObject([{ groupId: 'g', state: 'Stable', memberCount: 3 }]);
   });
 
+  test('describes a running consumer', async () => {
+    const admin = await brokerWith({ ...cluster, prepare: consuming('g', 't') });
+    const io = fakeIo();
+    await runConsumerGroups(groupsOptions(['--describe', '--members', '--group', 'g', '--json'], io), admin, io);
+    const [{ host, port }] = (await admin.describeCluster()).brokers;
+    const assignment = [0, 1, 2, 3].map((partition) => ({ topic: 't', partition }));
+    const members = [{ ...classic, memberId: expect.stringMatching(/^c-/), rackId: null, clientId: 'c', host: '/127.0.0.1', assignment }];
+    expect(JSON.parse(io.printed())).toEqual([
+      {
+        groupId: 'g',
+        state: 'Stable',
+        protocol: 'range',
+        coordinator: { id: 1, host, port },
+        epoch: null,
+        targetAssignmentEpoch: null,
+        members,
+      },
+    ]);
+  });
+
   test('shows new offsets', async () => {
-    expect(await json('--reset-offsets --group g --topic t:0 --to-latest', { groups: [empty] })).toEqual([
+    expect(await json('--reset-offsets --group g --topic t:0 --to-latest')).toEqual([
       { groupId: 'g', offsets: [{ topic: 't', partition: 0, offset: 10 }] },
     ]);
   });
 });
 
 describe('kafka-consumer-groups --reset-offsets', () => {
-  const reset = async (args: string, more: FakeCluster = {}, io: FakeIoOptions = {}) => {
-    const result = await groups(`--reset-offsets --group g ${args}`, { groups: [empty], ...more }, io);
+  const reset = async (args: string, more: Content = {}, io: FakeIoOptions = {}) => {
+    const result = await groups(`--reset-offsets --group g ${args}`, more, io);
     return {
       ...result,
       rows: result.printed
@@ -244,9 +254,8 @@ describe('kafka-consumer-groups --reset-offsets', () => {
   });
 
   test('finds offsets by time, or uses the end of the log', async () => {
-    const atTime = { 't-0': 9, 't-1': -1 };
-    expect((await reset('--to-datetime 2026-01-01T00:00:00.000 --topic t:0,1', { atTime })).rows).toEqual(['t 0 9', 't 1 6']);
-    expect((await reset('--by-duration PT1H --topic t:0', { atTime })).rows).toEqual(['t 0 9']);
+    expect((await reset('--to-datetime 1970-01-01T00:00:09.000Z --topic t:0,1')).rows).toEqual(['t 0 9', 't 1 6']);
+    expect((await reset('--by-duration PT1H --topic t:0', {}, { nowMs: () => 3_609_000 })).rows).toEqual(['t 0 9']);
   });
 
   test('warns that nothing changes without --execute or --dry-run', async () => {
@@ -258,7 +267,7 @@ describe('kafka-consumer-groups --reset-offsets', () => {
 
   test('commits only with --execute', async () => {
     const { calls } = await reset('--to-earliest --topic t:0 --execute');
-    expect(calls).toEqual([['commitOffsets', 'g', [{ topic: 't', partition: 0, offset: 2 }]]]);
+    expect(calls).toEqual([['alterConsumerGroupOffsets', 'g', [{ topic: 't', partition: 0, offset: 2 }]]]);
   });
 
   test('exports and imports a reset plan', async () => {
@@ -280,7 +289,7 @@ describe('kafka-consumer-groups --reset-offsets', () => {
   });
 
   test('refuses a group with members', async () => {
-    const result = await reset('--to-earliest --topic t --dry-run', { groups: [stable] });
+    const result = await reset('--to-earliest --topic t --dry-run', describing(stable));
     expect(result.complaints).toEqual([
       "\nError: Assignments can only be reset if the group 'g' is inactive, but the current state is Stable.",
     ]);
@@ -297,12 +306,12 @@ describe('kafka-consumer-groups --reset-offsets', () => {
 
 describe('kafka-consumer-groups --delete', () => {
   test('deletes groups, and names those that it could not delete', async () => {
-    expect(await groups('--delete --group g --group h')).toMatchObject({
+    expect(await groups('--delete --group g --group h', { committed: { g: cluster.committed.g, h: cluster.committed.g } })).toMatchObject({
       code: 0,
       printed: "Deletion of requested consumer groups ('g, h') was successful.\n",
     });
-    const busy = Object.assign(new Error('in use'), { name: 'NON_EMPTY_GROUP' });
-    expect(await groups('--delete --group g', { fail: { deleteGroup: busy } })).toMatchObject({
+    const busy = [{ groupId: 'g', error: new KafkaError(68, 'in use') }];
+    expect(await groups('--delete --group g', { responses: { deleteConsumerGroups: busy } })).toMatchObject({
       code: 0,
       complaints: ['\nError: Deletion of some consumer groups failed:', "* Group 'g' could not be deleted due to: in use"],
     });
@@ -312,7 +321,7 @@ describe('kafka-consumer-groups --delete', () => {
     const { printed, calls } = await groups('--delete-offsets --group g --topic t:0,1');
     expect(calls).toEqual([
       [
-        'deleteOffsets',
+        'deleteConsumerGroupOffsets',
         'g',
         [
           { topic: 't', partition: 0 },
@@ -333,8 +342,8 @@ describe('kafka-consumer-groups --delete', () => {
   });
 
   test('deletes the offsets of known topics, and reports unknown ones', async () => {
-    const { printed, calls, complaints, code } = await groups('--delete-offsets --group g --topic nope --topic t:9');
-    expect(calls).toEqual([['deleteOffsets', 'g', [{ topic: 't', partition: 9 }]]]);
+    const { printed, calls, complaints, code } = await groups('--delete-offsets --group g --topic nope --topic t:9', { topics: { t: 10 } });
+    expect(calls).toEqual([['deleteConsumerGroupOffsets', 'g', [{ topic: 't', partition: 9 }]]]);
     expect(printed).toMatch(/\nnope {12}- {10}Error: .+\nt {15}9 {10}Successful {5}\n$/);
     expect(complaints).toEqual(['\nError: Encounter some partition level error, see the follow-up details:']);
     expect(code).toBe(0);
@@ -360,7 +369,7 @@ describe('the flags of kafka-consumer-groups', () => {
     ['--delete --group g --topic t', 'does not support topic-specific offset deletion'],
     ['--delete-offsets --group g', 'takes the following options: --group, --topic'],
     ['--describe --group g --to-latest', "Option --to-latest can't be used with option --describe"],
-  ])('%j', async (args, message) => await expect(groups(args, { groups: [empty] })).rejects.toThrow(message));
+  ])('%j', async (args, message) => await expect(groups(args)).rejects.toThrow(message));
 
   test('reads times and durations', () => {
     expect(epochMs('1970-01-01T00:00:01.5')).toBe(1500);

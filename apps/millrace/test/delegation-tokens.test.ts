@@ -1,8 +1,8 @@
 import type { DelegationToken } from '@millrace/admin';
 import { expect, test } from 'vitest';
-import { delegationTokensOptions, runDelegationTokens } from '../src/delegation-tokens.js';
-import { fakeAdmin } from './fake-admin.js';
+import { delegationTokensOptions, runDelegationTokens } from '../src/tools/delegation-tokens.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
 const minute = (text: string): number => new Date(`${text}:00`).getTime();
 const token: DelegationToken = {
@@ -24,8 +24,9 @@ async function tokens(args: string) {
     renewDelegationToken: token.expiryTimestamp,
     expireDelegationToken: token.issueTimestamp,
   };
-  const admin = fakeAdmin({ responses });
-  await runDelegationTokens(delegationTokensOptions(args.split(' '), io), admin, io);
+  const options = delegationTokensOptions(args.split(' '), io);
+  const admin = await brokerWith({ responses });
+  await runDelegationTokens(options, admin, io);
   return { printed: io.printed(), calls: admin.calls };
 }
 

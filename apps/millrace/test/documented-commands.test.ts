@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseReassignments } from '../src/reassign/reassignment-json.js';
-import { tools } from '../src/tools.js';
+import { parseReassignments } from '../src/tools/reassign/reassignment-json.js';
+import { tools } from '../src/tools/table.js';
 import { fakeIo } from './fake-io.js';
 
 const root = join(import.meta.dirname, '../../..');

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Reader, RecordBatchBuilder } from '@millrace/protocol';
 import { afterAll, expect, test } from 'vitest';
-import { internalFormatters } from '../src/console/internal-formatters.js';
-import type { ConsumedRecord } from '../src/console/ports.js';
+import { internalFormatters } from '../src/tools/console/internal-formatters.js';
+import type { ConsumedRecord } from '../src/tools/console/ports.js';
 import { layouts } from '../src/generated/record-layouts.js';
-import { runTool } from '../src/run-tool.js';
-import { readMessage, storedJson } from '../src/stored-records.js';
+import { runTool } from '../src/cli/run-tool.js';
+import { readMessage, storedJson } from '../src/tools/stored-records.js';
 import { fakeIo } from './fake-io.js';
 
 const root = mkdtempSync(join(tmpdir(), 'millrace-dump-'));

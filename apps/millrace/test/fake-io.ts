@@ -1,5 +1,5 @@
 /** A terminal for tests, which records the output. */
-import type { ToolIo } from '../src/io.js';
+import type { ToolIo } from '../src/cli/io.js';
 
 export interface FakeIo extends ToolIo {
   /** Returns everything on standard output. */

@@ -1,9 +1,9 @@
 import { KafkaError } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { type ChangeOptions, changeFeatures, describeFeatures, newLevels } from '../src/feature-actions.js';
-import { featuresTool } from '../src/features.js';
-import { fakeAdmin } from './fake-admin.js';
+import { type ChangeOptions, changeFeatures, describeFeatures, newLevels } from '../src/tools/feature-actions.js';
+import { featuresTool } from '../src/tools/features.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
 describe('kafka-features', () => {
   test("describes the features in Kafka's columns", async () => {
@@ -13,7 +13,7 @@ describe('kafka-features', () => {
       ['group.version', { min: 0, max: 1 }],
     ]);
     const features = { supported, finalized: new Map([['metadata.version', { min: 33, max: 33 }]]), finalizedEpoch: 66 };
-    await describeFeatures({}, fakeAdmin({ responses: { describeFeatures: features } }), io);
+    await describeFeatures({}, await brokerWith({ responses: { describeFeatures: features } }), io);
     expect(io.printed()).toBe(
       [
         'Feature: group.version                             SupportedMinVersion: 0                SupportedMaxVersion: 1                FinalizedVersionLevel: 0                Epoch: 66',
@@ -45,26 +45,30 @@ describe('kafka-features', () => {
 
   test('prints a line for each feature, and fails if one did not change', async () => {
     const levels = new Map([
-      ['a', 1],
-      ['b', 2],
+      ['share.version', 0],
+      ['transaction.version', 1],
     ]);
     const io = fakeIo();
-    const admin = fakeAdmin();
+    const admin = await brokerWith();
     await changeFeatures('downgrade', levels, { unsafe: true, dryRun: true }, admin, io);
-    await changeFeatures('disable', new Map([['a', 0]]), {}, admin, io);
+    await changeFeatures('disable', new Map([['share.version', 0]]), {}, admin, io);
     expect(admin.calls[0]).toEqual([
       'updateFeatures',
       [
-        { feature: 'a', level: 1, type: 'unsafe-downgrade' },
-        { feature: 'b', level: 2, type: 'unsafe-downgrade' },
+        { feature: 'share.version', level: 0, type: 'unsafe-downgrade' },
+        { feature: 'transaction.version', level: 1, type: 'unsafe-downgrade' },
       ],
       { validateOnly: true },
     ]);
-    expect(io.printed()).toBe('a can be downgraded to 1.\nb can be downgraded to 2.\na was disabled.\n');
-    const refused = fakeAdmin({ fail: { updateFeatures: new KafkaError(95, 'Invalid update') } });
+    expect(io.printed()).toBe(
+      'share.version can be downgraded to 0.\ntransaction.version can be downgraded to 1.\nshare.version was disabled.\n',
+    );
+    const refused = await brokerWith({ responses: { updateFeatures: new KafkaError(95, 'Invalid update') } });
     const output = fakeIo();
     await expect(changeFeatures('upgrade', levels, {}, refused, output)).rejects.toThrow('2 out of 2 operation(s) failed.');
-    expect(output.printed()).toBe('Could not upgrade a to 1. Invalid update\nCould not upgrade b to 2. Invalid update\n');
+    expect(output.printed()).toBe(
+      'Could not upgrade share.version to 0. Invalid update\nCould not upgrade transaction.version to 1. Invalid update\n',
+    );
   });
 
   test('accepts flags before the action, and names the actions', async () => {

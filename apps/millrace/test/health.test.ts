@@ -1,9 +1,9 @@
 import { startCluster } from '@millrace/broker';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkHealth } from '../src/health.js';
-import { runTool } from '../src/run-tool.js';
-import { fakeAdmin } from './fake-admin.js';
+import { checkHealth } from '../src/tools/health.js';
+import { runTool } from '../src/cli/run-tool.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
 test('follows the quorum and the in-sync replicas of a cluster, as its pages do', async () => {
   const cluster = await startCluster({ logLevel: 'silent', properties: { 'metrics.port': 0, 'metrics.host': '127.0.0.1' } });
@@ -48,15 +48,22 @@ test('follows the quorum and the in-sync replicas of a cluster, as its pages do'
 
 test('passes without the permission to describe the quorum', async () => {
   const io = fakeIo();
-  const denial = Object.assign(new Error('denied'), { name: 'CLUSTER_AUTHORIZATION_FAILED' });
-  await checkHealth(fakeAdmin({ fail: { describeMetadataQuorum: denial } }), io);
+  const properties = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  };
+  const acl = { resourceType: 'cluster', resourceName: 'kafka-cluster', patternType: 'literal', principal: 'User:*', host: '*' };
+  const admin = await brokerWith({ properties });
+  await admin.createAcls([{ ...acl, operation: 'cluster-action', permission: 'allow' }]);
+  await expect.poll(() => admin.describeMetadataQuorum().catch(({ name }) => name)).toBe('CLUSTER_AUTHORIZATION_FAILED');
+  await checkHealth(admin, io);
   expect(io.printed()).toMatch(/^healthy: /);
 });
 
 test('names the leader of the quorum, and fails for a fenced broker while others are live', async () => {
-  const nodes = [1, 2].map((id) => ({ id, host: `kafka-${id}`, port: 9092, isFenced: id === 2 }));
+  const nodes = [1, 2].map((id) => ({ nodeId: id, host: `kafka-${id}`, port: 9092, isFenced: id === 2 }));
   const admin = {
-    describeCluster: async (options) => ({ clusterId: 'c', controllerId: 1, nodes: options?.includeFencedBrokers ? nodes : [nodes[0]] }),
+    describeCluster: async (options) => ({ clusterId: 'c', controllerId: 1, brokers: options?.includeFencedBrokers ? nodes : [nodes[0]] }),
     describeMetadataQuorum: async () => ({ leaderId: 7 }),
   };
   const io = fakeIo();

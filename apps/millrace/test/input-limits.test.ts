@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { linesOf } from '../src/console/input-lines.js';
+import { linesOf } from '../src/tools/console/input-lines.js';
 
 test('stops reading a line after 256 MiB', async () => {
   let mebibytes = 0;

@@ -1,8 +1,8 @@
 import { KafkaError } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { electLeaders, leaderElectionOptions } from '../src/leader-election.js';
-import { fakeAdmin } from './fake-admin.js';
+import { electLeaders, leaderElectionOptions } from '../src/tools/leader-election.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
 const files = {
   'p.json': '{"partitions":[{"topic":"t","partition":1},{"topic":"t","partition":0}]}',
@@ -14,16 +14,17 @@ const results = [
   { topic: 't', partition: 0, error: null },
 ];
 
-async function elect(args: string, electLeadersResponse = results) {
+async function elect(args: string, responses = {}) {
   const io = fakeIo({ files });
-  const admin = fakeAdmin({ responses: { electLeaders: electLeadersResponse } });
-  const run = electLeaders(leaderElectionOptions(args.split(' '), io), admin, io);
+  const options = leaderElectionOptions(args.split(' '), io);
+  const admin = await brokerWith({ topics: { t: 3 }, responses });
+  const run = electLeaders(options, admin, io);
   return { code: await run.catch((error: unknown) => (error as Error).message), printed: io.printed(), calls: admin.calls };
 }
 
 describe('kafka-leader-election', () => {
   test('prints which partitions got a leader and which had the right one', async () => {
-    const { code, printed, calls } = await elect('--election-type PREFERRED --all-topic-partitions');
+    const { code, printed, calls } = await elect('--election-type PREFERRED --all-topic-partitions', { electLeaders: results });
     expect(code).toBe(0);
     expect(printed).toBe(
       'Successfully completed leader election (PREFERRED) for partitions t-0, t-2\nValid replica already elected for partitions t-1\n',
@@ -33,7 +34,7 @@ describe('kafka-leader-election', () => {
 
   test('fails if a partition got no leader', async () => {
     const failed = [{ topic: 't', partition: 0, error: new KafkaError(80, 'The preferred leader was not available.') }];
-    expect(await elect('--election-type unclean --topic t --partition 0', failed)).toEqual({
+    expect(await elect('--election-type unclean --topic t --partition 0', { electLeaders: failed })).toEqual({
       code: '1 replica(s) could not be elected',
       printed: 'Error completing leader election (UNCLEAN) for partition: t-0: The preferred leader was not available.\n',
       calls: [['electLeaders', 'unclean', [{ topic: 't', partition: 0 }]]],
@@ -41,7 +42,8 @@ describe('kafka-leader-election', () => {
   });
 
   test('reads partitions from a file', async () => {
-    const { calls } = await elect('--election-type preferred --path-to-json-file p.json');
+    const { calls, printed } = await elect('--election-type preferred --path-to-json-file p.json');
+    expect(printed).toBe('Valid replica already elected for partitions t-0, t-1\n');
     expect(calls[0]![2]).toEqual([1, 0].map((partition) => ({ topic: 't', partition })));
     expect((await elect('--election-type preferred --path-to-json-file twice.json')).code).toBe('twice.json contains t-1 more than once');
   });

@@ -1,10 +1,10 @@
 import type { QuorumDescription } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { readController } from '../src/quorum/change-voters.js';
-import { checkDescribeOptions, describeQuorum } from '../src/quorum/describe-quorum.js';
-import { metadataQuorumTool } from '../src/quorum/metadata-quorum.js';
-import { fakeAdmin } from './fake-admin.js';
+import { readController } from '../src/tools/quorum/change-voters.js';
+import { checkDescribeOptions, describeQuorum } from '../src/tools/quorum/describe-quorum.js';
+import { metadataQuorumTool } from '../src/tools/quorum/metadata-quorum.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
 const replica = (replicaId: number, logEndOffset: number, timestamp: number) => ({
   replicaId,
@@ -24,8 +24,9 @@ const quorum: QuorumDescription = {
 
 async function describeWith(options: Parameters<typeof describeQuorum>[0], found = quorum): Promise<string> {
   const io = fakeIo({ nowMs: () => 10_000 });
-  await describeQuorum(options, fakeAdmin({ responses: { describeMetadataQuorum: found } }), io);
-  return io.printed();
+  const admin = await brokerWith({ responses: { describeMetadataQuorum: found } });
+  await describeQuorum(options, admin, io);
+  return io.printed().replace((await admin.describeCluster()).clusterId, 'c');
 }
 
 describe('kafka-metadata-quorum', () => {

@@ -1,6 +1,6 @@
 import { MetadataLoader, metadataRecord, type MetadataRecord } from '@millrace/metadata';
 import { describe, expect, test } from 'vitest';
-import { MetadataShell } from '../src/metadata-shell/shell-commands.js';
+import { MetadataShell } from '../src/tools/metadata-shell/shell-commands.js';
 import { fakeIo } from './fake-io.js';
 
 const TOPIC_ID = 'RB8pVpbaRVS_wVQdAcwTyA';

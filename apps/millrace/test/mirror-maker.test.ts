@@ -2,7 +2,7 @@ import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { mirrorMakerTool, mirrorOptions } from '../src/mirror-maker/mirror-maker.js';
+import { mirrorMakerTool, mirrorOptions } from '../src/tools/mirror-maker/mirror-maker.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
 
 let source: RunningBroker;

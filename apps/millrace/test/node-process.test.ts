@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeClock, nodeTimers } from '@millrace/platform';
 import { afterAll, expect, test } from 'vitest';
-import { NodeProcess } from '../src/local-cluster/node-process.js';
+import { NodeProcess } from '../src/tools/local-cluster/node-process.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'millrace-node-'));
 const [, program] = process.argv;

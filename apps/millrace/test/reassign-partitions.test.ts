@@ -1,15 +1,17 @@
-import type { LogDirDescription, PartitionReassignment } from '@millrace/admin';
+import { type LogDirDescription, type PartitionReassignment, Admin } from '@millrace/admin';
+import { startCluster, type RunningCluster } from '@millrace/broker';
 import { KafkaError } from '@millrace/protocol';
-import { describe, expect, test } from 'vitest';
-import { reassignOptions, reassignPartitions } from '../src/reassign/reassign-partitions.js';
-import { fakeAdmin, node, topic, type FakeCluster } from './fake-admin.js';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { reassignOptions, reassignPartitions } from '../src/tools/reassign/reassign-partitions.js';
 import { fakeIo } from './fake-io.js';
+import { watched, type Content } from './test-cluster.js';
 
 const files = {
   'topics.json': '{"topics":[{"topic":"t"}],"version":1}',
   'move.json':
     '{"partitions":[{"topic":"t","partition":1,"replicas":[2,3],"log_dirs":["any","/b"]},{"topic":"t","partition":0,"replicas":[1,2]}]}',
   'one.json': '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[3]}]}',
+  'done.json': '{"partitions":[{"topic":"t","partition":0,"replicas":[1,3]}]}',
   'bad.json': '{"version":2}',
   'text.json': 'hello',
   'twice.json': '{"partitions":[{"topic":"t","partition":0,"replicas":[1,1]}]}',
@@ -26,27 +28,34 @@ const directory = (nodeId: number, path: string, partition: number, isFuture = f
   replicas: [{ topic: 't', partition, sizeInBytes: 5, offsetLag: 0, isFuture }],
 });
 
-/** Partition 0 is on 1 and 3, partition 1 on 1 and 2. */
-const twoPartitions = topic('t', 2, {
-  partitions: [
-    { partition: 0, leader: 1, replicas: [1, 3], isr: [1, 3], elr: [], lastKnownElr: [] },
-    { partition: 1, leader: 1, replicas: [1, 2], isr: [1, 2], elr: [], lastKnownElr: [] },
-  ],
+let running: RunningCluster;
+let client: Admin;
+
+beforeAll(async () => {
+  running = await startCluster({ nodes: 3, logLevel: 'silent' });
+  client = new Admin({ bootstrapServers: running.bootstrapServers, logLevel: 'silent' });
+  await client.createTopics([{ topic: 't', assignments: [[1, 3], [1, 2]] }]); // prettier-ignore
+  // A broker that has its replicas also knows the topic.
+  const replicas = async () => (await client.describeLogDirs()).flatMap((one) => one.replicas.filter(({ topic }) => topic === 't'));
+  await vi.waitUntil(async () => (await replicas()).length === 4, { timeout: 300_000 });
 });
-const nodes = [node(1), node(2), node(3)];
+afterAll(() => client.close().then(() => running.stop()));
+
 const describeLogDirs = [directory(1, '/a', 0), directory(3, '/b', 0), directory(1, '/a', 1), directory(2, '/a', 1)];
 const moving: PartitionReassignment = { topic: 't', partition: 0, replicas: [1, 3, 2], addingReplicas: [2], removingReplicas: [3] };
 
-async function reassign(args: string, cluster: FakeCluster = {}) {
+async function reassign(args: string, cluster: Content = {}) {
   let nowMs = 0;
   const io = fakeIo({ files, nowMs: () => nowMs });
-  const admin = fakeAdmin({ nodes, topics: [twoPartitions], ...cluster, responses: { describeLogDirs, ...cluster.responses } });
+  // No replica moves, so that the tests can share the cluster. damaged-cluster.test.ts moves one.
+  const admin = watched(client, { describeLogDirs, alterPartitionReassignments: [], ...cluster.responses });
   const world = { below: () => 0, pause: async (ms: number) => void (nowMs += await Promise.resolve(ms)) };
   await reassignPartitions(reassignOptions(args.split(' '), io), admin, io, world);
   return { printed: io.printed(), calls: admin.calls };
 }
 
-const settings = (calls: unknown[][]): unknown[][] => calls.filter(([name]) => name === 'alterConfigs').map(([, ...args]) => args);
+const settings = (calls: unknown[][]): unknown[][] =>
+  calls.filter(([name]) => name === 'alterConfigs').map(([, [{ changes, ...resource }]]) => [resource, changes]);
 
 describe('kafka-reassign-partitions', () => {
   test('--generate prints the current assignment and a new one for the listed brokers', async () => {
@@ -143,8 +152,7 @@ describe('kafka-reassign-partitions', () => {
   });
 
   test('--verify clears the throttles when everything is complete', async () => {
-    const done = topic('t', 1, { partitions: [{ ...twoPartitions.partitions[0]!, replicas: [3] }] });
-    const { printed, calls } = await reassign('--verify --reassignment-json-file one.json', { topics: [done] });
+    const { printed, calls } = await reassign('--verify --reassignment-json-file done.json');
     expect(printed).toBe(
       [
         'Status of partition reassignment:',
@@ -156,7 +164,7 @@ describe('kafka-reassign-partitions', () => {
       ].join('\n'),
     );
     expect(settings(calls)).toHaveLength(4);
-    const kept = await reassign('--verify --preserve-throttles --reassignment-json-file one.json', { topics: [done] });
+    const kept = await reassign('--verify --preserve-throttles --reassignment-json-file done.json');
     expect(settings(kept.calls)).toEqual([]);
   });
 

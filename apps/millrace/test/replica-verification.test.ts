@@ -1,9 +1,9 @@
 import { RecordBatchBuilder } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { compareReplicas, type FetchedReplica } from '../src/replica-verification/compare-replicas.js';
-import { replicasToVerify, verificationOptions, verifyReplicas } from '../src/replica-verification/replica-verification.js';
-import { fakeAdmin, topic } from './fake-admin.js';
+import { compareReplicas, type FetchedReplica } from '../src/tools/replica-verification/compare-replicas.js';
+import { replicasToVerify, verificationOptions, verifyReplicas } from '../src/tools/replica-verification/replica-verification.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
 /** One batch for each text, with one record for each character. */
 function batches(...texts: string[]): Uint8Array {
@@ -46,11 +46,9 @@ describe('kafka-replica-verification', () => {
     let nowMs = 0;
     const io = fakeIo({ nowMs: () => nowMs });
     const options = verificationOptions(['--topics-include', 't', '--time', '-2', '--report-interval-ms', '1000'], io);
-    const admin = fakeAdmin({
-      topics: [topic('t', 1, { partitions: [{ ...topic('t', 1).partitions[0]!, replicas: [1, 2] }] }), topic('u', 1)],
-      starts: { 't-0': 0 },
-    });
-    const partitions = await replicasToVerify(options, admin);
+    const found = await replicasToVerify(options, await brokerWith({ topics: { t: [[0, 2]], u: 1 } }));
+    expect(found).toEqual([{ topic: 't', partition: 0, replicas: [1], offset: 0 }]);
+    const partitions = [{ ...found[0], replicas: [1, 2] }];
     const reader = {
       fetch: (nodeId: number) => {
         if (nodeId === 2) return Promise.reject(new Error('connection refused'));
@@ -72,7 +70,7 @@ describe('kafka-replica-verification', () => {
   });
 
   test('refuses a pattern without topics', async () => {
-    await expect(replicasToVerify(verificationOptions(['--topics-include', 'x'], fakeIo()), fakeAdmin())).rejects.toThrow(
+    await expect(replicasToVerify(verificationOptions(['--topics-include', 'x'], fakeIo()), await brokerWith())).rejects.toThrow(
       'No topics found.',
     );
   });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseResetPlan, resetPlanLine } from '../src/consumer-groups/reset-plan.js';
+import { parseResetPlan, resetPlanLine } from '../src/tools/consumer-groups/reset-plan.js';
 
 test('reads what it exports, for any name of a group', () => {
   const names = fc.string({ unit: fc.constantFrom('a', ',', ';', '"', '\n', '\r', '\t', ' ', '|', '\u001B', 'ü', '1', '\u00A0') });

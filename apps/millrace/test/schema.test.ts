@@ -2,9 +2,9 @@ import { startBroker, type RunningBroker } from '@millrace/broker';
 import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { lineDiff } from '../src/schema/compare-schemas.js';
-import { schemaText } from '../src/schema/subject-actions.js';
-import { runSchema } from '../src/schema/schema.js';
+import { lineDiff } from '../src/tools/schema/compare-schemas.js';
+import { schemaText } from '../src/tools/schema/subject-actions.js';
+import { runSchema } from '../src/tools/schema/schema.js';
 import { fakeIo } from './fake-io.js';
 
 const ONE = '{"type":"record","name":"Order","namespace":"com.acme","fields":[{"name":"id","type":"string"}]}';

@@ -1,6 +1,6 @@
 import { nodePlatform } from '@millrace/platform';
 import { expect, test } from 'vitest';
-import { scramRecord } from '../src/storage/scram-records.js';
+import { scramRecord } from '../src/tools/storage/scram-records.js';
 
 const { random } = nodePlatform();
 

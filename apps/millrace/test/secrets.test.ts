@@ -1,7 +1,7 @@
 import { startBroker } from '@millrace/broker';
 import { expect, onTestFinished, test } from 'vitest';
-import { propertiesFile } from '../src/command.js';
-import { configsTool } from '../src/configs/configs.js';
+import { propertiesFile } from '../src/cli/command.js';
+import { configsTool } from '../src/tools/configs/configs.js';
 import { fakeIo } from './fake-io.js';
 
 test('a file for --command-config takes secrets from its config providers', () => {

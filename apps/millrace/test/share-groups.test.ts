@@ -1,10 +1,9 @@
 /** The outputs are those of Apache Kafka's kafka-share-groups for the same groups. */
-import { KafkaError } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { runShareGroups } from '../src/share-groups/share-groups.js';
-import { shareGroupsOptions } from '../src/share-groups/share-groups-options.js';
-import { fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
+import { runShareGroups } from '../src/tools/share-groups/share-groups.js';
+import { shareGroupsOptions } from '../src/tools/share-groups/share-groups-options.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
+import { brokerWith, type Content } from './test-cluster.js';
 
 const group = {
   groupId: 's1',
@@ -27,24 +26,25 @@ const group = {
     },
   ],
 };
-const empty = { ...group, state: 'Empty', members: [] };
 const offsets = [
   { topic: 'x', partition: 1, startOffset: null, leaderEpoch: null, lag: null },
   { topic: 'x', partition: 0, startOffset: 5, leaderEpoch: 0, lag: 3 },
 ];
-const responses = { describeShareGroups: [group], listShareGroupOffsets: offsets };
-const cluster: FakeCluster = {
-  topics: [topic('x', 2)],
-  listings: [{ groupId: 's1', state: 'Stable', type: 'Share', protocolType: 'share' }],
-  starts: { 'x-0': 0, 'x-1': 0 },
-  ends: { 'x-0': 8, 'x-1': 4 },
-  responses,
+const listGroups = [{ groupId: 's1', state: 'Stable', type: 'share', protocolType: 'share' }];
+const cluster: Content = {
+  topics: { x: [[0, 8], [0, 4]] }, // prettier-ignore
+  responses: { listGroups, describeShareGroups: [group], listShareGroupOffsets: offsets },
 };
+const emptyGroup = (groupId: string, responses = {}): Content => ({
+  prepare: (admin) => admin.alterShareGroupOffsets(groupId, [{ topic: 'x', partition: 0, offset: 5 }]),
+  responses,
+});
 
-async function run(args: string, more: FakeCluster = {}, files: FakeIoOptions = {}) {
+async function run(args: string, more: Content = {}, files: FakeIoOptions = {}) {
   const io = fakeIo(files);
-  const admin = fakeAdmin({ ...cluster, ...more });
-  const code = await runShareGroups(shareGroupsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io), admin, io);
+  const options = shareGroupsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io);
+  const admin = await brokerWith({ ...cluster, ...more });
+  const code = await runShareGroups(options, admin, io);
   return { code, printed: io.printed(), complaints: io.complaints, calls: admin.calls };
 }
 
@@ -86,7 +86,7 @@ s1              127.0.0.1:9092  (1)       Stable          2            2        
 });
 
 test('resets an empty group, and shows the new offsets without --execute too', async () => {
-  const more = { responses: { ...responses, describeShareGroups: [empty] } };
+  const more = emptyGroup('s1');
   const table = `
 GROUP           TOPIC           PARTITION  NEW-OFFSET
 s1              x               0          8
@@ -114,21 +114,19 @@ test('deletes groups without members, and names the others', async () => {
     { groupId: 's1', state: 'Stable', type: 'Share', protocolType: 'share' },
     { groupId: 's2', state: 'Empty', type: 'Share', protocolType: 'share' },
   ];
-  const { printed, complaints, calls } = await run('--delete --group s1 --group s2 --group c', { listings });
-  expect(calls).toEqual([['deleteGroup', 's2']]);
+  const { printed, complaints, calls } = await run('--delete --group s1 --group s2 --group c', emptyGroup('s2', { listGroups: listings }));
+  expect(calls).toEqual([['deleteConsumerGroups', ['s2']]]);
   expect(printed).toBe("\nThese share groups were deleted successfully: 's2'\n");
   expect(complaints.join('\n')).toContain("* Group 's1' could not be deleted due to: Share group 's1' is not EMPTY.");
   expect(complaints.join('\n')).toContain("* Group 'c' could not be deleted due to: Group 'c' is not a share group.");
-  expect((await run('--delete --group s2', { listings })).printed).toBe("Deletion of requested share groups ('s2') was successful.\n");
+  expect((await run('--delete --group s2', emptyGroup('s2'))).printed).toBe("Deletion of requested share groups ('s2') was successful.\n");
 });
 
 test('deletes offsets by topic', async () => {
-  const results = [
-    { topic: 'x', error: null },
-    { topic: 'nix', error: new KafkaError(3, 'no such topic') },
-  ];
-  const { printed } = await run('--delete-offsets --group s1 --topic x --topic nix', { responses: { deleteShareGroupOffsets: results } });
-  expect(printed).toBe('\nTOPIC           STATUS\nnix             Error: no such topic\nx               Successful\n');
+  const { printed } = await run('--delete-offsets --group s1 --topic x --topic nix', emptyGroup('s1'));
+  expect(printed).toBe(
+    '\nTOPIC           STATUS\nnix             Error: This server has no such topic or partition.\nx               Successful\n',
+  );
 });
 
 describe('wrong flags', () => {

@@ -1,10 +1,10 @@
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { describe, expect, test } from 'vitest';
-import { parseVoters, type FormatFlags } from '../src/storage/format-flags.js';
-import { formatStorage } from '../src/storage/format-storage.js';
-import { storageInfo } from '../src/storage/storage-info.js';
-import { storageTool } from '../src/storage/storage.js';
+import { parseVoters, type FormatFlags } from '../src/tools/storage/format-flags.js';
+import { formatStorage } from '../src/tools/storage/format-storage.js';
+import { storageInfo } from '../src/tools/storage/storage-info.js';
+import { storageTool } from '../src/tools/storage/storage.js';
 import { fakeIo } from './fake-io.js';
 
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qk';

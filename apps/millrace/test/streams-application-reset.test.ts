@@ -1,25 +1,23 @@
 import { describe, expect, test } from 'vitest';
-import { resetApplication, resetOptions } from '../src/streams-application-reset.js';
-import { fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
+import { resetApplication, resetOptions } from '../src/tools/streams-application-reset.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith, type Content, consuming } from './test-cluster.js';
 
-const cluster: FakeCluster = {
-  topics: ['orders', 'app-counts-changelog', 'app-by-word-repartition', 'app-results', 'other-counts-changelog'].map((name) =>
-    topic(name, 2),
-  ),
-  starts: { 'orders-0': 3, 'orders-1': 0 },
-  ends: { 'orders-0': 10, 'orders-1': 20 },
-  committed: [0, 1].map((partition) => ({ topic: 'orders', partition, offset: 8 })) as never,
+const others = ['app-counts-changelog', 'app-by-word-repartition', 'app-results', 'other-counts-changelog'];
+const cluster: Content = {
+  topics: { orders: [[3, 10], [0, 20]], ...Object.fromEntries(others.map((name) => [name, 2])) }, // prettier-ignore
+  committed: { app: [0, 1].map((partition) => ({ topic: 'orders', partition, offset: 8 })) },
 };
 
-async function reset(args: string, content: FakeCluster = cluster) {
+async function reset(args: string, content: Content = cluster) {
   const io = fakeIo({ files: { 'plan.csv': 'orders,0,4\norders,1,5\n' } });
-  const admin = fakeAdmin(content);
-  const code = await resetApplication(resetOptions(['--application-id', 'app', ...args.split(' ').filter(Boolean)], io), admin, io);
+  const options = resetOptions(['--application-id', 'app', ...args.split(' ').filter(Boolean)], io);
+  const admin = await brokerWith(content);
+  const code = await resetApplication(options, admin, io);
   return { code, printed: io.printed(), calls: admin.calls };
 }
 
-const internal = ['app-counts-changelog', 'app-by-word-repartition'];
+const internal = ['app-by-word-repartition', 'app-counts-changelog'];
 const offsets = (...both: number[]): unknown[] => both.map((offset, partition) => ({ topic: 'orders', partition, offset }));
 
 describe('kafka-streams-application-reset', () => {
@@ -31,12 +29,12 @@ Following input topics offsets will be reset to (for consumer group app)
 Topic: orders Partition: 0 Offset: 3
 Topic: orders Partition: 1 Offset: 0
 Done.
-Deleting inferred internal topics [app-counts-changelog, app-by-word-repartition]
+Deleting inferred internal topics [app-by-word-repartition, app-counts-changelog]
 Done.
 `,
       calls: [
-        ['commitOffsets', 'app', offsets(3, 0)],
-        ['deleteTopics', internal],
+        ['alterConsumerGroupOffsets', 'app', offsets(3, 0)],
+        ['deleteTopics', internal, { retryOnQuotaViolation: false }],
       ],
     });
   });
@@ -47,7 +45,7 @@ Done.
     ['--shift-by -6', offsets(3, 2)],
     ['--from-file plan.csv', offsets(4, 5)],
   ])('%s', async (flag, expected) => {
-    expect((await reset(`--input-topics orders ${flag}`)).calls[0]).toEqual(['commitOffsets', 'app', expected]);
+    expect((await reset(`--input-topics orders ${flag}`)).calls[0]).toEqual(['alterConsumerGroupOffsets', 'app', expected]);
   });
 
   test('changes nothing with --dry-run, and returns 1 if an input topic is missing', async () => {
@@ -57,11 +55,11 @@ Done.
   });
 
   test('only removes members with --force', async () => {
-    const running = { ...cluster, groups: [{ groupId: 'app', state: 'Stable', members: [{ memberId: 'm' }] }] as never };
+    const running = { ...cluster, prepare: consuming('app', 'orders') };
     await expect(reset('', running)).rejects.toThrow("Consumer group 'app' is still active and has 1 members");
     expect((await reset('--force', running)).calls).toEqual([
       ['removeMembersFromConsumerGroup', 'app', 'all'],
-      ['deleteTopics', internal],
+      ['deleteTopics', internal, { retryOnQuotaViolation: false }],
     ]);
   });
 

@@ -1,10 +1,10 @@
 /** The outputs are those of Apache Kafka's kafka-streams-groups for the same groups. */
 import { KafkaError } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { runStreamsGroups } from '../src/streams-groups/streams-groups.js';
-import { streamsGroupsOptions } from '../src/streams-groups/streams-groups-options.js';
-import { fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
+import { runStreamsGroups } from '../src/tools/streams-groups/streams-groups.js';
+import { streamsGroupsOptions } from '../src/tools/streams-groups/streams-groups-options.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
+import { brokerWith, type Content } from './test-cluster.js';
 
 const none = { activeTasks: [], standbyTasks: [], warmupTasks: [] };
 const active = { ...none, activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }] };
@@ -62,22 +62,25 @@ const group = {
   ],
 };
 const empty = { describeStreamsGroups: [{ ...group, state: 'Empty', members: [] }] };
-const cluster: FakeCluster = {
-  topics: [topic('lines', 2), topic('app-words-repartition', 1), topic('app-counts-changelog', 1), topic('other', 1)],
-  listings: [{ groupId: 'app', state: 'Stable', type: 'Streams', protocolType: 'streams' }],
-  committed: [
-    { topic: 'lines', partition: 0, offset: 5, leaderEpoch: 0 },
-    { topic: 'app-words-repartition', partition: 0, offset: 9, leaderEpoch: null },
-  ],
-  starts: { 'lines-0': 0, 'lines-1': 2, 'app-words-repartition-0': 9 },
-  ends: { 'lines-0': 8, 'lines-1': 6, 'app-words-repartition-0': 9 },
-  responses: { describeStreamsGroups: [group] },
+const cluster: Content = {
+  topics: { lines: [[0, 8], [2, 6]], 'app-words-repartition': [[9, 9]], 'app-counts-changelog': 1, other: 1 }, // prettier-ignore
+  committed: {
+    app: [
+      { topic: 'lines', partition: 0, offset: 5, leaderEpoch: 0 },
+      { topic: 'app-words-repartition', partition: 0, offset: 9 },
+    ],
+  },
+  responses: {
+    listGroups: [{ groupId: 'app', state: 'Stable', type: 'Streams', protocolType: 'streams' }],
+    describeStreamsGroups: [group],
+  },
 };
 
-async function run(args: string, more: FakeCluster = {}, files: FakeIoOptions = {}) {
+async function run(args: string, more: Content = {}, files: FakeIoOptions = {}) {
   const io = fakeIo(files);
-  const admin = fakeAdmin({ ...cluster, ...more });
-  const code = await runStreamsGroups(streamsGroupsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io), admin, io);
+  const options = streamsGroupsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io);
+  const admin = await brokerWith({ ...cluster, ...more });
+  const code = await runStreamsGroups(options, admin, io);
   const changes = admin.calls.filter(([name]) => name !== 'describeStreamsGroups');
   return { code, printed: io.printed(), complaints: io.complaints.join('\n'), changes };
 }
@@ -153,13 +156,13 @@ app             lines           0          0
   );
   expect(executed.printed).toBe(table);
   expect(executed.changes).toEqual([
-    ['commitOffsets', 'app', [{ topic: 'lines', partition: 0, offset: 0 }]],
-    ['deleteTopics', ['app-counts-changelog', 'app-words-repartition']],
+    ['alterConsumerGroupOffsets', 'app', [{ topic: 'lines', partition: 0, offset: 0 }]],
+    ['deleteTopics', ['app-counts-changelog', 'app-words-repartition'], { retryOnQuotaViolation: false }],
   ]);
   const fromFile = '--reset-offsets --group app --from-file plan.csv --execute --delete-internal-topic app-counts-changelog';
   expect((await run(fromFile, more, { files: { 'plan.csv': 'lines,1,3\n' } })).changes).toEqual([
-    ['commitOffsets', 'app', [{ topic: 'lines', partition: 1, offset: 3 }]],
-    ['deleteTopics', ['app-counts-changelog']],
+    ['alterConsumerGroupOffsets', 'app', [{ topic: 'lines', partition: 1, offset: 3 }]],
+    ['deleteTopics', ['app-counts-changelog'], { retryOnQuotaViolation: false }],
   ]);
 });
 
@@ -169,17 +172,17 @@ test('refuses to reset what it should not', async () => {
   const more = { responses: empty };
   const unread = await run('--reset-offsets --group app --input-topic lines --to-latest --execute', more);
   expect(unread.complaints).toContain("One or more topics are not part of the group 'app'.");
-  expect([active.changes, unread.changes]).toEqual([[], [['commitOffsets', 'app', []]]]);
+  expect([active.changes, unread.changes]).toEqual([[], []]);
   const foreign = run('--reset-offsets --group app --all-input-topics --to-latest --execute --delete-internal-topic other', more);
   await expect(foreign).rejects.toThrow("'other' is not an internal topic");
 });
 
 test('deletes groups without members, with their internal topics', async () => {
-  const more = { listings: [{ groupId: 'app', state: 'Empty', type: 'Streams', protocolType: 'streams' }], responses: empty };
+  const more = { responses: { ...empty, listGroups: [{ groupId: 'app', state: 'Empty', type: 'Streams', protocolType: 'streams' }] } };
   const both = await run('--delete --group app --group c --delete-all-internal-topics', more);
   expect(both.changes).toEqual([
-    ['deleteGroup', 'app'],
-    ['deleteTopics', ['app-counts-changelog', 'app-words-repartition']],
+    ['deleteConsumerGroups', ['app']],
+    ['deleteTopics', ['app-counts-changelog', 'app-words-repartition'], { retryOnQuotaViolation: false }],
   ]);
   expect(both.complaints).toContain("* Group 'c' could not be deleted due to: Group 'c' does not exist or is not a streams group.");
   expect(both.printed).toBe(`
@@ -193,10 +196,10 @@ Deletion of associated internal topics of the streams groups ('app') was success
 
 test('deletes the offsets of input topics', async () => {
   const { printed, changes } = await run('--delete-offsets --group app --all-input-topics', { responses: empty });
-  expect(changes).toEqual([['deleteOffsets', 'app', [{ topic: 'lines', partition: 0 }]]]);
+  expect(changes).toEqual([['deleteConsumerGroupOffsets', 'app', [{ topic: 'lines', partition: 0 }]]]);
   expect(printed).toContain('Request succeeded for deleting offsets from group app.');
   const one = await run('--delete-offsets --group app --input-topic lines:1');
-  expect(one.changes).toEqual([['deleteOffsets', 'app', [{ topic: 'lines', partition: 1 }]]]);
+  expect(one.changes).toEqual([['deleteConsumerGroupOffsets', 'app', [{ topic: 'lines', partition: 1 }]]]);
 });
 
 describe('wrong flags', () => {

@@ -1,25 +1,28 @@
+import { Admin } from '@millrace/admin';
 import { describe, expect, test } from 'vitest';
-import { parseReplicaAssignment } from '../src/topics/create-topic.js';
-import { runTopics, topicsOptions } from '../src/topics/topics.js';
-import { configEntry, fakeAdmin, topic, type FakeCluster } from './fake-admin.js';
+import { parseReplicaAssignment } from '../src/tools/topics/create-topic.js';
+import { runTopics, topicsOptions } from '../src/tools/topics/topics.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith, type Content, type WatchedAdmin } from './test-cluster.js';
 
-async function topics(args: string, cluster: FakeCluster = {}) {
+async function topics(args: string, cluster: Content | WatchedAdmin = {}) {
   const io = fakeIo();
-  const admin = fakeAdmin(cluster);
-  await runTopics(topicsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io), admin, io);
+  const options = topicsOptions(['--bootstrap-server', 'b:1', ...args.split(' ')], io);
+  const admin = cluster instanceof Admin ? cluster : await brokerWith(cluster);
+  await runTopics(options, admin, io);
   return { printed: io.printed(), complaints: io.complaints, calls: admin.calls };
 }
 
 describe('kafka-topics', () => {
   test('creates a topic with settings', async () => {
     const { printed, calls } = await topics(
-      '--create --topic orders --partitions 3 --replication-factor 2 --config retention.ms=1 --config=cleanup.policy=compact',
+      '--create --topic orders --partitions 3 --replication-factor 1 --config retention.ms=1 --config=cleanup.policy=compact',
     );
     expect(calls).toEqual([
       [
-        'createTopic',
-        { name: 'orders', partitions: 3, replicationFactor: 2, configs: { 'retention.ms': '1', 'cleanup.policy': 'compact' } },
+        'createTopics',
+        [{ topic: 'orders', partitions: 3, replicationFactor: 1, configs: { 'retention.ms': '1', 'cleanup.policy': 'compact' } }],
+        { retryOnQuotaViolation: false },
       ],
     ]);
     expect(printed).toBe('Created topic orders.\n');
@@ -32,42 +35,38 @@ describe('kafka-topics', () => {
   });
 
   test('accepts an existing topic only with --if-not-exists', async () => {
-    const exists = Object.assign(new Error('Topic exists'), { name: 'TOPIC_ALREADY_EXISTS' });
-    expect((await topics('--create --topic a --if-not-exists', { fail: { createTopic: exists } })).printed).toBe('');
-    await expect(topics('--create --topic a', { fail: { createTopic: exists } })).rejects.toThrow('Topic exists');
+    expect((await topics('--create --topic a --if-not-exists', { topics: { a: 1 } })).printed).toBe('');
+    await expect(topics('--create --topic a', { topics: { a: 1 } })).rejects.toThrow("Topic 'a' already exists.");
   });
 
   test('lists sorted topics, by pattern and without internal ones', async () => {
-    const cluster = { topics: [topic('b', 1), topic('__consumer_offsets', 1), topic('a', 1)] };
+    const cluster = { topics: { b: 1, __consumer_offsets: 1, a: 1 } };
     expect((await topics('--list', cluster)).printed).toBe('__consumer_offsets\na\nb\n');
     expect((await topics('--list --exclude-internal', cluster)).printed).toBe('a\nb\n');
     expect((await topics('--list --topic a|c', cluster)).printed).toBe('a\n');
   });
 
   test("describes topics in Kafka's format", async () => {
-    const orders = topic('orders', 1, {
-      partitions: [
-        { partition: 0, leader: 1, replicas: [1, 2], isr: [1], elr: [2], lastKnownElr: [] },
-        { partition: 1, leader: null, replicas: [2, 1], isr: [], elr: null, lastKnownElr: null },
-      ],
+    const eligible = (now, last) => ({ eligibleLeaderReplicas: now, lastKnownEligibleLeaderReplicas: last });
+    const partitions = [
+      { partition: 0, leader: { nodeId: 1 }, replicas: [1, 2], inSyncReplicas: [1], ...eligible([2], []) },
+      { partition: 1, leader: null, replicas: [2, 1], inSyncReplicas: [], ...eligible(null, null) },
+    ];
+    const cluster = await brokerWith({
+      properties: { 'log.segment.bytes': 9_000_000 },
+      topics: { orders: 2 },
+      configs: { 'topic:orders': { 'retention.ms': '1' } },
+      responses: { describeTopics: [{ topic: 'orders', topicId: 'orders-id', error: null, partitions }] },
     });
-    const configs = {
-      'topic:orders': [
-        configEntry('retention.ms', '1', 'DYNAMIC_TOPIC_CONFIG'),
-        configEntry('segment.bytes', '9', 'STATIC_BROKER_CONFIG'),
-        configEntry('min.insync.replicas', '1', 'DEFAULT_CONFIG'),
-      ],
-    };
-    expect((await topics('--describe', { topics: [orders], configs })).printed).toBe(
+    expect((await topics('--describe', cluster)).printed).toBe(
       [
-        'Topic: orders\tTopicId: orders-id\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: retention.ms=1,segment.bytes=9',
+        'Topic: orders\tTopicId: orders-id\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: retention.ms=1,segment.bytes=9000000',
         '\tTopic: orders\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1\tElr: 2\tLastKnownElr: ',
         '\tTopic: orders\tPartition: 1\tLeader: none\tReplicas: 2,1\tIsr: \tElr: N/A\tLastKnownElr: N/A',
         '',
       ].join('\n'),
     );
-    const report = async (flag: string) =>
-      (await topics(`--describe ${flag}`, { topics: [orders], configs })).printed.match(/Partition: \d/g);
+    const report = async (flag: string) => (await topics(`--describe ${flag}`, cluster)).printed.match(/Partition: \d/g);
     expect(await report('--under-replicated-partitions')).toEqual(['Partition: 0', 'Partition: 1']);
     expect(await report('--unavailable-partitions')).toEqual(['Partition: 1']);
     expect(await report('--under-min-isr-partitions')).toEqual(['Partition: 1']);
@@ -77,17 +76,20 @@ describe('kafka-topics', () => {
   });
 
   test('describes a topic by its ID, and refuses unknown topics', async () => {
-    const cluster = { topics: [topic('a', 1), topic('b', 1)] };
-    expect((await topics('--describe --topic-id b-id', cluster)).printed).toMatch(/^Topic: b\t/);
+    const cluster = await brokerWith({ topics: { a: 1, b: 1 } });
+    const [{ topicId }] = await cluster.describeTopics(['b']);
+    expect((await topics(`--describe --topic-id=${topicId}`, cluster)).printed).toMatch(/^Topic: b\t/);
     await expect(topics('--describe --topic c', cluster)).rejects.toThrow("Topic 'c' does not exist as expected");
     expect((await topics('--describe --topic c --if-exists', cluster)).printed).toBe('');
   });
 
   test('deletes and alters the matching topics', async () => {
-    const cluster = { topics: [topic('a1', 1), topic('a2', 2), topic('b', 1)] };
-    expect((await topics('--delete --topic a.*', cluster)).calls).toEqual([['deleteTopics', ['a1', 'a2']]]);
+    const cluster = { topics: { a1: 1, a2: 2, b: 1 } };
+    expect((await topics('--delete --topic a.*', cluster)).calls).toEqual([
+      ['deleteTopics', ['a1', 'a2'], { retryOnQuotaViolation: false }],
+    ]);
     expect((await topics('--alter --topic a2 --partitions 4 --replica-assignment 1,1,1,1', cluster)).calls).toEqual([
-      ['createPartitions', 'a2', 4, [[1], [1]]],
+      ['createPartitions', [{ topic: 'a2', totalCount: 4, assignments: [[1], [1]] }], { retryOnQuotaViolation: false }],
     ]);
     await expect(topics('--delete --topic c', cluster)).rejects.toThrow("Topic 'c' does not exist as expected");
   });
@@ -120,19 +122,20 @@ describe('kafka-topics', () => {
   ])('refuses %j', async (args, message) => await expect(topics(args)).rejects.toThrow(message));
 
   test('warns about arguments that belong to no flag', async () => {
-    expect(await topics('--list extra --exclude-internal more', { topics: [topic('a', 1)] })).toMatchObject({
+    expect(await topics('--list extra --exclude-internal more', { topics: { a: 1 } })).toMatchObject({
       printed: 'a\n',
       complaints: ['Ignored: extra more'],
     });
   });
 
   test('prints JSON with --json', async () => {
-    const topics_ = { topics: [topic('a', 1)], configs: { 'topic:a': [configEntry('retention.ms', '7', 'DYNAMIC_TOPIC_CONFIG')] } };
-    expect(JSON.parse((await topics('--list --json', topics_)).printed)).toEqual([{ name: 'a', topicId: 'a-id', isInternal: false }]);
+    const topics_ = await brokerWith({ topics: { a: 1 }, configs: { 'topic:a': { 'retention.ms': '7' } } });
+    const [{ topicId }] = await topics_.listTopics();
+    expect(JSON.parse((await topics('--list --json', topics_)).printed)).toEqual([{ name: 'a', topicId, isInternal: false }]);
     expect(JSON.parse((await topics('--describe --json', topics_)).printed)).toEqual([
       {
         name: 'a',
-        topicId: 'a-id',
+        topicId,
         isInternal: false,
         configs: { 'retention.ms': '7' },
         partitions: [{ partition: 0, leader: 1, replicas: [1], isr: [1], elr: [], lastKnownElr: [] }],

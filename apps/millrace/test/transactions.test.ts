@@ -7,9 +7,9 @@ import {
   listTransactions,
   type AbortOptions,
   type HangingOptions,
-} from '../src/transactions.js';
-import { fakeAdmin } from './fake-admin.js';
+} from '../src/tools/transactions.js';
 import { fakeIo } from './fake-io.js';
+import { brokerWith } from './test-cluster.js';
 
 const at = { topic: 't', partition: 0, error: null };
 const producer = {
@@ -34,7 +34,7 @@ const transaction = {
 
 describe('kafka-transactions', () => {
   test("lists and describes in Kafka's columns", async () => {
-    const admin = fakeAdmin({ responses: { listTransactions: [transaction], describeTransactions: [transaction] } });
+    const admin = await brokerWith({ responses: { listTransactions: [transaction], describeTransactions: [transaction] } });
     const io = fakeIo({ nowMs: () => 1_000 });
     await listTransactions({ durationFilter: -1 }, admin, io);
     await describeTransaction({ transactionalId: 'pay' }, admin, io);
@@ -55,14 +55,18 @@ describe('kafka-transactions', () => {
         describeTransactions: [{ ...transaction, partitions }],
       };
       const io = fakeIo({ nowMs: () => 16 * 60_000 });
-      await findHanging({ topic: 't', partition: 0, maxTransactionTimeout: 15, json: true, ...options }, fakeAdmin({ responses }), io);
+      await findHanging(
+        { topic: 't', partition: 0, maxTransactionTimeout: 15, json: true, ...options },
+        await brokerWith({ responses }),
+        io,
+      );
       return JSON.parse(io.printed()) as unknown[];
     };
     expect(await find([{ topic: 't', partition: 0 }])).toEqual([]);
     expect(await find([{ topic: 't', partition: 1 }])).toEqual([{ topic: 't', partition: 0, ...producer }]);
     expect(await find([], { maxTransactionTimeout: 16 })).toEqual([]);
     const none = { maxTransactionTimeout: 15 };
-    await expect(findHanging(none, fakeAdmin(), fakeIo())).rejects.toThrow('requires either --topic or --broker-id');
+    await expect(findHanging(none, await brokerWith(), fakeIo())).rejects.toThrow('requires either --topic or --broker-id');
   });
 
   test.each<[AbortOptions, unknown]>([
@@ -78,7 +82,9 @@ describe('kafka-transactions', () => {
     [{ topic: 't', partition: 0, producerId: 9 }, 'Missing required argument --producer-epoch'],
     [{ topic: 't', partition: 0 }, 'must be identified either with --start-offset'],
   ])('aborts with %j', async (options, expected) => {
-    const admin = fakeAdmin({ responses: { describeProducers: [{ ...at, activeProducers: [producer] }] } });
+    const admin = await brokerWith({
+      responses: { describeProducers: [{ ...at, activeProducers: [producer] }], abortTransaction: undefined },
+    });
     const aborted = abortTransaction(options, admin);
     if (typeof expected === 'string') await expect(aborted).rejects.toThrow(expected);
     else {
@@ -87,9 +93,16 @@ describe('kafka-transactions', () => {
     }
   });
 
+  test('lists a transaction that the broker has', async () => {
+    const admin = await brokerWith({ prepare: (setup) => setup.fenceProducer('pay') });
+    const io = fakeIo();
+    await listTransactions({ durationFilter: -1 }, admin, io);
+    expect(io.printed().split('\n')[1].split(/\s+/)).toEqual(['pay', '1', '0', 'Empty', '']);
+  });
+
   test('says why a transaction could not be described', async () => {
     const error = new KafkaError(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, 'unknown');
-    const admin = fakeAdmin({ responses: { describeTransactions: [{ ...transaction, error }] } });
+    const admin = await brokerWith({ responses: { describeTransactions: [{ ...transaction, error }] } });
     await expect(describeTransaction({ transactionalId: 'pay' }, admin, fakeIo())).rejects.toThrow(
       'Failed to describe transaction state of transactional-id `pay`: unknown',
     );

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { webConsoleTool } from '../src/web-console.js';
+import { webConsoleTool } from '../src/tools/web-console.js';
 import { fakeIo } from './fake-io.js';
 
 test.each([

@@ -1,11 +1,11 @@
 /** Prepares a broker for load, with one connection per call and without a client library. */
 import net from 'node:net';
 import { decodeResponseHeader, encodeRequestFrame, type MessageCodec, Reader, type Decoded } from '@millrace/protocol';
-import { apiVersionsRequest, apiVersionsResponse } from '@millrace/protocol/messages/api-versions';
-import { createTopicsRequest, createTopicsResponse } from '@millrace/protocol/messages/create-topics';
-import { deleteTopicsRequest, deleteTopicsResponse } from '@millrace/protocol/messages/delete-topics';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
-import { metadataRequest, metadataResponse } from '@millrace/protocol/messages/metadata';
+import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
+import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
+import { deleteTopicsApi } from '@millrace/protocol/messages/delete-topics';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import { metadataApi } from '@millrace/protocol/messages/metadata';
 import type { Address } from '../arguments.js';
 
 const RESPONSE_LIMIT_MS = 30_000;
@@ -55,7 +55,7 @@ function call<Q, A>({ host, port }: Address, { request, response, version, messa
 export async function respondsToApiVersions(address: Address): Promise<boolean> {
   const message = { clientSoftwareName: 'millrace-bench', clientSoftwareVersion: '0' };
   try {
-    return (await call(address, { request: apiVersionsRequest, response: apiVersionsResponse, version: 3, message })).errorCode === 0;
+    return (await call(address, { ...apiVersionsApi, version: 3, message })).errorCode === 0;
   } catch {
     return false;
   }
@@ -66,7 +66,7 @@ export async function createTopic(address: Address, name: string, numPartitions:
   const configs = [{ name: 'file.delete.delay.ms', value: '1000' }];
   const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs };
   const message = { topics: [topic], timeoutMs: RESPONSE_LIMIT_MS, validateOnly: false };
-  const created = await call(address, { request: createTopicsRequest, response: createTopicsResponse, version: 7, message });
+  const created = await call(address, { ...createTopicsApi, version: 7, message });
   for (const { errorCode, errorMessage } of created.topics) {
     if (errorCode !== 0) throw new Error(`CreateTopics of ${name} returned error code ${errorCode} (${errorMessage ?? ''})`);
   }
@@ -77,7 +77,7 @@ async function untilLed(address: Address, name: string, numPartitions: number): 
   const deadline = performance.now() + LEADER_LIMIT_MS;
   const message = { topics: [{ name }], allowAutoTopicCreation: false };
   while (performance.now() < deadline) {
-    const response = await call(address, { request: metadataRequest, response: metadataResponse, version: 9, message });
+    const response = await call(address, { ...metadataApi, version: 9, message });
     const partitions = response.topics[0]?.partitions ?? [];
     const isLed = partitions.length === numPartitions && partitions.every(({ errorCode, leaderId }) => errorCode === 0 && leaderId >= 0);
     if (isLed && (await isServed(address, name, numPartitions))) return;
@@ -90,13 +90,13 @@ async function untilLed(address: Address, name: string, numPartitions: number): 
 async function isServed(address: Address, name: string, numPartitions: number): Promise<boolean> {
   const partitions = Array.from({ length: numPartitions }, (_, partitionIndex) => ({ partitionIndex, timestamp: -1 }));
   const message = { replicaId: -1, isolationLevel: 0, topics: [{ name, partitions }] };
-  const response = await call(address, { request: listOffsetsRequest, response: listOffsetsResponse, version: 4, message });
+  const response = await call(address, { ...listOffsetsApi, version: 4, message });
   return response.topics[0]?.partitions.every(({ errorCode }) => errorCode === 0) ?? false;
 }
 
 export async function deleteTopic(address: Address, name: string): Promise<void> {
   const message = { topicNames: [name], timeoutMs: RESPONSE_LIMIT_MS };
-  const response = await call(address, { request: deleteTopicsRequest, response: deleteTopicsResponse, version: 5, message });
+  const response = await call(address, { ...deleteTopicsApi, version: 5, message });
   const errorCode = response.responses[0]?.errorCode ?? 0;
   if (errorCode !== 0) throw new Error(`DeleteTopics of ${name} returned error code ${errorCode}`);
 }

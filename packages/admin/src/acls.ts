@@ -1,31 +1,9 @@
 /** ACLs: which users may do what. Brokers obey them if they have an authorizer. */
-import { api, type Api } from '@millrace/network-client';
 import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType } from '@millrace/protocol';
-import {
-  createAclsRequest,
-  createAclsResponse,
-  type CreateAclsRequest,
-  type CreateAclsResponse,
-} from '@millrace/protocol/messages/create-acls';
-import {
-  deleteAclsRequest,
-  deleteAclsResponse,
-  type DeleteAclsRequest,
-  type DeleteAclsResponse,
-} from '@millrace/protocol/messages/delete-acls';
-import {
-  describeAclsRequest,
-  describeAclsResponse,
-  type DescribeAclsRequest,
-  type DescribeAclsResponse,
-} from '@millrace/protocol/messages/describe-acls';
+import { createAclsApi } from '@millrace/protocol/messages/create-acls';
+import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';
+import { describeAclsApi, type DescribeAclsRequest } from '@millrace/protocol/messages/describe-acls';
 import { itemError, sendToAny, sendToController, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const createAclsApi: Api<CreateAclsRequest, CreateAclsResponse> = api(createAclsRequest, createAclsResponse, { keepsBytes: false });
-const deleteAclsApi: Api<DeleteAclsRequest, DeleteAclsResponse> = api(deleteAclsRequest, deleteAclsResponse, { keepsBytes: false });
-const describeAclsApi: Api<DescribeAclsRequest, DescribeAclsResponse> = api(describeAclsRequest, describeAclsResponse, {
-  keepsBytes: false,
-});
 
 export const aclResourceTypes = ['topic', 'group', 'cluster', 'transactional-id', 'delegation-token', 'user'] as const;
 export const aclOperations = [

@@ -1,6 +1,7 @@
 /** Sends the requests of the admin calls to the right broker, with retries, and makes errors of their error codes. */
-import { type Api, type ChannelOptions, type NetworkClient, pause, type Versioned } from '@millrace/network-client';
+import type { Api, ChannelOptions, NetworkClient, Versioned } from '@millrace/network-client';
 import { NetworkError } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 
 const NO_CONTROLLER = 'no controller is active. Do most of the controllers run, and can they reach each other?';
@@ -98,7 +99,7 @@ export async function sendWithinQuota<Item, Result extends ItemResult>(
     const refused = items.filter((item) => results.some((result) => isRefused(result) && isOf(item, result)));
     const delayMs = Math.max(throttleTimeMs, client.settings.retryBackoffMs);
     if (!retryOnQuotaViolation || refused.length === 0 || clock.monotonic() + delayMs >= deadlineMs) return results;
-    await pause(timers, delayMs);
+    await sleep(timers, delayMs);
     const later = await send(refused);
     throttleTimeMs = later.throttleTimeMs;
     results = results.map((result) => {

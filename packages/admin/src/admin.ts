@@ -1,10 +1,10 @@
 /** The admin client. Each call checks its arguments here and does its work in a file of its own. */
+import { numberOption, type OptionTable } from '@millrace/config/internal/options';
 import {
   ClientMetrics,
   clientOptionTable,
   clientSettings,
   NetworkClient,
-  numberOption,
   type ClientEvent,
   type ClientEvents,
   type ClientOptions,
@@ -14,7 +14,6 @@ import {
   type HealthOptions,
   type OffsetResponse,
   type OffsetToCommit,
-  type OptionTable,
   type SignalOptions,
   type TopicPartition,
   type VersionRange,

@@ -1,18 +1,7 @@
-import { api, type Api } from '@millrace/network-client';
-import {
-  incrementalAlterConfigsRequest,
-  incrementalAlterConfigsResponse,
-  type IncrementalAlterConfigsRequest,
-  type IncrementalAlterConfigsResponse,
-} from '@millrace/protocol/messages/incremental-alter-configs';
+import { incrementalAlterConfigsApi, type IncrementalAlterConfigsRequest } from '@millrace/protocol/messages/incremental-alter-configs';
 import { sendToAny, sendToBroker, itemError, type AdminContext, type ItemResult } from './admin-context.js';
 import { byBroker, resourceTypeCode, resourceTypeName, type ConfigResource } from './config-resource.js';
 
-const alterConfigsApi: Api<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> = api(
-  incrementalAlterConfigsRequest,
-  incrementalAlterConfigsResponse,
-  { keepsBytes: false },
-);
 const operations = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
 
 /** One config to change. `append` and `subtract` are for lists. */
@@ -45,7 +34,9 @@ export async function alterConfigs(
         })),
         validateOnly: options.validateOnly === true,
       };
-      return nodeId === null ? sendToAny(context, alterConfigsApi, request) : sendToBroker(context, nodeId, alterConfigsApi, request);
+      return nodeId === null
+        ? sendToAny(context, incrementalAlterConfigsApi, request)
+        : sendToBroker(context, nodeId, incrementalAlterConfigsApi, request);
     }),
   );
   return all

@@ -1,19 +1,8 @@
-import { api, byTopic, type Api, type TopicPartition } from '@millrace/network-client';
+import { byTopic, type TopicPartition } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import {
-  alterReplicaLogDirsRequest,
-  alterReplicaLogDirsResponse,
-  type AlterReplicaLogDirsRequest,
-  type AlterReplicaLogDirsResponse,
-} from '@millrace/protocol/messages/alter-replica-log-dirs';
+import { alterReplicaLogDirsApi } from '@millrace/protocol/messages/alter-replica-log-dirs';
 import { itemError, sendToBroker, type AdminContext, type ItemResult } from './admin-context.js';
 import { kafkaError } from './partition-leaders.js';
-
-const alterReplicaLogDirsApi: Api<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> = api(
-  alterReplicaLogDirsRequest,
-  alterReplicaLogDirsResponse,
-  { keepsBytes: false },
-);
 
 export interface ReplicaMove extends TopicPartition {
   /** The broker that has the replica. */

@@ -2,7 +2,8 @@
  * Checks the arguments of every call before anything is sent. TypeScript finds most of these mistakes; this is for JavaScript, for
  * values from outside, and for calls written for another client. Whether a value makes sense is for the broker to judge.
  */
-import { offsetTimestamps, valueText } from '@millrace/network-client';
+import { valueText } from '@millrace/config/internal/options';
+import { offsetTimestamps } from '@millrace/network-client';
 import { checkSignal } from '@millrace/network-client/internal';
 import { aclOperations, aclResourceTypes } from './acls.js';
 

@@ -1,29 +1,7 @@
 /** Client quotas (KIP-546): limits for users, client ids and IP addresses. */
-import { api, type Api } from '@millrace/network-client';
-import {
-  alterClientQuotasRequest,
-  alterClientQuotasResponse,
-  type AlterClientQuotasRequest,
-  type AlterClientQuotasResponse,
-} from '@millrace/protocol/messages/alter-client-quotas';
-import {
-  describeClientQuotasRequest,
-  describeClientQuotasResponse,
-  type DescribeClientQuotasRequest,
-  type DescribeClientQuotasResponse,
-} from '@millrace/protocol/messages/describe-client-quotas';
+import { alterClientQuotasApi } from '@millrace/protocol/messages/alter-client-quotas';
+import { describeClientQuotasApi } from '@millrace/protocol/messages/describe-client-quotas';
 import { sendToAny, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const describeClientQuotasApi: Api<DescribeClientQuotasRequest, DescribeClientQuotasResponse> = api(
-  describeClientQuotasRequest,
-  describeClientQuotasResponse,
-  { keepsBytes: false },
-);
-const alterClientQuotasApi: Api<AlterClientQuotasRequest, AlterClientQuotasResponse> = api(
-  alterClientQuotasRequest,
-  alterClientQuotasResponse,
-  { keepsBytes: false },
-);
 
 const EXACT_NAME = 0;
 const THE_DEFAULT = 1;

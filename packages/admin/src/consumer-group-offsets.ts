@@ -1,25 +1,14 @@
 /** Reads and changes the committed offsets of a group without being a member. */
 import {
-  api,
   byTopic,
   commitOffsets,
   fetchCommitted,
-  type Api,
   type CommittedOffset,
   type OffsetToCommit,
   type TopicPartition,
 } from '@millrace/network-client';
-import {
-  offsetDeleteRequest,
-  offsetDeleteResponse,
-  type OffsetDeleteRequest,
-  type OffsetDeleteResponse,
-} from '@millrace/protocol/messages/offset-delete';
+import { offsetDeleteApi } from '@millrace/protocol/messages/offset-delete';
 import { retry, sendToCoordinator, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const offsetDeleteApi: Api<OffsetDeleteRequest, OffsetDeleteResponse> = api(offsetDeleteRequest, offsetDeleteResponse, {
-  keepsBytes: false,
-});
 
 export function listConsumerGroupOffsets(
   context: AdminContext,

@@ -1,15 +1,5 @@
-import { api, type Api } from '@millrace/network-client';
-import {
-  createPartitionsRequest,
-  createPartitionsResponse,
-  type CreatePartitionsRequest,
-  type CreatePartitionsResponse,
-} from '@millrace/protocol/messages/create-partitions';
+import { createPartitionsApi, type CreatePartitionsRequest } from '@millrace/protocol/messages/create-partitions';
 import { sendToController, sendWithinQuota, itemError, type AdminContext, type ItemResult, type QuotaOptions } from './admin-context.js';
-
-const createPartitionsApi: Api<CreatePartitionsRequest, CreatePartitionsResponse> = api(createPartitionsRequest, createPartitionsResponse, {
-  keepsBytes: false,
-});
 
 export interface NewPartitions {
   readonly topic: string;

@@ -1,15 +1,5 @@
-import { api, type Api } from '@millrace/network-client';
-import {
-  createTopicsRequest,
-  createTopicsResponse,
-  type CreateTopicsRequest,
-  type CreateTopicsResponse,
-} from '@millrace/protocol/messages/create-topics';
+import { createTopicsApi, type CreateTopicsRequest } from '@millrace/protocol/messages/create-topics';
 import { sendToController, sendWithinQuota, itemError, type AdminContext, type ItemResult, type QuotaOptions } from './admin-context.js';
-
-const createTopicsApi: Api<CreateTopicsRequest, CreateTopicsResponse> = api(createTopicsRequest, createTopicsResponse, {
-  keepsBytes: false,
-});
 
 export interface NewTopic {
   readonly topic: string;

@@ -1,48 +1,10 @@
 /** Delegation tokens (KIP-48): workers log in with the token of a user instead of the user's password. */
-import { api, type Api } from '@millrace/network-client';
 import { fromBase64, toBase64 } from '@millrace/protocol';
-import {
-  createDelegationTokenRequest,
-  type CreateDelegationTokenRequest,
-  createDelegationTokenResponse,
-  type CreateDelegationTokenResponse,
-} from '@millrace/protocol/messages/create-delegation-token';
-import {
-  describeDelegationTokenRequest,
-  type DescribeDelegationTokenRequest,
-  describeDelegationTokenResponse,
-  type DescribeDelegationTokenResponse,
-} from '@millrace/protocol/messages/describe-delegation-token';
-import {
-  expireDelegationTokenRequest,
-  type ExpireDelegationTokenRequest,
-  expireDelegationTokenResponse,
-  type ExpireDelegationTokenResponse,
-} from '@millrace/protocol/messages/expire-delegation-token';
-import {
-  renewDelegationTokenRequest,
-  type RenewDelegationTokenRequest,
-  renewDelegationTokenResponse,
-  type RenewDelegationTokenResponse,
-} from '@millrace/protocol/messages/renew-delegation-token';
+import { createDelegationTokenApi } from '@millrace/protocol/messages/create-delegation-token';
+import { describeDelegationTokenApi, type DescribeDelegationTokenResponse } from '@millrace/protocol/messages/describe-delegation-token';
+import { expireDelegationTokenApi } from '@millrace/protocol/messages/expire-delegation-token';
+import { renewDelegationTokenApi } from '@millrace/protocol/messages/renew-delegation-token';
 import { type AdminContext, sendToAny, sendToController, throwIfError } from './admin-context.js';
-
-const createApi: Api<CreateDelegationTokenRequest, CreateDelegationTokenResponse> = api(
-  createDelegationTokenRequest,
-  createDelegationTokenResponse,
-);
-const describeApi: Api<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse> = api(
-  describeDelegationTokenRequest,
-  describeDelegationTokenResponse,
-);
-const renewApi: Api<RenewDelegationTokenRequest, RenewDelegationTokenResponse> = api(
-  renewDelegationTokenRequest,
-  renewDelegationTokenResponse,
-);
-const expireApi: Api<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse> = api(
-  expireDelegationTokenRequest,
-  expireDelegationTokenResponse,
-);
 
 /** Log in with `{ mechanism: 'SCRAM-SHA-256', username: tokenId, password: hmac, tokenAuth: true }`. */
 export interface DelegationToken {
@@ -83,26 +45,26 @@ export async function createDelegationToken(context: AdminContext, token: NewDel
     renewers: renewers.map(principalOf),
     maxLifetimeMs: token.maxLifetimeMs ?? -1,
   };
-  const response = await sendToController(context, createApi, message, codes);
+  const response = await sendToController(context, createDelegationTokenApi, message, codes);
   throwIfError(response.errorCode, 'CreateDelegationToken');
   const { issueTimestampMs: issueTimestamp, expiryTimestampMs: expiryTimestamp, maxTimestampMs: maxTimestamp } = response;
   return tokenOf({ ...response, issueTimestamp, expiryTimestamp, maxTimestamp, renewers: message.renewers });
 }
 
 export async function renewDelegationToken(context: AdminContext, hmac: string, renewPeriodMs: number = -1): Promise<number> {
-  const response = await sendToController(context, renewApi, { hmac: fromBase64(hmac), renewPeriodMs }, codes);
+  const response = await sendToController(context, renewDelegationTokenApi, { hmac: fromBase64(hmac), renewPeriodMs }, codes);
   throwIfError(response.errorCode, 'RenewDelegationToken');
   return response.expiryTimestampMs;
 }
 
 export async function expireDelegationToken(context: AdminContext, hmac: string, expiryTimePeriodMs: number = -1): Promise<number> {
-  const response = await sendToController(context, expireApi, { hmac: fromBase64(hmac), expiryTimePeriodMs }, codes);
+  const response = await sendToController(context, expireDelegationTokenApi, { hmac: fromBase64(hmac), expiryTimePeriodMs }, codes);
   throwIfError(response.errorCode, 'ExpireDelegationToken');
   return response.expiryTimestampMs;
 }
 
 export async function describeDelegationTokens(context: AdminContext, owners: readonly string[] | null): Promise<DelegationToken[]> {
-  const response = await sendToAny(context, describeApi, { owners: owners?.map(principalOf) ?? null });
+  const response = await sendToAny(context, describeDelegationTokenApi, { owners: owners?.map(principalOf) ?? null });
   throwIfError(response.errorCode, 'DescribeDelegationToken');
   return response.tokens.map(tokenOf);
 }

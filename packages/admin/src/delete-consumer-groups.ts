@@ -1,16 +1,6 @@
-import { api, type Api } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import {
-  deleteGroupsRequest,
-  deleteGroupsResponse,
-  type DeleteGroupsRequest,
-  type DeleteGroupsResponse,
-} from '@millrace/protocol/messages/delete-groups';
+import { deleteGroupsApi } from '@millrace/protocol/messages/delete-groups';
 import { sendToCoordinator, itemError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const deleteGroupsApi: Api<DeleteGroupsRequest, DeleteGroupsResponse> = api(deleteGroupsRequest, deleteGroupsResponse, {
-  keepsBytes: false,
-});
 
 export function deleteConsumerGroups(
   context: AdminContext,

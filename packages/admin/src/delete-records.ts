@@ -1,16 +1,7 @@
-import { api, type Api, type TopicPartition } from '@millrace/network-client';
-import {
-  deleteRecordsRequest,
-  deleteRecordsResponse,
-  type DeleteRecordsRequest,
-  type DeleteRecordsResponse,
-} from '@millrace/protocol/messages/delete-records';
+import type { TopicPartition } from '@millrace/network-client';
+import { deleteRecordsApi } from '@millrace/protocol/messages/delete-records';
 import { itemError, type AdminContext, type ItemResult } from './admin-context.js';
 import { sendToLeaders } from './partition-leaders.js';
-
-const deleteRecordsApi: Api<DeleteRecordsRequest, DeleteRecordsResponse> = api(deleteRecordsRequest, deleteRecordsResponse, {
-  keepsBytes: false,
-});
 
 /** Deletes the records before `beforeOffset`; -1 stands for the high watermark. */
 export interface RecordsToDelete extends TopicPartition {

@@ -1,15 +1,6 @@
-import { api, type Api } from '@millrace/network-client';
-import {
-  deleteTopicsRequest,
-  deleteTopicsResponse,
-  type DeleteTopicsRequest,
-  type DeleteTopicsResponse,
-} from '@millrace/protocol/messages/delete-topics';
+import { deleteTopicsApi, type DeleteTopicsRequest } from '@millrace/protocol/messages/delete-topics';
 import { sendToController, sendWithinQuota, itemError, type AdminContext, type ItemResult, type QuotaOptions } from './admin-context.js';
 
-const deleteTopicsApi: Api<DeleteTopicsRequest, DeleteTopicsResponse> = api(deleteTopicsRequest, deleteTopicsResponse, {
-  keepsBytes: false,
-});
 const ZERO_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export interface DeletedTopic extends ItemResult {

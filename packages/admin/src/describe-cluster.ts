@@ -1,15 +1,6 @@
-import { api, type Api, type BrokerNode } from '@millrace/network-client';
-import {
-  describeClusterRequest,
-  describeClusterResponse,
-  type DescribeClusterRequest,
-  type DescribeClusterResponse,
-} from '@millrace/protocol/messages/describe-cluster';
+import type { BrokerNode } from '@millrace/network-client';
+import { describeClusterApi } from '@millrace/protocol/messages/describe-cluster';
 import { sendToAny, throwIfError, type AdminContext } from './admin-context.js';
-
-const describeClusterApi: Api<DescribeClusterRequest, DescribeClusterResponse> = api(describeClusterRequest, describeClusterResponse, {
-  keepsBytes: false,
-});
 
 const CONTROLLERS = 2;
 

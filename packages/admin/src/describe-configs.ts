@@ -1,16 +1,6 @@
-import { api, type Api } from '@millrace/network-client';
-import {
-  describeConfigsRequest,
-  describeConfigsResponse,
-  type DescribeConfigsRequest,
-  type DescribeConfigsResponse,
-} from '@millrace/protocol/messages/describe-configs';
+import { describeConfigsApi, type DescribeConfigsRequest } from '@millrace/protocol/messages/describe-configs';
 import { sendToAny, sendToBroker, itemError, type AdminContext, type ItemResult } from './admin-context.js';
 import { byBroker, resourceTypeCode, resourceTypeName, type ConfigResource } from './config-resource.js';
-
-const describeConfigsApi: Api<DescribeConfigsRequest, DescribeConfigsResponse> = api(describeConfigsRequest, describeConfigsResponse, {
-  keepsBytes: false,
-});
 
 /** Where a value was set, by Kafka's names. */
 export type ConfigSource =

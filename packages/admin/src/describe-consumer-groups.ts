@@ -1,27 +1,12 @@
-import { api, type Api, type BrokerNode, type TopicPartition } from '@millrace/network-client';
+import type { BrokerNode, TopicPartition } from '@millrace/network-client';
 import { ErrorCode, KafkaError, ProtocolError, Reader, type Decoded } from '@millrace/protocol';
 import {
-  consumerGroupDescribeRequest,
-  consumerGroupDescribeResponse,
-  type ConsumerGroupDescribeRequest,
-  type ConsumerGroupDescribeResponse,
+  consumerGroupDescribeApi,
   type ConsumerGroupDescribeResponseAssignment,
 } from '@millrace/protocol/messages/consumer-group-describe';
 import { consumerProtocolAssignment } from '@millrace/protocol/messages/consumer-protocol-assignment';
-import {
-  describeGroupsRequest,
-  describeGroupsResponse,
-  type DescribeGroupsRequest,
-  type DescribeGroupsResponse,
-} from '@millrace/protocol/messages/describe-groups';
+import { describeGroupsApi } from '@millrace/protocol/messages/describe-groups';
 import { sendToCoordinator, itemError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const describeGroupsApi: Api<DescribeGroupsRequest, DescribeGroupsResponse> = api(describeGroupsRequest, describeGroupsResponse);
-const consumerGroupDescribeApi: Api<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> = api(
-  consumerGroupDescribeRequest,
-  consumerGroupDescribeResponse,
-  { keepsBytes: false },
-);
 
 export interface MemberDescription {
   readonly memberId: string;

@@ -1,18 +1,6 @@
-import { api, type Api } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import {
-  describeTopicPartitionsRequest,
-  describeTopicPartitionsResponse,
-  type DescribeTopicPartitionsRequest,
-  type DescribeTopicPartitionsResponse,
-} from '@millrace/protocol/messages/describe-topic-partitions';
+import { describeTopicPartitionsApi, type DescribeTopicPartitionsRequest } from '@millrace/protocol/messages/describe-topic-partitions';
 import { sendToAny, type AdminContext } from './admin-context.js';
-
-const describeTopicPartitionsApi: Api<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse> = api(
-  describeTopicPartitionsRequest,
-  describeTopicPartitionsResponse,
-  { keepsBytes: false },
-);
 
 export interface EligibleLeaders {
   /** Replicas that may lead although they are not in sync (KIP-966). */

@@ -1,15 +1,6 @@
-import { api, byTopic, type Api, type TopicPartition } from '@millrace/network-client';
-import {
-  describeLogDirsRequest,
-  describeLogDirsResponse,
-  type DescribeLogDirsRequest,
-  type DescribeLogDirsResponse,
-} from '@millrace/protocol/messages/describe-log-dirs';
+import { byTopic, type TopicPartition } from '@millrace/network-client';
+import { describeLogDirsApi } from '@millrace/protocol/messages/describe-log-dirs';
 import { sendToBroker, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const describeLogDirsApi: Api<DescribeLogDirsRequest, DescribeLogDirsResponse> = api(describeLogDirsRequest, describeLogDirsResponse, {
-  keepsBytes: false,
-});
 
 export interface ReplicaInfo extends TopicPartition {
   readonly sizeInBytes: number;
@@ -25,6 +16,8 @@ export interface LogDirDescription extends ItemResult {
   /** -1 if the broker does not return it. */
   readonly totalBytes: number;
   readonly usableBytes: number;
+  /** The directory takes no new replicas (KIP-1066). */
+  readonly isCordoned?: boolean;
   readonly replicas: readonly ReplicaInfo[];
 }
 
@@ -49,6 +42,7 @@ export async function describeLogDirs(
       error: itemError(directory.errorCode, `log directory ${directory.logDir} of broker ${nodeId}`),
       totalBytes: directory.totalBytes,
       usableBytes: directory.usableBytes,
+      isCordoned: directory.isCordoned,
       replicas: directory.topics.flatMap(({ name: topic, partitions: replicas }) =>
         replicas.map((replica) => ({
           topic,

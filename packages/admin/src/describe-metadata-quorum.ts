@@ -1,16 +1,7 @@
-import { api, type Api } from '@millrace/network-client';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  describeQuorumRequest,
-  describeQuorumResponse,
-  type DescribeQuorumRequest,
-  type DescribeQuorumResponse,
-} from '@millrace/protocol/messages/describe-quorum';
+import { describeQuorumApi, type DescribeQuorumRequest, type DescribeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
 import { refresh, retry, throwIfError, type AdminContext } from './admin-context.js';
 
-const describeQuorumApi: Api<DescribeQuorumRequest, DescribeQuorumResponse> = api(describeQuorumRequest, describeQuorumResponse, {
-  keepsBytes: false,
-});
 const request: DescribeQuorumRequest = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
 
 export interface QuorumReplica {

@@ -1,19 +1,12 @@
-import { api, byTopic, type Api, type TopicPartition } from '@millrace/network-client';
+import { byTopic, type TopicPartition } from '@millrace/network-client';
 import type { Decoded } from '@millrace/protocol';
 import {
-  describeProducersRequest,
-  describeProducersResponse,
+  describeProducersApi,
   type DescribeProducersRequest,
   type DescribeProducersResponse,
 } from '@millrace/protocol/messages/describe-producers';
 import { itemError, sendToBroker, type AdminContext, type ItemResult } from './admin-context.js';
 import { sendToLeaders } from './partition-leaders.js';
-
-const describeProducersApi: Api<DescribeProducersRequest, DescribeProducersResponse> = api(
-  describeProducersRequest,
-  describeProducersResponse,
-  { keepsBytes: false },
-);
 
 export interface ProducerState {
   readonly producerId: number;

@@ -1,16 +1,8 @@
-import { api, byTopic, type Api, type TopicPartition } from '@millrace/network-client';
+import { byTopic, type TopicPartition } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import {
-  electLeadersRequest,
-  electLeadersResponse,
-  type ElectLeadersRequest,
-  type ElectLeadersResponse,
-} from '@millrace/protocol/messages/elect-leaders';
+import { electLeadersApi, type ElectLeadersRequest } from '@millrace/protocol/messages/elect-leaders';
 import { itemError, sendToController, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
 
-const electLeadersApi: Api<ElectLeadersRequest, ElectLeadersResponse> = api(electLeadersRequest, electLeadersResponse, {
-  keepsBytes: false,
-});
 const electionTypes = { preferred: 0, unclean: 1 } as const;
 
 /** 'preferred' makes the first replica the leader (KIP-183). 'unclean' may elect a replica that lacks records, which are then lost (KIP-460). */

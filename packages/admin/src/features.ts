@@ -1,16 +1,8 @@
 /** Versions of APIs, and levels of features (KIP-584): those that brokers support and those in force. */
-import { api, type Api, type VersionRange } from '@millrace/network-client';
-import {
-  updateFeaturesRequest,
-  updateFeaturesResponse,
-  type UpdateFeaturesRequest,
-  type UpdateFeaturesResponse,
-} from '@millrace/protocol/messages/update-features';
+import type { VersionRange } from '@millrace/network-client';
+import { updateFeaturesApi, type UpdateFeaturesRequest } from '@millrace/protocol/messages/update-features';
 import { retry, sendToController, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
 
-const updateFeaturesApi: Api<UpdateFeaturesRequest, UpdateFeaturesResponse> = api(updateFeaturesRequest, updateFeaturesResponse, {
-  keepsBytes: false,
-});
 const upgradeTypes = { upgrade: 1, 'safe-downgrade': 2, 'unsafe-downgrade': 3 } as const;
 
 export interface FeatureMetadata {

@@ -1,18 +1,6 @@
-import { api, type Api } from '@millrace/network-client';
-import {
-  listConfigResourcesRequest,
-  listConfigResourcesResponse,
-  type ListConfigResourcesRequest,
-  type ListConfigResourcesResponse,
-} from '@millrace/protocol/messages/list-config-resources';
+import { listConfigResourcesApi } from '@millrace/protocol/messages/list-config-resources';
 import { sendToAny, throwIfError, type AdminContext } from './admin-context.js';
 import { resourceTypeCode, resourceTypeName, type ConfigResource, type ConfigResourceType } from './config-resource.js';
-
-const listConfigResourcesApi: Api<ListConfigResourcesRequest, ListConfigResourcesResponse> = api(
-  listConfigResourcesRequest,
-  listConfigResourcesResponse,
-  { keepsBytes: false },
-);
 
 /** Brokers that support only version 0 return client-metrics resources only (KIP-1142). */
 export async function listConfigResources(context: AdminContext, types: readonly ConfigResourceType[] = []): Promise<ConfigResource[]> {

@@ -1,13 +1,5 @@
-import { api, type Api } from '@millrace/network-client';
-import {
-  listGroupsRequest,
-  listGroupsResponse,
-  type ListGroupsRequest,
-  type ListGroupsResponse,
-} from '@millrace/protocol/messages/list-groups';
+import { listGroupsApi } from '@millrace/protocol/messages/list-groups';
 import { sendToAllBrokers, throwIfError, type AdminContext } from './admin-context.js';
-
-const listGroupsApi: Api<ListGroupsRequest, ListGroupsResponse> = api(listGroupsRequest, listGroupsResponse, { keepsBytes: false });
 
 export interface GroupListing {
   readonly groupId: string;

@@ -1,30 +1,15 @@
 /** Moves the replicas of partitions to other brokers (KIP-455). */
-import { api, byTopic, type Api, type TopicPartition } from '@millrace/network-client';
+import { byTopic, type TopicPartition } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import {
-  alterPartitionReassignmentsRequest,
-  alterPartitionReassignmentsResponse,
+  alterPartitionReassignmentsApi,
   type AlterPartitionReassignmentsRequest,
-  type AlterPartitionReassignmentsResponse,
 } from '@millrace/protocol/messages/alter-partition-reassignments';
 import {
-  listPartitionReassignmentsRequest,
-  listPartitionReassignmentsResponse,
+  listPartitionReassignmentsApi,
   type ListPartitionReassignmentsRequest,
-  type ListPartitionReassignmentsResponse,
 } from '@millrace/protocol/messages/list-partition-reassignments';
 import { itemError, sendToController, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const alterApi: Api<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> = api(
-  alterPartitionReassignmentsRequest,
-  alterPartitionReassignmentsResponse,
-  { keepsBytes: false },
-);
-const listApi: Api<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> = api(
-  listPartitionReassignmentsRequest,
-  listPartitionReassignmentsResponse,
-  { keepsBytes: false },
-);
 
 export interface NewReassignment extends TopicPartition {
   /** The brokers that should have the partition, the preferred leader first. Null cancels the reassignment in progress. */
@@ -59,7 +44,7 @@ export async function alterPartitionReassignments(
       })),
     };
   };
-  const response = await sendToController(context, alterApi, message, ({ errorCode }) => [errorCode]);
+  const response = await sendToController(context, alterPartitionReassignmentsApi, message, ({ errorCode }) => [errorCode]);
   throwIfError(response.errorCode, 'AlterPartitionReassignments', response.errorMessage);
   return response.responses.flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, errorCode, errorMessage }) => ({
@@ -79,7 +64,7 @@ export async function listPartitionReassignments(
       ? null
       : [...byTopic(partitions)].map(([name, list]) => ({ name, partitionIndexes: list.map(({ partition }) => partition) }));
   const request: ListPartitionReassignmentsRequest = { timeoutMs: context.client.settings.requestTimeoutMs, topics };
-  const response = await sendToController(context, listApi, request, ({ errorCode }) => [errorCode]);
+  const response = await sendToController(context, listPartitionReassignmentsApi, request, ({ errorCode }) => [errorCode]);
   throwIfError(response.errorCode, 'ListPartitionReassignments', response.errorMessage);
   return response.topics.flatMap(({ name: topic, partitions: ongoing }) =>
     ongoing.map(({ partitionIndex: partition, replicas, addingReplicas, removingReplicas }) => ({

@@ -1,25 +1,7 @@
 /** Changes the voters of the KRaft quorum (KIP-853). The quorum must have `kraft.version` 1. */
-import { api, type Api } from '@millrace/network-client';
-import {
-  addRaftVoterRequest,
-  addRaftVoterResponse,
-  type AddRaftVoterRequest,
-  type AddRaftVoterResponse,
-} from '@millrace/protocol/messages/add-raft-voter';
-import {
-  removeRaftVoterRequest,
-  removeRaftVoterResponse,
-  type RemoveRaftVoterRequest,
-  type RemoveRaftVoterResponse,
-} from '@millrace/protocol/messages/remove-raft-voter';
+import { addRaftVoterApi, type AddRaftVoterRequest } from '@millrace/protocol/messages/add-raft-voter';
+import { removeRaftVoterApi, type RemoveRaftVoterRequest } from '@millrace/protocol/messages/remove-raft-voter';
 import { sendToController, throwIfError, type AdminContext } from './admin-context.js';
-
-const addRaftVoterApi: Api<AddRaftVoterRequest, AddRaftVoterResponse> = api(addRaftVoterRequest, addRaftVoterResponse, {
-  keepsBytes: false,
-});
-const removeRaftVoterApi: Api<RemoveRaftVoterRequest, RemoveRaftVoterResponse> = api(removeRaftVoterRequest, removeRaftVoterResponse, {
-  keepsBytes: false,
-});
 
 export interface RaftVoterEndpoint {
   /** The name of the listener, such as 'CONTROLLER'. */

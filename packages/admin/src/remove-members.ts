@@ -1,14 +1,7 @@
-import { api, type Api } from '@millrace/network-client';
-import {
-  leaveGroupRequest,
-  leaveGroupResponse,
-  type LeaveGroupRequest,
-  type LeaveGroupResponse,
-} from '@millrace/protocol/messages/leave-group';
+import { leaveGroupApi, type LeaveGroupRequest } from '@millrace/protocol/messages/leave-group';
 import { sendToCoordinator, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
 import { describeConsumerGroups } from './describe-consumer-groups.js';
 
-const leaveGroupApi: Api<LeaveGroupRequest, LeaveGroupResponse> = api(leaveGroupRequest, leaveGroupResponse, { keepsBytes: false });
 /** The first version of LeaveGroup that can remove other members. */
 const FIRST_VERSION = 3;
 

@@ -1,29 +1,11 @@
 /** SCRAM credentials of users (KIP-554). Passwords never leave this process: they are salted and hashed here (RFC 5802). */
-import { api, type Api, saltPassword } from '@millrace/network-client';
+import { saltPassword } from '@millrace/network-client';
 import {
-  alterUserScramCredentialsRequest,
-  alterUserScramCredentialsResponse,
+  alterUserScramCredentialsApi,
   type AlterUserScramCredentialsRequest,
-  type AlterUserScramCredentialsResponse,
 } from '@millrace/protocol/messages/alter-user-scram-credentials';
-import {
-  describeUserScramCredentialsRequest,
-  describeUserScramCredentialsResponse,
-  type DescribeUserScramCredentialsRequest,
-  type DescribeUserScramCredentialsResponse,
-} from '@millrace/protocol/messages/describe-user-scram-credentials';
+import { describeUserScramCredentialsApi } from '@millrace/protocol/messages/describe-user-scram-credentials';
 import { sendToAny, sendToController, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
-
-const describeScramApi: Api<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse> = api(
-  describeUserScramCredentialsRequest,
-  describeUserScramCredentialsResponse,
-  { keepsBytes: false },
-);
-const alterScramApi: Api<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> = api(
-  alterUserScramCredentialsRequest,
-  alterUserScramCredentialsResponse,
-  { keepsBytes: false },
-);
 
 const mechanisms = {
   'SCRAM-SHA-256': { code: 1 },
@@ -52,7 +34,9 @@ export async function describeUserScramCredentials(
   context: AdminContext,
   users: readonly string[] | null,
 ): Promise<UserScramCredentials[]> {
-  const response = await sendToAny(context, describeScramApi, { users: users === null ? null : users.map((name) => ({ name })) });
+  const response = await sendToAny(context, describeUserScramCredentialsApi, {
+    users: users === null ? null : users.map((name) => ({ name })),
+  });
   throwIfError(response.errorCode, 'DescribeUserScramCredentials', response.errorMessage);
   return response.results.map(({ user, errorCode, errorMessage, credentialInfos }) => ({
     user,
@@ -81,7 +65,9 @@ export async function alterUserScramCredentials(
       });
     }
   }
-  const response = await sendToController(context, alterScramApi, request, ({ results }) => results.map(({ errorCode }) => errorCode));
+  const response = await sendToController(context, alterUserScramCredentialsApi, request, ({ results }) =>
+    results.map(({ errorCode }) => errorCode),
+  );
   return response.results.map(({ user, errorCode, errorMessage }) => ({
     user,
     error: itemError(errorCode, `credentials of user '${user}'`, errorMessage),

@@ -1,51 +1,12 @@
 /** Share groups (KIP-932). `listGroups` lists them, and DeleteGroups deletes them like others. */
-import { api, type Api, type BrokerNode, byTopic, type TopicPartition } from '@millrace/network-client';
+import { type BrokerNode, byTopic, type TopicPartition } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import {
-  alterShareGroupOffsetsRequest,
-  type AlterShareGroupOffsetsRequest,
-  alterShareGroupOffsetsResponse,
-  type AlterShareGroupOffsetsResponse,
-} from '@millrace/protocol/messages/alter-share-group-offsets';
-import {
-  deleteShareGroupOffsetsRequest,
-  type DeleteShareGroupOffsetsRequest,
-  deleteShareGroupOffsetsResponse,
-  type DeleteShareGroupOffsetsResponse,
-} from '@millrace/protocol/messages/delete-share-group-offsets';
-import {
-  describeShareGroupOffsetsRequest,
-  type DescribeShareGroupOffsetsRequest,
-  describeShareGroupOffsetsResponse,
-  type DescribeShareGroupOffsetsResponse,
-} from '@millrace/protocol/messages/describe-share-group-offsets';
-import {
-  shareGroupDescribeRequest,
-  type ShareGroupDescribeRequest,
-  shareGroupDescribeResponse,
-  type ShareGroupDescribeResponse,
-} from '@millrace/protocol/messages/share-group-describe';
+import { alterShareGroupOffsetsApi } from '@millrace/protocol/messages/alter-share-group-offsets';
+import { deleteShareGroupOffsetsApi } from '@millrace/protocol/messages/delete-share-group-offsets';
+import { describeShareGroupOffsetsApi } from '@millrace/protocol/messages/describe-share-group-offsets';
+import { shareGroupDescribeApi } from '@millrace/protocol/messages/share-group-describe';
 import { type AdminContext, itemError, type ItemResult, sendToCoordinator, throwIfError } from './admin-context.js';
 import { partitionsOf } from './describe-consumer-groups.js';
-
-const describeApi: Api<ShareGroupDescribeRequest, ShareGroupDescribeResponse> = api(shareGroupDescribeRequest, shareGroupDescribeResponse, {
-  keepsBytes: false,
-});
-const offsetsApi: Api<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> = api(
-  describeShareGroupOffsetsRequest,
-  describeShareGroupOffsetsResponse,
-  { keepsBytes: false },
-);
-const alterApi: Api<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> = api(
-  alterShareGroupOffsetsRequest,
-  alterShareGroupOffsetsResponse,
-  { keepsBytes: false },
-);
-const deleteApi: Api<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> = api(
-  deleteShareGroupOffsetsRequest,
-  deleteShareGroupOffsetsResponse,
-  { keepsBytes: false },
-);
 
 export interface ShareMemberDescription {
   readonly memberId: string;
@@ -80,7 +41,13 @@ export function describeShareGroups(context: AdminContext, groupIds: readonly st
 
 async function describeGroup(context: AdminContext, groupId: string): Promise<ShareGroupDescription> {
   const message = { groupIds: [groupId], includeAuthorizedOperations: false };
-  const { groups } = await sendToCoordinator(context, groupId, describeApi, message, (response) => response.groups[0]?.errorCode ?? 0);
+  const { groups } = await sendToCoordinator(
+    context,
+    groupId,
+    shareGroupDescribeApi,
+    message,
+    (response) => response.groups[0]?.errorCode ?? 0,
+  );
   const [group] = groups;
   if (group === undefined)
     throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `ShareGroupDescribe of '${groupId}': the response contains no group`);
@@ -112,7 +79,13 @@ export async function listShareGroupOffsets(
       ? null
       : [...byTopic(partitions)].map(([topicName, list]) => ({ topicName, partitions: list.map(({ partition }) => partition) }));
   const message = { groups: [{ groupId, topics }] };
-  const { groups } = await sendToCoordinator(context, groupId, offsetsApi, message, (response) => response.groups[0]?.errorCode ?? 0);
+  const { groups } = await sendToCoordinator(
+    context,
+    groupId,
+    describeShareGroupOffsetsApi,
+    message,
+    (response) => response.groups[0]?.errorCode ?? 0,
+  );
   const [group] = groups;
   if (group === undefined)
     throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `DescribeShareGroupOffsets of '${groupId}': the response contains no group`);
@@ -135,7 +108,7 @@ export async function alterShareGroupOffsets(
     topicName,
     partitions: list.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
   }));
-  const response = await sendToCoordinator(context, groupId, alterApi, { groupId, topics }, ({ errorCode }) => errorCode);
+  const response = await sendToCoordinator(context, groupId, alterShareGroupOffsetsApi, { groupId, topics }, ({ errorCode }) => errorCode);
   throwIfError(response.errorCode, `share group '${groupId}'`, response.errorMessage);
   return response.responses.flatMap(({ topicName: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, errorCode, errorMessage }) => ({
@@ -152,7 +125,7 @@ export async function deleteShareGroupOffsets(
   topics: readonly string[],
 ): Promise<(ItemResult & { readonly topic: string })[]> {
   const message = { groupId, topics: topics.map((topicName) => ({ topicName })) };
-  const response = await sendToCoordinator(context, groupId, deleteApi, message, ({ errorCode }) => errorCode);
+  const response = await sendToCoordinator(context, groupId, deleteShareGroupOffsetsApi, message, ({ errorCode }) => errorCode);
   throwIfError(response.errorCode, `share group '${groupId}'`, response.errorMessage);
   return response.responses.map(({ topicName: topic, errorCode, errorMessage }) => ({
     topic,

@@ -1,19 +1,8 @@
 /** Streams groups (KIP-1071). Their offsets are committed like those of consumer groups, and the same calls read and change them. */
-import { api, type Api, type BrokerNode } from '@millrace/network-client';
+import type { BrokerNode } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import {
-  streamsGroupDescribeRequest,
-  type StreamsGroupDescribeRequest,
-  streamsGroupDescribeResponse,
-  type StreamsGroupDescribeResponse,
-} from '@millrace/protocol/messages/streams-group-describe';
+import { streamsGroupDescribeApi } from '@millrace/protocol/messages/streams-group-describe';
 import { type AdminContext, itemError, type ItemResult, sendToCoordinator } from './admin-context.js';
-
-const describeApi: Api<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse> = api(
-  streamsGroupDescribeRequest,
-  streamsGroupDescribeResponse,
-  { keepsBytes: false },
-);
 
 /** A part of the topology that runs on its own. */
 export interface StreamsSubtopologyDescription {
@@ -71,7 +60,13 @@ export function describeStreamsGroups(context: AdminContext, groupIds: readonly 
 
 async function describeGroup(context: AdminContext, groupId: string): Promise<StreamsGroupDescription> {
   const message = { groupIds: [groupId], includeAuthorizedOperations: false };
-  const { groups } = await sendToCoordinator(context, groupId, describeApi, message, (response) => response.groups[0]?.errorCode ?? 0);
+  const { groups } = await sendToCoordinator(
+    context,
+    groupId,
+    streamsGroupDescribeApi,
+    message,
+    (response) => response.groups[0]?.errorCode ?? 0,
+  );
   const [group] = groups;
   if (group === undefined)
     throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `StreamsGroupDescribe of '${groupId}': the response contains no group`);

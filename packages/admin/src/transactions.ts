@@ -1,47 +1,13 @@
 /** Transactions as their coordinators see them, and the end of those that hang (KIP-664, KIP-994, KIP-1152). */
-import { api, byTopic, type Api, type TopicPartition } from '@millrace/network-client';
+import { byTopic, type Api, type TopicPartition } from '@millrace/network-client';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  describeTransactionsRequest,
-  describeTransactionsResponse,
-  type DescribeTransactionsRequest,
-  type DescribeTransactionsResponse,
-} from '@millrace/protocol/messages/describe-transactions';
-import {
-  initProducerIdRequest,
-  initProducerIdResponse,
-  type InitProducerIdRequest,
-  type InitProducerIdResponse,
-} from '@millrace/protocol/messages/init-producer-id';
-import {
-  listTransactionsRequest,
-  listTransactionsResponse,
-  type ListTransactionsRequest,
-  type ListTransactionsResponse,
-} from '@millrace/protocol/messages/list-transactions';
-import {
-  writeTxnMarkersRequest,
-  writeTxnMarkersResponse,
-  type WriteTxnMarkersRequest,
-  type WriteTxnMarkersResponse,
-} from '@millrace/protocol/messages/write-txn-markers';
+import { describeTransactionsApi, type DescribeTransactionsResponse } from '@millrace/protocol/messages/describe-transactions';
+import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
+import { listTransactionsApi } from '@millrace/protocol/messages/list-transactions';
+import { writeTxnMarkersApi } from '@millrace/protocol/messages/write-txn-markers';
 import { itemError, retry, sendToAllBrokers, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
 import { sendToLeaders } from './partition-leaders.js';
 
-const listTransactionsApi: Api<ListTransactionsRequest, ListTransactionsResponse> = api(listTransactionsRequest, listTransactionsResponse, {
-  keepsBytes: false,
-});
-const describeTransactionsApi: Api<DescribeTransactionsRequest, DescribeTransactionsResponse> = api(
-  describeTransactionsRequest,
-  describeTransactionsResponse,
-  { keepsBytes: false },
-);
-const writeTxnMarkersApi: Api<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = api(writeTxnMarkersRequest, writeTxnMarkersResponse, {
-  keepsBytes: false,
-});
-const initProducerIdApi: Api<InitProducerIdRequest, InitProducerIdResponse> = api(initProducerIdRequest, initProducerIdResponse, {
-  keepsBytes: false,
-});
 /** Version 6 is for two-phase commit and not stable yet. */
 const INIT_PRODUCER_ID_MAX_VERSION = 5;
 

@@ -1,9 +1,8 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
-import { createAclsRequest, createAclsResponse } from '@millrace/protocol/messages/create-acls';
-import { deleteAclsRequest, deleteAclsResponse } from '@millrace/protocol/messages/delete-acls';
-import { describeAclsRequest, describeAclsResponse } from '@millrace/protocol/messages/describe-acls';
+import { createAclsApi } from '@millrace/protocol/messages/create-acls';
+import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';
+import { describeAclsApi } from '@millrace/protocol/messages/describe-acls';
 import { expect, test } from 'vitest';
 import { type Acl, Admin } from '../src/index.js';
 
@@ -29,7 +28,7 @@ function world() {
 test('creates ACLs, with a result for each', async () => {
   const { broker, admin, complete } = world();
   let received: unknown;
-  broker.handle(api(createAclsRequest, createAclsResponse), (request) => {
+  broker.handle(createAclsApi, (request) => {
     received = request.creations;
     return { throttleTimeMs: 0, results: [0, 54].map((errorCode) => ({ errorCode, errorMessage: null })) };
   });
@@ -43,11 +42,11 @@ test('creates ACLs, with a result for each', async () => {
 test('finds and deletes ACLs by filters, in which missing members match everything', async () => {
   const { broker, admin, complete } = world();
   const received: unknown[] = [];
-  broker.handle(api(describeAclsRequest, describeAclsResponse), (request) => {
+  broker.handle(describeAclsApi, (request) => {
     received.push(request);
     return { throttleTimeMs: 0, errorCode: 0, errorMessage: null, resources: [{ ...resource, acls: [entry] }] };
   });
-  broker.handle(api(deleteAclsRequest, deleteAclsResponse), (request) => {
+  broker.handle(deleteAclsApi, (request) => {
     received.push(...request.filters);
     const matchingAcls = [{ errorCode: 0, errorMessage: null, ...resource, ...entry }];
     return { throttleTimeMs: 0, filterResults: [{ errorCode: 0, errorMessage: null, matchingAcls }] };

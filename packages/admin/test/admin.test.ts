@@ -1,31 +1,22 @@
-import { api } from '@millrace/network-client';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, type KafkaError } from '@millrace/protocol';
-import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from '@millrace/protocol/messages/consumer-group-describe';
-import { createTopicsRequest, createTopicsResponse } from '@millrace/protocol/messages/create-topics';
-import { deleteGroupsRequest, deleteGroupsResponse } from '@millrace/protocol/messages/delete-groups';
-import { describeConfigsRequest, describeConfigsResponse } from '@millrace/protocol/messages/describe-configs';
-import { describeGroupsRequest, describeGroupsResponse } from '@millrace/protocol/messages/describe-groups';
-import { findCoordinatorRequest, findCoordinatorResponse } from '@millrace/protocol/messages/find-coordinator';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
+import { consumerGroupDescribeApi } from '@millrace/protocol/messages/consumer-group-describe';
+import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
+import { deleteGroupsApi } from '@millrace/protocol/messages/delete-groups';
+import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
+import { describeGroupsApi } from '@millrace/protocol/messages/describe-groups';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { expect, test } from 'vitest';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Admin } from '../src/index.js';
-
-const consumerGroupDescribe = api(consumerGroupDescribeRequest, consumerGroupDescribeResponse);
-const createTopics = api(createTopicsRequest, createTopicsResponse);
-const deleteGroups = api(deleteGroupsRequest, deleteGroupsResponse);
-const describeConfigs = api(describeConfigsRequest, describeConfigsResponse);
-const describeGroups = api(describeGroupsRequest, describeGroupsResponse);
-const findCoordinator = api(findCoordinatorRequest, findCoordinatorResponse);
-const listOffsets = api(listOffsetsRequest, listOffsetsResponse);
 
 function world(seed: number) {
   const simulation = new Simulation(seed);
   const broker = new FakeBroker(simulation.node('broker').platform, 'broker');
   const admin = new Admin({ bootstrapServers: 'broker:9092', platform: simulation.node('client').platform, defaultApiTimeoutMs: 5_000 });
   const coordinator = { key: 'g', nodeId: 1, host: 'broker', port: 9092, errorCode: 0, errorMessage: null };
-  broker.handle(findCoordinator, (request, version) =>
+  broker.handle(findCoordinatorApi, (request, version) =>
     version < 4
       ? { ...coordinator, throttleTimeMs: 0 }
       : { throttleTimeMs: 0, coordinators: request.coordinatorKeys.map((key) => ({ ...coordinator, key })) },
@@ -40,7 +31,7 @@ const created = (name: string, errorCode: number, errorMessage: string | null = 
 
 test('returns an error that names the item and has the reason of the broker', async () => {
   const { broker, admin, tell } = world(1);
-  broker.handle(createTopics, () => created('t', ErrorCode.POLICY_VIOLATION, 'no topics on Fridays'));
+  broker.handle(createTopicsApi, () => created('t', ErrorCode.POLICY_VIOLATION, 'no topics on Fridays'));
   const [result] = await tell(() => admin.createTopics([{ topic: 't' }]));
   expect(result?.error).toMatchObject({ name: 'POLICY_VIOLATION', message: "creating topic 't': no topics on Fridays" });
 });
@@ -48,7 +39,7 @@ test('returns an error that names the item and has the reason of the broker', as
 test('retries when another broker has become the controller', async () => {
   const { broker, admin, tell } = world(2);
   let calls = 0;
-  broker.handle(createTopics, () => created('t', ++calls < 3 ? ErrorCode.NOT_CONTROLLER : ErrorCode.NONE));
+  broker.handle(createTopicsApi, () => created('t', ++calls < 3 ? ErrorCode.NOT_CONTROLLER : ErrorCode.NONE));
   expect(await tell(() => admin.createTopics([{ topic: 't' }]))).toMatchObject([{ topic: 't', error: null }]);
   expect(calls).toBe(3);
 });
@@ -56,7 +47,7 @@ test('retries when another broker has become the controller', async () => {
 test('tries again what the quota for changes refuses, and returns the results in order', async () => {
   const { simulation, broker, admin, tell } = world(5);
   const asked: string[][] = [];
-  broker.handle(createTopics, ({ topics }) => {
+  broker.handle(createTopicsApi, ({ topics }) => {
     asked.push(topics.map(({ name }) => name));
     const isFirst = asked.length % 2 === 1;
     const results = topics.flatMap(({ name }) => created(name, isFirst && name !== 'c' ? ErrorCode.THROTTLING_QUOTA_EXCEEDED : 0).topics);
@@ -81,9 +72,9 @@ test('tries again what the quota for changes refuses, and returns the results in
 
 test.each([3, 6])('finds the coordinator again after it has moved, with FindCoordinator v%i', async (version) => {
   const { broker, admin, tell } = world(3);
-  broker.maxVersions.set(findCoordinator.key, version);
+  broker.maxVersions.set(findCoordinatorApi.key, version);
   let calls = 0;
-  broker.handle(deleteGroups, ({ groupsNames }) => {
+  broker.handle(deleteGroupsApi, ({ groupsNames }) => {
     const errorCode = ++calls === 1 ? ErrorCode.NOT_COORDINATOR : ErrorCode.NON_EMPTY_GROUP;
     return { throttleTimeMs: 0, results: groupsNames.map((groupId) => ({ groupId, errorCode })) };
   });
@@ -94,7 +85,7 @@ test.each([3, 6])('finds the coordinator again after it has moved, with FindCoor
 
 test('rejects after defaultApiTimeoutMs with the last error', async () => {
   const { broker, admin, tell } = world(4);
-  broker.handle(createTopics, () => created('t', ErrorCode.NOT_CONTROLLER));
+  broker.handle(createTopicsApi, () => created('t', ErrorCode.NOT_CONTROLLER));
   await expect(tell(() => admin.createTopics([{ topic: 't' }]))).rejects.toThrow(
     'CreateTopics: not done within 5000 ms. Last error: no controller is active. Do most of the controllers run, and can they reach each other?',
   );
@@ -102,7 +93,7 @@ test('rejects after defaultApiTimeoutMs with the last error', async () => {
 
 test('fetches the configs of a broker from that broker, and refuses a name that is not a broker id', async () => {
   const { broker, admin, tell } = world(5);
-  broker.handle(describeConfigs, ({ resources }) => ({
+  broker.handle(describeConfigsApi, ({ resources }) => ({
     throttleTimeMs: 0,
     results: resources.map(({ resourceType, resourceName }) => ({
       errorCode: 0,
@@ -144,7 +135,7 @@ test('fetches the configs of a broker from that broker, and refuses a name that 
 test('returns several offsets of one partition in the order of the questions', async () => {
   const { broker, admin, tell } = world(6);
   broker.topics.set('t', { topicId: 'BBBBBBBBBBBBBBBBBBBBBB', leaderEpochs: [7] });
-  broker.handle(listOffsets, ({ topics }) => ({
+  broker.handle(listOffsetsApi, ({ topics }) => ({
     throttleTimeMs: 0,
     topics: topics.map(({ name, partitions }) => {
       expect(new Set(partitions.map((partition) => partition.partitionIndex)).size).toBe(partitions.length);
@@ -175,8 +166,8 @@ test('returns several offsets of one partition in the order of the questions', a
 test('refuses a kind of offset that the broker does not support', async () => {
   const { broker, admin, tell } = world(7);
   broker.topics.set('t', { topicId: 'BBBBBBBBBBBBBBBBBBBBBB', leaderEpochs: [0] });
-  broker.handle(listOffsets, () => 'close');
-  broker.maxVersions.set(listOffsets.key, 6);
+  broker.handle(listOffsetsApi, () => 'close');
+  broker.maxVersions.set(listOffsetsApi.key, 6);
   await expect(tell(() => admin.listOffsets([{ topic: 't', partition: 0, at: 'maxTimestamp' }]))).rejects.toThrow(
     'broker 1 supports ListOffsets up to v6, but this lookup requires v7',
   );
@@ -193,7 +184,7 @@ test('describes a group of the KIP-848 protocol when there is no classic one', a
     protocolData: '',
     members: [],
   };
-  broker.handle(describeGroups, () => ({ throttleTimeMs: 0, groups: [missing] }));
+  broker.handle(describeGroupsApi, () => ({ throttleTimeMs: 0, groups: [missing] }));
   const owned = { topicPartitions: [{ topicId: 'BBBBBBBBBBBBBBBBBBBBBB', topicName: 't', partitions: [0, 1] }] };
   const member = {
     memberId: 'm',
@@ -207,7 +198,7 @@ test('describes a group of the KIP-848 protocol when there is no classic one', a
     targetAssignment: { topicPartitions: [] },
   };
   let errorCode: number = ErrorCode.NONE;
-  broker.handle(consumerGroupDescribe, () => ({
+  broker.handle(consumerGroupDescribeApi, () => ({
     throttleTimeMs: 0,
     groups: [
       {
@@ -254,7 +245,7 @@ test('describes a group of the KIP-848 protocol when there is no classic one', a
 
 test('reports a missing group as Dead on a broker that has only classic groups', async () => {
   const { broker, admin, tell } = world(9);
-  broker.handle(describeGroups, () => ({
+  broker.handle(describeGroupsApi, () => ({
     throttleTimeMs: 0,
     groups: [{ errorCode: 0, errorMessage: null, groupId: 'g', groupState: 'Dead', protocolType: '', protocolData: '', members: [] }],
   }));

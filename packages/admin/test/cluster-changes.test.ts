@@ -1,32 +1,16 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
-import { addRaftVoterRequest, addRaftVoterResponse } from '@millrace/protocol/messages/add-raft-voter';
-import {
-  alterPartitionReassignmentsRequest,
-  alterPartitionReassignmentsResponse,
-} from '@millrace/protocol/messages/alter-partition-reassignments';
-import { alterReplicaLogDirsRequest, alterReplicaLogDirsResponse } from '@millrace/protocol/messages/alter-replica-log-dirs';
-import { describeQuorumRequest, describeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
-import { electLeadersRequest, electLeadersResponse } from '@millrace/protocol/messages/elect-leaders';
-import {
-  listPartitionReassignmentsRequest,
-  listPartitionReassignmentsResponse,
-} from '@millrace/protocol/messages/list-partition-reassignments';
-import { removeRaftVoterRequest, removeRaftVoterResponse } from '@millrace/protocol/messages/remove-raft-voter';
-import { unregisterBrokerRequest, unregisterBrokerResponse } from '@millrace/protocol/messages/unregister-broker';
+import { addRaftVoterApi } from '@millrace/protocol/messages/add-raft-voter';
+import { alterPartitionReassignmentsApi } from '@millrace/protocol/messages/alter-partition-reassignments';
+import { alterReplicaLogDirsApi } from '@millrace/protocol/messages/alter-replica-log-dirs';
+import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
+import { electLeadersApi } from '@millrace/protocol/messages/elect-leaders';
+import { listPartitionReassignmentsApi } from '@millrace/protocol/messages/list-partition-reassignments';
+import { removeRaftVoterApi } from '@millrace/protocol/messages/remove-raft-voter';
+import { unregisterBrokerApi } from '@millrace/protocol/messages/unregister-broker';
 import { expect, test } from 'vitest';
 import { Admin } from '../src/index.js';
-
-const describeQuorum = api(describeQuorumRequest, describeQuorumResponse);
-const electLeaders = api(electLeadersRequest, electLeadersResponse);
-const alterReassignments = api(alterPartitionReassignmentsRequest, alterPartitionReassignmentsResponse);
-const listReassignments = api(listPartitionReassignmentsRequest, listPartitionReassignmentsResponse);
-const alterReplicaLogDirs = api(alterReplicaLogDirsRequest, alterReplicaLogDirsResponse);
-const addRaftVoter = api(addRaftVoterRequest, addRaftVoterResponse);
-const removeRaftVoter = api(removeRaftVoterRequest, removeRaftVoterResponse);
-const unregisterBroker = api(unregisterBrokerRequest, unregisterBrokerResponse);
 
 const DIRECTORY_ID = 'BBBBBBBBBBBBBBBBBBBBBA';
 const common = { throttleTimeMs: 0, errorCode: 0, errorMessage: null };
@@ -40,7 +24,7 @@ function world() {
 
 test('electLeaders returns a result for each partition', async () => {
   const { broker, admin, complete } = world();
-  broker.handle(electLeaders, ({ electionType, topicPartitions, timeoutMs }) => {
+  broker.handle(electLeadersApi, ({ electionType, topicPartitions, timeoutMs }) => {
     expect({ electionType, topicPartitions, timeoutMs }).toEqual({
       electionType: 1,
       topicPartitions: [{ topic: 't', partitions: [0, 1] }],
@@ -61,8 +45,8 @@ test('electLeaders returns a result for each partition', async () => {
 
 test('electLeaders refuses an unclean election on a broker that would hold a preferred one', async () => {
   const { broker, admin, complete } = world();
-  broker.maxVersions.set(electLeaders.key, 0);
-  broker.handle(electLeaders, () => ({ throttleTimeMs: 0, replicaElectionResults: [] }));
+  broker.maxVersions.set(electLeadersApi.key, 0);
+  broker.handle(electLeadersApi, () => ({ throttleTimeMs: 0, replicaElectionResults: [] }));
   await complete(async () => {
     await expect(admin.electLeaders('unclean', null)).rejects.toThrow('this broker supports only preferred elections');
     expect(await admin.electLeaders('preferred', null)).toEqual([]);
@@ -72,7 +56,7 @@ test('electLeaders refuses an unclean election on a broker that would hold a pre
 test('alterPartitionReassignments starts and cancels reassignments, also when the controller moves', async () => {
   const { broker, admin, complete } = world();
   let calls = 0;
-  broker.handle(alterReassignments, ({ topics, allowReplicationFactorChange }) => {
+  broker.handle(alterPartitionReassignmentsApi, ({ topics, allowReplicationFactorChange }) => {
     if (++calls === 1) return { ...common, errorCode: ErrorCode.NOT_CONTROLLER, responses: [] };
     expect(allowReplicationFactorChange).toBe(false);
     expect(topics).toEqual([
@@ -106,7 +90,7 @@ test('listPartitionReassignments returns all reassignments, or those of some par
   const { broker, admin, complete } = world();
   const ongoing = { partitionIndex: 0, replicas: [1, 2, 3], addingReplicas: [3], removingReplicas: [1] };
   const asked: unknown[] = [];
-  broker.handle(listReassignments, ({ topics }) => {
+  broker.handle(listPartitionReassignmentsApi, ({ topics }) => {
     asked.push(topics);
     return { ...common, topics: [{ name: 't', partitions: [ongoing] }] };
   });
@@ -121,7 +105,7 @@ test('listPartitionReassignments returns all reassignments, or those of some par
 
 test('alterReplicaLogDirs sends to each broker its own replicas, and reports a broker that does not exist', async () => {
   const { broker, admin, complete } = world();
-  broker.handle(alterReplicaLogDirs, ({ dirs }) => {
+  broker.handle(alterReplicaLogDirsApi, ({ dirs }) => {
     expect(dirs).toEqual([
       { path: '/a', topics: [{ name: 't', partitions: [0] }] },
       { path: '/b', topics: [{ name: 't', partitions: [1] }] },
@@ -149,7 +133,7 @@ test('alterReplicaLogDirs sends to each broker its own replicas, and reports a b
 test('addRaftVoter and removeRaftVoter name the voter in their errors', async () => {
   const { broker, admin, complete } = world();
   const endpoints = [{ name: 'CONTROLLER', host: 'c4', port: 9093 }];
-  broker.handle(addRaftVoter, ({ voterId, voterDirectoryId, listeners, clusterId }) => {
+  broker.handle(addRaftVoterApi, ({ voterId, voterDirectoryId, listeners, clusterId }) => {
     expect({ voterId, voterDirectoryId, listeners, clusterId }).toMatchObject({
       voterId: 4,
       voterDirectoryId: DIRECTORY_ID,
@@ -158,7 +142,7 @@ test('addRaftVoter and removeRaftVoter name the voter in their errors', async ()
     });
     return common;
   });
-  broker.handle(removeRaftVoter, () => ({ ...common, errorCode: ErrorCode.VOTER_NOT_FOUND, errorMessage: 'no such voter' }));
+  broker.handle(removeRaftVoterApi, () => ({ ...common, errorCode: ErrorCode.VOTER_NOT_FOUND, errorMessage: 'no such voter' }));
   await complete(async () => {
     await admin.addRaftVoter(4, DIRECTORY_ID, endpoints, { clusterId: 'c' });
     await expect(admin.removeRaftVoter(4, DIRECTORY_ID)).rejects.toThrow('removing voter 4: no such voter');
@@ -167,7 +151,7 @@ test('addRaftVoter and removeRaftVoter name the voter in their errors', async ()
 
 test('unregisterBroker rejects for an unknown broker', async () => {
   const { broker, admin, complete } = world();
-  broker.handle(unregisterBroker, ({ brokerId }) => ({ ...common, errorCode: brokerId === 7 ? 0 : ErrorCode.BROKER_ID_NOT_REGISTERED }));
+  broker.handle(unregisterBrokerApi, ({ brokerId }) => ({ ...common, errorCode: brokerId === 7 ? 0 : ErrorCode.BROKER_ID_NOT_REGISTERED }));
   await complete(async () => {
     await admin.unregisterBroker(7);
     await expect(admin.unregisterBroker(8)).rejects.toMatchObject({ name: 'BROKER_ID_NOT_REGISTERED' });
@@ -177,7 +161,7 @@ test('unregisterBroker rejects for an unknown broker', async () => {
 test('describeMetadataQuorum tries again while the quorum has no leader', async () => {
   const { broker, admin, complete } = world();
   let calls = 0;
-  broker.handle(describeQuorum, () => {
+  broker.handle(describeQuorumApi, () => {
     const errorCode = ++calls === 1 ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
     const partition = { partitionIndex: 0, errorCode, errorMessage: null, leaderId: 3, leaderEpoch: 4, highWatermark: 5 };
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ ...partition, currentVoters: [], observers: [] }] }];

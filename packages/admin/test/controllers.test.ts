@@ -1,8 +1,7 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
-import { describeClusterRequest, describeClusterResponse } from '@millrace/protocol/messages/describe-cluster';
-import { describeConfigsRequest, describeConfigsResponse } from '@millrace/protocol/messages/describe-configs';
+import { describeClusterApi } from '@millrace/protocol/messages/describe-cluster';
+import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
 import { expect, test } from 'vitest';
 import { Admin } from '../src/index.js';
 
@@ -14,7 +13,7 @@ test('sends to the active controller, also for the configs of one broker', async
     received: [] as string[],
   }));
   for (const { broker, received } of controllers) {
-    broker.handle(api(describeClusterRequest, describeClusterResponse), ({ endpointType }) => ({
+    broker.handle(describeClusterApi, ({ endpointType }) => ({
       throttleTimeMs: 0,
       errorCode: endpointType === 2 ? 0 : 115,
       errorMessage: null,
@@ -24,7 +23,7 @@ test('sends to the active controller, also for the configs of one broker', async
       clusterAuthorizedOperations: 0,
       brokers: controllers.map((one) => ({ brokerId: one.id, host: one.broker.host, port: one.broker.port, rack: null, isFenced: false })),
     }));
-    broker.handle(api(describeConfigsRequest, describeConfigsResponse), ({ resources }) => {
+    broker.handle(describeConfigsApi, ({ resources }) => {
       received.push(...resources.map(({ resourceName }) => resourceName));
       return {
         throttleTimeMs: 0,
@@ -55,7 +54,7 @@ test('sends to the active controller, also for the configs of one broker', async
 test('refuses a broker as bootstrapControllers at once, and refuses both options together', async () => {
   const simulation = new Simulation(1);
   const broker = new FakeBroker(simulation.node('b').platform, 'b');
-  broker.handle(api(describeClusterRequest, describeClusterResponse), () => ({
+  broker.handle(describeClusterApi, () => ({
     throttleTimeMs: 0,
     errorCode: 114,
     errorMessage: 'The request was sent to an endpoint of type BROKER',

@@ -1,10 +1,9 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
-import { createTopicsRequest, createTopicsResponse } from '@millrace/protocol/messages/create-topics';
-import { deleteRecordsRequest, deleteRecordsResponse } from '@millrace/protocol/messages/delete-records';
-import { describeProducersRequest, describeProducersResponse } from '@millrace/protocol/messages/describe-producers';
+import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
+import { deleteRecordsApi } from '@millrace/protocol/messages/delete-records';
+import { describeProducersApi } from '@millrace/protocol/messages/describe-producers';
 import { expect, test } from 'vitest';
 import { Admin } from '../src/index.js';
 
@@ -15,14 +14,14 @@ function world(codes: number[] = []): { admin: Admin; complete: <T>(call: () => 
   let received = 0;
   const nextCode = (): number => codes[received++] ?? ErrorCode.NONE;
   broker.topics.set('t', { topicId: 'BBBBBBBBBBBBBBBBBBBBBB', leaderEpochs: [0] });
-  broker.handle(api(deleteRecordsRequest, deleteRecordsResponse), ({ topics }) => ({
+  broker.handle(deleteRecordsApi, ({ topics }) => ({
     throttleTimeMs: 0,
     topics: topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: 5, errorCode: nextCode() })),
     })),
   }));
-  broker.handle(api(describeProducersRequest, describeProducersResponse), ({ topics }) => ({
+  broker.handle(describeProducersApi, ({ topics }) => ({
     throttleTimeMs: 0,
     topics: topics.map(({ name, partitionIndexes }) => ({
       name,
@@ -85,7 +84,7 @@ test('refuses an offset that is not a whole number', async () => {
 test('a call ends after defaultApiTimeoutMs, also if its last request has no response yet', async () => {
   const simulation = new Simulation(1);
   const broker = new FakeBroker(simulation.node('broker').platform, 'broker');
-  broker.handle(api(createTopicsRequest, createTopicsResponse), () => 'no response');
+  broker.handle(createTopicsApi, () => 'no response');
   const { platform } = simulation.node('client');
   const admin = new Admin({ bootstrapServers: 'broker:9092', platform, requestTimeoutMs: 25_000, defaultApiTimeoutMs: 60_000 });
   const call = broker.listen().then(() => admin.createTopics([{ topic: 't' }]));

@@ -1,26 +1,13 @@
 import { pbkdf2Sync } from 'node:crypto';
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
+import { alterClientQuotasApi, type AlterClientQuotasRequest } from '@millrace/protocol/messages/alter-client-quotas';
 import {
-  alterClientQuotasRequest,
-  alterClientQuotasResponse,
-  type AlterClientQuotasRequest,
-} from '@millrace/protocol/messages/alter-client-quotas';
-import {
-  alterUserScramCredentialsRequest,
-  alterUserScramCredentialsResponse,
+  alterUserScramCredentialsApi,
   type AlterUserScramCredentialsRequest,
 } from '@millrace/protocol/messages/alter-user-scram-credentials';
-import {
-  describeClientQuotasRequest,
-  describeClientQuotasResponse,
-  type DescribeClientQuotasRequest,
-} from '@millrace/protocol/messages/describe-client-quotas';
-import {
-  describeUserScramCredentialsRequest,
-  describeUserScramCredentialsResponse,
-} from '@millrace/protocol/messages/describe-user-scram-credentials';
+import { describeClientQuotasApi, type DescribeClientQuotasRequest } from '@millrace/protocol/messages/describe-client-quotas';
+import { describeUserScramCredentialsApi } from '@millrace/protocol/messages/describe-user-scram-credentials';
 import { expect, test } from 'vitest';
 import { Admin } from '../src/index.js';
 
@@ -34,7 +21,7 @@ function world() {
 test('finds quotas by name, by default and by type', async () => {
   const { broker, admin, complete } = world();
   let received: DescribeClientQuotasRequest | undefined;
-  broker.handle(api(describeClientQuotasRequest, describeClientQuotasResponse), (request) => {
+  broker.handle(describeClientQuotasApi, (request) => {
     received = request;
     return {
       throttleTimeMs: 0,
@@ -68,7 +55,7 @@ test('finds quotas by name, by default and by type', async () => {
 test('sets and removes quotas, with a result for each entity', async () => {
   const { broker, admin, complete } = world();
   let received: AlterClientQuotasRequest | undefined;
-  broker.handle(api(alterClientQuotasRequest, alterClientQuotasResponse), (request) => {
+  broker.handle(alterClientQuotasApi, (request) => {
     received = request;
     return {
       throttleTimeMs: 0,
@@ -110,7 +97,7 @@ test('sets and removes quotas, with a result for each entity', async () => {
 test('sends a password only salted and hashed', async () => {
   const { broker, admin, complete } = world();
   let received: AlterUserScramCredentialsRequest | undefined;
-  broker.handle(api(alterUserScramCredentialsRequest, alterUserScramCredentialsResponse), (request) => {
+  broker.handle(alterUserScramCredentialsApi, (request) => {
     received = {
       deletions: request.deletions,
       upsertions: request.upsertions.map((one) => ({ ...one, salt: one.salt.slice(), saltedPassword: one.saltedPassword.slice() })),
@@ -142,7 +129,7 @@ test('sends a password only salted and hashed', async () => {
 
 test('describes the credentials of all users', async () => {
   const { broker, admin, complete } = world();
-  broker.handle(api(describeUserScramCredentialsRequest, describeUserScramCredentialsResponse), ({ users }) => {
+  broker.handle(describeUserScramCredentialsApi, ({ users }) => {
     expect(users).toBeNull();
     return {
       throttleTimeMs: 0,

@@ -1,17 +1,13 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
-import { alterShareGroupOffsetsRequest, alterShareGroupOffsetsResponse } from '@millrace/protocol/messages/alter-share-group-offsets';
-import { deleteShareGroupOffsetsRequest, deleteShareGroupOffsetsResponse } from '@millrace/protocol/messages/delete-share-group-offsets';
-import {
-  describeShareGroupOffsetsRequest,
-  describeShareGroupOffsetsResponse,
-} from '@millrace/protocol/messages/describe-share-group-offsets';
-import { findCoordinatorRequest, findCoordinatorResponse } from '@millrace/protocol/messages/find-coordinator';
-import { listGroupsRequest, listGroupsResponse } from '@millrace/protocol/messages/list-groups';
-import { shareGroupDescribeRequest, shareGroupDescribeResponse } from '@millrace/protocol/messages/share-group-describe';
-import { streamsGroupDescribeRequest, streamsGroupDescribeResponse } from '@millrace/protocol/messages/streams-group-describe';
+import { alterShareGroupOffsetsApi } from '@millrace/protocol/messages/alter-share-group-offsets';
+import { deleteShareGroupOffsetsApi } from '@millrace/protocol/messages/delete-share-group-offsets';
+import { describeShareGroupOffsetsApi } from '@millrace/protocol/messages/describe-share-group-offsets';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
+import { listGroupsApi } from '@millrace/protocol/messages/list-groups';
+import { shareGroupDescribeApi } from '@millrace/protocol/messages/share-group-describe';
+import { streamsGroupDescribeApi } from '@millrace/protocol/messages/streams-group-describe';
 import { expect, test } from 'vitest';
 import { Admin } from '../src/index.js';
 
@@ -21,7 +17,7 @@ function world(seed: number) {
   const simulation = new Simulation(seed);
   const broker = new FakeBroker(simulation.node('broker').platform, 'broker');
   const admin = new Admin({ bootstrapServers: 'broker:9092', platform: simulation.node('client').platform, defaultApiTimeoutMs: 5_000 });
-  broker.handle(api(findCoordinatorRequest, findCoordinatorResponse), ({ coordinatorKeys }) => ({
+  broker.handle(findCoordinatorApi, ({ coordinatorKeys }) => ({
     throttleTimeMs: 0,
     coordinators: coordinatorKeys.map((key) => ({ key, nodeId: 1, host: 'broker', port: 9092, errorCode: 0, errorMessage: null })),
   }));
@@ -32,7 +28,7 @@ test('lists the groups of all types, or only those of consumers', async () => {
   const { broker, admin, tell } = world(1);
   const group = (groupId: string, protocolType: string, groupType: string) => ({ groupId, protocolType, groupState: 'Stable', groupType });
   const filters: unknown[] = [];
-  broker.handle(api(listGroupsRequest, listGroupsResponse), ({ statesFilter, typesFilter }) => {
+  broker.handle(listGroupsApi, ({ statesFilter, typesFilter }) => {
     filters.push([statesFilter, typesFilter]);
     return {
       throttleTimeMs: 0,
@@ -63,7 +59,7 @@ test('lists the groups of all types, or only those of consumers', async () => {
 
 test('describes the members of a share group', async () => {
   const { broker, admin, tell } = world(2);
-  broker.handle(api(shareGroupDescribeRequest, shareGroupDescribeResponse), ({ groupIds }) => ({
+  broker.handle(shareGroupDescribeApi, ({ groupIds }) => ({
     throttleTimeMs: 0,
     groups: groupIds.map((groupId) => ({
       errorCode: groupId === 'g' ? 0 : ErrorCode.GROUP_ID_NOT_FOUND,
@@ -105,7 +101,7 @@ test('describes the members of a share group', async () => {
 test('lists the offsets of a share group, and null where it has none', async () => {
   const { broker, admin, tell } = world(3);
   const asked: unknown[] = [];
-  broker.handle(api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse), ({ groups }) => {
+  broker.handle(describeShareGroupOffsetsApi, ({ groups }) => {
     asked.push(groups[0]?.topics);
     const partition = { errorCode: 0, errorMessage: null };
     return {
@@ -142,7 +138,7 @@ test('lists the offsets of a share group, and null where it has none', async () 
 test('alters and deletes the offsets of a share group without members', async () => {
   const { broker, admin, tell } = world(4);
   let errorCode: number = ErrorCode.NONE;
-  broker.handle(api(alterShareGroupOffsetsRequest, alterShareGroupOffsetsResponse), ({ topics }) => ({
+  broker.handle(alterShareGroupOffsetsApi, ({ topics }) => ({
     throttleTimeMs: 0,
     errorCode,
     responses: topics.map(({ topicName, partitions }) => ({
@@ -151,7 +147,7 @@ test('alters and deletes the offsets of a share group without members', async ()
       partitions: partitions.map(({ partitionIndex, startOffset }) => ({ partitionIndex, errorCode: startOffset === 5 ? 0 : 1 })),
     })),
   }));
-  broker.handle(api(deleteShareGroupOffsetsRequest, deleteShareGroupOffsetsResponse), ({ topics }) => ({
+  broker.handle(deleteShareGroupOffsetsApi, ({ topics }) => ({
     throttleTimeMs: 0,
     errorCode,
     responses: topics.map(({ topicName }) => ({ topicName, topicId: TOPIC_ID, errorCode: topicName === 't' ? 0 : 3 })),
@@ -216,7 +212,7 @@ test('describes the topology and the tasks of a streams group', async () => {
     ],
   };
   const unknown = { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: 'Group none not found.', groupState: 'Dead' };
-  broker.handle(api(streamsGroupDescribeRequest, streamsGroupDescribeResponse), ({ groupIds }) => ({
+  broker.handle(streamsGroupDescribeApi, ({ groupIds }) => ({
     throttleTimeMs: 0,
     groups: groupIds.map((groupId) => ({ ...found, ...(groupId === 'none' && { ...unknown, topology: null, members: [] }), groupId })),
   }));

@@ -1,7 +1,7 @@
 /** Generates docs/protocol.md from the table of handlers and the table of all APIs. */
 import { fileURLToPath } from 'node:url';
 import { apis } from '@millrace/protocol';
-import { apiTable } from '../src/handlers/table.js';
+import { apiTable } from '../src/apis/table.js';
 
 const laterVersions: Readonly<Record<string, string>> = {
   'share groups':

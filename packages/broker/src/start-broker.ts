@@ -14,9 +14,9 @@ import { memoryFiles } from '@millrace/platform/memory';
 import { decodeText } from '@millrace/text/decode-text';
 import { format, unformattedDirectories } from './node/format.js';
 import type { RecordValidator } from './record-validation/record-validator.js';
-import { StartError } from './node/start-error.js';
+import { StartError } from './start-error.js';
 import { type RunningNode, startNode } from './node/start-node.js';
-import { logOptions } from './node/node-settings.js';
+import { logOptions } from './dynamic-config/node-settings.js';
 
 export interface StartBrokerOptions {
   /** The data directory, created and formatted if it is new. Without it and without `log.dirs` the data is in memory and lost when the broker stops. */

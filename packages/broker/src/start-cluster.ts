@@ -6,8 +6,8 @@ import { type ClusterMember, memberProperties } from './cluster-layout.js';
 import { format } from './node/format.js';
 import { HeldPort, NodeProcess } from './node/node-process.js';
 import { refuseEndpoint } from './node/node-listeners.js';
-import { logOptions } from './node/node-settings.js';
-import { StartError } from './node/start-error.js';
+import { logOptions } from './dynamic-config/node-settings.js';
+import { StartError } from './start-error.js';
 import { type RunningNode, startNode } from './node/start-node.js';
 import { checkOptions, type OptionTypes, problemsText, providerSources, textsOf } from './start-broker.js';
 

@@ -7,7 +7,7 @@ import { BrokerConnection, openConnection, type Api, type SaslOptions } from '@m
 import type { Connection } from '@millrace/platform';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { ensureCodec, RecordBatchBuilder, RecordReader, type Decoded, type RecordBatchOptions } from '@millrace/protocol';
-import { apiTable } from '../src/handlers/table.js';
+import { apiTable } from '../src/apis/table.js';
 import type { RecordValidator } from '../src/record-validation/record-validator.js';
 import { embeddedDefaults, formatIfNew, problemsText } from '../src/start-broker.js';
 import { type RunningNode, startNode } from '../src/node/start-node.js';

@@ -1,11 +1,8 @@
 /** Heartbeats of an application of Kafka Streams that counts the records of `orders` in a store. */
-import { api } from '@millrace/network-client';
 import type { StreamsGroupHeartbeatRequest } from '@millrace/protocol/messages/streams-group-heartbeat';
-import * as describeMessages from '@millrace/protocol/messages/streams-group-describe';
-import * as heartbeatMessages from '@millrace/protocol/messages/streams-group-heartbeat';
 
-export const streamsGroupHeartbeat = api(heartbeatMessages.streamsGroupHeartbeatRequest, heartbeatMessages.streamsGroupHeartbeatResponse);
-export const streamsGroupDescribe = api(describeMessages.streamsGroupDescribeRequest, describeMessages.streamsGroupDescribeResponse);
+export { streamsGroupHeartbeatApi as streamsGroupHeartbeat } from '@millrace/protocol/messages/streams-group-heartbeat';
+export { streamsGroupDescribeApi as streamsGroupDescribe } from '@millrace/protocol/messages/streams-group-describe';
 
 export const CHANGELOG = 'g-counts-changelog';
 

@@ -10,6 +10,7 @@ import {
   SpanStatusCode,
   trace,
   type Attributes,
+  type Context,
   type Link,
   type Span,
   type TextMapGetter,
@@ -27,6 +28,16 @@ const headerGetter: TextMapGetter<ReceivedRecord> = {
     return value == null ? undefined : utf8.decode(value);
   },
 };
+
+const contexts = new WeakMap<ReceivedRecord, Context>();
+
+/**
+ * The context of the span in which a record is processed. `run` makes it the active one. A consumer cannot do that for the body of a loop
+ * or for a stream, so call `context.with(contextOf(record), work)` there. Without a span, it is the context of the record's sender.
+ */
+export function contextOf(record: ReceivedRecord): Context {
+  return contexts.get(record) ?? propagation.extract(context.active(), record, headerGetter);
+}
 
 /** Follows records with the providers that the application has registered with `@opentelemetry/api`. */
 export function openTelemetry(): Instrumentation {
@@ -92,9 +103,11 @@ export function openTelemetry(): Instrumentation {
       parent,
     );
     const beganMs = clock.monotonic();
+    const inside = trace.setSpan(parent, span);
+    for (const record of records) contexts.set(record, inside);
     let failure: Error | null = null;
     try {
-      return await context.with(trace.setSpan(parent, span), run);
+      return await context.with(inside, run);
     } catch (error) {
       failure = error instanceof Error ? error : new Error(String(error));
       throw error;

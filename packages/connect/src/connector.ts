@@ -47,6 +47,8 @@ export interface SourceRecord extends Partial<Omit<ConnectRecord, 'topic' | 'off
   readonly sourceOffset: SourcePosition | null;
   /** Stores the offset and writes nothing, for a source that has moved on without finding data. The topic does not matter. */
   readonly isOffsetOnly?: boolean;
+  /** On the last record of a batch: the worker stores the offsets before it reads on, without waiting for `offset.flush.interval.ms`. */
+  readonly flushesOffsets?: boolean;
   /** With `transaction.boundary=connector`: this is the last record of its transaction. An aborted one stores only its offsets. */
   readonly endsTransaction?: 'commit' | 'abort';
   /** Called when Kafka has the record (true), or when it was dropped, skipped or aborted (false). Not called if the task ends before. */

@@ -1,6 +1,9 @@
 /** What only Millrace's own packages need. It may change in any release. */
+export { MILLRACE_VERSION } from '@millrace/config/internal/version';
 export { connectorOptions, sinkOptions, sourceOptions } from './options/connector-options.js';
 export { Plugins } from './plugins.js';
+export { plainText } from './data/decimal.js';
+export { javaText } from './data/java-text.js';
 export { isUnavailable } from './data/unavailable-value.js';
 export { enforceRules } from './options/option-rules.js';
 export { otherWorkerSettings } from './settings/other-settings.js';

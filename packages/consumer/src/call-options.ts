@@ -1,5 +1,6 @@
 /** The options of single calls, which all consumers have. */
-import { checkedNumber, checkOptionNames, valueText, type SignalOptions } from '@millrace/network-client';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
+import type { SignalOptions } from '@millrace/network-client';
 import { checkSignal, onAbort } from '@millrace/network-client/internal';
 import type { Timers } from '@millrace/platform';
 

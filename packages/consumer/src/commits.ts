@@ -7,12 +7,14 @@ import {
   type NetworkClient,
   type OffsetToCommit,
 } from '@millrace/network-client';
+import { TraceChannel } from '@millrace/network-client/internal';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';
 
 /** The time-out of a commit that is not retried. */
 const ONCE = 0;
+const channel = new TraceChannel('commit');
 const withoutMember: Committer = { memberId: '', generation: -1, groupInstanceId: null };
 
 export interface CommitSource {
@@ -90,7 +92,9 @@ export class Commits {
         : client.retry(`OffsetCommit for group '${groupId}'`, Math.max(0, deadlineMs - clock.monotonic()), attempt);
     // One after the other: a retry of an earlier commit could undo a later one.
     this.#last = this.#last.then(commit, commit);
-    await this.#last;
+    const committing = this.#last;
+    const { clientId } = client.settings;
+    await (channel.isObserved ? channel.around({ clientId, groupId, offsets, isAutomatic }, () => committing) : committing);
   }
 
   async #commitOnce(client: NetworkClient, groupId: string, committer: Committer, offsets: readonly OffsetToCommit[]): Promise<void> {

@@ -1,6 +1,7 @@
 /** What Kafka's metrics of a consumer show: its polls, its group, and what it fetches, also for each topic and partition. */
 import { type ClientMetrics, type NetworkClient } from '@millrace/network-client';
 import { type Clock, countOf, Measurement, type Readings, sizeOf, sumOf } from '@millrace/platform';
+import type { RebalanceTrace } from './group/rebalance-trace.js';
 import type { PartitionState } from './partition-state.js';
 
 const SECONDS_OF_AN_HOUR = 3600;
@@ -46,11 +47,13 @@ export class RebalanceMetrics {
   readonly #clock: Clock;
   readonly #durationMs: Measurement;
   readonly #failed: Measurement;
+  readonly #trace: RebalanceTrace | undefined;
   #begunMs: number | null = null;
   #lastMs: number | null = null;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, trace?: RebalanceTrace) {
     this.#clock = clock;
+    this.#trace = trace;
     this.assignedMs = new Measurement(clock);
     this.revokedMs = new Measurement(clock);
     this.lostMs = new Measurement(clock);
@@ -60,10 +63,12 @@ export class RebalanceMetrics {
 
   /** A rebalance begins, unless one is under way. */
   begin(): void {
+    this.#trace?.begin();
     this.#begunMs ??= this.#clock.monotonic();
   }
 
   complete(): void {
+    this.#trace?.complete();
     if (this.#begunMs === null) return;
     this.#lastMs = this.#clock.monotonic();
     this.#durationMs.record(this.#lastMs - this.#begunMs);

@@ -95,6 +95,28 @@ function textOf(bytes: Uint8Array | null): string | null {
   return bytes === null ? null : utf8.decode(bytes);
 }
 
+/** About what the objects of a record take. Without it, empty records would have no limit. */
+const RECORD_OVERHEAD_BYTES = 128;
+
+/** What a record counts towards a limit of memory. */
+export function heldBytes({ key, value, headers }: ConsumerRecord): number {
+  let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+  for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0);
+  return bytes;
+}
+
+/** A list for each partition. In a poll, the records of a partition follow each other. */
+export function byPartition(records: Iterable<ConsumerRecord>): ConsumerRecord[][] {
+  const lists: ConsumerRecord[][] = [];
+  let last: ConsumerRecord | undefined;
+  for (const record of records) {
+    if (last?.partition === record.partition && last.topic === record.topic) lists.at(-1)!.push(record);
+    else lists.push([record]);
+    last = record;
+  }
+  return lists;
+}
+
 /** Consecutive records of one batch. */
 export interface FetchedRun {
   readonly topic: string;
@@ -122,16 +144,8 @@ export class PolledRecords implements Iterable<ConsumerRecord> {
     return new RecordIterator(this.#runs, progress);
   }
 
-  /** A list for each partition. The runs of a partition follow each other. */
   byPartition(): ConsumerRecord[][] {
-    const lists: ConsumerRecord[][] = [];
-    let last: ConsumerRecord | undefined;
-    for (const record of this) {
-      if (last?.partition === record.partition && last.topic === record.topic) lists.at(-1)!.push(record);
-      else lists.push([record]);
-      last = record;
-    }
-    return lists;
+    return byPartition(this);
   }
 }
 

@@ -10,6 +10,8 @@ import type { FetchedResponse } from './partition-state.js';
 export interface MemoryUser {
   /** A further record would be processed at once. */
   readonly hasCapacity: boolean;
+  /** The responses that it keeps besides that of the last poll of each partition. */
+  readonly responses?: Iterable<FetchedResponse>;
   /** Gives back the records that wait for their time. */
   dropDelayed(): void;
 }
@@ -55,7 +57,7 @@ export class FetchMemory {
   }
 
   #usedBytes(): number {
-    const responses = new Set<FetchedResponse | null>();
+    const responses = new Set<FetchedResponse | null>(this.runner?.responses);
     let last: FetchedResponse | null = null;
     for (const { fetched, fetchedIn, isProcessing, polledFrom } of this.#assigned.holding) {
       // The partitions of a response follow each other.

@@ -1,10 +1,8 @@
 /** Builds the Fetch requests of a session. */
-import { api, byTopic, type Api } from '@millrace/network-client';
-import { fetchRequest, fetchResponse, type FetchRequest, type FetchResponse } from '@millrace/protocol/messages/fetch';
+import { byTopic } from '@millrace/network-client';
+import type { FetchRequest } from '@millrace/protocol/messages/fetch';
 import type { ConsumerSettings } from './consumer-options.js';
 import type { SessionRequest } from '@millrace/network-client';
-
-export const fetchApi: Api<FetchRequest, FetchResponse> = api(fetchRequest, fetchResponse);
 
 /** Later versions name topics by ID only (KIP-516). */
 export const LAST_VERSION_BY_NAME = 12;

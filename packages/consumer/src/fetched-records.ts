@@ -12,6 +12,9 @@ export interface Deliveries {
 }
 
 export class FetchedRecords {
+  /** The batches as they were fetched. */
+  readonly bytes: Uint8Array;
+  readonly abortedTransactions: readonly AbortedTransaction[] | null;
   readonly #topic: string;
   readonly #partition: number;
   readonly #reader: RecordReader;
@@ -36,12 +39,19 @@ export class FetchedRecords {
     abortedTransactions: readonly AbortedTransaction[] | null,
     deliveries: Deliveries | null = null,
   ) {
+    this.bytes = records;
+    this.abortedTransactions = abortedTransactions;
     this.#topic = topic;
     this.#partition = partition;
     this.#reader = new RecordReader(records, { checkCrcs });
     this.#aborted = abortedTransactions === null ? null : new AbortedTransactions(abortedTransactions);
     this.#deliveries = deliveries;
     this.nextOffset = fetchOffset;
+  }
+
+  /** Where the header of the current batch is. */
+  get batch(): { readonly buffer: Uint8Array; readonly position: number } {
+    return this.#reader;
   }
 
   /** The next record, or undefined at the end. @throws ProtocolError for a damaged batch */

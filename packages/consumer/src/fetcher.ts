@@ -13,7 +13,7 @@ import {
   type NetworkClient,
 } from '@millrace/network-client';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
-import type { FetchResponse } from '@millrace/protocol/messages/fetch';
+import { fetchApi, type FetchResponse } from '@millrace/protocol/messages/fetch';
 import type { Assignment } from './assignment.js';
 import { BrokerFetches } from './broker-fetches.js';
 import type { ChangeSignal } from './change-signal.js';
@@ -21,7 +21,7 @@ import { PolledRecords } from './consumer-record.js';
 import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';
 import { FetchMetrics } from './consumer-metrics.js';
 import { FetchMemory } from './fetch-memory.js';
-import { fetchApi, fetchRequestOf, LAST_VERSION_BY_NAME } from './fetch-request.js';
+import { fetchRequestOf, LAST_VERSION_BY_NAME } from './fetch-request.js';
 import { FetchedRecords } from './fetched-records.js';
 import type { FetchedResponse, PartitionState } from './partition-state.js';
 import { PositionValidator } from './position-validator.js';
@@ -366,8 +366,8 @@ export class Fetcher {
     }
   }
 
-  #resetOf({ topic }: PartitionState): AutoOffsetReset {
-    return this.#retryTopics.has(topic) ? 'earliest' : this.#settings.autoOffsetReset;
+  #resetOf({ topic, ownReset }: PartitionState): AutoOffsetReset {
+    return this.#retryTopics.has(topic) ? 'earliest' : (ownReset ?? this.#settings.autoOffsetReset);
   }
 
   /** Such a topic never gets a leader, and would look like one without records. */

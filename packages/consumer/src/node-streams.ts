@@ -1,6 +1,6 @@
 /** A consumer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
 import { Readable, type Writable } from 'node:stream';
-import { checkOptionNames, valueText } from '@millrace/network-client';
+import { checkOptionNames, valueText } from '@millrace/config/internal/options';
 import { checkSignal } from '@millrace/network-client/internal';
 import type { ConsumerRecord } from './consumer-record.js';
 import type { Consumer } from './consumer.js';
@@ -59,6 +59,7 @@ export class ConsumerStream extends Readable {
       throw new TypeError(`processed: expected a record of this stream, but got ${valueText(record)}`);
     this.#warningMs = Infinity;
     this.#feed.handed.processed(record);
+    this.#feed.spans.endUpTo(record);
   }
 
   /** Ends the stream in order: the pipeline finishes the records that it has. Close the consumer afterwards, which commits them. */
@@ -89,6 +90,7 @@ export class ConsumerStream extends Readable {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    if (error !== null && !this.#released.signal.aborted) this.#feed.spans.endAll(error);
     this.#release();
     done(error);
   }
@@ -132,6 +134,7 @@ export class ConsumerStream extends Readable {
           continue;
         }
         feed.handed.streamed(record);
+        feed.spans.streamed(record);
         this.#warningMs ??= feed.platform.clock.monotonic() + UNMARKED_WARNING_MS;
         this.#isWanted = false;
         if (this.push(record)) this.#isWanted = true;

@@ -32,6 +32,8 @@ export class PartitionState {
   topicId: string | null = null;
   /** Where to begin if the position is not known; null: at the committed offset. */
   reset: AutoOffsetReset | null = null;
+  /** Replaces the option `autoOffsetReset` for this partition. */
+  ownReset: 'earliest' | 'latest' | null = null;
   /** The next fetch must wait until then, after a failure. */
   notBeforeMs = 0;
   /** The only broker whose responses count, or null. */

@@ -2,22 +2,11 @@
  * Finds out whether a new leader has the records before a position (KIP-320). After an unclean election it may have others at the same
  * offsets, and a consumer that went on would skip them.
  */
-import { api, byTopic, partitionKey, partitionText, ZERO_TOPIC_ID, type Api, type NetworkClient } from '@millrace/network-client';
+import { byTopic, partitionKey, partitionText, ZERO_TOPIC_ID, type NetworkClient } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import {
-  offsetForLeaderEpochRequest,
-  offsetForLeaderEpochResponse,
-  type OffsetForLeaderEpochRequest,
-  type OffsetForLeaderEpochResponse,
-} from '@millrace/protocol/messages/offset-for-leader-epoch';
+import { offsetForLeaderEpochApi } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import type { AutoOffsetReset } from './consumer-options.js';
 import type { PartitionState } from './partition-state.js';
-
-export const offsetForLeaderEpoch: Api<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> = api(
-  offsetForLeaderEpochRequest,
-  offsetForLeaderEpochResponse,
-  { keepsBytes: false },
-);
 
 /** Earlier versions are only for brokers. */
 const FIRST_VERSION_FOR_CLIENTS = 3;
@@ -77,12 +66,12 @@ export class PositionValidator {
     for (const { state } of questions) state.isValidating = true;
     try {
       const connection = await this.#client.connection(leaderId);
-      if ((connection.supported.range(offsetForLeaderEpoch.key)?.max ?? -1) < FIRST_VERSION_FOR_CLIENTS) {
+      if ((connection.supported.range(offsetForLeaderEpochApi.key)?.max ?? -1) < FIRST_VERSION_FOR_CLIENTS) {
         for (const { state, currentLeaderEpoch } of questions) state.validatedEpoch = currentLeaderEpoch;
         return;
       }
       const topics = [...byTopic(questions)].map(([topic, partitions]) => ({ topic, partitions }));
-      const response = await connection.send(offsetForLeaderEpoch, { replicaId: -1, topics });
+      const response = await connection.send(offsetForLeaderEpochApi, { replicaId: -1, topics });
       const ends = new Map(
         response.topics.flatMap(({ topic, partitions }) => partitions.map((end) => [partitionKey(topic, end.partition), end])),
       );

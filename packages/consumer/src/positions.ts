@@ -80,7 +80,7 @@ export class Positions {
       if (offset !== undefined) state.startAtCommitted(offset.offset, offset.leaderEpoch);
       // A record can be written to a retry topic before a member has its partition. It must not be skipped.
       else if (this.#retryTopics.has(state.topic)) state.resetTo('earliest');
-      else if (autoOffsetReset !== 'none') state.resetTo(autoOffsetReset);
+      else if (autoOffsetReset !== 'none') state.resetTo(state.ownReset ?? autoOffsetReset);
       else without ??= state;
     }
     if (without !== null)

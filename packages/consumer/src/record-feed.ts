@@ -2,9 +2,11 @@
 import type { Platform } from '@millrace/platform';
 import type { ConsumerRecord } from './consumer-record.js';
 import type { HandedOut } from './handed-out.js';
+import type { ProcessSpans } from './process-spans.js';
 
 export interface RecordFeed {
   readonly handed: HandedOut;
+  readonly spans: ProcessSpans;
   readonly platform: Platform;
   /** Call before the first record. @throws TypeError if the consumer is closed, or is read in another way */
   begin(caller: string): void;
@@ -36,6 +38,8 @@ export function recordLoop(feed: RecordFeed, signal: AbortSignal | undefined): A
       return next.call(loop).finally(() => waiting--);
     }
     feed.handed.current = record;
+    feed.spans.endAll();
+    feed.spans.yielded(record);
     return Promise.resolve({ done: false, value: record });
   };
   const end = (): void => {
@@ -60,7 +64,7 @@ async function* generate(
   state: { readonly isOver: boolean; isActive: boolean },
   signal: AbortSignal | undefined,
 ): AsyncGenerator<ConsumerRecord, void, void> {
-  const { handed } = feed;
+  const { handed, spans } = feed;
   if (feed.closing() === null) feed.begin('for await');
   state.isActive = true;
   try {
@@ -73,12 +77,15 @@ async function* generate(
       }
       handed.current = record;
       handed.isInLoopBody = true;
+      spans.yielded(record);
       yield record;
+      spans.endAll();
       handed.current = null;
       handed.isInLoopBody = false;
     }
   } finally {
     state.isActive = handed.isInLoopBody = false;
+    spans.endAll();
     handed.putBackAhead();
     // `close` waits for the end of the body.
     if (feed.closing() !== null) feed.wake();

@@ -1,5 +1,5 @@
 /** What a consumer reads: topics by name, topics by pattern, or chosen partitions. */
-import { isRegExp, valueText } from '@millrace/network-client';
+import { isRegExp, valueText } from '@millrace/config/internal/options';
 
 export interface TopicPattern {
   /**

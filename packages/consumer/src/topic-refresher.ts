@@ -1,5 +1,6 @@
 /** Keeps the metadata of the subscribed topics fresh, and looks again and again for topics that do not exist yet. */
-import { Backoff, type NetworkClient, type TopicPartition } from '@millrace/network-client';
+import type { NetworkClient, TopicPartition } from '@millrace/network-client';
+import { Backoff } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
 import type { ChangeSignal } from './change-signal.js';
 

@@ -1,15 +1,9 @@
-import { api } from '@millrace/network-client';
 import type { Decoded } from '@millrace/protocol';
-import {
-  consumerGroupHeartbeatRequest,
-  consumerGroupHeartbeatResponse,
-  type ConsumerGroupHeartbeatRequest,
-} from '@millrace/protocol/messages/consumer-group-heartbeat';
+import { consumerGroupHeartbeatApi, type ConsumerGroupHeartbeatRequest } from '@millrace/protocol/messages/consumer-group-heartbeat';
 import { expect, test } from 'vitest';
 import type { Consumer, ConsumerOptions } from '../src/index.js';
 import { GroupWorld, partitionsOf, pollUntil, TOPIC_ID } from './group-world.js';
 
-const heartbeat = api(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse);
 const OTHER_ID = 'CCCCCCCCCCCCCCCCCCCCCA';
 
 /** A coordinator with one member. The test sets the target assignment, and the member gets what it may own now. */
@@ -25,7 +19,7 @@ class CoordinatorWorld extends GroupWorld {
   constructor(seed: number, partitions: number) {
     super(seed, partitions);
     this.target = this.assignment.map(({ partition }) => partition);
-    this.broker.handle(heartbeat, (request) => {
+    this.broker.handle(consumerGroupHeartbeatApi, (request) => {
       this.requests.push(request);
       const plain = { throttleTimeMs: 0, errorCode: 0, memberId: request.memberId, heartbeatIntervalMs: 1_000 };
       if (this.error !== 0) {

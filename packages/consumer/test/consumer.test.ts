@@ -1,13 +1,11 @@
-import { api } from '@millrace/network-client';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, RecordBatchBuilder } from '@millrace/protocol';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { expect, test } from 'vitest';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
-import { fetchApi } from '../src/fetch-request.js';
 import { Consumer, type ConsumerOptions } from '../src/index.js';
 
-const listOffsets = api(listOffsetsRequest, listOffsetsResponse);
 const TOPIC_ID = 'BBBBBBBBBBBBBBBBBBBBBB';
 const text = new TextEncoder();
 const at = { topic: 't', partition: 0 };
@@ -29,7 +27,7 @@ class World {
     this.end = end;
     this.broker = new FakeBroker(this.simulation.node('broker').platform, 'broker');
     this.broker.topics.set('t', { topicId: TOPIC_ID, leaderEpochs: [0] });
-    this.broker.handle(listOffsets, ({ topics }) => ({
+    this.broker.handle(listOffsetsApi, ({ topics }) => ({
       throttleTimeMs: 0,
       topics: topics.map(({ name, partitions }) => ({
         name,

@@ -1,13 +1,12 @@
 /** What a member of a classic group does after each response of its coordinator, as Kafka's own consumer does. */
-import { api, heartbeat, joinGroup, leaveGroup, syncGroup, type Api } from '@millrace/network-client';
+import { heartbeat, joinGroup, leaveGroup, syncGroup, type Api } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import { offsetFetchRequest, offsetFetchResponse } from '@millrace/protocol/messages/offset-fetch';
+import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
 import { expect, test } from 'vitest';
 import { decodeAssignment, encodeAssignment, encodeSubscription } from '../src/group/consumer-protocol.js';
 import { Consumer, type Assignor, type ConsumerOptions } from '../src/index.js';
 import { findCoordinator, GroupWorld, offsetCommit, pollUntil, TOPIC_ID } from './group-world.js';
 
-const offsetFetch = api(offsetFetchRequest, offsetFetchResponse);
 const at = { topic: 't', partition: 0 };
 type Fault = keyof typeof ErrorCode | 'close' | 'no response';
 
@@ -59,7 +58,7 @@ test.each<[Fault, number, number, string[]]>([
   expect(seen('Heartbeat')).toBeGreaterThan(10);
 });
 
-const apis = { findCoordinator, joinGroup, syncGroup, offsetFetch };
+const apis = { findCoordinator, joinGroup, syncGroup, offsetFetch: offsetFetchApi };
 
 test.each<[keyof typeof apis, Fault]>([
   ['findCoordinator', 'COORDINATOR_NOT_AVAILABLE'],

@@ -1,14 +1,13 @@
 /** What a consumer does after each response to Fetch and ListOffsets, as Kafka's own consumer does. */
-import { api, metadataApi } from '@millrace/network-client';
+import { metadataApi } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { expect, test } from 'vitest';
-import { fetchApi } from '../src/fetch-request.js';
 import type { ConsumerOptions } from '../src/index.js';
 import { matchingTopics } from '../src/subscription.js';
 import { GroupWorld, TOPIC_ID } from './group-world.js';
 
-const listOffsets = api(listOffsetsRequest, listOffsetsResponse);
 const at = { topic: 't', partition: 0 };
 const other = { topic: 't', partition: 1 };
 type Code = keyof typeof ErrorCode;
@@ -134,7 +133,7 @@ test('names the leader epoch and the isolation level in its requests, and closes
   const { world, consumer } = reading({ isolationLevel: 'read_committed' });
   world.broker.topics.get('t')!.leaderEpochs[0] = 7;
   const requests: unknown[] = [];
-  for (const { key, ...rest } of [listOffsets, fetchApi]) {
+  for (const { key, ...rest } of [listOffsetsApi, fetchApi]) {
     const usual = world.handlers.get(key)!;
     world.broker.handle(
       { key, ...rest } as never,

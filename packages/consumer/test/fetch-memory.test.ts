@@ -1,6 +1,6 @@
 import { RecordBatchBuilder } from '@millrace/protocol';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
 import { expect, test } from 'vitest';
-import { fetchApi } from '../src/fetch-request.js';
 import { GroupWorld, TOPIC_ID } from './group-world.js';
 
 const PARTITIONS = 60;

@@ -1,14 +1,12 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, RecordBatchBuilder } from '@millrace/protocol';
-import { apiVersionsRequest, apiVersionsResponse } from '@millrace/protocol/messages/api-versions';
-import { fetchRequest } from '@millrace/protocol/messages/fetch';
-import { findCoordinatorRequest, findCoordinatorResponse } from '@millrace/protocol/messages/find-coordinator';
+import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
+import { fetchApi, fetchRequest } from '@millrace/protocol/messages/fetch';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import { metadataRequest } from '@millrace/protocol/messages/metadata';
-import { offsetFetchRequest, offsetFetchResponse } from '@millrace/protocol/messages/offset-fetch';
+import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
 import { expect, test } from 'vitest';
-import { fetchApi } from '../src/fetch-request.js';
 import { Consumer, type ConsumerOptions } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
 
@@ -120,7 +118,7 @@ test('a partition that gets another leader while the connection opens is not fet
   former.handle(fetchApi, () => response(0, { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }));
   const apiKeys = [fetchRequest, metadataRequest].map(({ apiKey, minVersion, maxVersion }) => ({ apiKey, minVersion, maxVersion }));
   let handshakeMs = 0;
-  former.handle(api(apiVersionsRequest, apiVersionsResponse), async () => {
+  former.handle(apiVersionsApi, async () => {
     await new Promise<void>((resolve) => simulation.after(handshakeMs, resolve));
     return { errorCode: 0, apiKeys };
   });
@@ -147,7 +145,7 @@ test('a committed offset of a later leader epoch is not fetched from a leader th
   current.topics.set('t', { topicId: TOPIC_ID, leaderEpochs: [1], leaderIds: [2] });
   deposed.handle(fetchApi, () => response(0, { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }));
   for (const broker of [deposed, current])
-    broker.handle(api(findCoordinatorRequest, findCoordinatorResponse), ({ coordinatorKeys }) => ({
+    broker.handle(findCoordinatorApi, ({ coordinatorKeys }) => ({
       coordinators: coordinatorKeys.map((key) => ({
         key,
         nodeId: 2,
@@ -158,7 +156,7 @@ test('a committed offset of a later leader epoch is not fetched from a leader th
       })),
     }));
   const committed = { partitionIndex: 0, committedOffset: 40, committedLeaderEpoch: 1, metadata: '', errorCode: 0 };
-  current.handle(api(offsetFetchRequest, offsetFetchResponse), ({ groups }) => ({
+  current.handle(offsetFetchApi, ({ groups }) => ({
     groups: groups.map(({ groupId }) => ({ groupId, errorCode: 0, topics: [{ name: 't', partitions: [committed] }] })),
   }));
   const { platform } = simulation.node('client');

@@ -1,18 +1,18 @@
 /** A consumer group of one member on a fake broker; the test decides what is assigned. */
-import { heartbeat, joinGroup, leaveGroup, syncGroup, api, type TopicPartition } from '@millrace/network-client';
+import { heartbeat, joinGroup, leaveGroup, syncGroup, type TopicPartition } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { RecordBatchBuilder } from '@millrace/protocol';
-import { findCoordinatorRequest, findCoordinatorResponse } from '@millrace/protocol/messages/find-coordinator';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
-import { offsetCommitRequest, offsetCommitResponse } from '@millrace/protocol/messages/offset-commit';
-import { offsetFetchRequest, offsetFetchResponse } from '@millrace/protocol/messages/offset-fetch';
-import { fetchApi } from '../src/fetch-request.js';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import { offsetCommitApi } from '@millrace/protocol/messages/offset-commit';
+import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
 import { encodeAssignment } from '../src/group/consumer-protocol.js';
 import { Consumer, type ConsumerOptions } from '../src/index.js';
 
-export const findCoordinator = api(findCoordinatorRequest, findCoordinatorResponse);
-export const offsetCommit = api(offsetCommitRequest, offsetCommitResponse);
+export { findCoordinatorApi as findCoordinator } from '@millrace/protocol/messages/find-coordinator';
+export { offsetCommitApi as offsetCommit } from '@millrace/protocol/messages/offset-commit';
 export const TOPIC_ID = 'BBBBBBBBBBBBBBBBBBBBBA';
 const trace = [{ key: 'trace', value: new TextEncoder().encode('abc') }];
 
@@ -41,6 +41,8 @@ export class GroupWorld {
   readonly listErrors: Map<number, number> = new Map();
   /** Partitions whose records are damaged. */
   readonly damaged: Set<number> = new Set();
+  keyOf: (offset: number) => Uint8Array | null = () => null;
+  onCommit: (partition: number, offset: number) => void = () => {};
   beforeListResponse: () => void = () => {};
   beforeJoinResponse: () => Promise<void> = () => Promise.resolve();
 
@@ -55,7 +57,7 @@ export class GroupWorld {
       handle(request, handler);
     };
     broker.topics.set('t', { topicId: TOPIC_ID, leaderEpochs: this.assignment.map(() => 0) });
-    broker.handle(findCoordinator, ({ coordinatorKeys }) => ({
+    broker.handle(findCoordinatorApi, ({ coordinatorKeys }) => ({
       throttleTimeMs: 0,
       coordinators: coordinatorKeys.map((key) => ({ key, nodeId: 1, host: 'broker', port: broker.port, errorCode: 0, errorMessage: null })),
     }));
@@ -87,7 +89,7 @@ export class GroupWorld {
       for (const { memberId } of members) this.members.delete(memberId);
       return { throttleTimeMs: 0, errorCode: 0, members: [] };
     });
-    broker.handle(api(offsetFetchRequest, offsetFetchResponse), ({ groups }) => ({
+    broker.handle(offsetFetchApi, ({ groups }) => ({
       throttleTimeMs: 0,
       groups: groups.map(({ groupId, topics }) => ({
         groupId,
@@ -104,20 +106,21 @@ export class GroupWorld {
         })),
       })),
     }));
-    broker.handle(offsetCommit, ({ topics, generationIdOrMemberEpoch: generation }) => {
+    broker.handle(offsetCommitApi, ({ topics, generationIdOrMemberEpoch: generation }) => {
       const errorCode = this.fate();
       return {
         throttleTimeMs: 0,
         topics: topics.map(({ name, partitions }) => ({
           name,
           partitions: partitions.map(({ partitionIndex, committedOffset: offset }) => {
+            this.onCommit(partitionIndex, offset);
             if (errorCode === 0) this.commits.push({ partition: partitionIndex, offset, generation });
             return { partitionIndex, errorCode };
           }),
         })),
       };
     });
-    broker.handle(api(listOffsetsRequest, listOffsetsResponse), ({ topics }) => {
+    broker.handle(listOffsetsApi, ({ topics }) => {
       this.beforeListResponse();
       return {
         throttleTimeMs: 0,
@@ -178,7 +181,7 @@ export class GroupWorld {
     if (offset >= this.end) return new Uint8Array(0);
     const builder = new RecordBatchBuilder({ baseOffset: offset });
     for (let next = offset; next < Math.min(offset + 10, this.end); next++)
-      builder.append(1, null, new TextEncoder().encode(String(next)), trace);
+      builder.append(1, this.keyOf(next), new TextEncoder().encode(String(next)), trace);
     const bytes = builder.build().slice();
     if (this.damaged.has(partition)) bytes[bytes.length - 1]! ^= 1;
     return bytes;
@@ -192,7 +195,7 @@ export async function pollUntil(consumer: Consumer, isSo: () => boolean): Promis
 
 /** Delays the response to each commit. */
 export function slowCommits(world: GroupWorld, delayMs: number): void {
-  world.broker.handle(offsetCommit, async ({ topics }) => {
+  world.broker.handle(offsetCommitApi, async ({ topics }) => {
     await world.wait(delayMs);
     return {
       throttleTimeMs: 0,

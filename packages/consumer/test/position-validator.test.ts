@@ -2,12 +2,11 @@ import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { memoryLogger } from '@millrace/platform/memory';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, RecordBatchBuilder } from '@millrace/protocol';
-import { api } from '@millrace/network-client';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import { offsetForLeaderEpochApi } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import { expect, test } from 'vitest';
-import { fetchApi } from '../src/fetch-request.js';
 import { Consumer, type ConsumerOptions } from '../src/index.js';
-import { offsetForLeaderEpoch } from '../src/position-validator.js';
 
 const at = { topic: 't', partition: 0 };
 const LEADER_EPOCH_POSITION = 12;
@@ -33,13 +32,13 @@ class EpochWorld {
       if (records.length === 0) await new Promise<void>((resolve) => this.simulation.after(100, resolve));
       return { throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [{ topicId: asked!.topicId, partitions: [partition] }] };
     });
-    broker.handle(offsetForLeaderEpoch, ({ topics }) => {
+    broker.handle(offsetForLeaderEpochApi, ({ topics }) => {
       const { leaderEpoch: asked, currentLeaderEpoch } = topics[0]!.partitions[0]!;
       const endOffset = this.log.filter((epoch) => epoch <= asked).length;
       const end = { partition: 0, errorCode: this.#fence(currentLeaderEpoch!), leaderEpoch: this.log[endOffset - 1] ?? asked, endOffset };
       return { throttleTimeMs: 0, topics: [{ topic: 't', partitions: [{ ...end, ...this.onQuestion() }] }] };
     });
-    broker.handle(api(listOffsetsRequest, listOffsetsResponse), () => ({
+    broker.handle(listOffsetsApi, () => ({
       throttleTimeMs: 0,
       topics: [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: 0, timestamp: -1, offset: 0, leaderEpoch: 0 }] }],
     }));
@@ -134,7 +133,7 @@ test('asks again if yet another leader takes over meanwhile', async () => {
 
 test('goes on without the question if the broker is too old for it', async () => {
   const world = new EpochWorld();
-  world.broker.maxVersions.set(offsetForLeaderEpoch.key, 2);
+  world.broker.maxVersions.set(offsetForLeaderEpochApi.key, 2);
   await world.afterElection([0, 0, 1, 1, 2], async () => expect(await world.read()).toEqual(['4/2']));
   expect(world.broker.seen.get('OffsetForLeaderEpoch')).toBeUndefined();
 });
@@ -146,4 +145,20 @@ test('reads a topic that was created again from its beginning', async () => {
     expect(await world.read()).toEqual(['0/0', '1/0', '2/1', '3/1', '4/1']);
   });
   expect(world.logger.lines).toEqual([expect.stringContaining('deleted and created again')]);
+});
+
+test('run by key processes the records that replace truncated ones, after the call in progress', async () => {
+  const world = new EpochWorld();
+  const done: string[] = [];
+  const eachMessage = async ({ message: { offset, leaderEpoch } }) => {
+    if (offset === 3 && leaderEpoch === 1) {
+      world.log = [0, 0, 2, 2, 2];
+      world.topic.leaderEpochs = [2];
+      await new Promise<void>((resolve) => world.simulation.after(5_000, resolve));
+    }
+    done.push(`${offset}/${leaderEpoch}`);
+    if (offset === 4) void world.consumer.stop();
+  };
+  await world.simulation.complete(world.broker.listen().then(() => world.consumer.run({ eachMessage, recordsConcurrentlyProcessed: 4 })));
+  expect(done).toEqual(['0/0', '1/0', '2/1', '3/1', '2/2', '3/2', '4/2']);
 });

@@ -1,13 +1,10 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { expect, test } from 'vitest';
-import { fetchApi } from '../src/fetch-request.js';
 import { Consumer } from '../src/index.js';
-
-const listOffsets = api(listOffsetsRequest, listOffsetsResponse);
 
 const at = { topic: 't', partition: 0 };
 
@@ -17,7 +14,7 @@ test('poll retries a position lookup for longer than defaultApiTimeoutMs, and th
   const broker = new FakeBroker(simulation.node('broker').platform, 'broker');
   broker.topics.set('t', { topicId: 'BBBBBBBBBBBBBBBBBBBBBB', leaderEpochs: [0] });
   let errorCode: number = ErrorCode.FENCED_LEADER_EPOCH;
-  broker.handle(listOffsets, ({ topics }) => ({
+  broker.handle(listOffsetsApi, ({ topics }) => ({
     throttleTimeMs: 0,
     topics: topics.map(({ name, partitions }) => ({
       name,

@@ -1,20 +1,13 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { RecordBatchBuilder, type Decoded } from '@millrace/protocol';
-import type { ShareAcknowledgeRequest } from '@millrace/protocol/messages/share-acknowledge';
-import type { ShareFetchRequest } from '@millrace/protocol/messages/share-fetch';
-import {
-  shareGroupHeartbeatRequest,
-  shareGroupHeartbeatResponse,
-  type ShareGroupHeartbeatRequest,
-} from '@millrace/protocol/messages/share-group-heartbeat';
+import { shareAcknowledgeApi, type ShareAcknowledgeRequest } from '@millrace/protocol/messages/share-acknowledge';
+import { shareFetchApi, type ShareFetchRequest } from '@millrace/protocol/messages/share-fetch';
+import { shareGroupHeartbeatApi, type ShareGroupHeartbeatRequest } from '@millrace/protocol/messages/share-group-heartbeat';
 import { expect, test } from 'vitest';
 import { ShareConsumer, type AcknowledgementResult, type ConsumerRecord, type ShareConsumerOptions } from '../src/index.js';
-import { shareAcknowledgeApi, shareFetchApi } from '../src/share/share-source.js';
 import { findCoordinator, TOPIC_ID } from './group-world.js';
 
-const heartbeat = api(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse);
 const text = new TextEncoder();
 
 type Request = Decoded<ShareFetchRequest> | Decoded<ShareAcknowledgeRequest>;
@@ -50,7 +43,7 @@ class ShareWorld {
       throttleTimeMs: 0,
       coordinators: coordinatorKeys.map((key) => ({ key, nodeId: 1, host: 'broker', port: broker.port, errorCode: 0, errorMessage: null })),
     }));
-    broker.handle(heartbeat, (request) => {
+    broker.handle(shareGroupHeartbeatApi, (request) => {
       this.heartbeats.push(request);
       return {
         throttleTimeMs: 0,

@@ -1,5 +1,5 @@
 /**
- * Spreads the replicas of new partitions over the brokers: round robin over racks, and over the brokers of a rack, active ones
+ * Spreads the replicas of new partitions over the brokers: round robin over racks, their hosts and their brokers, active ones
  * first. The first replica becomes the leader, so it is on an active broker.
  */
 import type { BrokerRegistration, MetadataImage } from '@millrace/metadata';
@@ -13,7 +13,15 @@ export interface PlacementRequest {
 
 export type Placement = { readonly assignments: readonly (readonly number[])[] } | { readonly problem: string };
 
-/** Fenced brokers get replicas only if there are too few active ones. Brokers whose log directories are all cordoned get none. */
+interface Place {
+  readonly rack: string | null;
+  readonly host: string;
+}
+
+/** What a further replica should not share with the others, the best first. */
+const preferences: readonly (readonly (keyof Place)[])[] = [['rack', 'host'], ['host'], ['rack'], []];
+
+/** Fenced brokers get replicas only for lack of active brokers, racks or hosts. Brokers with only cordoned log directories get none. */
 export function placeReplicas(
   image: MetadataImage,
   { partitions, replicationFactor }: PlacementRequest,
@@ -27,7 +35,7 @@ export function placeReplicas(
       problem: `The target replication factor of ${replicationFactor} cannot be reached because only ${usable.length} broker(s) are registered or some brokers have all their log directories cordoned.`,
     };
   }
-  const racks = new Map(usable.map((broker) => [broker.id, broker.rack]));
+  const places = new Map(usable.map((broker) => [broker.id, { rack: broker.rack, host: hostOf(broker) }]));
   const first = interleaveRacks(active, random);
   const fenced = interleaveRacks(
     usable.filter((broker) => !active.includes(broker)),
@@ -35,36 +43,38 @@ export function placeReplicas(
   );
   const assignments: number[][] = [];
   for (let partition = 0; partition < partitions; partition++) {
-    assignments.push(pick(candidates(first, fenced, partition), replicationFactor, racks));
+    assignments.push(pick(candidates(first, fenced, partition), replicationFactor, places));
   }
   return { assignments };
 }
 
-/** Orders the brokers so that neighbours are in different racks where possible, starting at a random one. */
+/** All listeners count, because one of them can be a load balancer that different machines share. */
+function hostOf({ listeners }: BrokerRegistration): string {
+  return [...new Set(listeners.map(({ host }) => host))].sort().join();
+}
+
+/** Orders the brokers so that neighbours are in different racks and on different hosts where possible, starting at a random one. */
 function interleaveRacks(brokers: readonly BrokerRegistration[], random: Pick<ControllerRandom, 'below'>): number[] {
-  const racks = new Map<string | null, number[]>();
-  for (const broker of brokers) {
-    const rack = racks.get(broker.rack);
-    if (rack === undefined) racks.set(broker.rack, [broker.id]);
-    else rack.push(broker.id);
+  const racks = groupBy(brokers, ({ rack }) => rack).map((rack) => {
+    const sorted = rack.sort((a, b) => a.id - b.id);
+    return interleave(groupBy(rotate(sorted, random), hostOf));
+  });
+  return interleave(rotate(racks, random)).map(({ id }) => id);
+}
+
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string | null): T[][] {
+  const groups = new Map<string | null, T[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
   }
-  const lists = rotate(
-    [...racks.values()].map((ids) =>
-      rotate(
-        ids.sort((a, b) => a - b),
-        random,
-      ),
-    ),
-    random,
-  );
-  const order: number[] = [];
-  for (let round = 0; order.length < brokers.length; round++) {
-    for (const ids of lists) {
-      const id = ids[round];
-      if (id !== undefined) order.push(id);
-    }
-  }
-  return order;
+  return [...groups.values()];
+}
+
+function interleave<T>(lists: readonly (readonly T[])[]): T[] {
+  const rounds = Math.max(0, ...lists.map(({ length }) => length));
+  return Array.from({ length: rounds }, (_, round) => lists.flatMap((list) => list.slice(round, round + 1))).flat();
 }
 
 function rotate<T>(list: T[], random: Pick<ControllerRandom, 'below'>): T[] {
@@ -84,15 +94,14 @@ function candidates(active: readonly number[], fenced: readonly number[], partit
   return order;
 }
 
-// A rack gets a second replica only if every rack has one.
-function pick(order: readonly number[], count: number, racks: ReadonlyMap<number, string | null>): number[] {
+// A host gets a second replica only if every host has one, and likewise a rack.
+function pick(order: readonly number[], count: number, places: ReadonlyMap<number, Place>): number[] {
   const replicas = order.slice(0, 1);
-  const used = new Set(replicas.map((id) => racks.get(id)));
-  for (const onlyNewRacks of [true, false]) {
+  const isFree = (id: number, kind: keyof Place): boolean => replicas.every((other) => places.get(other)![kind] !== places.get(id)![kind]);
+  for (const kinds of preferences) {
     for (const id of order) {
-      if (replicas.length === count || replicas.includes(id) || (onlyNewRacks && used.has(racks.get(id)))) continue;
-      replicas.push(id);
-      used.add(racks.get(id));
+      if (replicas.length === count) return replicas;
+      if (!replicas.includes(id) && kinds.every((kind) => isFree(id, kind))) replicas.push(id);
     }
   }
   return replicas;

@@ -70,13 +70,16 @@ export class Cluster {
     return brokerEpoch;
   }
 
-  register(id: number, { rack = null as string | null, run = 1, previousBrokerEpoch = -1, logDirs = [directoryOf(id)] } = {}) {
+  register(
+    id: number,
+    { rack = null as string | null, run = 1, previousBrokerEpoch = -1, logDirs = [directoryOf(id)], hosts = ['localhost'] } = {},
+  ) {
     return this.controller.registerBroker(
       {
         brokerId: id,
         clusterId: CLUSTER_ID,
         incarnationId: incarnationOf(id, run),
-        listeners: [{ name: 'PLAINTEXT', host: 'localhost', port: 9091 + id, securityProtocol: 0 }],
+        listeners: hosts.map((host, at) => ({ name: `PLAINTEXT${at || ''}`, host, port: 9091 + id, securityProtocol: 0 })),
         features: supportedFeatures.map((feature) => ({ ...feature })),
         rack,
         logDirs,

@@ -1,5 +1,5 @@
 /** Addresses of brokers: `host:port` lists from settings, and nodes from metadata. */
-import { valueText } from './options.js';
+import { valueText } from '@millrace/config/internal/options';
 
 export interface BrokerAddress {
   readonly host: string;

@@ -7,6 +7,7 @@ import { decodeResponseHeader, ErrorCode, KafkaError, Reader, type Decoded } fro
 import { addressText, type BrokerAddress, type BrokerNode } from './address.js';
 import type { Api } from './api.js';
 import type { EventEmitter } from './client-events.js';
+import { hooksOf } from './connection-hooks.js';
 import { FrameReader } from './frame-reader.js';
 import { requestFrame } from './request-frame.js';
 import type { SaslOptions } from './sasl-login.js';
@@ -191,6 +192,7 @@ export class BrokerConnection {
       else if (options.isLogin === true || this.#mayWrite()) this.#write(call);
       else if (this.#waiting.length < MAX_WAITING_REQUESTS) {
         this.#waiting.push(call);
+        hooksOf(this.#settings)?.onQueue(this, this.#waiting.length);
         this.#watch(call.deadlineMs);
       } else reject(new NetworkError('EAGAIN', `${api.name} to ${this.where}: the queue is full with ${MAX_WAITING_REQUESTS} requests`));
     });
@@ -303,11 +305,15 @@ export class BrokerConnection {
     this.#socket.writeAll(frame);
     this.#traffic?.sent(sizeOf(frame));
     this.#watch(call.deadlineMs);
+    hooksOf(this.#settings)?.onSent(this, call);
   }
 
   /** Loops because a request that cannot be encoded fails without taking a place: the next one must not wait for a response. */
   #writeWaiting(): void {
-    while (this.#waiting.length > 0 && this.#mayWrite()) this.#write(this.#waiting.shift()!);
+    while (this.#waiting.length > 0 && this.#mayWrite()) {
+      this.#write(this.#waiting.shift()!);
+      hooksOf(this.#settings)?.onQueue(this, this.#waiting.length);
+    }
   }
 
   #onBytes(view: Uint8Array): void {
@@ -351,6 +357,7 @@ export class BrokerConnection {
       const durationMs = platform.clock.monotonic() - startedMs;
       events.emit('request', { broker: this.where, api: api.name, version, durationMs, responseBytes, error });
     }
+    hooksOf(this.#settings)?.onSettled(this, call, responseBytes, error, response);
     if (error !== null) return call.reject(error);
     const { throttleTimeMs = 0 } = response as { throttleTimeMs?: number };
     this.#lastUsedMs = platform.clock.monotonic();

@@ -1,6 +1,6 @@
 /** The `logger` and `logLevel` options: any logger with four methods becomes the platform's. */
+import { valueText } from '@millrace/config/internal/options';
 import type { LogFields, Logger, LogLevel } from '@millrace/platform';
-import { valueText } from './options.js';
 
 /** Where a client writes its log. `console` is one; the README shows how to pass pino. */
 export interface ClientLogger {

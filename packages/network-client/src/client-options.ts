@@ -1,10 +1,17 @@
 /** Options that every client takes: where the cluster is, how long things may take, and the outside world. */
+import {
+  booleanOption,
+  checkSupported,
+  numberOption,
+  valueText,
+  type OptionRow,
+  type OptionTable,
+} from '@millrace/config/internal/options';
 import { GATEWAY_BOOTSTRAP, gatewayNetwork, type LogLevel, type Platform } from '@millrace/platform';
 import { runtime } from '#runtime';
 import { parseBootstrapServers, type BrokerAddress } from './address.js';
 import { checkLogger, checkLogLevel, leveledLogger, type ClientLogger } from './client-logger.js';
 import type { Instrumentation } from './instrumentation.js';
-import { booleanOption, checkSupported, numberOption, valueText, type OptionRow, type OptionTable } from './options.js';
 import { checkedSasl, type SaslOptions } from './sasl-login.js';
 import { checkSslOptions, withTls, type SslOptions } from './ssl-options.js';
 

@@ -4,25 +4,14 @@
  */
 import { NetworkError } from '@millrace/platform';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  describeClusterRequest,
-  describeClusterResponse,
-  type DescribeClusterRequest,
-  type DescribeClusterResponse,
-} from '@millrace/protocol/messages/describe-cluster';
-import { metadataRequest, metadataResponse, type MetadataRequest, type MetadataResponse } from '@millrace/protocol/messages/metadata';
+import { describeClusterApi } from '@millrace/protocol/messages/describe-cluster';
+import { metadataApi, type MetadataRequest, type MetadataResponse } from '@millrace/protocol/messages/metadata';
 import { addressText, type BrokerNode } from './address.js';
-import { api, type Api } from './api.js';
 import type { ClientSettings } from './client-options.js';
 import { ClusterView, ZERO_TOPIC_ID } from './cluster-view.js';
 import type { BrokerConnection } from './broker-connection.js';
 import type { ConnectionPool } from './connection-pool.js';
 
-export const metadataApi: Api<MetadataRequest, MetadataResponse> = api(metadataRequest, metadataResponse, { keepsBytes: false });
-
-const describeClusterApi: Api<DescribeClusterRequest, DescribeClusterResponse> = api(describeClusterRequest, describeClusterResponse, {
-  keepsBytes: false,
-});
 const CONTROLLERS = 2;
 
 export interface MetadataQuestion {

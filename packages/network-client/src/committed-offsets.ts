@@ -1,24 +1,10 @@
 /** Reads and writes the committed offsets of a group. */
+import { checkedNumber, valueText } from '@millrace/config/internal/options';
 import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
-import {
-  offsetCommitRequest,
-  offsetCommitResponse,
-  type OffsetCommitRequest,
-  type OffsetCommitResponse,
-} from '@millrace/protocol/messages/offset-commit';
-import {
-  offsetFetchRequest,
-  offsetFetchResponse,
-  type OffsetFetchRequest,
-  type OffsetFetchResponse,
-} from '@millrace/protocol/messages/offset-fetch';
-import { api, type Api } from './api.js';
+import { offsetCommitApi, type OffsetCommitRequest } from '@millrace/protocol/messages/offset-commit';
+import { offsetFetchApi, type OffsetFetchRequest } from '@millrace/protocol/messages/offset-fetch';
 import type { ChannelOptions, NetworkClient } from './network-client.js';
-import { checkedNumber, valueText } from './options.js';
 import { byTopic, checkPartitions, partitionText, type TopicPartition } from './topic-partition.js';
-
-const offsetCommit: Api<OffsetCommitRequest, OffsetCommitResponse> = api(offsetCommitRequest, offsetCommitResponse, { keepsBytes: false });
-const offsetFetch: Api<OffsetFetchRequest, OffsetFetchResponse> = api(offsetFetchRequest, offsetFetchResponse, { keepsBytes: false });
 
 /** Later versions name topics by ID only. */
 const LAST_VERSION_BY_NAME = 9;
@@ -77,7 +63,7 @@ export async function commitOffsets(
       })),
     })),
   });
-  const response = await client.sendToCoordinator('group', groupId, offsetCommit, message, {
+  const response = await client.sendToCoordinator('group', groupId, offsetCommitApi, message, {
     ...options,
     maxVersion: LAST_VERSION_BY_NAME,
   });
@@ -115,7 +101,7 @@ export async function fetchCommitted(
       ...(version >= 8 ? { groups: [{ groupId, topics, ...epoch }] } : { groupId, topics }),
       ...(version >= 7 ? { requireStable: true } : {}),
     });
-    const response = await client.sendToCoordinator('group', groupId, offsetFetch, message, { maxVersion: LAST_VERSION_BY_NAME });
+    const response = await client.sendToCoordinator('group', groupId, offsetFetchApi, message, { maxVersion: LAST_VERSION_BY_NAME });
     const group = response.groups[0] ?? response;
     if (group.errorCode !== ErrorCode.NONE) {
       forgetIfMoved(client, groupId, group.errorCode);

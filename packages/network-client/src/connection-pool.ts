@@ -3,8 +3,8 @@
  * other, so a request that may wait there (Fetch, JoinGroup, Produce) gets a channel of its own. After a failure the next attempt waits.
  */
 import { NetworkError } from '@millrace/platform';
+import { Backoff, sleep, backoffMs } from '@millrace/platform/internal/waiting';
 import { addressText, type BrokerAddress, type BrokerNode } from './address.js';
-import { Backoff, pause } from './retry.js';
 import type { BrokerConnection, ConnectionSettings } from './broker-connection.js';
 import { openConnection } from './open-connection.js';
 import type { SupportedVersions } from './supported-versions.js';
@@ -108,12 +108,12 @@ export class ConnectionPool {
     const { clock, timers } = this.#settings.platform;
     try {
       const waitMs = entry.notBeforeMs - clock.monotonic();
-      if (waitMs > 0) await pause(timers, waitMs);
+      if (waitMs > 0) await sleep(timers, waitMs);
       if (this.#closed) throw new NetworkError('ECONNABORTED', `connecting to ${addressText(node)}: this client is closed`);
       this.#firstAttemptMs ??= clock.monotonic();
       const traffic = this.#settings.trafficOf?.(channel);
       const { connectTimeoutMs: firstMs, connectTimeoutMaxMs = firstMs } = this.#settings;
-      const connectTimeoutMs = Math.min(connectTimeoutMaxMs, firstMs * 2 ** Math.min(30, entry.timeouts));
+      const connectTimeoutMs = backoffMs(entry.timeouts + 1, firstMs, connectTimeoutMaxMs);
       const connection = await openConnection(node, { ...this.#settings, connectTimeoutMs, ...(traffic !== undefined && { traffic }) });
       if (this.#closed) {
         connection.close();

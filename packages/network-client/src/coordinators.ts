@@ -1,21 +1,12 @@
 /** Finds the broker that coordinates a group or a transactional ID (FindCoordinator), and caches it until `forget`. */
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  findCoordinatorRequest,
-  findCoordinatorResponse,
-  type FindCoordinatorRequest,
-  type FindCoordinatorResponse,
-} from '@millrace/protocol/messages/find-coordinator';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import type { BrokerNode } from './address.js';
-import { api, type Api } from './api.js';
+import type { Api } from './api.js';
 import type { Versioned } from './broker-connection.js';
 
 export const coordinatorKeyTypes = { group: 0, transaction: 1, share: 2 } as const;
 export type CoordinatorKeyType = keyof typeof coordinatorKeyTypes;
-
-const findCoordinator: Api<FindCoordinatorRequest, FindCoordinatorResponse> = api(findCoordinatorRequest, findCoordinatorResponse, {
-  keepsBytes: false,
-});
 
 /** An admin client that runs for months, as that of the console does, sees any number of groups. */
 export const MAX_COORDINATORS = 10_000;
@@ -35,7 +26,7 @@ export class Coordinators {
   async find(type: CoordinatorKeyType, key: string): Promise<BrokerNode> {
     const known = this.#known.get(`${type} ${key}`);
     if (known !== undefined) return known;
-    const response = await this.#send(findCoordinator, (version) => {
+    const response = await this.#send(findCoordinatorApi, (version) => {
       const keyType = coordinatorKeyTypes[type];
       return version < 4 ? { key, keyType } : { keyType, coordinatorKeys: [key] };
     });

@@ -1,10 +1,8 @@
 /** A fake broker for tests of clients. The test decides how it responds to each API. */
 import type { Connection, Platform } from '@millrace/platform';
 import { decodeRequestHeader, encodeResponseFrame, Reader, type Decoded } from '@millrace/protocol';
-import type { ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
-import type { MetadataResponse } from '@millrace/protocol/messages/metadata';
-import { metadataApi } from './cluster-metadata.js';
-import { apiVersions } from './open-connection.js';
+import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
+import { metadataApi, type MetadataResponse } from '@millrace/protocol/messages/metadata';
 import { FrameReader, type Api } from './index.js';
 
 /** What a handler may do in place of a response. `no answer` is a deprecated name of `no response`. */
@@ -39,7 +37,7 @@ export class FakeBroker {
     this.platform = platform;
     this.host = host;
     this.nodeId = nodeId;
-    this.handle(apiVersions, () => this.#versions());
+    this.handle(apiVersionsApi, () => this.#versions());
     this.handle(metadataApi, (request) => this.metadata(request.topics?.map(({ name, topicId }) => name ?? this.#nameOf(topicId)) ?? null));
   }
 
@@ -72,9 +70,9 @@ export class FakeBroker {
     const limit = this.maxVersions.get(api.key) ?? api.request.maxVersion;
     if (version > limit) {
       // Only ApiVersions has a response then, in version 0.
-      if (api !== (apiVersions as Api<unknown, unknown>)) return connection.destroy();
+      if (api !== (apiVersionsApi as Api<unknown, unknown>)) return connection.destroy();
       connection.writeAll(
-        encodeResponseFrame(header.correlationId, apiVersions.response, { ...this.#versions(), errorCode: 35 }, 0) as Uint8Array[],
+        encodeResponseFrame(header.correlationId, apiVersionsApi.response, { ...this.#versions(), errorCode: 35 }, 0) as Uint8Array[],
       );
       return;
     }

@@ -4,9 +4,11 @@
  */
 import { NetworkError, type Timer } from '@millrace/platform';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
-import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
+import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
+import { joinGroupApi, type JoinGroupResponse } from '@millrace/protocol/messages/join-group';
+import { leaveGroupApi } from '@millrace/protocol/messages/leave-group';
+import { syncGroupApi } from '@millrace/protocol/messages/sync-group';
 import { forgetIfMoved, type Committer } from './committed-offsets.js';
-import { heartbeat, joinGroup, leaveGroup, syncGroup } from './group-apis.js';
 import type { NetworkClient } from './network-client.js';
 
 const NO_GENERATION = -1;
@@ -202,7 +204,7 @@ export class GroupMember {
       .sendToCoordinator(
         'group',
         groupId,
-        leaveGroup,
+        leaveGroupApi,
         (version) => {
           if (version < 3) return { groupId, memberId };
           return { groupId, members: [{ memberId, groupInstanceId, ...(version >= 5 ? { reason } : {}) }] };
@@ -217,7 +219,7 @@ export class GroupMember {
     const response = await this.#client.sendToCoordinator(
       'group',
       groupId,
-      joinGroup,
+      joinGroupApi,
       (version) => ({
         groupId,
         sessionTimeoutMs,
@@ -255,7 +257,7 @@ export class GroupMember {
     const response = await this.#client.sendToCoordinator(
       'group',
       groupId,
-      syncGroup,
+      syncGroupApi,
       (version) => ({
         groupId,
         generationId: joined.generationId,
@@ -329,7 +331,7 @@ export class GroupMember {
     const { errorCode } = await this.#client.sendToCoordinator(
       'group',
       groupId,
-      heartbeat,
+      heartbeatApi,
       (version) => ({ groupId, generationId, memberId: this.#memberId, ...(version >= 3 ? { groupInstanceId } : {}) }),
       { timeoutMs: Math.min(this.#client.settings.requestTimeoutMs, sessionTimeoutMs), ...(channel !== undefined && { channel }) },
     );

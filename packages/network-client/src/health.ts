@@ -1,6 +1,6 @@
 /** The health call of all clients, for probes of readiness. */
+import { checkedNumber, checkOptionNames } from '@millrace/config/internal/options';
 import type { NetworkClient } from './network-client.js';
-import { checkedNumber, checkOptionNames } from './options.js';
 import { abortable, checkSignal, type SignalOptions } from './signals.js';
 
 export interface HealthOptions extends SignalOptions {

@@ -3,7 +3,7 @@ export { addAppInfo, ClientMetrics, mbeanValue, versionAttributes } from './clie
 export { type ApiTraffic, type ConnectionTraffic, Traffic } from './traffic.js';
 export { addressText, parseBootstrapServers, type BrokerAddress, type BrokerNode } from './address.js';
 export { api, type Api } from './api.js';
-export { Backoff, isRetriableFailure, pause } from './retry.js';
+export { isRetriableFailure } from './retry.js';
 export { BrokerConnection, type ConnectionSettings, type SendOptions, type Versioned } from './broker-connection.js';
 export { byLeader, type ByLeader } from './by-leader.js';
 export { clientEventNames, EventEmitter, type ClientEvent, type ClientEvents } from './client-events.js';
@@ -16,7 +16,7 @@ export {
   type ControllerOptions,
   type SecurityProtocol,
 } from './client-options.js';
-export { ClusterMetadata, metadataApi, type MetadataQuestion } from './cluster-metadata.js';
+export { ClusterMetadata, type MetadataQuestion } from './cluster-metadata.js';
 export { ClusterView, ZERO_TOPIC_ID, type PartitionView, type TopicView } from './cluster-view.js';
 export {
   checkOffsets,
@@ -31,7 +31,6 @@ export { ConnectionPool, type ConnectTimeouts, type PoolSettings } from './conne
 export { Coordinators, type CoordinatorKeyType } from './coordinators.js';
 export { FetchSession, type FetchTarget, type SessionRequest } from './fetch-session.js';
 export { FrameReader, type OnFrame } from './frame-reader.js';
-export { heartbeat, joinGroup, leaveGroup, syncGroup } from './group-apis.js';
 export {
   GroupMember,
   LEAVING_CHANNEL,
@@ -70,5 +69,11 @@ export { type PasswordLogin, saltPassword, type SaslOptions, type TokenLogin } f
 export { SupportedVersions, type VersionRange } from './supported-versions.js';
 export { byTopic, checkPartition, checkPartitions, partitionKey, partitionText, type TopicPartition } from './topic-partition.js';
 export { NetworkError, type LogLevel } from '@millrace/platform';
+export { Backoff } from '@millrace/platform/internal/waiting';
 export { ErrorCode, KafkaError } from '@millrace/protocol';
+export { heartbeatApi as heartbeat } from '@millrace/protocol/messages/heartbeat';
+export { joinGroupApi as joinGroup } from '@millrace/protocol/messages/join-group';
+export { leaveGroupApi as leaveGroup } from '@millrace/protocol/messages/leave-group';
+export { syncGroupApi as syncGroup } from '@millrace/protocol/messages/sync-group';
+export { metadataApi } from '@millrace/protocol/messages/metadata';
 export * from './deprecated.js';

@@ -32,6 +32,6 @@ export interface Instrumentation {
   send(record: { readonly topic: string; readonly key?: unknown; readonly value: unknown }, client: TracedClient): TracedRecord;
   /** Called with the number of records that a poll returned. */
   received(topic: string, records: number, clientId: string): void;
-  /** Runs the code that processes a record, or all records of a batch. */
+  /** Runs the code that processes a record, or all records of a batch. For `poll`, loops and streams, `run` only waits for that code. */
   process<T>(records: readonly ReceivedRecord[], client: ProcessingClient, run: () => Promise<T>): Promise<T>;
 }

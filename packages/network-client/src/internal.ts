@@ -4,3 +4,6 @@ export { checkSharedOptions, optionNames } from './shared-options.js';
 export { checkHealth } from './health.js';
 export { abortable, checkSignal, onAbort, signalOf } from './signals.js';
 export { TimeSlice } from './time-slice.js';
+export type { ConnectionHooks, ObservedRequest } from './connection-hooks.js';
+export { RejoiningMember } from './rejoining-member.js';
+export { TraceChannel, type TraceOutcome } from './trace-channels.js';

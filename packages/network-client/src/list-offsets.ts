@@ -1,18 +1,10 @@
 /** Looks up offsets by timestamp at the leaders of the partitions (ListOffsets). */
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  listOffsetsRequest,
-  listOffsetsResponse,
-  type ListOffsetsRequest,
-  type ListOffsetsResponse,
-} from '@millrace/protocol/messages/list-offsets';
-import { api, type Api } from './api.js';
+import { listOffsetsApi, type ListOffsetsRequest, type ListOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
 import { byLeader } from './by-leader.js';
 import { isRetriableFailure } from './retry.js';
 import type { NetworkClient } from './network-client.js';
 import { byTopic, partitionKey, partitionText, type TopicPartition } from './topic-partition.js';
-
-const listOffsetsApi: Api<ListOffsetsRequest, ListOffsetsResponse> = api(listOffsetsRequest, listOffsetsResponse, { keepsBytes: false });
 
 /** Timestamps with a special meaning. */
 export const offsetTimestamps = {

@@ -1,10 +1,11 @@
 /** Sends requests to the right broker of a cluster: connections, metadata, coordinators and retries. */
 import { NetworkError, type Platform } from '@millrace/platform';
+import { Backoff, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { addressText, type BrokerNode } from './address.js';
 import type { Api } from './api.js';
 import type { BrokerConnection, SendOptions, Versioned } from './broker-connection.js';
-import { Backoff, isRetriableFailure, pause } from './retry.js';
+import { isRetriableFailure } from './retry.js';
 import { clientEventNames, EventEmitter } from './client-events.js';
 import type { ClientSettings } from './client-options.js';
 import { ClusterMetadata } from './cluster-metadata.js';
@@ -179,7 +180,7 @@ export class NetworkClient {
         if (waitsForTopic || !isUnknownTopic(error)) unknownSinceMs = null;
         else if (nextMs - (unknownSinceMs ??= clock.monotonic()) >= UNKNOWN_TOPIC_MS) throw error;
         await beforeRetry?.(error as Error);
-        await pause(this.platform.timers, waitMs);
+        await sleep(this.platform.timers, waitMs);
       }
     }
   }

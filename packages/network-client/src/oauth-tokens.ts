@@ -1,5 +1,6 @@
 /** The tokens of OAUTHBEARER logins: fetches them from an OAuth provider (KIP-768, KIP-1139, KIP-1258), or makes unsigned ones for tests. */
 import { NetworkError, type Platform } from '@millrace/platform';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { fromBase64, toBase64, toBase64Url } from '@millrace/protocol';
 import { SaslError } from '@millrace/protocol/sasl-clients';
 import { decodeText } from '@millrace/text/decode-text';
@@ -129,13 +130,14 @@ export class TokenSource {
     const { clock, timers } = this.#platform;
     const request = await this.#request(login);
     const beganMs = clock.monotonic();
-    for (let waitMs = retryBackoffMs; ; waitMs *= 2) {
+    for (let attempt = 1; ; attempt++) {
+      const waitMs = backoffMs(attempt, retryBackoffMs);
       try {
         return await post(url, request, timeoutMs);
       } catch (error) {
         if (!(error instanceof NetworkError) || clock.monotonic() + waitMs > beganMs + retryBackoffMaxMs) throw error;
       }
-      await new Promise<void>((resolve) => void timers.schedule(waitMs, resolve));
+      await sleep(timers, waitMs);
     }
   }
 

@@ -1,26 +1,17 @@
 /** Connects to a broker, agrees on versions with it (KIP-35, KIP-511), and logs in. */
+import { MILLRACE_VERSION } from '@millrace/config/internal/version';
 import { NetworkError } from '@millrace/platform';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  apiVersionsRequest,
-  apiVersionsResponse,
-  type ApiVersionsRequest,
-  type ApiVersionsResponse,
-} from '@millrace/protocol/messages/api-versions';
+import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import { addressText, type BrokerAddress } from './address.js';
-import { api, type Api } from './api.js';
 import { BrokerConnection, type ConnectionSettings } from './broker-connection.js';
+import { hooksOf } from './connection-hooks.js';
 import { keepLoggedIn } from './sasl-login.js';
 import { SupportedVersions } from './supported-versions.js';
 
 /** Version 5 adds the expected cluster and node, which are unknown for a bootstrap address. */
 const FIRST_VERSION = 4;
 const SOFTWARE_NAME = 'millrace';
-const SOFTWARE_VERSION = '0.1.0';
-
-export const apiVersions: Api<ApiVersionsRequest, ApiVersionsResponse> = api(apiVersionsRequest, apiVersionsResponse, {
-  keepsBytes: false,
-});
 
 /** @throws NetworkError if the connection fails, KafkaError if broker and client have no version in common or the login fails */
 export async function openConnection(address: BrokerAddress, settings: ConnectionSettings): Promise<BrokerConnection> {
@@ -36,6 +27,8 @@ export async function openConnection(address: BrokerAddress, settings: Connectio
   try {
     connection.supported = new SupportedVersions(await negotiate(connection));
     if (settings.sasl !== undefined && settings.sasl !== null) await keepLoggedIn(connection, settings.sasl, settings.platform);
+    const hooks = hooksOf(settings);
+    if (hooks !== undefined) await hooks.onOpen(connection);
     return connection;
   } catch (error) {
     connection.close();
@@ -44,11 +37,11 @@ export async function openConnection(address: BrokerAddress, settings: Connectio
 }
 
 async function negotiate(connection: BrokerConnection): Promise<Decoded<ApiVersionsResponse>> {
-  const message = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: SOFTWARE_VERSION };
-  let response = await connection.sendVersion(apiVersions, message, FIRST_VERSION);
+  const message = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: MILLRACE_VERSION };
+  let response = await connection.sendVersion(apiVersionsApi, message, FIRST_VERSION);
   if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION) {
-    const range = response.apiKeys.find((entry) => entry.apiKey === apiVersions.key);
-    response = await connection.sendVersion(apiVersions, message, Math.min(FIRST_VERSION, range?.maxVersion ?? 0));
+    const range = response.apiKeys.find((entry) => entry.apiKey === apiVersionsApi.key);
+    response = await connection.sendVersion(apiVersionsApi, message, Math.min(FIRST_VERSION, range?.maxVersion ?? 0));
   }
   if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, `ApiVersions to ${connection.where}`);
   return response;

@@ -1,24 +1,13 @@
 /** Logs in on a connection (KIP-43, KIP-152), and again before the session ends (KIP-368). */
+import { valueText } from '@millrace/config/internal/options';
 import type { Platform } from '@millrace/platform';
 import { ErrorCode, KafkaError, toBase64Url } from '@millrace/protocol';
-import {
-  saslAuthenticateRequest,
-  type SaslAuthenticateRequest,
-  saslAuthenticateResponse,
-  type SaslAuthenticateResponse,
-} from '@millrace/protocol/messages/sasl-authenticate';
-import {
-  saslHandshakeRequest,
-  type SaslHandshakeRequest,
-  saslHandshakeResponse,
-  type SaslHandshakeResponse,
-} from '@millrace/protocol/messages/sasl-handshake';
+import { saslAuthenticateApi } from '@millrace/protocol/messages/sasl-authenticate';
+import { saslHandshakeApi } from '@millrace/protocol/messages/sasl-handshake';
 import { OAuthBearerClient, type pbkdf2, PlainClient, type SaslClient, SaslError, ScramClient } from '@millrace/protocol/sasl-clients';
 import { runtime } from '#runtime';
-import { api, type Api } from './api.js';
 import type { BrokerConnection } from './broker-connection.js';
 import { type OAuthLogin, type Token, TokenSource, type UnsecuredLogin } from './oauth-tokens.js';
-import { valueText } from './options.js';
 
 /** How a client logs in. */
 export type SaslOptions = PasswordLogin | TokenLogin | OAuthLogin | UnsecuredLogin;
@@ -38,11 +27,6 @@ export interface TokenLogin {
   /** Called for each login. */
   readonly oauthBearerProvider: () => Promise<Token>;
 }
-
-const saslHandshake: Api<SaslHandshakeRequest, SaslHandshakeResponse> = api(saslHandshakeRequest, saslHandshakeResponse, {
-  keepsBytes: false,
-});
-const saslAuthenticate: Api<SaslAuthenticateRequest, SaslAuthenticateResponse> = api(saslAuthenticateRequest, saslAuthenticateResponse);
 
 const saslMechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
 const NONCE_BYTES = 24;
@@ -119,7 +103,7 @@ async function logIn(connection: BrokerConnection, sasl: SaslOptions, platform: 
   const { mechanism } = sasl;
   try {
     const client = await saslClient(sasl, platform);
-    const { errorCode, mechanisms } = await connection.send(saslHandshake, { mechanism }, { isLogin: true });
+    const { errorCode, mechanisms } = await connection.send(saslHandshakeApi, { mechanism }, { isLogin: true });
     if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
       throw new KafkaError(errorCode, `${where} does not support the SASL mechanism ${mechanism}, only ${mechanisms.join(', ')}`);
     }
@@ -130,7 +114,7 @@ async function logIn(connection: BrokerConnection, sasl: SaslOptions, platform: 
     let message: Uint8Array | null = client.start();
     for (;;) {
       const sentMs = platform.clock.monotonic();
-      const response = await connection.send(saslAuthenticate, { authBytes: message }, { isLogin: true });
+      const response = await connection.send(saslAuthenticateApi, { authBytes: message }, { isLogin: true });
       if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, `login to ${where}: ${response.errorMessage}`);
       message = await client.respond(response.authBytes);
       if (message === null) return remainingMs(response.sessionLifetimeMs, platform.clock.monotonic() - sentMs);
@@ -160,8 +144,15 @@ async function saslClient(sasl: SaslOptions, platform: Platform): Promise<SaslCl
   return new ScramClient({ mechanism, username, password, isToken: tokenAuth, nonce });
 }
 
+/** The libraries of providers return other shapes. The error does not show the result, because that has the token. */
+async function providedToken(sasl: TokenLogin): Promise<Token> {
+  const token = (await sasl.oauthBearerProvider()) as Token | undefined;
+  if (token?.value === undefined) throw new SaslError('sasl.oauthBearerProvider: expected { value: token } as its result');
+  return token;
+}
+
 function tokenOf(sasl: TokenLogin | OAuthLogin | UnsecuredLogin, platform: Platform): Promise<Token> {
-  if ('oauthBearerProvider' in sasl) return sasl.oauthBearerProvider();
+  if ('oauthBearerProvider' in sasl) return providedToken(sasl);
   const source = tokenSources.get(sasl) ?? new TokenSource(sasl, platform);
   tokenSources.set(sasl, source);
   return source.token();

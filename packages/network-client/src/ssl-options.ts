@@ -1,7 +1,7 @@
 /** TLS of a client: Kafka's `ssl.*` settings as options, and connections that use them. */
+import { checkOptionNames, refuseKafkajsOptions, valueText } from '@millrace/config/internal/options';
 import { NetworkError, TLS_FAILED, type Network, type Platform, type Tls } from '@millrace/platform';
 import { runtime } from '#runtime';
-import { checkOptionNames, refuseKafkajsOptions, valueText } from './options.js';
 
 /** Named as Kafka's settings: `truststoreLocation` is `ssl.truststore.location`. See docs/security.md. */
 export interface SslOptions {

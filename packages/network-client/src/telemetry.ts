@@ -5,29 +5,12 @@
 import type { MetricSample, Timer } from '@millrace/platform';
 import { codecById, ensureCodec, ErrorCode, KafkaError, ZERO_UUID, type Decoded } from '@millrace/protocol';
 import {
-  getTelemetrySubscriptionsRequest,
-  getTelemetrySubscriptionsResponse,
-  type GetTelemetrySubscriptionsRequest,
+  getTelemetrySubscriptionsApi,
   type GetTelemetrySubscriptionsResponse,
 } from '@millrace/protocol/messages/get-telemetry-subscriptions';
-import {
-  pushTelemetryRequest,
-  pushTelemetryResponse,
-  type PushTelemetryRequest,
-  type PushTelemetryResponse,
-} from '@millrace/protocol/messages/push-telemetry';
-import { api, type Api } from './api.js';
+import { pushTelemetryApi } from '@millrace/protocol/messages/push-telemetry';
 import type { NetworkClient } from './network-client.js';
 import { encodeMetrics, type MetricPoint } from './otlp.js';
-
-const getTelemetrySubscriptions: Api<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse> = api(
-  getTelemetrySubscriptionsRequest,
-  getTelemetrySubscriptionsResponse,
-  { keepsBytes: false },
-);
-const pushTelemetry: Api<PushTelemetryRequest, PushTelemetryResponse> = api(pushTelemetryRequest, pushTelemetryResponse, {
-  keepsBytes: false,
-});
 
 type Subscription = Decoded<GetTelemetrySubscriptionsResponse>;
 
@@ -54,7 +37,7 @@ export class Telemetry {
     this.#read = read;
     this.#startedMs = client.platform.clock.now();
     client.pool.onReady = (supported) => {
-      if (supported.range(getTelemetrySubscriptions.key) !== undefined && !this.#isClosed) this.#schedule(0);
+      if (supported.range(getTelemetrySubscriptionsApi.key) !== undefined && !this.#isClosed) this.#schedule(0);
     };
   }
 
@@ -92,7 +75,7 @@ export class Telemetry {
       if (errorCode === ErrorCode.NONE) return subscription.pushIntervalMs;
       if (errorCode !== ErrorCode.UNKNOWN_SUBSCRIPTION_ID) throw new KafkaError(errorCode);
     }
-    const found = await this.#client.sendToAny(getTelemetrySubscriptions, { clientInstanceId: this.#clientInstanceId });
+    const found = await this.#client.sendToAny(getTelemetrySubscriptionsApi, { clientInstanceId: this.#clientInstanceId });
     if (found.errorCode !== ErrorCode.NONE) throw new KafkaError(found.errorCode);
     const isFirst = this.#subscription === null;
     this.#subscription = found;
@@ -110,7 +93,7 @@ export class Telemetry {
     const metrics = codecById(compressionType).compress(bytes);
     const { clientInstanceId, subscriptionId } = subscription;
     const request = { clientInstanceId, subscriptionId, terminating, compressionType, metrics };
-    const { errorCode } = await this.#client.sendToAny(pushTelemetry, request, terminating ? { timeoutMs: FAREWELL_MS } : {});
+    const { errorCode } = await this.#client.sendToAny(pushTelemetryApi, request, terminating ? { timeoutMs: FAREWELL_MS } : {});
     return errorCode;
   }
 

@@ -1,16 +1,14 @@
 import { NetworkError } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
-import { describeClusterRequest, describeClusterResponse } from '@millrace/protocol/messages/describe-cluster';
-import { fetchRequest, fetchResponse } from '@millrace/protocol/messages/fetch';
-import { heartbeatRequest, heartbeatResponse } from '@millrace/protocol/messages/heartbeat';
+import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
+import { describeClusterApi } from '@millrace/protocol/messages/describe-cluster';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
+import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
 import { expect, test } from 'vitest';
-import { api, clientSettings, FrameReader, metadataApi, NetworkClient, openConnection } from '../src/index.js';
-import { apiVersions } from '../src/open-connection.js';
+import { clientSettings, FrameReader, metadataApi, NetworkClient, openConnection } from '../src/index.js';
 import { SupportedVersions } from '../src/supported-versions.js';
 import { FakeBroker } from '../src/fake-broker.js';
 
-const heartbeat = api(heartbeatRequest, heartbeatResponse, { keepsBytes: false });
-const describeCluster = api(describeClusterRequest, describeClusterResponse, { keepsBytes: false });
 const beat = (memberId: string) => ({ groupId: 'g', generationId: 1, memberId });
 
 function world(seed: number) {
@@ -31,10 +29,10 @@ function world(seed: number) {
 test('matches responses to requests, and keeps no more in flight than allowed', async () => {
   const { simulation, broker, open } = world(1);
   let atOnce = 0;
-  broker.handle(heartbeat, ({ memberId }) => ({ throttleTimeMs: 0, errorCode: Number(memberId) }));
+  broker.handle(heartbeatApi, ({ memberId }) => ({ throttleTimeMs: 0, errorCode: Number(memberId) }));
   const codes = await simulation.complete(
     open().then((connection) => {
-      const sent = Array.from({ length: 10 }, (_, index) => connection.send(heartbeat, beat(String(index))));
+      const sent = Array.from({ length: 10 }, (_, index) => connection.send(heartbeatApi, beat(String(index))));
       atOnce = connection.inFlightCount;
       return Promise.all(sent);
     }),
@@ -45,14 +43,13 @@ test('matches responses to requests, and keeps no more in flight than allowed', 
 
 test.each([10, 1_000_000])('reads a response with %i bytes of records into the memory of its call', async (length) => {
   const { simulation, broker, open } = world(1);
-  const fetch = api(fetchRequest, fetchResponse);
   const records = new Uint8Array(length).fill(7);
   const partitions = [{ partitionIndex: 0, errorCode: 0, highWatermark: 0, abortedTransactions: null, records }];
-  broker.handle(fetch, () => ({ throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [{ partitions }] }));
+  broker.handle(fetchApi, () => ({ throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [{ partitions }] }));
   const own = new Uint8Array(length + 1000);
   const request = { maxWaitMs: 0, minBytes: 0, topics: [] };
   const response = await simulation.complete(
-    open().then((connection) => connection.send(fetch, request, { memory: (size) => own.subarray(0, size) })),
+    open().then((connection) => connection.send(fetchApi, request, { memory: (size) => own.subarray(0, size) })),
   );
   const received = response.responses[0]!.partitions[0]!.records as Uint8Array;
   expect([received.buffer === own.buffer, Buffer.compare(received, records)]).toEqual([true, 0]);
@@ -60,14 +57,14 @@ test.each([10, 1_000_000])('reads a response with %i bytes of records into the m
 
 test('uses the versions of an older broker', async () => {
   const { simulation, broker, open } = world(2);
-  broker.maxVersions.set(apiVersions.key, 1);
-  broker.maxVersions.set(heartbeat.key, 2);
+  broker.maxVersions.set(apiVersionsApi.key, 1);
+  broker.maxVersions.set(heartbeatApi.key, 2);
   const versions: number[] = [];
-  broker.handle(heartbeat, (_request, version) => {
+  broker.handle(heartbeatApi, (_request, version) => {
     versions.push(version);
     return { throttleTimeMs: 0, errorCode: 0 };
   });
-  await simulation.complete(open().then((connection) => connection.send(heartbeat, beat('m'))));
+  await simulation.complete(open().then((connection) => connection.send(heartbeatApi, beat('m'))));
   expect(versions).toEqual([2]);
   expect(broker.seen.get('ApiVersions')).toBe(2); // first in the client's version, then in the broker's
 });
@@ -75,7 +72,7 @@ test('uses the versions of an older broker', async () => {
 test('refuses an API that the broker does not support', async () => {
   const { simulation, open } = world(3);
   const failure = await simulation.complete(
-    open().then((connection) => connection.send(heartbeat, beat('m')).catch((error: Error) => error)),
+    open().then((connection) => connection.send(heartbeatApi, beat('m')).catch((error: Error) => error)),
   );
   expect(failure).toMatchObject({ name: 'UNSUPPORTED_VERSION', message: 'broker:9092 does not support Heartbeat' });
 });
@@ -90,14 +87,20 @@ test('says that an address belongs to a controller', () => {
 
 test('a missing response ends the connection with an error that names the request', async () => {
   const { simulation, broker, open } = world(4);
-  broker.handle(heartbeat, () => new Promise<never>(() => {}));
-  broker.handle(describeCluster, () => ({ throttleTimeMs: 0, errorCode: 0, clusterId: 'c', brokers: [], clusterAuthorizedOperations: 0 }));
+  broker.handle(heartbeatApi, () => new Promise<never>(() => {}));
+  broker.handle(describeClusterApi, () => ({
+    throttleTimeMs: 0,
+    errorCode: 0,
+    clusterId: 'c',
+    brokers: [],
+    clusterAuthorizedOperations: 0,
+  }));
   const [first, second] = await simulation.complete(
     open().then((connection) =>
       Promise.all([
-        connection.send(heartbeat, beat('m')).catch((error: Error) => error),
+        connection.send(heartbeatApi, beat('m')).catch((error: Error) => error),
         connection
-          .send(describeCluster, { includeClusterAuthorizedOperations: false }, { timeoutMs: 5_000 })
+          .send(describeClusterApi, { includeClusterAuthorizedOperations: false }, { timeoutMs: 5_000 })
           .catch((error: Error) => error),
       ]),
     ),
@@ -111,10 +114,10 @@ test('a missing response ends the connection with an error that names the reques
 test('a closed connection fails its requests, and the pool opens another', async () => {
   const { simulation, broker, settings } = world(5);
   let count = 0;
-  broker.handle(heartbeat, () => (++count === 1 ? 'close' : { throttleTimeMs: 0, errorCode: 0 }));
+  broker.handle(heartbeatApi, () => (++count === 1 ? 'close' : { throttleTimeMs: 0, errorCode: 0 }));
   const client = new NetworkClient(settings);
   const response = await simulation.complete(
-    broker.listen().then(() => client.retry('beating', 10_000, () => client.sendToAny(heartbeat, beat('m')))),
+    broker.listen().then(() => client.retry('beating', 10_000, () => client.sendToAny(heartbeatApi, beat('m')))),
   );
   expect(response.errorCode).toBe(0);
   expect(count).toBe(2);
@@ -130,12 +133,12 @@ test('if no broker responds, the error names the addresses', async () => {
 
 test('a queued request that cannot be encoded fails alone', async () => {
   const { simulation, broker, settings } = world(7);
-  broker.maxVersions.set(heartbeat.key, 3); // its strings have a length of 16 bits
-  broker.handle(heartbeat, () => ({ throttleTimeMs: 0, errorCode: 0 }));
+  broker.maxVersions.set(heartbeatApi.key, 3); // its strings have a length of 16 bits
+  broker.handle(heartbeatApi, () => ({ throttleTimeMs: 0, errorCode: 0 }));
   const outcomes = await simulation.complete(
     broker.listen().then(async () => {
       const connection = await openConnection({ host: 'broker', port: 9092 }, { ...settings, maxInFlightRequests: 1 });
-      return Promise.allSettled(['a', 'x'.repeat(40_000), 'y'.repeat(40_000), 'b'].map((id) => connection.send(heartbeat, beat(id))));
+      return Promise.allSettled(['a', 'x'.repeat(40_000), 'y'.repeat(40_000), 'b'].map((id) => connection.send(heartbeatApi, beat(id))));
     }),
   );
   expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected', 'fulfilled']);
@@ -144,7 +147,7 @@ test('a queued request that cannot be encoded fails alone', async () => {
 
 test('a response to another request ends the connection', async () => {
   const { simulation, broker, platform, settings } = world(8);
-  broker.handle(heartbeat, () => ({ throttleTimeMs: 0, errorCode: 0 }));
+  broker.handle(heartbeatApi, () => ({ throttleTimeMs: 0, errorCode: 0 }));
   // Between client and broker sits a peer that raises the correlation id of each Heartbeat response by one.
   const peer = simulation.node('peer').platform;
   const failure = await simulation.complete(
@@ -172,7 +175,7 @@ test('a response to another request ends the connection', async () => {
         );
       });
       const connection = await openConnection({ host: 'peer', port: 9092 }, { ...settings, platform });
-      const error = await connection.send(heartbeat, beat('m')).catch((reason: Error) => reason);
+      const error = await connection.send(heartbeatApi, beat('m')).catch((reason: Error) => reason);
       expect(connection.isOpen).toBe(false);
       return error;
     }),
@@ -182,9 +185,9 @@ test('a response to another request ends the connection', async () => {
 
 test('refuses a request while 10,000 wait', async () => {
   const { simulation, broker, open } = world(1);
-  broker.handle(heartbeat, () => ({ throttleTimeMs: 0, errorCode: 0 }));
+  broker.handle(heartbeatApi, () => ({ throttleTimeMs: 0, errorCode: 0 }));
   const connection = await simulation.complete(open());
   const refused: unknown[] = [];
-  for (let index = 0; index < 10_003; index++) connection.send(heartbeat, beat('m')).catch((error) => refused.push([index, error.code]));
+  for (let index = 0; index < 10_003; index++) connection.send(heartbeatApi, beat('m')).catch((error) => refused.push([index, error.code]));
   await expect.poll(() => refused).toEqual([[10_002, 'EAGAIN']]);
 });

@@ -1,17 +1,16 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Simulation } from '@millrace/platform/simulated';
-import { heartbeatRequest, heartbeatResponse } from '@millrace/protocol/messages/heartbeat';
+import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
 import { expect, test } from 'vitest';
-import { api, clientSettings, NetworkClient, type ClientOptions } from '../src/index.js';
+import { clientSettings, NetworkClient, type ClientOptions } from '../src/index.js';
 import { FakeBroker } from '../src/fake-broker.js';
 
-const heartbeat = api(heartbeatRequest, heartbeatResponse, { keepsBytes: false });
 const request = { groupId: 'g', generationId: 1, memberId: 'm' };
 
 function world(options: ClientOptions = {}) {
   const simulation = new Simulation(1);
   const broker = new FakeBroker(simulation.node('broker').platform, 'broker');
-  broker.handle(heartbeat, () => ({ throttleTimeMs: 70, errorCode: 0 }));
+  broker.handle(heartbeatApi, () => ({ throttleTimeMs: 70, errorCode: 0 }));
   const node = simulation.node('client');
   const client = new NetworkClient(clientSettings({ bootstrapServers: 'broker:9092', platform: node.platform, ...options }, 'test'));
   return { simulation, broker, client, logger: node.logger };
@@ -27,9 +26,9 @@ test('reports connections, requests and throttling to listeners and to diagnosti
   client.events.on('disconnect', ({ error }) => seen.push(`disconnect: ${error.message}`));
   client.events.on('request', ({ api: name, error, responseBytes }) => seen.push(`${name} ${responseBytes > 0} ${error?.message}`));
   const remove = client.events.on('throttle', ({ api: name, throttleTimeMs }) => seen.push(`throttle ${name} ${throttleTimeMs}`));
-  await simulation.complete(broker.listen().then(() => client.sendToAny(heartbeat, request)));
+  await simulation.complete(broker.listen().then(() => client.sendToAny(heartbeatApi, request)));
   remove();
-  await simulation.complete(client.sendToAny(heartbeat, request));
+  await simulation.complete(client.sendToAny(heartbeatApi, request));
   client.close();
   unsubscribe('millrace:throttle', onMessage);
   expect(seen.filter((line) => !/^(ApiVersions|Metadata|connect )/.test(line))).toEqual([
@@ -48,7 +47,7 @@ test('a listener that throws is logged and does not fail the request', async () 
   client.events.on('request', () => {
     throw new Error('my own fault');
   });
-  const response = await simulation.complete(broker.listen().then(() => client.sendToAny(heartbeat, request)));
+  const response = await simulation.complete(broker.listen().then(() => client.sendToAny(heartbeatApi, request)));
   expect(response.errorCode).toBe(0);
   expect(logger.lines.join('\n')).toContain("a listener for 'request' failed");
 });
@@ -62,7 +61,7 @@ test('warns at the first failed connection, and again only after the broker was 
   const warnings: string[] = [];
   const logger = { debug() {}, info() {}, error() {}, warn: (message: string) => void warnings.push(message) };
   const { simulation, broker, client } = world({ logger });
-  const send = (): Promise<unknown> => client.retry('Heartbeat', 20_000, () => client.sendToAny(heartbeat, request));
+  const send = (): Promise<unknown> => client.retry('Heartbeat', 20_000, () => client.sendToAny(heartbeatApi, request));
   await simulation.complete(send().catch(() => {}));
   expect(warnings).toEqual(['no connection to broker:9092, trying again']);
   await simulation.complete(broker.listen().then(send));
@@ -74,7 +73,7 @@ test('warns at the first failed connection, and again only after the broker was 
 test('with bootstrapTimeoutMs, calls fail soon if no broker was ever reached', async () => {
   const { simulation, client } = world({ bootstrapTimeoutMs: 3_000 });
   const failure = await simulation.complete(
-    client.retry('Heartbeat', 60_000, () => client.sendToAny(heartbeat, request)).catch((error: Error) => error),
+    client.retry('Heartbeat', 60_000, () => client.sendToAny(heartbeatApi, request)).catch((error: Error) => error),
   );
   expect(failure).toMatchObject({ code: 'ETIMEDOUT', message: expect.stringContaining('no connection to broker:9092 within 3000 ms') });
   expect(simulation.timeMs).toBeLessThan(7_000);

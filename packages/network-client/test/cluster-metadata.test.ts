@@ -1,8 +1,8 @@
 import { Simulation } from '@millrace/platform/simulated';
+import { metadataApi } from '@millrace/protocol/messages/metadata';
 import { expect, test } from 'vitest';
 import { clientSettings, ErrorCode, listOffsets, NetworkClient, offsetTimestamps, type ClientOptions } from '../src/index.js';
 import { FakeBroker } from '../src/fake-broker.js';
-import { metadataApi } from '../src/cluster-metadata.js';
 
 function world(options: ClientOptions = {}) {
   const simulation = new Simulation(1);

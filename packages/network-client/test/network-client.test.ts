@@ -1,19 +1,17 @@
 import { Simulation } from '@millrace/platform/simulated';
-import { heartbeatRequest, heartbeatResponse } from '@millrace/protocol/messages/heartbeat';
-import { metadataRequest, metadataResponse } from '@millrace/protocol/messages/metadata';
+import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
+import { metadataApi } from '@millrace/protocol/messages/metadata';
 import { expect, test } from 'vitest';
-import { api, clientSettings, NetworkClient, openConnection } from '../src/index.js';
+import { clientSettings, NetworkClient, openConnection } from '../src/index.js';
 import { FakeBroker } from '../src/fake-broker.js';
 
-const heartbeat = api(heartbeatRequest, heartbeatResponse, { keepsBytes: false });
-const metadata = api(metadataRequest, metadataResponse, { keepsBytes: false });
 const beat = (memberId: string) => ({ groupId: 'g', generationId: 1, memberId });
 
 test('finds new brokers through the bootstrap addresses when all known brokers are gone', async () => {
   const simulation = new Simulation(1);
   const old = new FakeBroker(simulation.node('old').platform, 'old', 1);
   const fresh = new FakeBroker(simulation.node('fresh').platform, 'fresh', 2);
-  for (const broker of [old, fresh]) broker.handle(heartbeat, () => ({ throttleTimeMs: 0, errorCode: 0 }));
+  for (const broker of [old, fresh]) broker.handle(heartbeatApi, () => ({ throttleTimeMs: 0, errorCode: 0 }));
   const client = new NetworkClient(
     clientSettings(
       {
@@ -27,11 +25,11 @@ test('finds new brokers through the bootstrap addresses when all known brokers a
   );
   await simulation.complete(
     old.listen().then(async () => {
-      await client.retry('Heartbeat', 30_000, () => client.sendToAny(heartbeat, beat('a')));
+      await client.retry('Heartbeat', 30_000, () => client.sendToAny(heartbeatApi, beat('a')));
       expect([...client.metadata.view.brokers.keys()]).toEqual([1]);
       simulation.node('old').crash();
       await fresh.listen();
-      await client.retry('Heartbeat', 30_000, () => client.sendToAny(heartbeat, beat('b')));
+      await client.retry('Heartbeat', 30_000, () => client.sendToAny(heartbeatApi, beat('b')));
       expect([...client.metadata.view.brokers.keys()]).toEqual([2]);
       client.close();
     }),
@@ -55,9 +53,9 @@ test('clients begin with different bootstrap addresses', async () => {
 test('waits for a broker while the metadata lists none', async () => {
   const simulation = new Simulation(3);
   const broker = new FakeBroker(simulation.node('broker').platform, 'broker');
-  broker.handle(heartbeat, () => ({ throttleTimeMs: 0, errorCode: 0 }));
+  broker.handle(heartbeatApi, () => ({ throttleTimeMs: 0, errorCode: 0 }));
   let isFenced = true;
-  broker.handle(metadata, () => ({
+  broker.handle(metadataApi, () => ({
     clusterId: 'c',
     controllerId: -1,
     brokers: isFenced ? [] : [{ nodeId: 1, host: 'broker', port: 9092, rack: null }],
@@ -69,7 +67,7 @@ test('waits for a broker while the metadata lists none', async () => {
   );
   await simulation.complete(
     broker.listen().then(async () => {
-      await client.retry('Heartbeat', 30_000, () => client.sendToAny(heartbeat, beat('a')));
+      await client.retry('Heartbeat', 30_000, () => client.sendToAny(heartbeatApi, beat('a')));
       client.close();
     }),
   );
@@ -80,15 +78,15 @@ test('sends to another broker if the one that Metadata names as the controller c
   const simulation = new Simulation(4);
   const broker = new FakeBroker(simulation.node('broker').platform, 'broker');
   simulation.node('dead');
-  broker.handle(heartbeat, () => ({ throttleTimeMs: 0, errorCode: 0 }));
+  broker.handle(heartbeatApi, () => ({ throttleTimeMs: 0, errorCode: 0 }));
   const brokers = ['broker', 'dead'].map((host, index) => ({ nodeId: index + 1, host, port: 9092, rack: null }));
-  broker.handle(metadata, () => ({ clusterId: 'c', controllerId: 2, brokers, topics: [] }));
+  broker.handle(metadataApi, () => ({ clusterId: 'c', controllerId: 2, brokers, topics: [] }));
   const client = new NetworkClient(
     clientSettings({ bootstrapServers: 'broker:9092', platform: simulation.node('client').platform }, 'test'),
   );
   await simulation.complete(
     broker.listen().then(async () => {
-      await client.retry('Heartbeat', 30_000, () => client.sendToController(heartbeat, beat('a')));
+      await client.retry('Heartbeat', 30_000, () => client.sendToController(heartbeatApi, beat('a')));
       client.close();
     }),
   );
@@ -98,7 +96,7 @@ test('a queued request times out without ending the requests in flight', async (
   const simulation = new Simulation(2);
   const broker = new FakeBroker(simulation.node('broker').platform, 'broker');
   const seen: string[] = [];
-  broker.handle(heartbeat, async ({ memberId }) => {
+  broker.handle(heartbeatApi, async ({ memberId }) => {
     seen.push(memberId);
     await new Promise<void>((resolve) => simulation.after(5_000, resolve));
     return { throttleTimeMs: 0, errorCode: 0 };
@@ -110,13 +108,13 @@ test('a queued request times out without ending the requests in flight', async (
   await simulation.complete(
     broker.listen().then(async () => {
       const connection = await openConnection({ host: 'broker', port: 9092 }, settings);
-      const inFlight = ['a', 'b'].map((id) => connection.send(heartbeat, beat(id)));
+      const inFlight = ['a', 'b'].map((id) => connection.send(heartbeatApi, beat(id)));
       const startedMs = simulation.timeMs;
-      await expect(connection.send(heartbeat, beat('c'), { timeoutMs: 1_000 })).rejects.toMatchObject({ code: 'ETIMEDOUT' });
+      await expect(connection.send(heartbeatApi, beat('c'), { timeoutMs: 1_000 })).rejects.toMatchObject({ code: 'ETIMEDOUT' });
       expect(simulation.timeMs - startedMs).toBeLessThan(1_500);
       await Promise.all(inFlight);
       expect(connection.isOpen).toBe(true);
-      await connection.send(heartbeat, beat('d'));
+      await connection.send(heartbeatApi, beat('d'));
       connection.close();
     }),
   );

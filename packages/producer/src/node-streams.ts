@@ -1,8 +1,9 @@
 /** A producer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
 import { Writable } from 'node:stream';
-import { checkedNumber, checkOptionNames, valueText } from '@millrace/network-client';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
 import { checkSignal, TimeSlice } from '@millrace/network-client/internal';
 import { nodeClock, nodeTimers } from '@millrace/platform';
+import { copyMisspelt } from './ignored-members.js';
 import type { ProducerRecord, RecordMetadata } from './producer-record.js';
 
 export interface ProducerStreamOptions<Chunk> {
@@ -35,8 +36,9 @@ export function producerStream<Chunk = any>(producer: RecordSender, options: Pro
   if (typeof onWritten !== 'function')
     throw new TypeError(`producerStream: onWritten: expected a function, but got ${valueText(onWritten)}`);
   const slice = new TimeSlice({ clock: nodeClock(), timers: nodeTimers() });
+  const seenNames = new Set<string>();
   const send = async (chunks: readonly Chunk[]): Promise<void> => {
-    const records = chunks.map((chunk) => recordOf(chunk, topic));
+    const records = chunks.map((chunk) => recordOf(chunk, topic, seenNames));
     // Serializers and `onWritten` are users' code, and a consumer in the same pipeline must go on with its heartbeats.
     const sent: Promise<PromiseSettledResult<RecordMetadata>[]>[] = [];
     for (const record of records) {
@@ -58,7 +60,7 @@ export function producerStream<Chunk = any>(producer: RecordSender, options: Pro
 }
 
 /** @throws TypeError */
-function recordOf(chunk: unknown, topic: string | undefined): ProducerRecord<unknown, unknown> {
+function recordOf(chunk: unknown, topic: string | undefined, seenNames: Set<string>): ProducerRecord<unknown, unknown> {
   const given = (typeof chunk !== 'object' || ArrayBuffer.isView(chunk) ? { value: chunk } : chunk) as Partial<
     ProducerRecord<unknown, unknown>
   >;
@@ -69,5 +71,7 @@ function recordOf(chunk: unknown, topic: string | undefined): ProducerRecord<unk
   const isRead = 'leaderEpoch' in given;
   const target = isRead ? topic : (given.topic ?? topic);
   if (target === undefined) throw new TypeError('producerStream: a chunk names no topic to write to; pass the option topic');
-  return isRead ? { topic: target, key, value, headers } : { topic: target, partition, key, value, headers, timestamp };
+  const record = isRead ? { topic: target, key, value, headers } : { topic: target, partition, key, value, headers, timestamp };
+  copyMisspelt(given, record, seenNames);
+  return record;
 }

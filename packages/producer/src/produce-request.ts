@@ -1,17 +1,9 @@
 /** Builds a Produce request from batches, with at most one batch per partition. */
-import { api, ZERO_TOPIC_ID, type Api, type ClusterView } from '@millrace/network-client';
-import {
-  produceRequest,
-  produceResponse,
-  type ProduceRequest,
-  type ProduceRequestTopicProduceData,
-  type ProduceResponse,
-} from '@millrace/protocol/messages/produce';
+import { ZERO_TOPIC_ID, type ClusterView } from '@millrace/network-client';
+import { produceRequest, type ProduceRequest, type ProduceRequestTopicProduceData } from '@millrace/protocol/messages/produce';
 import type { OpenTransaction } from './open-transaction.js';
 import type { PartitionQueue } from './partition-queue.js';
 import type { ProducerBatch } from './producer-batch.js';
-
-export const produce: Api<ProduceRequest, ProduceResponse> = api(produceRequest, produceResponse, { keepsBytes: false });
 
 /** An upper limit for the bytes that a request, and each topic in it, take besides the records. */
 export const REQUEST_OVERHEAD_BYTES = 300;

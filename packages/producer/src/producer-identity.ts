@@ -3,18 +3,10 @@
  * sequences of a partition must start again, which is safe because no other producer has this id (KIP-360). For a transactional producer
  * only the transaction coordinator raises it, between transactions.
  */
-import { api, type Api, type NetworkClient } from '@millrace/network-client';
+import type { NetworkClient } from '@millrace/network-client';
 import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
-import {
-  initProducerIdRequest,
-  initProducerIdResponse,
-  type InitProducerIdRequest,
-  type InitProducerIdResponse,
-} from '@millrace/protocol/messages/init-producer-id';
+import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
 
-export const initProducerId: Api<InitProducerIdRequest, InitProducerIdResponse> = api(initProducerIdRequest, initProducerIdResponse, {
-  keepsBytes: false,
-});
 const MAX_EPOCH = 32_767;
 /** Version 6 is for two-phase commit and not stable yet. */
 export const INIT_PRODUCER_ID_MAX_VERSION = 5;
@@ -72,7 +64,7 @@ export class ProducerIdentity {
   async #requestId(timeoutMs: number): Promise<void> {
     const attempt = async (): Promise<void> => {
       const message = { transactionalId: null, transactionTimeoutMs: 0x7fff_ffff };
-      const response = await this.#client.sendToAny(initProducerId, message, { maxVersion: INIT_PRODUCER_ID_MAX_VERSION });
+      const response = await this.#client.sendToAny(initProducerIdApi, message, { maxVersion: INIT_PRODUCER_ID_MAX_VERSION });
       if (response.errorCode !== ErrorCode.NONE) throw idFailure(response.errorCode);
       this.producerId = response.producerId;
       this.epoch = response.producerEpoch;

@@ -1,13 +1,6 @@
 /** The options of a producer. Names and defaults are Kafka's, in camelCase. */
-import {
-  booleanOption,
-  checkedNumber,
-  clientOptionTable,
-  numberOption,
-  valueText,
-  type ClientOptions,
-  type OptionTable,
-} from '@millrace/network-client';
+import { booleanOption, checkedNumber, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
+import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import { checkSharedOptions } from '@millrace/network-client/internal';
 import type { CodecName } from '@millrace/protocol';
 import type { Serde, Serializer } from '@millrace/serialization';

@@ -1,5 +1,5 @@
 /** The records that `send` and `sendBatch` take, and the checks that they pass first. */
-import { checkedNumber, valueText } from '@millrace/network-client';
+import { checkedNumber, valueText } from '@millrace/config/internal/options';
 import type { RecordHeader } from '@millrace/protocol';
 
 /** What is written without a serializer: bytes, a string as UTF-8, or null. */

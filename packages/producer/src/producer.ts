@@ -1,11 +1,9 @@
 /** The producer: takes records, and resolves when brokers have acknowledged them. */
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
 import {
-  checkedNumber,
-  checkOptionNames,
   ClientMetrics,
   clientSettings,
   NetworkClient,
-  valueText,
   type ClientEvent,
   type ClientEvents,
   type ClusterView,
@@ -17,6 +15,7 @@ import {
 import { abortable, checkHealth, checkSignal, onAbort, signalOf } from '@millrace/network-client/internal';
 import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ensureCodec, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol';
 import { BlockedRecords } from './blocked-records.js';
+import { IgnoredMembers } from './ignored-members.js';
 import { OpenTransaction } from './open-transaction.js';
 import type { Partitioner } from './partitioner.js';
 import { ProducerIdentity } from './producer-identity.js';
@@ -38,6 +37,7 @@ import {
 import { RecordAccumulator, type TopicQueues } from './record-accumulator.js';
 import { PendingRecord, PromiseOnDemand } from './record-promise.js';
 import { RecordSerializer } from './record-serializer.js';
+import { traceSend } from './send-trace.js';
 import { Sender } from './sender.js';
 import { coordinatorFailure } from './transaction-error.js';
 import { TransactionRequests } from './transaction-requests.js';
@@ -56,6 +56,7 @@ export class Producer<K = Data, V = Data> {
   readonly #metrics: ProducerMetrics;
   readonly #blocked: BlockedRecords;
   readonly #failures: UnawaitedFailures;
+  readonly #ignored: IgnoredMembers;
   readonly #serializer: RecordSerializer;
   readonly #partitioner: Partitioner | undefined;
   readonly #codecReady: Promise<void>;
@@ -107,6 +108,7 @@ export class Producer<K = Data, V = Data> {
       isKnown: (topic, partition) => (this.#topicQueues(topic)?.partitionCount ?? 0) > (partition ?? 0),
       append: (record) => this.#append(record),
     });
+    this.#ignored = new IgnoredMembers(platform.logger);
     this.#failures = new UnawaitedFailures(platform, options.onError, () => this.#lastFlush);
     this.#sender = new Sender(this.#client, this.#settings, this.#accumulator, identity, this.#metrics, {
       transaction: () => this.#transaction,
@@ -312,6 +314,7 @@ export class Producer<K = Data, V = Data> {
     let signal: AbortSignal | undefined;
     try {
       ensureRecord(record);
+      this.#ignored.check('send', record.topic, record);
       signal = signalOf('send', options);
     } catch (error) {
       return this.#refuse(record, error, transaction);
@@ -329,6 +332,7 @@ export class Producer<K = Data, V = Data> {
     let signal: AbortSignal | undefined;
     try {
       ensureBatch(topic, records);
+      for (const record of records) this.#ignored.check('sendBatch', topic, record);
       signal = signalOf('sendBatch', options);
     } catch (error) {
       return this.#refuseBatch(topic, error, transaction);
@@ -370,11 +374,12 @@ export class Producer<K = Data, V = Data> {
     signal: AbortSignal | undefined,
   ): Promise<RecordMetadata> {
     if (record.value === undefined) return this.#take(this.#tombstone(record), transaction, signal);
-    const { settings } = this.#client;
-    const traced = settings.instrumentation?.send(record as ProducerRecord & { value: Data }, settings) ?? null;
-    if (traced === null) return this.#takeTraced(record, transaction, null, signal);
+    const traced = traceSend(record, this.#client.settings);
+    if (traced === null || traced.headers.length === 0) return this.#takeTraced(record, transaction, traced, signal);
     const headers = [...headerEntries((record.headers ?? []) as RecordHeaders), ...traced.headers];
-    return this.#takeTraced({ ...record, headers }, transaction, traced, signal);
+    // A spread would lose the key and value of a consumed record, which are getters.
+    const { topic, partition, key, value, timestamp } = record;
+    return this.#takeTraced({ topic, partition, key, value, headers, timestamp }, transaction, traced, signal);
   }
 
   #tombstone({ topic, partition, key, headers, timestamp }: ProducerRecord<unknown, unknown>): ProducerRecord<unknown, unknown> {
@@ -399,6 +404,8 @@ export class Producer<K = Data, V = Data> {
       return this.#refuse(record, refusal, transaction);
     }
     try {
+      // A tracer may have added headers.
+      if (traced !== null) ensureRecord(record);
       const written = this.#serializer.serialize(record);
       if (!(written instanceof Promise)) {
         const pending = this.#blocked.hasBefore(written) ? null : this.#append(written);

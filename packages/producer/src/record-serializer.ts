@@ -1,5 +1,5 @@
 /** Turns the keys and values of records into bytes, with the serializers that the producer was given. */
-import { isPromise } from '@millrace/network-client';
+import { isPromise } from '@millrace/config/internal/options';
 import type { Serde, Serializer } from '@millrace/serialization';
 import { ensureData, headerEntries, type Data, type ProducerRecord } from './producer-record.js';
 

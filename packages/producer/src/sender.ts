@@ -2,13 +2,14 @@
  * Sends batches to the leaders of their partitions and settles them by the responses. It runs when something changed: a new batch, a
  * response, fresh metadata or its one timer. Several changes in a turn of the event loop cause one run.
  */
-import { Backoff, isRetriableFailure, type BrokerConnection, type BrokerNode, type NetworkClient } from '@millrace/network-client';
+import { isRetriableFailure, type BrokerConnection, type BrokerNode, type NetworkClient } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
+import { Backoff } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
-import type { ProduceResponse } from '@millrace/protocol/messages/produce';
+import { produceApi, type ProduceResponse } from '@millrace/protocol/messages/produce';
 import { abortedRecord, type OpenTransaction } from './open-transaction.js';
 import type { PartitionQueue } from './partition-queue.js';
-import { prepareProduce, produce, REQUEST_OVERHEAD_BYTES, type OutgoingBatch } from './produce-request.js';
+import { prepareProduce, REQUEST_OVERHEAD_BYTES, type OutgoingBatch } from './produce-request.js';
 import { batchOutcome, mayHaveMoved } from './produce-response.js';
 import type { ProducerBatch } from './producer-batch.js';
 import type { ProducerIdentity } from './producer-identity.js';
@@ -262,11 +263,11 @@ export class Sender {
         this.#listener.transaction(),
       );
       if (acks === 0) {
-        await connection.sendOneWay(produce, request, { maxVersion });
+        await connection.sendOneWay(produceApi, request, { maxVersion });
         for (const { queue, batch } of batches) this.#succeed(queue, batch, -1, -1);
         return;
       }
-      const response = await connection.send(produce, request, { maxVersion });
+      const response = await connection.send(produceApi, request, { maxVersion });
       this.#settle(batches, response, topicNames);
     } catch (error) {
       this.#settleFailedRequest(batches, error as Error);

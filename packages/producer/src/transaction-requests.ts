@@ -6,10 +6,8 @@
  * the producer's epoch. The cluster's feature `transaction.version` decides.
  */
 import {
-  api,
   byTopic,
   partitionText,
-  pause,
   type Api,
   type CoordinatorKeyType,
   type NetworkClient,
@@ -17,41 +15,18 @@ import {
   type TopicPartition,
   type Versioned,
 } from '@millrace/network-client';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { addOffsetsToTxnApi } from '@millrace/protocol/messages/add-offsets-to-txn';
+import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
+import { endTxnApi } from '@millrace/protocol/messages/end-txn';
+import { initProducerIdApi, type InitProducerIdRequest } from '@millrace/protocol/messages/init-producer-id';
 import {
-  addOffsetsToTxnRequest,
-  addOffsetsToTxnResponse,
-  type AddOffsetsToTxnRequest,
-  type AddOffsetsToTxnResponse,
-} from '@millrace/protocol/messages/add-offsets-to-txn';
-import {
-  addPartitionsToTxnRequest,
-  addPartitionsToTxnResponse,
-  type AddPartitionsToTxnRequest,
-  type AddPartitionsToTxnResponse,
-} from '@millrace/protocol/messages/add-partitions-to-txn';
-import { endTxnRequest, endTxnResponse, type EndTxnRequest, type EndTxnResponse } from '@millrace/protocol/messages/end-txn';
-import type { InitProducerIdRequest } from '@millrace/protocol/messages/init-producer-id';
-import {
-  txnOffsetCommitRequest,
-  txnOffsetCommitResponse,
+  txnOffsetCommitApi,
   type TxnOffsetCommitRequest,
   type TxnOffsetCommitResponse,
 } from '@millrace/protocol/messages/txn-offset-commit';
-import { initProducerId, INIT_PRODUCER_ID_MAX_VERSION, type ProducerIdentity } from './producer-identity.js';
-
-export const addPartitionsToTxn: Api<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> = api(
-  addPartitionsToTxnRequest,
-  addPartitionsToTxnResponse,
-  { keepsBytes: false },
-);
-export const addOffsetsToTxn: Api<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse> = api(addOffsetsToTxnRequest, addOffsetsToTxnResponse, {
-  keepsBytes: false,
-});
-export const txnOffsetCommit: Api<TxnOffsetCommitRequest, TxnOffsetCommitResponse> = api(txnOffsetCommitRequest, txnOffsetCommitResponse, {
-  keepsBytes: false,
-});
-export const endTxn: Api<EndTxnRequest, EndTxnResponse> = api(endTxnRequest, endTxnResponse, { keepsBytes: false });
+import { INIT_PRODUCER_ID_MAX_VERSION, type ProducerIdentity } from './producer-identity.js';
 
 /** The last versions that belong to version 1 of transactions. */
 const lastVersion1 = { endTxn: 4, txnOffsetCommit: 4 };
@@ -121,7 +96,7 @@ export class TransactionRequests {
       v3AndBelowProducerEpoch: this.#identity.epoch,
       v3AndBelowTopics: [...byTopic(partitions)].map(([name, list]) => ({ name, partitions: list.map(({ partition }) => partition) })),
     };
-    await this.#toTransactionCoordinator(addPartitionsToTxn, request, ADD_PARTITIONS_MAX_VERSION, (response) => {
+    await this.#toTransactionCoordinator(addPartitionsToTxnApi, request, ADD_PARTITIONS_MAX_VERSION, (response) => {
       const results = response.resultsByTopicV3AndBelow.flatMap(({ name: topic, resultsByPartition }) =>
         resultsByPartition.map(({ partitionIndex: partition, partitionErrorCode: errorCode }) => ({ topic, partition, errorCode })),
       );
@@ -133,7 +108,7 @@ export class TransactionRequests {
 
   /** Version 1 of transactions needs this before `commitOffsets`. */
   async addGroup(groupId: string): Promise<void> {
-    await this.#toTransactionCoordinator(addOffsetsToTxn, { ...this.#producer(), groupId });
+    await this.#toTransactionCoordinator(addOffsetsToTxnApi, { ...this.#producer(), groupId });
   }
 
   async commitOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void> {
@@ -166,14 +141,16 @@ export class TransactionRequests {
           partitions.map(({ partitionIndex: partition, errorCode }) => ({ topic, partition, errorCode })),
         )
         .find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-    await this.#timed('send-offsets', () => this.#send('group', groupId, txnOffsetCommit, request, maxVersion, refusal));
+    await this.#timed('send-offsets', () => this.#send('group', groupId, txnOffsetCommitApi, request, maxVersion, refusal));
   }
 
   /** Commits or aborts. */
   async end(committed: boolean): Promise<void> {
-    const maxVersion = this.#usesVersion2 ? endTxn.request.maxVersion : lastVersion1.endTxn;
+    const maxVersion = this.#usesVersion2 ? endTxnApi.request.maxVersion : lastVersion1.endTxn;
     const request = { ...this.#producer(), committed };
-    const response = await this.#timed(committed ? 'commit' : 'abort', () => this.#toTransactionCoordinator(endTxn, request, maxVersion));
+    const response = await this.#timed(committed ? 'commit' : 'abort', () =>
+      this.#toTransactionCoordinator(endTxnApi, request, maxVersion),
+    );
     if (response.producerId >= 0) this.#identity.assign(response.producerId, response.producerEpoch);
   }
 
@@ -188,7 +165,7 @@ export class TransactionRequests {
         );
       return { transactionalId, transactionTimeoutMs, ...(version < KAFKA25 ? {} : { producerId, producerEpoch: epoch }) };
     };
-    const response = await this.#toTransactionCoordinator(initProducerId, request, INIT_PRODUCER_ID_MAX_VERSION);
+    const response = await this.#toTransactionCoordinator(initProducerIdApi, request, INIT_PRODUCER_ID_MAX_VERSION);
     this.#identity.assign(response.producerId, response.producerEpoch);
   }
 
@@ -240,13 +217,13 @@ export class TransactionRequests {
     };
     const attemptUntilFree = async (leftMs: number): Promise<Decoded<Response>> => {
       const deadlineMs = platform.clock.monotonic() + leftMs - CONCURRENT_TRANSACTIONS_DELAY_MS;
-      for (let waitMs = 1; ; waitMs = Math.min(2 * waitMs, CONCURRENT_TRANSACTIONS_DELAY_MS)) {
+      for (let attempts = 1; ; attempts++) {
         try {
           return await attempt();
         } catch (error) {
           const isBusy = error instanceof KafkaError && error.code === ErrorCode.CONCURRENT_TRANSACTIONS;
           if (!isBusy || platform.clock.monotonic() >= deadlineMs) throw error;
-          await pause(platform.timers, waitMs);
+          await sleep(platform.timers, backoffMs(attempts, 1, CONCURRENT_TRANSACTIONS_DELAY_MS));
         }
       }
     };

@@ -1,5 +1,6 @@
 /** A transaction as the application sees it: records and consumer offsets that become visible together, or not at all. */
-import { checkedNumber, checkOffsets, partitionKey, valueText, type OffsetToCommit, type SignalOptions } from '@millrace/network-client';
+import { checkedNumber, valueText } from '@millrace/config/internal/options';
+import { checkOffsets, partitionKey, type OffsetToCommit, type SignalOptions } from '@millrace/network-client';
 import { abortable, signalOf } from '@millrace/network-client/internal';
 import type { OpenTransaction } from './open-transaction.js';
 import type { Data, ProducerRecord, RecordMetadata, TopicRecord } from './producer-record.js';

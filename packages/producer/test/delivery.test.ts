@@ -1,8 +1,8 @@
 /** Time limits, quotas and errors of single requests, as Kafka's own producer handles them. */
 import { ErrorCode } from '@millrace/protocol';
+import { produceApi } from '@millrace/protocol/messages/produce';
 import { expect, test } from 'vitest';
 import { Producer } from '../src/index.js';
-import { produce } from '../src/produce-request.js';
 import { ProducerWorld, TOPIC_ID } from './producer-world.js';
 
 const wait = (world: ProducerWorld, delayMs: number): Promise<void> => new Promise((resolve) => world.simulation.after(delayMs, resolve));
@@ -10,7 +10,7 @@ const wait = (world: ProducerWorld, delayMs: number): Promise<void> => new Promi
 /** Returns the times of the requests. */
 function respond(world: ProducerWorld, partition: object, throttleTimeMs = 0): number[] {
   const timesMs: number[] = [];
-  world.broker.handle(produce, () => {
+  world.broker.handle(produceApi, () => {
     timesMs.push(world.simulation.timeMs);
     return {
       throttleTimeMs,

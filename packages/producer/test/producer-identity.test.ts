@@ -1,9 +1,8 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { ErrorCode } from '@millrace/protocol';
-import { initProducerIdRequest, initProducerIdResponse } from '@millrace/protocol/messages/init-producer-id';
+import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
+import { produceApi } from '@millrace/protocol/messages/produce';
 import { expect, test } from 'vitest';
-import { produce } from '../src/produce-request.js';
 import { FakePartitionLog } from './fake-partition-log.js';
 import { ProducerWorld, TOPIC_ID } from './producer-world.js';
 
@@ -16,14 +15,14 @@ test('fails waiting records when no producer id can be obtained, but not those i
   let identities = 0;
   let isExhausted = false;
   for (const broker of [world.broker, other]) {
-    broker.handle(api(initProducerIdRequest, initProducerIdResponse), () => {
+    broker.handle(initProducerIdApi, () => {
       if (identities++ === 0) return { throttleTimeMs: 0, errorCode: 0, producerId: 9, producerEpoch: 32_767 };
       isExhausted = true;
       return { throttleTimeMs: 0, errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, producerId: -1, producerEpoch: -1 };
     });
   }
   let refuses = false;
-  other.handle(produce, ({ topicData }) => ({
+  other.handle(produceApi, ({ topicData }) => ({
     responses: topicData.map(({ topicId: id, partitionData }) => ({
       topicId: id,
       partitionResponses: partitionData.map(({ index, records }) =>
@@ -54,7 +53,7 @@ test('fails waiting records when no producer id can be obtained, but not those i
 test('lets each record wait for the producer id for its own deliveryTimeoutMs', async () => {
   const world = new ProducerWorld(32);
   let isLoading = true;
-  world.broker.handle(api(initProducerIdRequest, initProducerIdResponse), () => ({
+  world.broker.handle(initProducerIdApi, () => ({
     throttleTimeMs: 0,
     errorCode: isLoading ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : 0,
     producerId: 9,

@@ -1,5 +1,7 @@
+import { pipeline } from 'node:stream/promises';
 import { memoryLogger } from '@millrace/platform/memory';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { producerStream } from '../src/node-streams.js';
 import type { RecordHeaders } from '../src/index.js';
 import { ProducerWorld } from './producer-world.js';
 
@@ -129,4 +131,31 @@ test('writes records without the property value as tombstones, and warns once', 
   });
   expect(values).toEqual([null, null]);
   expect(logger.lines).toEqual([expect.stringContaining('written as a tombstone')]);
+});
+
+test('warns once of each member that is not sent, but not of those of a consumed record', async () => {
+  const world = new ProducerWorld(38);
+  const logger = memoryLogger(world.simulation.node('client').platform.clock);
+  const producer = world.producer({ logger });
+  await world.run(async () => {
+    await producer.sendBatch('t', [{ topic: 'source', offset: 7, leaderEpoch: 0, value: 'a' }]);
+    for (const value of 'bc') await producer.send({ topic: 't', value, header: { a: 'b' } });
+    await producer.sendBatch('t', [
+      { value: 'd', topic: 't' },
+      { value: 'e', acks: 0, topic: 'other' },
+    ]);
+    await producer.close();
+  });
+  expect(world.logs[0]!.values.join('')).toBe('abcde');
+  expect(logger.lines).toEqual([
+    expect.stringContaining("send: the member 'header' of a record is ignored. Did you mean 'headers'?"),
+    expect.stringContaining("sendBatch: the member 'acks' of a record is ignored. A record has topic, partition,"),
+    expect.stringContaining("sendBatch: the member 'topic' of a record is ignored. Call send"),
+  ]);
+});
+
+test('a stream passes a misspelt member on to the warning of send, but none that is meant for onWritten', async () => {
+  const send = vi.fn();
+  await pipeline([{ value: 'a', Key: 'b', record: {} }], producerStream({ send }, { topic: 't' }));
+  expect(send.mock.calls).toEqual([[{ topic: 't', value: 'a', Key: true }]]);
 });

@@ -1,11 +1,10 @@
 /** A producer and a fake broker with idempotent logs in a simulated world. */
-import { api } from '@millrace/network-client';
 import { FakeBroker, type FakeTopic } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
-import { initProducerIdRequest, initProducerIdResponse } from '@millrace/protocol/messages/init-producer-id';
+import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
+import { produceApi } from '@millrace/protocol/messages/produce';
 import { Producer, type Data, type ProducerOptions } from '../src/index.js';
-import { produce } from '../src/produce-request.js';
 import { FakePartitionLog } from './fake-partition-log.js';
 
 export const TOPIC_ID = 'BBBBBBBBBBBBBBBBBBBBBB';
@@ -50,13 +49,13 @@ export class ProducerWorld {
   #broker(host: string, nodeId: number): FakeBroker {
     const broker = new FakeBroker(this.simulation.node(host).platform, host, nodeId);
     broker.topics.set('t', this.topic);
-    broker.handle(api(initProducerIdRequest, initProducerIdResponse), () => ({
+    broker.handle(initProducerIdApi, () => ({
       throttleTimeMs: 0,
       errorCode: 0,
       producerId: 40 + this.identities++,
       producerEpoch: 0,
     }));
-    broker.handle(produce, async (request, version) => {
+    broker.handle(produceApi, async (request, version) => {
       this.requests++;
       this.produceVersions.push(version);
       let closes = false;

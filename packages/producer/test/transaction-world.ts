@@ -1,10 +1,13 @@
 /** A `ProducerWorld` whose broker also coordinates transactions and groups. Tests script what goes wrong. */
-import { api, type Api } from '@millrace/network-client';
+import type { Api } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import { findCoordinatorRequest, findCoordinatorResponse } from '@millrace/protocol/messages/find-coordinator';
+import { addOffsetsToTxnApi } from '@millrace/protocol/messages/add-offsets-to-txn';
+import { addPartitionsToTxnApi } from '@millrace/protocol/messages/add-partitions-to-txn';
+import { endTxnApi } from '@millrace/protocol/messages/end-txn';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
+import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
+import { txnOffsetCommitApi } from '@millrace/protocol/messages/txn-offset-commit';
 import type { Producer, ProducerOptions } from '../src/index.js';
-import { initProducerId } from '../src/producer-identity.js';
-import { addOffsetsToTxn, addPartitionsToTxn, endTxn, txnOffsetCommit } from '../src/transaction-requests.js';
 import { ProducerWorld } from './producer-world.js';
 
 /** An error code, or what happens to a request that is carried out or not. */
@@ -24,12 +27,12 @@ export class TransactionWorld extends ProducerWorld {
     super(seed, partitions);
     this.setVersion(version);
     const node = { nodeId: 1, host: this.broker.host, port: this.broker.port, errorCode: 0, errorMessage: null };
-    this.broker.handle(api(findCoordinatorRequest, findCoordinatorResponse), ({ coordinatorKeys }) => ({
+    this.broker.handle(findCoordinatorApi, ({ coordinatorKeys }) => ({
       throttleTimeMs: 0,
       coordinators: coordinatorKeys.map((key) => ({ key, ...node })),
     }));
     this.#handle(
-      initProducerId,
+      initProducerIdApi,
       ({ producerId }) => `id=${producerId}`,
       (errorCode) => {
         if (errorCode === 0) this.#epoch++;
@@ -37,7 +40,7 @@ export class TransactionWorld extends ProducerWorld {
       },
     );
     this.#handle(
-      addPartitionsToTxn,
+      addPartitionsToTxnApi,
       ({ v3AndBelowTopics }) => v3AndBelowTopics[0]!.partitions.join(),
       (errorCode, { v3AndBelowTopics }) => ({
         throttleTimeMs: 0,
@@ -48,12 +51,12 @@ export class TransactionWorld extends ProducerWorld {
       }),
     );
     this.#handle(
-      addOffsetsToTxn,
+      addOffsetsToTxnApi,
       ({ groupId }) => groupId,
       (errorCode) => ({ throttleTimeMs: 0, errorCode }),
     );
     this.#handle(
-      txnOffsetCommit,
+      txnOffsetCommitApi,
       ({ groupId, memberId, generationIdOrMemberEpoch }) => `${groupId} ${memberId}/${generationIdOrMemberEpoch}`,
       (errorCode, { topics }) => {
         if (errorCode === 0)
@@ -68,7 +71,7 @@ export class TransactionWorld extends ProducerWorld {
       },
     );
     this.#handle(
-      endTxn,
+      endTxnApi,
       ({ committed }) => (committed ? 'commit' : 'abort'),
       (errorCode, { committed, producerEpoch }, usedVersion) => {
         if (errorCode !== 0) return { throttleTimeMs: 0, errorCode };

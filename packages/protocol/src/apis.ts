@@ -3,6 +3,18 @@ import type { MessageCodec } from './message-codec.js';
 
 export { apis };
 
+/** A request and its response. The module of each API exports one, such as `fetchApi`. */
+export interface Api<Request, Response> {
+  /** Kafka's API key. */
+  readonly key: number;
+  /** Kafka's name, such as `Fetch`. */
+  readonly name: string;
+  readonly request: MessageCodec<Request>;
+  readonly response: MessageCodec<Response>;
+  /** The decoded response refers to the received bytes, so they are copied first. */
+  readonly keepsBytes: boolean;
+}
+
 /** The two messages of an API. For their types, import the API's own module. */
 export interface ApiCodecs {
   readonly request: MessageCodec<unknown>;

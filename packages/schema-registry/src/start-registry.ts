@@ -3,9 +3,10 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { Admin } from '@millrace/admin';
-import { clientLogin, problemText, type Settings } from '@millrace/config';
-import { sslOptionsOf, type ClientOptions, type SecurityProtocol } from '@millrace/network-client';
-import { checkOptionNames, type OptionNames } from '@millrace/network-client/options';
+import { problemText, type Settings } from '@millrace/config';
+import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
+import type { ClientOptions } from '@millrace/network-client';
+import { securityOptions } from '@millrace/network-client/internal/properties';
 import { nodePlatform, type LogLevel, type Platform } from '@millrace/platform';
 import { compatibilityLevel } from '@millrace/schema';
 import { decodeText } from '@millrace/text/decode-text';
@@ -185,7 +186,7 @@ async function prepare(settings: Settings, nowMs: number): Promise<Prepared> {
       grants: settings.list('millrace.authorization.grants').map(parseGrant),
       realm: settings.string('authentication.realm'),
     });
-    return { listeners, authenticator, tls, brokerSecurity: brokerSecurity(settings) };
+    return { listeners, authenticator, tls, brokerSecurity: securityOptions(settings, 'kafkastore.') };
   } catch (error) {
     throw new RegistryStartError((error as Error).message, { cause: error });
   }
@@ -197,15 +198,6 @@ function usersOf(file: string): Users {
   } catch (error) {
     throw new TypeError(`millrace.authentication.users.file: ${file}: ${(error as Error).message}`, { cause: error });
   }
-}
-
-/** `kafkastore.ssl.truststore.location` is the `ssl.truststore.location` of the Kafka clients. */
-function brokerSecurity(settings: Settings): Prepared['brokerSecurity'] {
-  // The table allows only these names, also in small letters.
-  const securityProtocol = settings.string('kafkastore.security.protocol').toUpperCase() as SecurityProtocol;
-  const sasl = clientLogin(settings, 'kafkastore.');
-  const textOf = (name: string): string | null => (settings.isGiven(`kafkastore.${name}`) ? settings.text(`kafkastore.${name}`) : null);
-  return { securityProtocol, ...(securityProtocol.endsWith('SSL') && { ssl: sslOptionsOf(textOf) }), ...(sasl !== null && { sasl }) };
 }
 
 /** Creates or checks the topic and returns the cluster ID. */

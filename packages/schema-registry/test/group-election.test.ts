@@ -1,8 +1,8 @@
-import { api, heartbeat, joinGroup, leaveGroup, syncGroup } from '@millrace/network-client';
+import { heartbeat, joinGroup, leaveGroup, syncGroup } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
-import { findCoordinatorRequest, findCoordinatorResponse } from '@millrace/protocol/messages/find-coordinator';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import { expect, test } from 'vitest';
 import { GroupElection } from '../src/election/group-election.js';
 
@@ -17,7 +17,7 @@ class ElectionWorld {
   isMember = false;
 
   constructor() {
-    this.broker.handle(api(findCoordinatorRequest, findCoordinatorResponse), ({ coordinatorKeys }) => ({
+    this.broker.handle(findCoordinatorApi, ({ coordinatorKeys }) => ({
       throttleTimeMs: 0,
       coordinators: coordinatorKeys.map((key) => ({ key, nodeId: 1, host: 'broker', port: 9092, errorCode: 0, errorMessage: null })),
     }));

@@ -1,5 +1,5 @@
 /** Options that the serializers and deserializers of all formats share. */
-import { valueText, type OptionNames } from '@millrace/network-client/options';
+import { valueText, type OptionNames } from '@millrace/config/internal/options';
 import { nodeClock, type Clock } from '@millrace/platform';
 import type { SchemaReference, Metadata, RuleSet } from '@millrace/schema';
 import type { Part } from '@millrace/serialization';

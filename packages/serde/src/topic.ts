@@ -2,7 +2,7 @@
  * A topic as one type: how its keys and values are written and read. `encode` returns what a producer sends, `decode` takes what
  * a consumer received, so the topic, the part and the types cannot be mixed up.
  */
-import { checkOptionNames, valueText } from '@millrace/network-client/options';
+import { checkOptionNames, valueText } from '@millrace/config/internal/options';
 import { SerdeError, text, type HeadersToRead, type Part, type Serde } from '@millrace/serialization';
 import { headerOf } from './wire/headers.js';
 

@@ -1,5 +1,5 @@
 /** Where functions of the application may return promises, and what happens where they may not. */
-import { isPromise } from '@millrace/network-client';
+import { isPromise } from '@millrace/config/internal/options';
 import { checkFunction } from './arguments.js';
 import { StreamsError } from './streams-error.js';
 

@@ -2,8 +2,8 @@
  * Runs a topology in a test: without brokers, timers and waiting. As with Java's driver, all topics have one partition, and each record is
  * processed to its end before the next one. That happens before `pipeInput` returns, unless a function or a serde returns a promise: then await it.
  */
+import { checkOptionNames, valueText } from '@millrace/config/internal/options';
 import { SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';
-import { checkOptionNames, valueText } from '@millrace/network-client';
 import { prepareSerdes } from './runtime/prepare-serdes.js';
 import { continuesAfter, deadLetterOf } from './runtime/record-failures.js';
 import { streamsOptionTable } from './runtime/streams-options.js';

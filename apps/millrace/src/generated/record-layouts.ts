@@ -1,5 +1,5 @@
 // Generated from packages/*/definitions/*.api; change those and run `npm run generate`.
-import type { MessageLayout } from '../stored-records.js';
+import type { MessageLayout } from '../tools/stored-records.js';
 
 export const layouts: readonly MessageLayout[] = [
   {name:"ConsumerGroupCurrentMemberAssignmentKey",kind:"coordinator-key",key:8,versions:[0,0],flexible:32767,fields:[{name:"groupId",type:"string"},{name:"memberId",type:"string"}]},

@@ -2,9 +2,10 @@
  * A guard checks a request before its handler runs. It removes what the client may not do, and adds the errors for that to the response. So
  * handlers see only what is allowed.
  */
-import type { Decoded } from '@millrace/protocol';
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { MetadataImage } from '@millrace/metadata';
+import { ZERO_UUID } from '@millrace/protocol';
+import { AclResourceType, ErrorCode } from '@millrace/protocol';
+import type { ListenerKind } from '../dynamic-config/node-settings.js';
 import type { Access } from './node-authorizer.js';
 
 export interface Screened<Req, Res> {
@@ -15,19 +16,73 @@ export interface Screened<Req, Res> {
 }
 
 export interface GuardContext {
-  readonly node: BrokerServices;
+  readonly node: { readonly image: MetadataImage };
+  readonly listenerKind: ListenerKind;
   readonly apiVersion: number;
 }
 
-/** Returns null if the whole request is allowed. */
-export type Guard<Req, Res> = (access: Access, request: Decoded<Req>, context: GuardContext) => Screened<Decoded<Req>, Res> | null;
+/** Returns null if the whole request is allowed. `Allowed` is `never` for a guard that allows all or nothing. */
+export type Guard<Req, Res, Allowed = Req> = (access: Access, request: Req, context: GuardContext) => Screened<Allowed, Res> | null;
 
-/** A guard of any API. */
-export type AnyGuard = Guard<never, unknown>;
+/** Builds the response for a request that failed as a whole. */
+export type Refuse<Req, Res> = (errorCode: number, request: Req, apiVersion: number) => Res;
 
-/** Checks the types of a guard and erases them for the table. */
-export function guard<Req, Res>(check: Guard<Req, Res>): AnyGuard {
-  return check as unknown as AnyGuard;
+/** Runs a request as far as it is allowed, and completes its response with the errors for the rest. */
+export function runAllowed<Req>(
+  guard: Guard<Req, unknown>,
+  access: Access,
+  request: Req,
+  context: GuardContext,
+  run: (allowed: Req) => unknown,
+): unknown {
+  const screened = access.isUnlimited ? null : guard(access, request, context);
+  if (screened === null) return run(request);
+  const response = screened.request === null ? null : run(screened.request);
+  return response instanceof Promise ? response.then((ready) => screened.complete(ready)) : screened.complete(response);
+}
+
+export const everybody = (): null => null;
+
+/** The handler checks each topic or token itself, because the request does not name all of them. */
+export const checkedByHandler: () => null = everybody;
+
+/** For a request that needs one permission for the cluster. */
+export function onCluster<Req, Res>(operation: number, refuse: Refuse<Req, Res>): Guard<Req, Res, never> {
+  return (access, request, { apiVersion }) =>
+    access.allowsOnCluster(operation) ? null : denied(refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, request, apiVersion));
+}
+
+/** For a request about one group. */
+export function onGroup<Req extends { groupId: string | null }, Res>(operation: number, refuse: Refuse<Req, Res>): Guard<Req, Res, never> {
+  return (access, request, { apiVersion }) =>
+    access.allows(operation, AclResourceType.GROUP, request.groupId ?? '')
+      ? null
+      : denied(refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED, request, apiVersion));
+}
+
+/** For a request with `topics`, of which each needs the permission. Its response must have nothing but `topics` and the throttle time. */
+export function onTopics<Req extends { topics: unknown[] }, Res extends { throttleTimeMs?: number | undefined; topics: unknown[] }>(
+  operation: number,
+  nameOf: (topic: Req['topics'][number], context: GuardContext) => string | undefined,
+  refuse: (topic: Req['topics'][number], errorCode: ErrorCode) => Res['topics'][number],
+): Guard<Req, Res> {
+  return (access, request, context) => {
+    const { allowed, refused } = checkTopics(access, operation, request.topics, (topic) => nameOf(topic, context));
+    if (refused.length === 0) return null;
+    const results = refused.map(({ topic, errorCode }) => refuse(topic, errorCode));
+    return {
+      request: allowed.length === 0 ? null : { ...request, topics: allowed },
+      complete: (response) => ({ throttleTimeMs: 0, topics: [...(response?.topics ?? []), ...results] }) as Res,
+    };
+  };
+}
+
+/** The name of a topic that a request names by its ID from some version on. Undefined if there is no such topic. */
+export function requestedName(
+  { name, topicId = ZERO_UUID }: { name: string; topicId?: string },
+  { node }: GuardContext,
+): string | undefined {
+  return topicId === ZERO_UUID ? name : node.image.topicById(topicId)?.name;
 }
 
 /** The error for a type of resource. */
@@ -39,31 +94,8 @@ export function deniedCode(resourceType: number): ErrorCode {
 }
 
 /** Denies a request as a whole. */
-export function denied<Req, Res>(response: Res): Screened<Req, Res> {
+export function denied<Res>(response: Res): { readonly request: null; complete(): Res } {
   return { request: null, complete: () => response };
-}
-
-type Refuse<Req, Res> = (request: Decoded<Req>, errorCode: ErrorCode, context: GuardContext) => Res;
-
-/** For a request that needs one permission for the cluster. */
-export function onCluster<Req, Res>(operation: number, refuse: Refuse<Req, Res>): AnyGuard {
-  return guard<Req, Res>((access, request, context) =>
-    access.allowsOnCluster(operation) ? null : denied(refuse(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED, context)),
-  );
-}
-
-/** For a request about one group. */
-export function onGroup<Req extends { groupId: string }, Res>(operation: number, refuse: Refuse<Req, Res>): AnyGuard {
-  return guard<Req, Res>((access, request, context) =>
-    access.allows(operation, AclResourceType.GROUP, (request as { groupId: string }).groupId)
-      ? null
-      : denied(refuse(request, ErrorCode.GROUP_AUTHORIZATION_FAILED, context)),
-  );
-}
-
-/** Requests between the nodes of a cluster. */
-export function ofNodes<Req, Res>(refuse: Refuse<Req, Res>): AnyGuard {
-  return onCluster<Req, Res>(AclOperation.CLUSTER_ACTION, refuse);
 }
 
 /** Separates items into allowed and denied ones. Both keep their order. */
@@ -96,48 +128,33 @@ export function occurrences<Item>(
   };
 }
 
-interface TopicsRule<Req, Res, Topic, Result> {
-  readonly operation: number;
-  readonly topicsOf: (request: Decoded<Req>) => readonly Topic[];
-  /** Undefined for a topic ID that does not exist. */
-  readonly nameOf: (topic: Topic, context: GuardContext) => string | undefined;
-  /** How often a topic of the request counts in the audit log. Default: once. */
-  readonly referencesOf?: (topic: Topic) => number;
-  readonly withTopics: (request: Decoded<Req>, topics: Topic[]) => Decoded<Req>;
-  readonly refuse: (topic: Topic, errorCode: ErrorCode) => Result;
-  /** `response` is null if the handler did not run. */
-  readonly add: (response: Res | null, refused: Result[]) => Res;
-}
-
-/** For a request with a list of topics, of which each needs the permission. */
-export function checkTopics<Req, Res, Topic, Result>(
-  rule: TopicsRule<Req, Res, Topic, Result>,
+/**
+ * @param nameOf returns undefined for a topic ID that does not exist
+ * @param referencesOf how often a topic of the request counts in the audit log. Default: once
+ */
+export function checkTopics<Topic>(
   access: Access,
-  request: Decoded<Req>,
-  context: GuardContext,
-): Screened<Decoded<Req>, Res> | null {
-  const topics = rule.topicsOf(request);
+  operation: number,
+  topics: readonly Topic[],
+  nameOf: (topic: Topic) => string | undefined,
+  referencesOf?: (topic: Topic) => number,
+): { allowed: Topic[]; refused: { topic: Topic; errorCode: ErrorCode }[] } {
   // By name: the audit log has one line for a topic that the request names several times.
   const decisions = new Map<string, boolean>();
-  const references = occurrences(topics, (topic) => rule.nameOf(topic, context), rule.referencesOf);
+  const references = occurrences(topics, nameOf, referencesOf);
   const isAllowed = (topic: Topic): boolean => {
-    const name = rule.nameOf(topic, context);
+    const name = nameOf(topic);
     // A handler that waits for something could find the topic afterwards, and nobody would have checked it.
     if (name === undefined) return false;
     let decision = decisions.get(name);
     if (decision === undefined) {
-      decision = access.allows(rule.operation, AclResourceType.TOPIC, name, true, () => references(name));
+      decision = access.allows(operation, AclResourceType.TOPIC, name, true, () => references(name));
       decisions.set(name, decision);
     }
     return decision;
   };
   const { allowed, denied: refused } = split(topics, isAllowed);
-  if (refused.length === 0) return null;
-  const results = refused.map((topic) =>
-    rule.refuse(topic, rule.nameOf(topic, context) === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.TOPIC_AUTHORIZATION_FAILED),
-  );
-  return {
-    request: allowed.length === 0 ? null : rule.withTopics(request, allowed),
-    complete: (response) => rule.add(response, results),
-  };
+  const codeOf = (topic: Topic): ErrorCode =>
+    nameOf(topic) === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  return { allowed, refused: refused.map((topic) => ({ topic, errorCode: codeOf(topic) })) };
 }

@@ -11,9 +11,8 @@ import {
 import type { LogFields, Logger } from '@millrace/platform';
 import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol';
 import { AUTHORIZER_LOGGER } from '../dynamic-config/log-levels.js';
-import { ANONYMOUS } from '../network/client-connection.js';
-import { CloseConnection } from '../handlers/handler.js';
-import { StartError } from '../node/start-error.js';
+import { ANONYMOUS, CloseConnection } from '../network/client-connection.js';
+import { StartError } from '../start-error.js';
 
 /** The client of a request. */
 export interface AccessClient {

@@ -15,7 +15,7 @@ import { ErrorCode, ProtocolError, RecordBatchBuilder } from '@millrace/protocol
 import { logEvents } from '../events/log-event.js';
 import type { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import type { Partition } from '../replication/partition.js';
-import { readBatches } from './log-records.js';
+import { readBatches } from '../log-records.js';
 
 /** Largest number of records in a batch, for decisions that may be appended in parts. */
 const PART_RECORDS = 1000;

@@ -13,33 +13,27 @@ import type {
   WriteShareStateResult,
 } from '@millrace/coordinator';
 import type { RequestMeans } from '@millrace/coordinator';
-import { api, type Api, pause } from '@millrace/network-client';
+import type { Api } from '@millrace/network-client';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
-import { deleteShareGroupStateRequest, deleteShareGroupStateResponse } from '@millrace/protocol/messages/delete-share-group-state';
+import { deleteShareGroupStateApi } from '@millrace/protocol/messages/delete-share-group-state';
 import {
-  initializeShareGroupStateRequest,
-  initializeShareGroupStateResponse,
+  initializeShareGroupStateApi,
   type InitializeShareGroupStateRequestPartitionData,
 } from '@millrace/protocol/messages/initialize-share-group-state';
+import { readShareGroupStateApi, type ReadShareGroupStateRequestPartitionData } from '@millrace/protocol/messages/read-share-group-state';
 import {
-  readShareGroupStateRequest,
-  type ReadShareGroupStateRequestPartitionData,
-  readShareGroupStateResponse,
-} from '@millrace/protocol/messages/read-share-group-state';
-import {
-  readShareGroupStateSummaryRequest,
+  readShareGroupStateSummaryApi,
   type ReadShareGroupStateSummaryRequestPartitionData,
-  readShareGroupStateSummaryResponse,
 } from '@millrace/protocol/messages/read-share-group-state-summary';
 import {
-  writeShareGroupStateRequest,
+  writeShareGroupStateApi,
   type WriteShareGroupStateRequestPartitionData,
-  writeShareGroupStateResponse,
 } from '@millrace/protocol/messages/write-share-group-state';
-import { ensureShareGroupStateTopic } from '../metadata/auto-create-topics.js';
-import { SHARE_GROUP_STATE_TOPIC } from '../metadata/internal-topics.js';
-import type { BrokerServices } from '../node/broker-services.js';
-import { shareCoordinatorKey } from './share-coordinators.js';
+import { ensureShareGroupStateTopic, type TopicCreationParts } from '../metadata/auto-create-topics.js';
+import { SHARE_GROUP_STATE_TOPIC } from '../internal-topics.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
+import { shareCoordinatorKey, type ShareCoordinators } from './share-coordinators.js';
 
 export interface ShareStateRequest<Data> {
   groupId: string;
@@ -65,31 +59,31 @@ export interface ShareStateOperation<Data extends { partition: number }, Result 
 }
 
 export const initializeShareState: ShareStateOperation<InitializeShareGroupStateRequestPartitionData, InitializeShareStateResult> = {
-  api: api(initializeShareGroupStateRequest, initializeShareGroupStateResponse),
+  api: initializeShareGroupStateApi,
   decide: (core, key, data, means) => core.initialize(key, data, means),
   failed: {},
 };
 
 export const readShareState: ShareStateOperation<ReadShareGroupStateRequestPartitionData, ReadShareStateResult> = {
-  api: api(readShareGroupStateRequest, readShareGroupStateResponse),
+  api: readShareGroupStateApi,
   decide: (core, key, data, means) => core.read(key, data, means),
   failed: { stateEpoch: 0, startOffset: 0, stateBatches: [] },
 };
 
 export const writeShareState: ShareStateOperation<WriteShareGroupStateRequestPartitionData, WriteShareStateResult> = {
-  api: api(writeShareGroupStateRequest, writeShareGroupStateResponse),
+  api: writeShareGroupStateApi,
   decide: (core, key, data, means) => core.write(key, data, means),
   failed: {},
 };
 
 export const deleteShareState: ShareStateOperation<{ partition: number }, DeleteShareStateResult> = {
-  api: api(deleteShareGroupStateRequest, deleteShareGroupStateResponse),
+  api: deleteShareGroupStateApi,
   decide: (core, key, _data, means) => core.delete(key, means),
   failed: {},
 };
 
 export const readShareStateSummary: ShareStateOperation<ReadShareGroupStateSummaryRequestPartitionData, ShareStateSummary> = {
-  api: api(readShareGroupStateSummaryRequest, readShareGroupStateSummaryResponse),
+  api: readShareGroupStateSummaryApi,
   decide: (core, key, _data, means) => core.readSummary(key, means),
   failed: { stateEpoch: 0, leaderEpoch: 0, startOffset: 0 },
 };
@@ -105,9 +99,15 @@ const retried: ReadonlySet<number> = new Set([
   ErrorCode.NETWORK_EXCEPTION,
 ]);
 
+export interface ShareStateParts extends TopicCreationParts {
+  readonly nodeId: number;
+  readonly peers: BrokerPeers;
+  readonly shareStates: ShareCoordinators;
+}
+
 /** Sends a request for one share partition to its coordinator, and tries again while there is none. */
 export async function requestShareState<Data extends { partition: number }, Result extends PartitionResult>(
-  node: BrokerServices,
+  node: ShareStateParts,
   operation: ShareStateOperation<Data, Result>,
   key: SharePartitionKey,
   data: Data,
@@ -115,35 +115,35 @@ export async function requestShareState<Data extends { partition: number }, Resu
   for (let attempt = 1; ; attempt++) {
     const result = await attemptRequest(node, operation, key, data);
     if (attempt === ATTEMPTS || !retried.has(result.errorCode ?? ErrorCode.NONE)) return result;
-    await pause(node.platform.timers, Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** (attempt - 1)));
+    await sleep(node.platform.timers, backoffMs(attempt, RETRY_MS, MAX_RETRY_MS));
   }
 }
 
 async function attemptRequest<Data extends { partition: number }, Result extends PartitionResult>(
-  node: BrokerServices,
+  node: ShareStateParts,
   operation: ShareStateOperation<Data, Result>,
   key: SharePartitionKey,
   data: Data,
 ): Promise<Result> {
-  if (!(await ensureShareGroupStateTopic(node))) return failure(operation, key.partition, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  if (!(await ensureShareGroupStateTopic(node))) return failedShareState(operation, key.partition, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   const index = node.shareStates.partitionFor(shareCoordinatorKey(key));
   const leader = node.image.topicByName(SHARE_GROUP_STATE_TOPIC)?.partitions[index]?.leader ?? -1;
   // The codecs fill in the defaults of missing fields; here they are all given.
   if (leader === node.nodeId) return decideShareState(node, operation, key, data as Decoded<Data>);
-  if (leader < 0) return failure(operation, key.partition, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  if (leader < 0) return failedShareState(operation, key.partition, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   const { groupId, topicId } = key;
   try {
     const response = await node.peers.send(leader, operation.api, { groupId, topics: [{ topicId, partitions: [data] }] });
     const result = response.results[0]?.partitions[0] as Result | undefined;
-    return result ?? failure(operation, key.partition, ErrorCode.UNKNOWN_SERVER_ERROR);
+    return result ?? failedShareState(operation, key.partition, ErrorCode.UNKNOWN_SERVER_ERROR);
   } catch (error) {
-    return failure(operation, key.partition, error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION);
+    return failedShareState(operation, key.partition, error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION);
   }
 }
 
 /** Passes a request for one share partition to its coordinator on this node. */
 export function decideShareState<Data extends { partition: number }, Result extends PartitionResult>(
-  node: BrokerServices,
+  node: ShareStateParts,
   operation: ShareStateOperation<Data, Result>,
   key: SharePartitionKey,
   data: Decoded<Data>,
@@ -151,11 +151,11 @@ export function decideShareState<Data extends { partition: number }, Result exte
   return node.shareStates.handle<Result>(
     shareCoordinatorKey(key),
     (core, means) => operation.decide(core, key, data, means),
-    (errorCode) => failure(operation, key.partition, errorCode),
+    (errorCode) => failedShareState(operation, key.partition, errorCode),
   );
 }
 
-function failure<Data extends { partition: number }, Result extends PartitionResult>(
+export function failedShareState<Data extends { partition: number }, Result extends PartitionResult>(
   { failed }: ShareStateOperation<Data, Result>,
   partition: number,
   errorCode: number,

@@ -1,31 +1,33 @@
 /** Writes the markers that end a transaction: into the partitions of this node, or through the brokers that lead the others. */
-import { api, type Api } from '@millrace/network-client';
+import type { Platform } from '@millrace/platform';
 import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
-import {
-  writeTxnMarkersRequest,
-  type WriteTxnMarkersRequest,
-  type WriteTxnMarkersRequestWritableTxnMarker,
-  writeTxnMarkersResponse,
-  type WriteTxnMarkersResponse,
-} from '@millrace/protocol/messages/write-txn-markers';
-import { GROUP_METADATA_TOPIC } from '../metadata/internal-topics.js';
-import type { BrokerServices } from '../node/broker-services.js';
-import { findPartition } from '../replication/find-partition.js';
+import { writeTxnMarkersApi, type WriteTxnMarkersRequestWritableTxnMarker } from '@millrace/protocol/messages/write-txn-markers';
+import { GROUP_METADATA_TOPIC } from '../internal-topics.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
+import { findPartition, type ReplicaParts } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
+import type { GroupCoordinators } from './group-coordinators.js';
 import type { MarkerResult } from './transaction-coordinators.js';
+import type { Verifications } from './transaction-partitions.js';
 
 type Marker = WriteTxnMarkersRequestWritableTxnMarker;
 type Topics = Marker['topics'];
 
-const writeTxnMarkers: Api<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = api(writeTxnMarkersRequest, writeTxnMarkersResponse);
 const NO_LEADER = -1;
 /** From this version on, a marker has a higher epoch than the transaction that it ends (KIP-890). */
 const FIRST_VERSION_WITH_EPOCH_BUMP = 2;
 /** A transaction in this epoch can be ended only by a marker of the same epoch. */
 const LAST_PRODUCER_EPOCH = 0x7fff;
 
+interface MarkerParts extends ReplicaParts {
+  readonly platform: Platform;
+  readonly peers: BrokerPeers;
+  readonly groups: GroupCoordinators;
+  readonly verifications: Verifications;
+}
+
 /** Sends the marker to all leaders, and reports the result of each. */
-export function writeMarkerToLeaders(node: BrokerServices, marker: Marker, report: (result: MarkerResult) => void): void {
+export function writeMarkerToLeaders(node: MarkerParts, marker: Marker, report: (result: MarkerResult) => void): void {
   for (const [leader, topics] of byLeader(node, marker.topics)) {
     const part = { ...marker, topics };
     // The partition was deleted with its data, so it has no transaction to end.
@@ -33,7 +35,7 @@ export function writeMarkerToLeaders(node: BrokerServices, marker: Marker, repor
     else if (leader === NO_LEADER) report(resultOf(part, ErrorCode.LEADER_NOT_AVAILABLE));
     else if (leader === node.nodeId) void writeMarker(node, part).then(report);
     else {
-      node.peers.send(leader, writeTxnMarkers, { markers: [part] }).then(
+      node.peers.send(leader, writeTxnMarkersApi, { markers: [part] }).then(
         ({ markers: [result] }) => report(result ?? resultOf(part, ErrorCode.UNKNOWN_SERVER_ERROR)),
         () => report(resultOf(part, ErrorCode.NETWORK_EXCEPTION)),
       );
@@ -41,7 +43,7 @@ export function writeMarkerToLeaders(node: BrokerServices, marker: Marker, repor
   }
 }
 
-function byLeader(node: BrokerServices, topics: Topics): Map<number | null, Topics> {
+function byLeader(node: MarkerParts, topics: Topics): Map<number | null, Topics> {
   const found = new Map<number | null, Topics>();
   for (const { name, partitionIndexes } of topics) {
     const registrations = node.image.topicByName(name)?.partitions;
@@ -68,7 +70,7 @@ function resultOf({ producerId, topics }: Marker, errorCode: number): MarkerResu
 }
 
 /** Resolves when the marker is committed in every partition that this node leads. */
-export async function writeMarker(node: BrokerServices, marker: Marker): Promise<MarkerResult> {
+export async function writeMarker(node: MarkerParts, marker: Marker): Promise<MarkerResult> {
   const topics = marker.topics.map(async ({ name, partitionIndexes }) => ({
     name,
     partitions: await Promise.all(
@@ -83,7 +85,7 @@ export async function writeMarker(node: BrokerServices, marker: Marker): Promise
   return { producerId: marker.producerId, topics: await Promise.all(topics), unknownTags: undefined };
 }
 
-function writeTo(node: BrokerServices, partition: Partition | ErrorCode, marker: Marker): ErrorCode | Promise<ErrorCode> {
+function writeTo(node: MarkerParts, partition: Partition | ErrorCode, marker: Marker): ErrorCode | Promise<ErrorCode> {
   if (typeof partition === 'number') return partition;
   if (partition.isUnderMinIsr) return ErrorCode.NOT_ENOUGH_REPLICAS;
   const now = node.platform.clock.now();

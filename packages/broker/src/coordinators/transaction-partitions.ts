@@ -2,14 +2,16 @@
  * Makes sure that partitions belong to a transaction before its data is appended. Otherwise a late batch could start a transaction that
  * nobody ends (KIP-890).
  */
-import { api, type Api, pause } from '@millrace/network-client';
-import type { Histogram, Meter, Metrics } from '@millrace/platform';
-import type { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@millrace/protocol/messages/add-partitions-to-txn';
-import { addPartitionsToTxnRequest, addPartitionsToTxnResponse } from '@millrace/protocol/messages/add-partitions-to-txn';
+import type { MetadataImage } from '@millrace/metadata';
+import type { Histogram, Meter, Metrics, Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
+import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { batchProducerEpoch, type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
-import { TRANSACTION_STATE_TOPIC } from '../metadata/internal-topics.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { NodeSettings } from '../dynamic-config/node-settings.js';
+import { TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
 import type { Partition } from '../replication/partition.js';
+import type { TransactionCoordinators } from './transaction-coordinators.js';
 
 type Transaction = Decoded<AddPartitionsToTxnRequest>['transactions'][number];
 
@@ -21,10 +23,6 @@ interface Result {
   }[];
 }
 
-const addPartitionsApi: Api<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> = api(
-  addPartitionsToTxnRequest,
-  addPartitionsToTxnResponse,
-);
 const BROKER_VERSION = 5;
 const NO_LEADER = -1;
 
@@ -126,12 +124,22 @@ function isOpen(state: { epoch: number; currentTransactionFirstOffset: number } 
   return state !== undefined && state.currentTransactionFirstOffset >= 0 && state.epoch === epoch;
 }
 
+interface TransactionParts {
+  readonly platform: Platform;
+  readonly nodeId: number;
+  readonly image: MetadataImage;
+  readonly settings: NodeSettings;
+  readonly peers: BrokerPeers;
+  readonly transactions: TransactionCoordinators;
+  readonly verifications: Verifications;
+}
+
 /**
  * Adds the partitions to the transaction, or only verifies that they were added by the client. Then runs `append` with the error code of
  * each partition, at once, so that no marker can come in between.
  */
 export async function joinTransaction<T>(
-  node: BrokerServices,
+  node: TransactionParts,
   producer: TransactionalProducer,
   partitions: readonly Partition[],
   verifyOnly: boolean,
@@ -155,7 +163,7 @@ export async function joinTransaction<T>(
   // The markers of the last transaction are still being written. That often takes only a millisecond, so the waits begin with that and double.
   for (let waitedMs = 0; !verifyOnly && waitedMs < maxMs && firstError(result) === ErrorCode.CONCURRENT_TRANSACTIONS;) {
     const waitMs = Math.min(waitedMs + 1, backoffMs, maxMs - waitedMs);
-    await pause(node.platform.timers, waitMs);
+    await sleep(node.platform.timers, waitMs);
     waitedMs += waitMs;
     result = await ask();
   }
@@ -187,13 +195,13 @@ function firstError({ topicResults }: Result): number | undefined {
   return topicResults[0]?.resultsByPartition[0]?.partitionErrorCode;
 }
 
-async function send(node: BrokerServices, transaction: Transaction): Promise<Result> {
+async function send(node: TransactionParts, transaction: Transaction): Promise<Result> {
   const index = node.transactions.partitionFor(transaction.transactionalId);
   const leader = node.image.topicByName(TRANSACTION_STATE_TOPIC)?.partitions[index]?.leader ?? NO_LEADER;
   if (leader === node.nodeId) return addPartitions(node, transaction, BROKER_VERSION);
   if (leader === NO_LEADER) return failed(transaction, () => ErrorCode.COORDINATOR_NOT_AVAILABLE);
   try {
-    const response = await node.peers.send(leader, addPartitionsApi, { transactions: [transaction] });
+    const response = await node.peers.send(leader, addPartitionsToTxnApi, { transactions: [transaction] });
     const [result] = response.resultsByTransaction;
     return response.errorCode === ErrorCode.NONE && result !== undefined ? result : failed(transaction, () => response.errorCode);
   } catch (error) {
@@ -202,7 +210,7 @@ async function send(node: BrokerServices, transaction: Transaction): Promise<Res
 }
 
 /** Handles one transaction of an AddPartitionsToTxn request. If one partition does not exist, none is added. */
-export async function addPartitions(node: BrokerServices, transaction: Transaction, apiVersion: number): Promise<Result> {
+export async function addPartitions(node: TransactionParts, transaction: Transaction, apiVersion: number): Promise<Result> {
   const exists = (topic: string, index: number): boolean => node.image.topicByName(topic)?.partitions[index] !== undefined;
   if (transaction.topics.some(({ name, partitions }) => partitions.some((index) => !exists(name, index)))) {
     return failed(transaction, (topic, index) =>

@@ -1,7 +1,7 @@
 /** The file of `millrace.audit.log.file`: one JSON object per line. A full file becomes `<name>.1`, and older ones move up. */
 import type { BrokerConfig } from '@millrace/config';
 import { type File, FileError, type LogFields, type Logger, type Platform } from '@millrace/platform';
-import { StartError } from '../node/start-error.js';
+import { StartError } from '../start-error.js';
 
 export class AuditFile {
   readonly logger: Logger;

@@ -4,7 +4,12 @@ import { ErrorCode, errorName } from '@millrace/protocol';
 import type { OffsetCommitRequest } from '@millrace/protocol/messages/offset-commit';
 import { shortened } from './log-event.js';
 import { type RepeatedLines, shows } from './repeated-lines.js';
-import { changesOf, claimsToCoordinate, isRoutine, OFFSET_COMMIT } from './requested-changes.js';
+import { type Change, claimsToCoordinate, isRoutine, OFFSET_COMMIT } from './requested-changes.js';
+
+interface LoggedApi {
+  readonly key: number;
+  readonly changes?: ((request: never, response: never) => Change[]) | undefined;
+}
 
 export interface ChangingClient {
   readonly user: string;
@@ -36,29 +41,29 @@ export class ChangeLog {
   }
 
   /** Whether to pass this request to `record` with its response. Call it once for each request. */
-  wants(apiKey: number, request: unknown, { clientId, connection }: ChangingClient): boolean {
-    if (changesOf[apiKey] === undefined || !this.#changes.some((logger) => shows(logger, 'info'))) return false;
-    if (isRoutine(apiKey, request, clientId)) return false;
-    if (apiKey !== OFFSET_COMMIT) return (request as { validateOnly?: boolean }).validateOnly !== true;
+  wants(api: LoggedApi, request: unknown, { clientId, connection }: ChangingClient): boolean {
+    if (api.changes === undefined || !this.#changes.some((logger) => shows(logger, 'info'))) return false;
+    if (isRoutine(api.key, request, clientId)) return false;
+    if (api.key !== OFFSET_COMMIT) return (request as { validateOnly?: boolean }).validateOnly !== true;
     return (request as OffsetCommitRequest).memberId === '' && connection !== undefined && this.#commitsRarely(connection);
   }
 
   /** Records the response, which may be a promise, and returns it. */
-  whenReady(apiKey: number, request: unknown, response: unknown, client: ChangingClient): unknown {
-    if (response instanceof Promise) return response.then((ready) => this.whenReady(apiKey, request, ready, client));
-    if (response !== null) this.record(apiKey, request, response, client);
+  whenReady(api: LoggedApi, request: unknown, response: unknown, client: ChangingClient): unknown {
+    if (response instanceof Promise) return response.then((ready) => this.whenReady(api, request, ready, client));
+    if (response !== null) this.record(api, request, response, client);
     return response;
   }
 
-  record(apiKey: number, request: unknown, response: unknown, client: ChangingClient, more: LogFields = {}): void {
+  record(api: LoggedApi, request: unknown, response: unknown, client: ChangingClient, more: LogFields = {}): void {
     const { user, clientId, clientHost, connection } = client;
     const host = clientHost.includes(':') ? `[${clientHost}]` : clientHost;
     const address = connection === undefined ? clientHost : `${host}:${connection.socket.remotePort}`;
     const who = { principal: `User:${user}`, clientId, address, ...more };
     // An application can abort many transactions in a second.
-    const loggers = claimsToCoordinate(apiKey, clientId) ? this.#counted : this.#changes;
+    const loggers = claimsToCoordinate(api.key, clientId) ? this.#counted : this.#changes;
     let refusals = 0;
-    for (const { action, fields, errorCode, errorMessage } of changesOf[apiKey]!(request as never, response as never)) {
+    for (const { action, fields, errorCode, errorMessage } of api.changes!(request as never, response as never)) {
       if (errorCode === ErrorCode.NONE) write(loggers, action, { ...fields, ...who });
       else if (++refusals <= MAX_REFUSALS_PER_REQUEST) {
         // After a timeout the controller or the followers may still carry it out.

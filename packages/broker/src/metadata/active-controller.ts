@@ -8,7 +8,7 @@ import type { Histogram, Platform, Timer } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { logEvents } from '../events/log-event.js';
 import { CommitWaiters, type WaitUntil } from './commit-waiters.js';
-import type { MetadataQuorum } from './metadata-quorum.js';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
 
 /** What is fixed while the node runs; the quorum knows the rest. */
 export type ControllerSettings = Omit<ControllerOptions, 'kraftVersion' | 'kraftVersionProblem' | 'controllerIds'> & {
@@ -59,12 +59,12 @@ export class ActiveController {
         return quorum.voters.map(({ id }) => id);
       },
     });
-    controller.load(this.#quorum.image, this.#quorum.inTransaction);
+    controller.load(this.#quorum.image, this.#quorum.copy.replay.inTransaction);
     this.#controller = controller;
     this.#epoch = epoch;
     this.#watchIdle();
     try {
-      await this.decide((active) => active.activate(this.#quorum.bootstrapRecords, this.#quorum.formerLeader));
+      await this.decide((active) => active.activate(this.#quorum.copy.bootstrapRecords, this.#quorum.formerLeader));
     } catch (error) {
       // Losing the leadership in the meantime is not an error.
       if (this.#controller === controller) this.#resign('the controller cannot be activated', error);

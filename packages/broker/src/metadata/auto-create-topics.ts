@@ -1,22 +1,30 @@
 /** Creates topics on demand: for Metadata requests, and those of the coordinators for their first client. */
 import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import type { CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
+import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import { checkTopicName } from '@millrace/controller';
-import type { ChangingClient } from '../events/change-log.js';
-import type { BrokerServices } from '../node/broker-services.js';
-import { withinRoom } from '../node/partition-room.js';
-import { createTopics } from './controller-requests.js';
-import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from './internal-topics.js';
+import type { NodeSettings } from '../dynamic-config/node-settings.js';
+import type { ChangeLog, ChangingClient } from '../events/change-log.js';
+import { createdTopics } from '../events/requested-changes.js';
+import type { ControllerChannel } from './controller-channel.js';
+import { type RoomParts, withinRoom } from './partition-room.js';
+import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
 
 const BROKER_DEFAULT = -1;
+const logged = { key: createTopicsApi.key, changes: createdTopics };
+
+export interface TopicCreationParts extends RoomParts {
+  readonly settings: NodeSettings;
+  readonly controller: ControllerChannel;
+  readonly changes: ChangeLog;
+}
 
 /**
  * Creates missing topics. Returns an error code for each topic that does not exist afterwards. With `mayCreate` false, that is
  * every one.
  */
 export async function autoCreateTopics(
-  node: BrokerServices,
+  node: TopicCreationParts,
   names: readonly string[],
   mayCreate: boolean,
   client?: ChangingClient,
@@ -31,13 +39,13 @@ export async function autoCreateTopics(
   if (wanted.length === 0) return errors;
   const timeoutMs = node.controller.clientTimeoutMs;
   const request = { topics: wanted, timeoutMs, validateOnly: false };
-  const send = (part: typeof request) => node.controller.send(createTopics, part, timeoutMs);
-  const response = await withinRoom(node, createTopics.key, request, send).catch((error: unknown) => {
+  const send = (part: typeof request) => node.controller.send(createTopicsApi, part, timeoutMs);
+  const response = await withinRoom(node, 'topics', request, send).catch((error: unknown) => {
     if (isRetriableFailure(error)) return null;
     throw error;
   });
-  if (response !== null && client !== undefined && node.changes.wants(createTopics.key, request, client))
-    node.changes.record(createTopics.key, request, response, client, { isAutomatic: true });
+  if (response !== null && client !== undefined && node.changes.wants(logged, request, client))
+    node.changes.record(logged, request, response, client, { isAutomatic: true });
   // The cluster has no controller at the moment. The client will try again.
   if (response === null) for (const { name } of wanted) errors.set(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   for (const topic of response?.topics ?? []) {
@@ -49,21 +57,21 @@ export async function autoCreateTopics(
 }
 
 /** Returns false if `__consumer_offsets` does not exist and cannot be created now. */
-export function ensureGroupMetadataTopic(node: BrokerServices): Promise<boolean> {
+export function ensureGroupMetadataTopic(node: TopicCreationParts): Promise<boolean> {
   return ensureTopic(node, GROUP_METADATA_TOPIC);
 }
 
 /** Returns false if `__transaction_state` does not exist and cannot be created now. */
-export function ensureTransactionStateTopic(node: BrokerServices): Promise<boolean> {
+export function ensureTransactionStateTopic(node: TopicCreationParts): Promise<boolean> {
   return ensureTopic(node, TRANSACTION_STATE_TOPIC);
 }
 
 /** Returns false if `__share_group_state` does not exist and cannot be created now. */
-export function ensureShareGroupStateTopic(node: BrokerServices): Promise<boolean> {
+export function ensureShareGroupStateTopic(node: TopicCreationParts): Promise<boolean> {
   return ensureTopic(node, SHARE_GROUP_STATE_TOPIC);
 }
 
-async function ensureTopic(node: BrokerServices, name: string): Promise<boolean> {
+async function ensureTopic(node: TopicCreationParts, name: string): Promise<boolean> {
   if (node.image.topicByName(name) !== undefined) return true;
   const errors = await autoCreateTopics(node, [name], true);
   return errors.size === 0 && node.image.topicByName(name) !== undefined;
@@ -73,7 +81,7 @@ function plainTopic(name: string): CreateTopicsRequestCreatableTopic {
   return { name, numPartitions: BROKER_DEFAULT, replicationFactor: BROKER_DEFAULT, assignments: [], configs: [] };
 }
 
-function internalTopic(node: BrokerServices, name: string): CreateTopicsRequestCreatableTopic {
+function internalTopic(node: TopicCreationParts, name: string): CreateTopicsRequestCreatableTopic {
   if (name === TRANSACTION_STATE_TOPIC) return transactionStateTopic(node);
   if (name === SHARE_GROUP_STATE_TOPIC) return shareGroupStateTopic(node);
   const { partitions, replicationFactor, segmentBytes } = node.settings.offsetsTopic;
@@ -90,7 +98,7 @@ function internalTopic(node: BrokerServices, name: string): CreateTopicsRequestC
   };
 }
 
-function shareGroupStateTopic(node: BrokerServices): CreateTopicsRequestCreatableTopic {
+function shareGroupStateTopic(node: TopicCreationParts): CreateTopicsRequestCreatableTopic {
   const { partitions, replicationFactor, segmentBytes, minInSyncReplicas } = node.settings.shareStateTopic;
   return {
     name: SHARE_GROUP_STATE_TOPIC,
@@ -108,7 +116,7 @@ function shareGroupStateTopic(node: BrokerServices): CreateTopicsRequestCreatabl
   };
 }
 
-function transactionStateTopic(node: BrokerServices): CreateTopicsRequestCreatableTopic {
+function transactionStateTopic(node: TopicCreationParts): CreateTopicsRequestCreatableTopic {
   const { partitions, replicationFactor, segmentBytes, minInSyncReplicas } = node.settings.transactionsTopic;
   return {
     name: TRANSACTION_STATE_TOPIC,

@@ -3,7 +3,6 @@
  * or it changes, requests are repeated until their timeout. A change to the metadata is in this node's image when its response is returned.
  */
 import {
-  api,
   type Api,
   type BrokerConnection,
   ConnectionPool,
@@ -15,20 +14,23 @@ import {
   type Versioned,
 } from '@millrace/network-client';
 import { NetworkError, type Platform } from '@millrace/platform';
-import { type Decoded, decodeResponseHeader, ErrorCode, KafkaError, type MessageCodec, Reader } from '@millrace/protocol';
-import { envelopeRequest, envelopeResponse, type EnvelopeRequest, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
+import { decodeResponseHeader, ErrorCode, KafkaError, Reader } from '@millrace/protocol';
+import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
+import { envelopeApi } from '@millrace/protocol/messages/envelope';
 import type { VoterChangeMessage } from '@millrace/raft';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { ClientQuotas, QuotaClient } from '../quotas/client-quotas.js';
 import type { ActiveController } from './active-controller.js';
-import { controllerRequest, describeQuorum, listPartitionReassignments } from './controller-requests.js';
+import type { ControllerRequest } from './controller-requests.js';
 import { encodePrincipal } from './forwarded-principal.js';
-import { CLUSTER_METADATA_TOPIC } from './internal-topics.js';
-import type { MetadataQuorum } from './metadata-quorum.js';
-import type { QuorumPeers } from './quorum-peers.js';
+import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
+import type { QuorumPeers } from '../quorum/quorum-peers.js';
 
 export interface ControllerChannelOptions {
   readonly nodeId: number;
+  /** The requests that this node sends in its own name. */
+  readonly ownRequests: readonly ControllerRequest<never, unknown>[];
   /** Default timeout of a request, including its retries. */
   readonly requestTimeoutMs: number;
   /** controller.socket.timeout.ms, for one attempt */
@@ -50,14 +52,6 @@ export interface Forwarded {
   readonly clientHost: string;
   readonly connection: { readonly isClosed: boolean };
 }
-
-const envelope: Api<EnvelopeRequest, EnvelopeResponse> = api(envelopeRequest, envelopeResponse);
-/** The first versions of CreateTopics, DeleteTopics and CreatePartitions whose clients know THROTTLING_QUOTA_EXCEEDED (KIP-599). */
-const strictMutationsSince: ReadonlyMap<number, number> = new Map([
-  [19, 6],
-  [20, 5],
-  [37, 3],
-]);
 /** A node whose image lags for longer responds without the change in it. The change itself has succeeded. */
 const MAX_CATCH_UP_MS = 2000;
 const MAX_RESPONSE_BYTES = 128 * 1024 * 1024;
@@ -139,16 +133,19 @@ export class ControllerChannel {
     timeoutMs: number = this.#options.requestTimeoutMs,
     maxVersion: number = of.request.maxVersion,
   ): Promise<Response> {
+    const known = this.#options.ownRequests.find(({ api }) => api.key === of.key) as ControllerRequest<Request, Response> | undefined;
+    // The leader of the quorum responds to DescribeQuorum without a decision.
+    if (known === undefined && of.key !== describeQuorumApi.key) throw new Error(`${of.name} is not among the node's own requests`);
     return this.#retry(
       timeoutMs,
       () => !this.#closed,
       async (remainingMs) => {
-        if (this.#local?.isActive === true) return this.#unlessFull(this.decide(of, request, of.request.maxVersion, null), remainingMs);
+        if (this.#local?.isActive === true) return this.#unlessFull(this.decide(known, request, of.request.maxVersion, null), remainingMs);
         const connection = await this.#connection(of.name);
         const response = await connection.send(of, request as Versioned<Request>, { timeoutMs: remainingMs, maxVersion });
         const { errorCode } = response as { errorCode?: number };
         if (errorCode === ErrorCode.NOT_CONTROLLER) throw new KafkaError(errorCode);
-        await this.#catchUpAfter(of.key);
+        await this.#catchUpAfter(known);
         return response as Response;
       },
     );
@@ -159,11 +156,7 @@ export class ControllerChannel {
    * it to another broker, and a second deletion could delete a topic that was created in the meantime.
    * @throws the same errors as `send`
    */
-  forward<Request, Response>(
-    codecs: { readonly request: MessageCodec<Request>; readonly response: MessageCodec<Response> },
-    request: Decoded<Request>,
-    client: Forwarded,
-  ): Promise<Response> {
+  forward<Request, Response>(known: ControllerRequest<Request, Response>, request: Request, client: Forwarded): Promise<Response> {
     const isWanted = (): boolean => !client.connection.isClosed;
     let wasSent = false;
     return this.#retry(
@@ -172,10 +165,10 @@ export class ControllerChannel {
       async (remainingMs) => {
         const { apiVersion } = client;
         if (this.#local?.isActive === true) {
-          const response = this.decide(api(codecs.request, codecs.response), request as unknown as Request, apiVersion, client);
+          const response = this.decide(known, request, apiVersion, client);
           return this.#unlessFull(response, this.clientTimeoutMs);
         }
-        const connection = await this.#connection(envelope.name).catch((error: unknown) => {
+        const connection = await this.#connection(envelopeApi.name).catch((error: unknown) => {
           // The client may repeat a request that no controller got. It would not do that after REQUEST_TIMED_OUT.
           throw error instanceof NetworkError && !wasSent
             ? new KafkaError(ErrorCode.NOT_CONTROLLER, error.message, { cause: error })
@@ -184,18 +177,16 @@ export class ControllerChannel {
         wasSent = true;
         const message = {
           // The forwarded request has its header, but not the size that begins a frame.
-          requestData: Buffer.concat(requestFrame(codecs.request, request as unknown as Request, apiVersion, 0, client.clientId)).subarray(
-            4,
-          ),
+          requestData: Buffer.concat(requestFrame(known.api.request, request, apiVersion, 0, client.clientId)).subarray(4),
           requestPrincipal: encodePrincipal(client.user),
           clientHostAddress: addressBytes(client.clientHost),
         };
-        const { errorCode, responseData } = await connection.send(envelope, message, { timeoutMs: remainingMs });
+        const { errorCode, responseData } = await connection.send(envelopeApi, message, { timeoutMs: remainingMs });
         if (errorCode !== ErrorCode.NONE || responseData === null) throw new KafkaError(errorCode);
-        await this.#catchUpAfter(codecs.request.apiKey!);
+        await this.#catchUpAfter(known);
         const reader = new Reader(responseData);
-        decodeResponseHeader(reader, codecs.response, apiVersion);
-        return codecs.response.decode(reader, apiVersion) as unknown as Response;
+        decodeResponseHeader(reader, known.api.response, apiVersion);
+        return known.api.response.decode(reader, apiVersion) as unknown as Response;
       },
       this.clientTimeoutMs,
     );
@@ -207,16 +198,15 @@ export class ControllerChannel {
    * @throws KafkaError NOT_CONTROLLER if another node leads
    */
   async decide<Request, Response>(
-    of: Api<Request, Response>,
+    known: ControllerRequest<Request, Response> | undefined,
     request: Request,
     apiVersion: number,
     client: QuotaClient | null,
   ): Promise<Response> {
-    const known = controllerRequest(of.key);
     if (known === undefined || this.#local === null) throw new KafkaError(ErrorCode.NOT_CONTROLLER);
-    if (known.voterChange !== undefined) return this.#changeVoters(known.voterChange(request as never)) as Promise<Response>;
+    if ('voterChange' in known) return this.#changeVoters(known.voterChange(request)) as Promise<Response>;
     const { deleteTopicEnabled, hasAuthorizer } = this.#options;
-    const strictSince = strictMutationsSince.get(of.key);
+    const strictSince = known.strictMutationsSince;
     const quota = client === null || strictSince === undefined ? null : this.#quotas.mutations(client, apiVersion >= strictSince);
     const details = {
       apiVersion,
@@ -227,7 +217,7 @@ export class ControllerChannel {
       takeMutations: quota?.take,
     };
     const response = await this.#local.decide(
-      (controller, context) => known.decide(controller, request as never, { ...context, ...details }),
+      (controller, context) => known.decide(controller, request, { ...context, ...details }),
       known.isForwarded ? 'applied' : 'committed',
     );
     const throttleTimeMs = quota?.throttleTimeMs() ?? 0;
@@ -239,12 +229,12 @@ export class ControllerChannel {
    * created, and a client would not find its own change on the same connection. No response has the offset of its records, so this asks for
    * the high watermark of the metadata log.
    */
-  async #catchUpAfter(apiKey: number): Promise<void> {
-    if (controllerRequest(apiKey)?.isForwarded !== true || apiKey === listPartitionReassignments.key || !this.#mayDescribeQuorum) return;
+  async #catchUpAfter<Request, Response>(known: ControllerRequest<Request, Response> | undefined): Promise<void> {
+    if (known?.isForwarded !== true || known.isReadOnly === true || !this.#mayDescribeQuorum) return;
     const catchUp = async (): Promise<void> => {
       const connection = await this.#connection('CatchUp');
       const request = { topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }] };
-      const { errorCode, topics } = await connection.send(describeQuorum, request);
+      const { errorCode, topics } = await connection.send(describeQuorumApi, request);
       if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) this.#mayDescribeQuorum = false;
       await this.#quorum.applied((topics[0]?.partitions[0]?.highWatermark ?? 0) - 1);
     };

@@ -1,8 +1,8 @@
 /** Hands out producer IDs. The controller assigns them to the broker in blocks (KIP-730). */
 import type { Timers } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
+import { allocateProducerIdsApi } from '@millrace/protocol/messages/allocate-producer-ids';
 import type { ControllerChannel } from './controller-channel.js';
-import { allocateProducerIds } from './controller-requests.js';
 
 /** Less than the request timeout of Kafka's console producer, 1.5 s, so that it gets the response while there is no controller. */
 const MAX_WAIT_MS = 1000;
@@ -60,7 +60,7 @@ export class ProducerIds {
 
   async #fetch(): Promise<boolean> {
     const request = { brokerId: this.#brokerId, brokerEpoch: this.#brokerEpoch() };
-    const block = await this.#controller.send(allocateProducerIds, request).catch(() => null);
+    const block = await this.#controller.send(allocateProducerIdsApi, request).catch(() => null);
     if (block?.errorCode !== ErrorCode.NONE) return false;
     this.#next = block.producerIdStart;
     this.#end = block.producerIdStart + block.producerIdLen;

@@ -1,9 +1,8 @@
 import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode, errorMessage } from '@millrace/protocol';
-import type { CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
-import type { BrokerServices } from '../node/broker-services.js';
-import { withinRoom } from '../node/partition-room.js';
-import { createTopics } from './controller-requests.js';
+import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
+import type { TopicCreationParts } from './auto-create-topics.js';
+import { withinRoom } from './partition-room.js';
 
 /** The errors of more topics are forgotten, and their creation is tried again earlier. */
 const MAX_ERRORS = 1_000;
@@ -22,7 +21,7 @@ export class StreamsTopics {
    * Creates the topics, except those that failed less than `retryAfterMs` ago.
    * @returns the reasons of these failures by topic
    */
-  create(node: BrokerServices, topics: readonly CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Map<string, string> {
+  create(node: TopicCreationParts, topics: readonly CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Map<string, string> {
     const now = node.platform.clock.now();
     for (const [name, { retryMs }] of this.#failures) if (retryMs <= now) this.#failures.delete(name);
     const missing = topics.filter(({ name }) => !this.#failures.has(name) && !this.#beingCreated.has(name));
@@ -32,7 +31,7 @@ export class StreamsTopics {
     );
   }
 
-  async #send(node: BrokerServices, topics: CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Promise<void> {
+  async #send(node: TopicCreationParts, topics: CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Promise<void> {
     const timeoutMs = node.controller.clientTimeoutMs;
     const fail = (name: string, reason: string): void => {
       if (this.#failures.size < MAX_ERRORS) this.#failures.set(name, { reason, retryMs: node.platform.clock.now() + retryAfterMs });
@@ -40,7 +39,7 @@ export class StreamsTopics {
     for (const { name } of topics) this.#beingCreated.add(name);
     try {
       const request = { topics, timeoutMs, validateOnly: false };
-      const response = await withinRoom(node, createTopics.key, request, (part) => node.controller.send(createTopics, part, timeoutMs));
+      const response = await withinRoom(node, 'topics', request, (part) => node.controller.send(createTopicsApi, part, timeoutMs));
       for (const { name, errorCode, errorMessage: message } of response.topics) {
         // Another member may have had them created at the same time.
         if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;

@@ -1,7 +1,6 @@
 /** Kafka's metrics of the connections of clients. The single thread of this node is their network processor 0. */
 import { type ConnectionTraffic, Traffic } from '@millrace/network-client';
 import { Measurement, type Metrics, type Platform } from '@millrace/platform';
-import type { RequestMemory } from '../network/request-memory.js';
 import { idleShare } from './idle-time.js';
 import { sum } from './sums.js';
 
@@ -24,7 +23,7 @@ export class NetworkMetrics {
   readonly #connections = new Set<Iterable<ObservedConnection>>();
   readonly #listeners: ListenerMetrics[] = [];
 
-  constructor(platform: Platform, memory: RequestMemory) {
+  constructor(platform: Platform, memory: { readonly heldBytes: number; readonly limitBytes: number }) {
     this.#platform = platform;
     const { metrics } = platform;
     this.#accepted = new Measurement(platform.clock);

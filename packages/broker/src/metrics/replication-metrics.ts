@@ -1,9 +1,13 @@
 /** Kafka's metrics of replication: bytes, lag, and changes of in-sync replicas. */
 import type { Meter, Metrics } from '@millrace/platform';
-import type { Partition } from '../replication/partition.js';
 
 const MANAGER = 'kafka.server:type=ReplicaManager,name=';
 const TOPICS = 'kafka.server:type=BrokerTopicMetrics,name=';
+
+interface Partition {
+  readonly topic: string;
+  readonly index: number;
+}
 
 export interface FetcherMeters {
   readonly requests: Meter;

@@ -5,7 +5,6 @@
 import type { ConnectionTraffic } from '@millrace/network-client';
 import type { Clock, Connection, ConnectionHandler, Logger, Timer, Timers } from '@millrace/platform';
 import { ProtocolError } from '@millrace/protocol';
-import { CloseConnection } from '../handlers/handler.js';
 import type { ObservedConnection } from '../metrics/network-metrics.js';
 import { FrameAssembler } from './frame-assembler.js';
 import type { FrameMemory, FramePool } from './frame-pool.js';
@@ -417,5 +416,13 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
       },
       { keepAlive: false },
     );
+  }
+}
+
+/** Thrown by a handler that cannot respond: the connection is closed with this reason. */
+export class CloseConnection extends Error {
+  constructor(reason: string) {
+    super(reason);
+    this.name = 'CloseConnection';
   }
 }

@@ -3,7 +3,8 @@
  * connection can ask for the supported versions and choose a mechanism, and nothing else is decoded.
  */
 import type { ListenerSasl, SaslMechanismName } from '@millrace/config';
-import { type DelegationToken, scramKey } from '@millrace/metadata';
+import { type DelegationToken, type MetadataImage, scramKey } from '@millrace/metadata';
+import type { Platform } from '@millrace/platform';
 import { decodeRequestHeader, encodeResponseFrame, ErrorCode, type MessageCodec, Reader } from '@millrace/protocol';
 import {
   saslAuthenticateRequest,
@@ -28,9 +29,8 @@ import {
   scramMechanisms,
   TokenRefused,
 } from '@millrace/protocol/sasl';
-import { CloseConnection } from '../handlers/handler.js';
-import type { BrokerServices } from '../node/broker-services.js';
-import type { ClientConnection, RequestRunner, Respond } from './client-connection.js';
+import type { ChangeLog } from '../events/change-log.js';
+import { type ClientConnection, CloseConnection, type RequestRunner, type Respond } from './client-connection.js';
 import type { FrameMemory } from './frame-pool.js';
 import { PendingLogins } from './pending-logins.js';
 import type { Piece } from './response-writer.js';
@@ -97,16 +97,22 @@ type RespondToLogin = (
   sessionLifetimeMs: number,
 ) => readonly Piece[] | null;
 
+interface LoginParts {
+  readonly platform: Platform;
+  readonly image: MetadataImage;
+  readonly changes: ChangeLog;
+}
+
 export class SaslGate implements RequestRunner {
   readonly #next: RequestRunner;
-  readonly #node: Pick<BrokerServices, 'platform' | 'image' | 'changes'>;
+  readonly #node: LoginParts;
   readonly #options: SaslGateOptions;
   readonly #states = new WeakMap<ClientConnection, State>();
   readonly #pending: PendingLogins;
   /** Deriving the keys takes milliseconds, so each is derived once. */
   readonly #tokenKeys = new WeakMap<DelegationToken, Map<ScramMechanism, Promise<ScramCredentialKeys>>>();
 
-  constructor(next: RequestRunner, node: Pick<BrokerServices, 'platform' | 'image' | 'changes'>, options: SaslGateOptions) {
+  constructor(next: RequestRunner, node: LoginParts, options: SaslGateOptions) {
     this.#next = next;
     this.#node = node;
     this.#options = options;

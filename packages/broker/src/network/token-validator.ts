@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { SignedTokenRules, TokenRules, UnsecuredTokenRules } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import { fetchAfterLookup } from '@millrace/platform/internal';
+import { backoffMs } from '@millrace/platform/internal/waiting';
 import { type AcceptedToken, TokenRefused } from '@millrace/protocol/sasl';
 import { decodeText } from '@millrace/text/decode-text';
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTPayload, jwtVerify, type JWTVerifyGetKey, UnsecuredJWT } from 'jose';
@@ -123,6 +124,7 @@ class RemoteKeys implements IssuerKeys {
   #fetchedMs = 0;
   #triedMs = 0;
   /** How long to wait after a failure. */
+  #failures = 0;
   #backoffMs = 0;
 
   /** Fetches the keys at once, so that the log shows early if that fails. */
@@ -166,10 +168,10 @@ class RemoteKeys implements IssuerKeys {
       if (!response.ok) throw new Error(`status ${response.status}`);
       this.#keys = createLocalJWKSet((await response.json()) as JSONWebKeySet);
       this.#fetchedMs = clock.monotonic();
-      this.#backoffMs = 0;
+      this.#failures = this.#backoffMs = 0;
       return this.#keys;
     } catch (error) {
-      this.#backoffMs = Math.min(retryBackoffMaxMs, Math.max(retryBackoffMs, this.#backoffMs * 2));
+      this.#backoffMs = backoffMs(++this.#failures, retryBackoffMs, retryBackoffMaxMs);
       const { cause, message } = error as Error;
       const reason = cause instanceof Error ? cause.message : message;
       logger.warn(`cannot fetch the keys that verify tokens from ${jwksUrl}: ${reason}`);

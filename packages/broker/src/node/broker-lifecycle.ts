@@ -2,14 +2,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BrokerConfig } from '@millrace/config';
 import { type MetadataImage, supportedFeatures, supportsDirectoryAssignment } from '@millrace/metadata';
-import { pause } from '@millrace/network-client';
 import type { Platform, Timer } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorName, isRetriable } from '@millrace/protocol';
-import type { BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
-import type { BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
+import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
+import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
-import { brokerHeartbeat, brokerRegistration } from '../metadata/controller-requests.js';
-import { StartError } from './start-error.js';
+import { StartError } from '../start-error.js';
 
 export interface AdvertisedListener {
   name: string;
@@ -103,11 +102,13 @@ export class BrokerLifecycle {
     const deadline = clock.monotonic() + this.#config.int('initial.broker.registration.timeout.ms');
     for (let attempt = 0; !this.#isStopped; attempt++) {
       const remainingMs = Math.max(1, deadline - clock.monotonic());
-      const { errorCode, brokerEpoch = -1 } = await this.#channel.send(brokerRegistration, request, remainingMs).catch((error: unknown) => {
-        throw new StartError(`Cannot register broker ${request.brokerId}: no controller of the cluster responds: ${String(error)}`, {
-          cause: error,
+      const { errorCode, brokerEpoch = -1 } = await this.#channel
+        .send(brokerRegistrationApi, request, remainingMs)
+        .catch((error: unknown) => {
+          throw new StartError(`Cannot register broker ${request.brokerId}: no controller of the cluster responds: ${String(error)}`, {
+            cause: error,
+          });
         });
-      });
       if (errorCode === ErrorCode.NONE) {
         this.#epoch = brokerEpoch;
         this.#registration = request;
@@ -117,7 +118,7 @@ export class BrokerLifecycle {
       const mayPass = errorCode === ErrorCode.DUPLICATE_BROKER_REGISTRATION || isRetriable(errorCode);
       if (!mayPass || clock.monotonic() >= deadline) throw new StartError(refusalText(request.brokerId, errorCode));
       if (attempt === 0) logger.info(`broker ${request.brokerId} is not registered yet: ${refusalText(request.brokerId, errorCode)}`);
-      await pause(timers, Math.min(100, this.#config.int('broker.heartbeat.interval.ms')));
+      await sleep(timers, Math.min(100, this.#config.int('broker.heartbeat.interval.ms')));
     }
   }
 
@@ -144,7 +145,7 @@ export class BrokerLifecycle {
   #registerAgain(registration: BrokerRegistrationRequest): void {
     this.#isRefreshing = true;
     this.#channel
-      .send(brokerRegistration, registration)
+      .send(brokerRegistrationApi, registration)
       .then(
         ({ errorCode }) => (errorCode === ErrorCode.NONE ? null : errorName(errorCode)),
         (error: unknown) => String(error),
@@ -165,7 +166,7 @@ export class BrokerLifecycle {
     while (!this.#isStopped) {
       const response = await this.#heartbeat(false).catch(() => null);
       if (response?.isFenced === false) break;
-      await pause(this.#platform.timers, EAGER_INTERVAL_MS);
+      await sleep(this.#platform.timers, EAGER_INTERVAL_MS);
     }
     this.#schedule();
   }
@@ -186,7 +187,7 @@ export class BrokerLifecycle {
         logger.warn(`stopping without handing over leaderships: ${failureText(error)}`, failureFields(error));
         return;
       }
-      await pause(timers, SHUTDOWN_INTERVAL_MS);
+      await sleep(timers, SHUTDOWN_INTERVAL_MS);
     }
     logger.warn(`the leaderships were not handed over within ${limitMs} ms; stopping anyway`);
   }
@@ -207,7 +208,7 @@ export class BrokerLifecycle {
       ...(offlineDirectories.length > 0 && { offlineLogDirs: [...offlineDirectories] }),
       ...(cordonedDirectories !== null && { cordonedLogDirs: [...cordonedDirectories] }),
     };
-    const response = await this.#channel.send(brokerHeartbeat, request, timeoutMs);
+    const response = await this.#channel.send(brokerHeartbeatApi, request, timeoutMs);
     if (response.errorCode !== ErrorCode.NONE) throw new RefusedHeartbeat(heartbeatRefusal(this.#config.nodeId, response.errorCode));
     this.#reportedDirectories = offlineDirectories.length;
     this.#unreportedSinceMs = null;

@@ -1,11 +1,10 @@
 /** Keeps this controller registered (KIP-919). Feature levels are raised only if all registered controllers support them. */
 import { type MetadataImage, supportedFeatures, supportsControllerRegistration } from '@millrace/metadata';
-import { pause } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorName } from '@millrace/protocol';
-import type { ControllerRegistrationRequest } from '@millrace/protocol/messages/controller-registration';
+import { controllerRegistrationApi, type ControllerRegistrationRequest } from '@millrace/protocol/messages/controller-registration';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
-import { controllerRegistration } from '../metadata/controller-requests.js';
 import type { AdvertisedListener } from './broker-lifecycle.js';
 
 const RETRY_MS = 1000;
@@ -18,8 +17,8 @@ export class ControllerRegistration {
   #image: MetadataImage;
   #isSending = false;
   #isStopped = false;
-  /** The time until the next registration. Without it, two controllers with the same ID would replace each other's without a pause. */
-  #intervalMs = RETRY_MS;
+  /** Each one doubles the time until the next. Otherwise two controllers with the same ID would replace each other's without a pause. */
+  #registrations = 0;
 
   constructor(
     platform: Platform,
@@ -61,19 +60,18 @@ export class ControllerRegistration {
       this.#isSending = false;
       this.update(this.#image);
     };
-    this.#platform.timers.schedule(this.#intervalMs, check, { keepAlive: false });
-    this.#intervalMs = Math.min(2 * this.#intervalMs, MAX_INTERVAL_MS);
+    this.#platform.timers.schedule(backoffMs(++this.#registrations, RETRY_MS, MAX_INTERVAL_MS), check, { keepAlive: false });
   }
 
   async #send(): Promise<void> {
     while (!this.#isStopped && supportsControllerRegistration(this.#image.metadataVersion)) {
-      const reason = await this.#channel.send(controllerRegistration, this.#request).then(
+      const reason = await this.#channel.send(controllerRegistrationApi, this.#request).then(
         ({ errorCode }) => (errorCode === ErrorCode.NONE ? null : errorName(errorCode)),
         (error: unknown) => String(error),
       );
       if (reason === null) return;
       if (!this.#isStopped) this.#platform.logger.info(`this controller is not registered yet: ${reason}`);
-      await pause(this.#platform.timers, RETRY_MS);
+      await sleep(this.#platform.timers, RETRY_MS);
     }
   }
 }

@@ -11,8 +11,8 @@ import {
 import { FileError, type Platform } from '@millrace/platform';
 import { bootstrapSnapshotId, snapshotFileName, type Voter, writeSnapshot } from '@millrace/raft';
 import { makeDurableDirectory, readMetaProperties, writeMetaProperties } from '@millrace/storage';
-import { CLUSTER_METADATA_TOPIC } from '../metadata/internal-topics.js';
-import { StartError } from './start-error.js';
+import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import { StartError } from '../start-error.js';
 
 export interface FormatOptions extends BootstrapOptions {
   /** Ignored if one of the node's directories is already formatted. The others then join its cluster. */

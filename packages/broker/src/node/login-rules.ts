@@ -4,7 +4,7 @@ import { type BrokerConfig, interNodeLogin, listenerSasl, type ListenerSasl, typ
 import type { Platform } from '@millrace/platform';
 import type { LoginRules } from '../network/sasl-gate.js';
 import type { TokenValidator } from '../network/token-validator.js';
-import { StartError } from './start-error.js';
+import { StartError } from '../start-error.js';
 
 /**
  * Returns a function that returns the current rules. It keeps the earlier ones if dynamic settings cannot be used.

@@ -1,15 +1,15 @@
-/** The pages `/ready` and `/can-stop`. Each check returns null, or why it fails. */
-import { describeQuorum } from '../metadata/controller-requests.js';
-import { CLUSTER_METADATA_TOPIC } from '../metadata/internal-topics.js';
-import type { BrokerServices } from './broker-services.js';
-import { type CheckedPartition, type CheckedVoter, stopProblem } from './stop-check.js';
+/** The pages `/ready`, `/caught-up` and `/can-stop`. Each check returns null, or why it fails. */
+import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
+import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import type { NodeServices } from '../apis/services.js';
+import { type CheckedPartition, type CheckedVoter, isVoterInSync, stopProblem } from './stop-check.js';
 
 const QUORUM_TIMEOUT_MS = 2000;
 
 type Check = () => Promise<{ readonly passes: boolean; readonly text: string }>;
 
-/** By the path of their page. */
-export function nodeChecks(node: BrokerServices, isRunning: () => boolean): Map<string, Check> {
+/** By the path of their page. `companions` are the brokers that stop together with this one. */
+export function nodeChecks(node: NodeServices, isRunning: () => boolean, companions: readonly number[] = []): Map<string, Check> {
   const check = (passed: string, failed: string, problemOf: () => Promise<string | null> | string | null): Check => {
     // Requests at the same time share one run, so that a flood of them cannot fill the queue to the controller.
     let running: ReturnType<Check> | null = null;
@@ -21,30 +21,50 @@ export function nodeChecks(node: BrokerServices, isRunning: () => boolean): Map<
   };
   return new Map([
     ['/ready', check('ready', 'not ready', () => readinessProblem(node))],
-    ['/can-stop', check('can stop', 'do not stop', () => whyNodeMustStay(node, false))],
-    ['/can-stop/skip-unavoidable', check('can stop', 'do not stop', () => whyNodeMustStay(node, true))],
+    ['/caught-up', check('caught up', 'not caught up', () => readinessProblem(node) ?? whyNodeIsBehind(node))],
+    ['/can-stop', check('can stop', 'do not stop', () => whyNodeMustStay(node, false, companions))],
+    ['/can-stop/skip-unavoidable', check('can stop', 'do not stop', () => whyNodeMustStay(node, true, companions))],
   ]);
 }
 
 /** For a node that has started and does not stop. */
-export function readinessProblem({ quorum, image, nodeId, dynamicConfig }: BrokerServices): string | null {
+export function readinessProblem({ quorum, image, nodeId, dynamicConfig }: NodeServices): string | null {
   if (quorum.msWithoutLeader > 0) return 'the node has no contact with a leader of the quorum';
   if (quorum.isWaitingForRoom) return 'the disk of the metadata log is full';
   return dynamicConfig.broker.isBroker && image.brokers.get(nodeId)?.fenced !== false ? 'the broker is fenced' : null;
 }
 
-export async function whyNodeMustStay(node: BrokerServices, skipsUnavoidable: boolean): Promise<string | null> {
-  const voters = node.quorum.msWithoutLeader > 0 ? null : await votersOf(node).catch(() => null);
-  if (voters === null) return 'the node gets no response from a leader of the quorum, so it does not know the state of the cluster';
-  return stopProblem({ nodeId: node.nodeId, partitions: partitionsOf(node), voters, skipsUnavoidable });
+/** Leaves out partitions without a leader, which nobody can copy, and replicas that a reassignment adds, on which nothing relies yet. */
+export async function whyNodeIsBehind(node: NodeServices): Promise<string | null> {
+  const { image, nodeId } = node;
+  for (const { name, partitions } of image.topics.byId.values()) {
+    const behind = partitions.findIndex(
+      ({ leader, replicas, addingReplicas, isr }) =>
+        leader >= 0 && replicas.includes(nodeId) && !addingReplicas.includes(nodeId) && !isr.includes(nodeId),
+    );
+    if (behind >= 0) return `the replica of ${name}-${behind} is not in sync`;
+  }
+  const voters = await votersOf(node).catch(() => null);
+  const isInSync = voters?.every((voter) => voter.replicaId !== nodeId || isVoterInSync(voter, voters));
+  return isInSync === true ? null : 'the metadata log is not in sync';
 }
 
-async function votersOf({ quorum, controller, nodeId }: BrokerServices): Promise<readonly CheckedVoter[] | null> {
+export async function whyNodeMustStay(
+  node: NodeServices,
+  skipsUnavoidable: boolean,
+  companions: readonly number[] = [],
+): Promise<string | null> {
+  const voters = node.quorum.msWithoutLeader > 0 ? null : await votersOf(node).catch(() => null);
+  if (voters === null) return 'the node gets no response from a leader of the quorum, so it does not know the state of the cluster';
+  return stopProblem({ nodeId: node.nodeId, companions, partitions: partitionsOf(node), voters, skipsUnavoidable });
+}
+
+async function votersOf({ quorum, controller, nodeId }: NodeServices): Promise<readonly CheckedVoter[] | null> {
   if (quorum.voters.every(({ id }) => id !== nodeId)) return [];
   const partitions = [{ partitionIndex: 0, unknownTags: undefined }];
   const request = { topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions, unknownTags: undefined }], unknownTags: undefined };
   const { topics } =
-    quorum.leaderId === nodeId ? quorum.describe(request, 1) : await controller.send(describeQuorum, request, QUORUM_TIMEOUT_MS);
+    quorum.leaderId === nodeId ? quorum.describe(request, 1) : await controller.send(describeQuorumApi, request, QUORUM_TIMEOUT_MS);
   const voters = topics[0]?.partitions[0]?.currentVoters ?? [];
   if (voters.length === 0) return null;
   return voters.map(({ replicaId, lastFetchTimestamp = -1, lastCaughtUpTimestamp = -1 }) => ({
@@ -54,7 +74,7 @@ async function votersOf({ quorum, controller, nodeId }: BrokerServices): Promise
   }));
 }
 
-function* partitionsOf({ image, nodeId, dynamicConfig }: BrokerServices): Generator<CheckedPartition> {
+function* partitionsOf({ image, nodeId, dynamicConfig }: NodeServices): Generator<CheckedPartition> {
   for (const { name: topic, partitions } of image.topics.byId.values()) {
     if (!partitions.some(({ isr }) => isr.includes(nodeId))) continue;
     const { minInSyncReplicas } = dynamicConfig.ofTopic(image, topic);

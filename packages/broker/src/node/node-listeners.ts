@@ -11,7 +11,7 @@ import {
 } from '@millrace/config';
 import { NetworkError, type Platform } from '@millrace/platform';
 import type { AdvertisedListener } from './broker-lifecycle.js';
-import type { BrokerServices } from './broker-services.js';
+import type { NodeServices } from '../apis/services.js';
 import { NetworkMetrics } from '../metrics/network-metrics.js';
 import { Acceptor } from '../network/acceptor.js';
 import { ANONYMOUS } from '../network/client-connection.js';
@@ -19,11 +19,11 @@ import { ConnectionAdmission, type ConnectionLimits } from '../network/connectio
 import { RequestMemory } from '../network/request-memory.js';
 import { FramePool } from '../network/frame-pool.js';
 import { BufferPool } from '../network/response-writer.js';
-import { Router } from '../network/router.js';
+import { Router } from '../apis/router.js';
 import { SaslGate } from '../network/sasl-gate.js';
 import { loginRules } from './login-rules.js';
 import type { NodeSecurity } from './node-security.js';
-import { StartError } from './start-error.js';
+import { StartError } from '../start-error.js';
 
 const NO_IDLE_LIMIT = -1;
 /**
@@ -46,7 +46,7 @@ export class NodeListeners {
   readonly #open = new Map<string, OpenListener>();
   readonly #shared;
   readonly #admissions: { broker: ConnectionAdmission; controller: ConnectionAdmission };
-  readonly #node: BrokerServices;
+  readonly #node: NodeServices;
   readonly #security: NodeSecurity | null;
   /** The settings whose listeners are open. */
   #applied: BrokerConfig;
@@ -56,7 +56,7 @@ export class NodeListeners {
   #isClosed = false;
 
   /** @param security null if no listener needs TLS */
-  constructor(platform: Platform, config: BrokerConfig, node: BrokerServices, security: NodeSecurity | null) {
+  constructor(platform: Platform, config: BrokerConfig, node: NodeServices, security: NodeSecurity | null) {
     this.#platform = platform;
     this.#config = this.#applied = config;
     this.#security = security;

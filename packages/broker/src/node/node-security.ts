@@ -8,7 +8,7 @@ import { checkSuccessor, distinguishedName, principalMapper, tlsSettings, type P
 import type { Connection, ListenerTls, Platform, Timer, Tls } from '@millrace/platform';
 import { ANONYMOUS } from '../network/client-connection.js';
 import { readTlsFrom, readTlsTask, type TlsSources } from './read-tls-task.js';
-import { StartError } from './start-error.js';
+import { StartError } from '../start-error.js';
 
 const CHECK_INTERVAL_MS = 10_000;
 

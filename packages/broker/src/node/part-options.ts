@@ -6,10 +6,10 @@ import type { LogManagerSettings } from '@millrace/storage';
 import type { ShareCoordinatorsOptions } from '../coordinators/share-coordinators.js';
 import { logCleanerSettings } from '../dynamic-config/log-config.js';
 import type { ControllerSettings } from '../metadata/active-controller.js';
-import type { MetadataQuorumOptions } from '../metadata/metadata-quorum.js';
-import type { QuorumPeersOptions } from '../metadata/quorum-peers.js';
+import type { MetadataQuorumOptions } from '../quorum/metadata-quorum.js';
+import type { QuorumPeersOptions } from '../quorum/quorum-peers.js';
 import type { ReplicaManagerOptions } from '../replication/replica-manager.js';
-import { nodeSettings } from './node-settings.js';
+import { nodeSettings } from '../dynamic-config/node-settings.js';
 
 const FETCH_MAX_WAIT_MS = 500;
 

@@ -17,6 +17,8 @@ export interface CheckedVoter {
 
 export interface StopCheck {
   readonly nodeId: number;
+  /** Brokers that stop at the same time: the processes of one supervisor. */
+  readonly companions?: readonly number[];
   readonly partitions: Iterable<CheckedPartition>;
   readonly voters: readonly CheckedVoter[];
   /** Leaves out what no waiting can change: partitions and quorums that have no replica to spare. */
@@ -36,18 +38,21 @@ export function stopProblem(check: StopCheck): string | null {
 function quorumProblem({ nodeId, voters, skipsUnavoidable }: StopCheck): string | null {
   const majority = Math.floor(voters.length / 2) + 1;
   if (voters.every(({ replicaId }) => replicaId !== nodeId) || (skipsUnavoidable && voters.length === majority)) return null;
-  const nowMs = Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp));
-  const isUp = (voter: CheckedVoter): boolean =>
-    nowMs - voter.lastFetchTimestamp <= MAX_SILENCE_MS && nowMs - voter.lastCaughtUpTimestamp <= MAX_LAG_MS;
-  const left = voters.filter((voter) => voter.replicaId !== nodeId && isUp(voter)).length;
+  const left = voters.filter((voter) => voter.replicaId !== nodeId && isVoterInSync(voter, voters)).length;
   return left >= majority ? null : `the quorum would have ${left} of ${voters.length} voters, and needs ${majority}`;
 }
 
-function partitionsProblem({ nodeId, partitions, skipsUnavoidable }: StopCheck): string | null {
+export function isVoterInSync(voter: CheckedVoter, voters: readonly CheckedVoter[]): boolean {
+  const nowMs = Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp));
+  return nowMs - voter.lastFetchTimestamp <= MAX_SILENCE_MS && nowMs - voter.lastCaughtUpTimestamp <= MAX_LAG_MS;
+}
+
+function partitionsProblem({ nodeId, companions = [], partitions, skipsUnavoidable }: StopCheck): string | null {
+  const staying = (ids: readonly number[]): number => ids.filter((id) => id !== nodeId && !companions.includes(id)).length;
   const names: string[] = [];
   for (const { topic, partition, replicas, isr, minInSyncReplicas } of partitions) {
     const needed = Math.min(minInSyncReplicas, replicas.length);
-    if (isr.includes(nodeId) && isr.length <= needed && !(skipsUnavoidable && needed === replicas.length))
+    if (isr.includes(nodeId) && staying(isr) < needed && !(skipsUnavoidable && staying(replicas) < needed))
       names.push(`${topic}-${partition}`);
   }
   if (names.length === 0) return null;

@@ -1,8 +1,9 @@
 /** Validates the records of a batch against their schemas before it is appended, for topics that require it (KIP-467). */
 import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
+import type { Platform } from '@millrace/platform';
 import { ErrorCode, MAX_LISTED_RECORDS, ProtocolError, RecordReader, type RecordView } from '@millrace/protocol';
 import { decompressTask } from '@millrace/storage';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { RecordPart, RecordProblem, RecordValidator } from './record-validator.js';
 
 export interface RecordsRefused {
@@ -28,11 +29,18 @@ interface Validation {
 /** Checking a record against its schema takes some microseconds. */
 const RECORDS_PER_STEP = 64;
 
+interface ValidationParts {
+  readonly platform: Platform;
+  readonly image: MetadataImage;
+  readonly dynamicConfig: DynamicConfig;
+  readonly recordValidator: RecordValidator | null;
+}
+
 /**
  * Returns null if the batch is valid or the topic requires no validation. Damaged batches are left to the append, which reports
  * them better.
  */
-export function validateRecords(node: BrokerServices, topic: string, batch: Uint8Array): RecordsRefused | null {
+export function validateRecords(node: ValidationParts, topic: string, batch: Uint8Array): RecordsRefused | null {
   const validation = validationOf(node, topic);
   if (validation === null || 'errorCode' in validation) return validation;
   try {
@@ -50,7 +58,7 @@ export function validateRecords(node: BrokerServices, topic: string, batch: Uint
 const largeValidations = new WeakMap<RecordValidator, Promise<unknown>>();
 
 /** As `validateRecords`, for a batch that is large after decompression. The event loop is free meanwhile. */
-export async function validateLargeRecords(node: BrokerServices, topic: string, batch: Uint8Array): Promise<RecordsRefused | null> {
+export async function validateLargeRecords(node: ValidationParts, topic: string, batch: Uint8Array): Promise<RecordsRefused | null> {
   const validation = validationOf(node, topic);
   if (validation === null || 'errorCode' in validation) return validation;
   const { validator, maxDecompressedBytes } = validation;
@@ -73,7 +81,7 @@ export async function validateLargeRecords(node: BrokerServices, topic: string, 
 }
 
 /** Returns null if the topic requires no validation, and an error if it is impossible. */
-function validationOf(node: BrokerServices, topic: string): Validation | RecordsRefused | null {
+function validationOf(node: ValidationParts, topic: string): Validation | RecordsRefused | null {
   const rules = rulesOf(node.image, topic);
   if (rules.length === 0) return null;
   const { recordValidator: validator } = node;

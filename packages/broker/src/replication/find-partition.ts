@@ -1,32 +1,40 @@
 /** Finds the partition that a request names, among the replicas on this node. */
-import type { TopicImage } from '@millrace/metadata';
+import type { MetadataImage, TopicImage } from '@millrace/metadata';
 import { ErrorCode } from '@millrace/protocol';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { LogManager } from '@millrace/storage';
 import type { Partition } from './partition.js';
+import type { Partitions } from './partitions.js';
 
 /** The partition, or the error code for the client. */
 export type FoundPartition = Partition | ErrorCode;
 
+export interface ReplicaParts {
+  readonly nodeId: number;
+  readonly image: MetadataImage;
+  readonly logs: LogManager;
+  readonly partitions: Partitions;
+}
+
 /** Finds a partition that this node leads. */
-export function findPartition(node: BrokerServices, topic: string, index: number): FoundPartition {
+export function findPartition(node: ReplicaParts, topic: string, index: number): FoundPartition {
   return ifLeader(findReplica(node, topic, index));
 }
 
-export function findPartitionById(node: BrokerServices, topicId: string, index: number): FoundPartition {
+export function findPartitionById(node: ReplicaParts, topicId: string, index: number): FoundPartition {
   return ifLeader(findReplicaById(node, topicId, index));
 }
 
 /** Finds a partition that this node leads or follows. */
-export function findReplica(node: BrokerServices, topic: string, index: number): FoundPartition {
+export function findReplica(node: ReplicaParts, topic: string, index: number): FoundPartition {
   return findIn(node, node.image.topicByName(topic), index, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 }
 
-export function findReplicaById(node: BrokerServices, topicId: string, index: number): FoundPartition {
+export function findReplicaById(node: ReplicaParts, topicId: string, index: number): FoundPartition {
   return findIn(node, node.image.topicById(topicId), index, ErrorCode.UNKNOWN_TOPIC_ID);
 }
 
 /** Finds a partition that this node leads in the epoch that the client knows (-1 for none). The epoch is checked first, as in Kafka. */
-export function findLeader(node: BrokerServices, topic: string, index: number, knownEpoch: number): FoundPartition {
+export function findLeader(node: ReplicaParts, topic: string, index: number, knownEpoch: number): FoundPartition {
   const found = findReplica(node, topic, index);
   if (typeof found === 'number') return found;
   const errorCode = found.checkLeaderEpoch(knownEpoch);
@@ -43,13 +51,13 @@ function ifLeader(found: FoundPartition): FoundPartition {
  * Always looks up by the topic's ID: while a topic is deleted and created again, the partitions of the old one can still be
  * here. What they acknowledged would be lost.
  */
-function findIn(node: BrokerServices, topic: TopicImage | undefined, index: number, unknownTopic: ErrorCode): FoundPartition {
+function findIn(node: ReplicaParts, topic: TopicImage | undefined, index: number, unknownTopic: ErrorCode): FoundPartition {
   if (topic === undefined) return unknownTopic;
   return node.partitions.get(topic.id, index) ?? whyNotHere(node, topic, index);
 }
 
 /** A client retries after every one of these errors except for an unknown partition. */
-function whyNotHere({ nodeId, logs }: BrokerServices, topic: TopicImage, index: number): ErrorCode {
+function whyNotHere({ nodeId, logs }: ReplicaParts, topic: TopicImage, index: number): ErrorCode {
   const registration = topic.partitions[index];
   if (registration === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (!registration.replicas.includes(nodeId)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;

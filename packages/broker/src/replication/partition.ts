@@ -6,7 +6,7 @@ import type { PartitionRegistration } from '@millrace/metadata';
 import type { Clock } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { type AppendOptions, type AppendResult, type CheckedBatch, type Log, OffsetWaiters } from '@millrace/storage';
-import { isInternalTopic } from '../metadata/internal-topics.js';
+import { isInternalTopic } from '../internal-topics.js';
 import { InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
 import type { IsrChange } from './isr-changes.js';
 

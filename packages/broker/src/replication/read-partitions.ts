@@ -1,9 +1,10 @@
 /** Reads several partitions for one Fetch within its byte limits. */
+import type { Platform } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import type { RecordsSlice } from '@millrace/storage';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { ReplicationThrottles } from '../quotas/replication-throttles.js';
 import type { FetchPartition } from './fetch-session-cache.js';
-import { findPartition, findPartitionById, findReplica, findReplicaById } from './find-partition.js';
+import { findPartition, findPartitionById, findReplica, findReplicaById, type ReplicaParts } from './find-partition.js';
 import { currentLeader } from '../metadata/endpoints.js';
 import type { Partition } from './partition.js';
 
@@ -39,8 +40,14 @@ export interface PartitionRead {
   currentLeader: { leaderId: number; leaderEpoch: number } | null;
 }
 
+interface ReadParts extends ReplicaParts {
+  readonly platform: Platform;
+  readonly throttles: ReplicationThrottles;
+  readonly replicaSelector: ((partition: Partition, rack: string, fetchOffset: number) => number) | null;
+}
+
 /** Records the progress of a follower in each partition: it has stored all records before its fetch offset. */
-export function recordProgress(node: BrokerServices, requested: readonly FetchPartition[], { follower, byTopicId }: ReadLimits): void {
+export function recordProgress(node: ReadParts, requested: readonly FetchPartition[], { follower, byTopicId }: ReadLimits): void {
   for (const one of requested) {
     const partition = byTopicId ? findPartitionById(node, one.topicId, one.partition) : findPartition(node, one.topic, one.partition);
     if (typeof partition === 'number' || follower === null || partition.checkLeaderEpoch(one.currentLeaderEpoch) !== ErrorCode.NONE)
@@ -53,7 +60,7 @@ export function recordProgress(node: BrokerServices, requested: readonly FetchPa
   }
 }
 
-export function readPartitions(node: BrokerServices, requested: readonly FetchPartition[], limits: ReadLimits): PartitionRead[] {
+export function readPartitions(node: ReadParts, requested: readonly FetchPartition[], limits: ReadLimits): PartitionRead[] {
   let bytesLeft = limits.maxBytes;
   let foundAny = false;
   const reads: PartitionRead[] = [];
@@ -75,7 +82,7 @@ export function releaseReads(reads: readonly PartitionRead[]): void {
 }
 
 function readPartition(
-  node: BrokerServices,
+  node: ReadParts,
   requested: FetchPartition,
   limits: ReadLimits,
   bytesLeft: number,
@@ -127,13 +134,13 @@ function checkFollower(partition: Partition, { id, brokerEpoch }: NonNullable<Re
 }
 
 /** Whether a follower that is not in sync must wait, because the leader's quota for replication is used up (KIP-73). */
-function isThrottled({ platform, throttles }: BrokerServices, { replicas, throttled }: Partition, { follower }: ReadLimits): boolean {
+function isThrottled({ platform, throttles }: ReadParts, { replicas, throttled }: Partition, { follower }: ReadLimits): boolean {
   if (follower === null || !throttled.asLeader || replicas === null || replicas.isr.includes(follower.id)) return false;
   return throttles.leader.isExceeded(platform.clock.monotonic());
 }
 
 /** Builds the response for a partition that another broker leads, with that leader (KIP-951). */
-function notServed(node: BrokerServices, requested: FetchPartition, errorCode: number): PartitionRead {
+function notServed(node: ReadParts, requested: FetchPartition, errorCode: number): PartitionRead {
   const read = failed(requested, null, errorCode);
   if (errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER && errorCode !== ErrorCode.FENCED_LEADER_EPOCH) return read;
   const topic = requested.topic === '' ? node.image.topicById(requested.topicId) : node.image.topicByName(requested.topic);

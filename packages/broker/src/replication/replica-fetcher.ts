@@ -4,41 +4,30 @@
  * The bytes of the response are appended unchanged. If the logs have diverged, the leader returns where to truncate (KIP-595).
  */
 import {
-  api,
-  type Api,
   type BrokerConnection,
   type BrokerNode,
   ConnectionPool,
   type ConnectTimeouts,
   FetchSession,
   type FetchTarget,
-  pause,
   type SessionRequest,
   type SaslOptions,
 } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, errorName, type Records } from '@millrace/protocol';
 import {
-  fetchRequest,
-  fetchResponse,
+  fetchApi,
   type FetchRequest,
   type FetchRequestFetchTopic,
-  type FetchResponse,
   type FetchResponsePartitionData,
 } from '@millrace/protocol/messages/fetch';
-import {
-  listOffsetsRequest,
-  listOffsetsResponse,
-  type ListOffsetsRequest,
-  type ListOffsetsResponse,
-} from '@millrace/protocol/messages/list-offsets';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import type { FetcherMeters, ReplicationMetrics } from '../metrics/replication-metrics.js';
 import type { Partition } from './partition.js';
 import { ResponseMemory } from './response-memory.js';
 import type { ReplicationQuota } from '../quotas/replication-throttles.js';
 
-const fetchApi: Api<FetchRequest, FetchResponse> = api(fetchRequest, fetchResponse);
-const listOffsetsApi: Api<ListOffsetsRequest, ListOffsetsResponse> = api(listOffsetsRequest, listOffsetsResponse, { keepsBytes: false });
 const EARLIEST = -2;
 const LATEST = -1;
 const FIRST_VERSION_WITH_TOPIC_IDS = 13;
@@ -296,7 +285,7 @@ class ReplicaFetcher {
         this.#startNewSession();
         const log = this.#failures++ === 0 ? 'warn' : 'debug';
         this.#platform.logger[log](`cannot fetch from broker ${this.#leaderId}`, { error: String(error) });
-        await pause(this.#platform.timers, this.#backoffMs(this.#failures));
+        await sleep(this.#platform.timers, this.#backoffMs(this.#failures));
       }
     }
   }
@@ -463,7 +452,7 @@ class ReplicaFetcher {
   }
 
   #backoffMs(failures: number): number {
-    return Math.min(this.#settings.backoffMs, FIRST_BACKOFF_MS * 2 ** (failures - 1));
+    return backoffMs(failures, FIRST_BACKOFF_MS, this.#settings.backoffMs);
   }
 
   // This log ends before the leader's begins, or goes beyond its end after an unclean election. Otherwise the leader has the offset by now.

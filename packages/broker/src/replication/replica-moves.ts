@@ -2,8 +2,8 @@
  * Moves replicas between the log directories of this broker (KIP-113). The records are copied to a future log in the new directory. When it
  * has all of them and the controller knows the new directory, it takes the place of the current log. A move continues after a restart.
  */
-import { pause } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode } from '@millrace/protocol';
 import { type Log, type LogManager, restartLike } from '@millrace/storage';
 import type { Partition } from './partition.js';
@@ -172,7 +172,7 @@ export class ReplicaMoves {
         // A full disk is reported once, by its log directory.
         const level = failures++ === 0 || future.space?.isFull === true ? 'debug' : 'warn';
         this.#platform.logger[level](`copying ${partition.name} to another log directory failed; trying again`, { error: String(error) });
-        await pause(this.#platform.timers, this.#options.backoffMs);
+        await sleep(this.#platform.timers, this.#options.backoffMs);
       }
     }
     return false;
@@ -188,7 +188,7 @@ export class ReplicaMoves {
     const { clock, timers } = this.#platform;
     const { quota } = this.#options;
     while (quota.isExceeded(clock.monotonic())) {
-      await pause(timers, THROTTLE_CHECK_MS);
+      await sleep(timers, THROTTLE_CHECK_MS);
       if (this.#isOver(move)) return false;
     }
     const { partition, future } = move;

@@ -1,14 +1,14 @@
 /** Dead-letter topics of share groups (KIP-1191): they get the records that a group has rejected, or could not process. */
 import { type BrokerConfig, topicConfig } from '@millrace/config';
-import { api, pause } from '@millrace/network-client';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder } from '@millrace/protocol';
-import { produceRequest, produceResponse } from '@millrace/protocol/messages/produce';
-import { readBatches } from '../coordinators/log-records.js';
-import { createTopics } from '../metadata/controller-requests.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
+import { produceApi } from '@millrace/protocol/messages/produce';
+import { readBatches } from '../log-records.js';
+import type { TopicCreationParts } from '../metadata/auto-create-topics.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
 import type { Partition } from '../replication/partition.js';
 
-const produce = api(produceRequest, produceResponse);
 const ENABLED = 'errors.deadletterqueue.group.enable';
 const ATTEMPTS = 5;
 const RETRY_MS = 1_000;
@@ -34,8 +34,12 @@ interface Copy {
   readonly value: Uint8Array | null;
 }
 
+interface DeadLetterParts extends TopicCreationParts {
+  readonly peers: BrokerPeers;
+}
+
 /** Writes the records to the dead-letter topic. @throws an error that says why that is impossible */
-export async function writeDeadLetters(node: BrokerServices, settings: DeadLetterSettings, letters: DeadLetters): Promise<void> {
+export async function writeDeadLetters(node: DeadLetterParts, settings: DeadLetterSettings, letters: DeadLetters): Promise<void> {
   await ensureTopic(node, settings.topic);
   const copies = settings.copiesRecords ? await readCopies(node, letters) : new Map<number, Copy>();
   const maxBytes = topicSettings(node, settings.topic).int('max.message.bytes');
@@ -52,7 +56,7 @@ export async function writeDeadLetters(node: BrokerServices, settings: DeadLette
   await send(node, settings.topic, letters.source.index, builder.build());
 }
 
-async function ensureTopic(node: BrokerServices, name: string): Promise<void> {
+async function ensureTopic(node: DeadLetterParts, name: string): Promise<void> {
   const broker: BrokerConfig = node.dynamicConfig.broker;
   const prefix = broker.string('errors.deadletterqueue.topic.name.prefix');
   if (name.startsWith('__')) throw new Error('its name must not begin with __');
@@ -68,7 +72,7 @@ async function ensureTopic(node: BrokerServices, name: string): Promise<void> {
     { name: 'message.timestamp.type', value: 'CreateTime' },
   ];
   const topic = { name, numPartitions: -1, replicationFactor: -1, assignments: [], configs };
-  const { topics } = await node.controller.send(createTopics, {
+  const { topics } = await node.controller.send(createTopicsApi, {
     topics: [topic],
     timeoutMs: node.settings.requestTimeoutMs,
     validateOnly: false,
@@ -77,11 +81,11 @@ async function ensureTopic(node: BrokerServices, name: string): Promise<void> {
   if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw new KafkaError(errorCode);
 }
 
-function topicSettings({ dynamicConfig, image }: BrokerServices, topic: string): ReturnType<typeof topicConfig> {
+function topicSettings({ dynamicConfig, image }: DeadLetterParts, topic: string): ReturnType<typeof topicConfig> {
   return topicConfig(dynamicConfig.topicOverrides(image, topic), dynamicConfig.broker);
 }
 
-async function readCopies(node: BrokerServices, { source, firstOffset, lastOffset }: DeadLetters): Promise<Map<number, Copy>> {
+async function readCopies(node: DeadLetterParts, { source, firstOffset, lastOffset }: DeadLetters): Promise<Map<number, Copy>> {
   const copies = new Map<number, Copy>();
   const from = Math.max(firstOffset, source.log.localLogStartOffset);
   for await (const batch of readBatches(node.platform.timers, source, from, lastOffset + 1)) {
@@ -104,23 +108,23 @@ function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offs
 }
 
 /** Writes a batch to the partition that belongs to the source, and tries again while that has no leader. */
-async function send(node: BrokerServices, topic: string, sourceIndex: number, records: Uint8Array): Promise<void> {
+async function send(node: DeadLetterParts, topic: string, sourceIndex: number, records: Uint8Array): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const errorCode = await attemptSend(node, topic, sourceIndex, records);
     if (errorCode === ErrorCode.NONE) return;
     if (attempt === ATTEMPTS || !isRetriable(errorCode)) throw new KafkaError(errorCode, errorMessage(errorCode));
-    await pause(node.platform.timers, RETRY_MS * 2 ** (attempt - 1));
+    await sleep(node.platform.timers, backoffMs(attempt, RETRY_MS));
   }
 }
 
-async function attemptSend(node: BrokerServices, topic: string, sourceIndex: number, records: Uint8Array): Promise<number> {
+async function attemptSend(node: DeadLetterParts, topic: string, sourceIndex: number, records: Uint8Array): Promise<number> {
   const found = node.image.topicByName(topic);
   if (found === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const index = sourceIndex % found.partitions.length;
   const topicData = [{ topicId: found.id, partitionData: [{ index, records }] }];
   const request = { transactionalId: null, acks: -1, timeoutMs: node.settings.requestTimeoutMs, topicData };
   try {
-    const { responses } = await node.peers.send(found.partitions[index]!.leader, produce, request);
+    const { responses } = await node.peers.send(found.partitions[index]!.leader, produceApi, request);
     return responses[0]?.partitionResponses[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
   } catch (error) {
     return error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION;

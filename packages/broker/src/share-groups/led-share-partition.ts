@@ -13,13 +13,13 @@ import {
 import type { Timer } from '@millrace/platform';
 import { ErrorCode, errorMessage } from '@millrace/protocol';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
-import { readShareState, requestShareState, writeShareState } from '../coordinators/share-state.js';
-import type { SharePartitionName } from '../metrics/share-metrics.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import { readShareState, requestShareState, type ShareStateParts, writeShareState } from '../coordinators/share-state.js';
+import type { ShareMetrics, SharePartitionName } from '../metrics/share-metrics.js';
+import type { ReplicaParts } from '../replication/find-partition.js';
 import type { DataWaiter, Partition } from '../replication/partition.js';
 import { writeDeadLetters } from './dead-letters.js';
-import { startOffsetOf } from './start-offset.js';
-import type { ShareGroupSettings } from './share-groups.js';
+import { startOffsetOf, type StartOffsetParts } from './start-offset.js';
+import type { ShareGroups, ShareGroupSettings } from './share-groups.js';
 
 /** The group begins in this partition: its settings say where. */
 const UNINITIALIZED = -1;
@@ -27,11 +27,16 @@ const REJECTED = 'Offset rejected by client.';
 const DELIVERED_TOO_OFTEN = 'Offset delivery count exceeded the threshold.';
 const accepted: RefusedAcknowledgement = { errorCode: ErrorCode.NONE, errorMessage: '' };
 
+export interface SharePartitionParts extends ReplicaParts, ShareStateParts, StartOffsetParts {
+  readonly shareGroups: ShareGroups;
+  readonly shareMetrics: ShareMetrics;
+}
+
 export class LedSharePartition {
   readonly groupId: string;
   readonly partition: Partition;
   readonly #leaderEpoch: number;
-  readonly #node: BrokerServices;
+  readonly #node: SharePartitionParts;
   readonly #waiters = new Set<DataWaiter>();
   #state: SharePartition | null = null;
   #stateEpoch = 0;
@@ -41,7 +46,7 @@ export class LedSharePartition {
   /** Whether a fetch reads the log now. Another one would read the same records. */
   isReading = false;
 
-  constructor(node: BrokerServices, groupId: string, partition: Partition) {
+  constructor(node: SharePartitionParts, groupId: string, partition: Partition) {
     this.#node = node;
     this.groupId = groupId;
     this.partition = partition;

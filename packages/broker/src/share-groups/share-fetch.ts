@@ -2,11 +2,11 @@
 import type { AcquiredRecords } from '@millrace/coordinator';
 import { ErrorCode } from '@millrace/protocol';
 import { type RecordsSlice, StorageError } from '@millrace/storage';
+import type { DelayedOperations } from '../metrics/delayed-operations.js';
 import type { ClientConnection } from '../network/client-connection.js';
-import type { BrokerServices } from '../node/broker-services.js';
 import type { DataWaiter } from '../replication/partition.js';
 import { fetchedBatches, recordsOf } from './fetched-batches.js';
-import type { LedSharePartition } from './led-share-partition.js';
+import type { LedSharePartition, SharePartitionParts } from './led-share-partition.js';
 import type { ShareGroupSettings } from './share-groups.js';
 import type { ShareSession, TopicPartitionIds } from './share-sessions.js';
 
@@ -38,8 +38,12 @@ interface Readable {
   readonly upperBoundOffset: number;
 }
 
+interface ShareFetchParts extends SharePartitionParts {
+  readonly delayed: DelayedOperations;
+}
+
 export class ShareFetch implements DataWaiter {
-  readonly #node: BrokerServices;
+  readonly #node: ShareFetchParts;
   readonly #session: ShareSession;
   readonly #options: ShareFetchOptions;
   readonly #failed: FetchedPartition[] = [];
@@ -48,7 +52,7 @@ export class ShareFetch implements DataWaiter {
   #isWoken = false;
   #timeIsOver = false;
 
-  constructor(node: BrokerServices, session: ShareSession, partitions: TopicPartitionIds, options: ShareFetchOptions) {
+  constructor(node: ShareFetchParts, session: ShareSession, partitions: TopicPartitionIds, options: ShareFetchOptions) {
     this.#node = node;
     this.#session = session;
     this.#options = options;

@@ -1,8 +1,8 @@
 /** Lets the share coordinators begin and delete the state of a group's partitions, and tells the group coordinator what became of it. */
-import type { GroupContext, NamedPartitions, ShareStateInitialization } from '@millrace/coordinator';
-import { ErrorCode } from '@millrace/protocol';
-import { deleteShareState, initializeShareState, requestShareState } from '../coordinators/share-state.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { GroupContext, NamedPartitions, ShareOffsetsRefusal, ShareStateInitialization } from '@millrace/coordinator';
+import { ErrorCode, errorMessage } from '@millrace/protocol';
+import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
+import { deleteShareState, initializeShareState, requestShareState, type ShareStateParts } from '../coordinators/share-state.js';
 
 type Given = Pick<GroupContext, 'now' | 'random' | 'token'>;
 
@@ -18,8 +18,12 @@ export interface StateResult {
   readonly errorMessage: string | null;
 }
 
+interface GroupStateParts extends ShareStateParts {
+  readonly groups: GroupCoordinators;
+}
+
 export async function beginShareStates(
-  node: BrokerServices,
+  node: GroupStateParts,
   groupId: string,
   initializations: readonly ShareStateInitialization[],
 ): Promise<StateResult[]> {
@@ -47,7 +51,7 @@ function isGone(errorCode: number | undefined): boolean {
 
 /** Returns an error code for each topic. */
 export async function deleteShareStates(
-  node: BrokerServices,
+  node: GroupStateParts,
   groupId: string,
   topics: ReadonlyMap<string, NamedPartitions>,
 ): Promise<Map<string, number>> {
@@ -66,4 +70,21 @@ export async function deleteShareStates(
     () => null,
   );
   return errors;
+}
+
+/**
+ * Deletes what a group has processed of these topics, or of all. Returns an error code for each topic that the group knows, or the reason
+ * why the group cannot be changed.
+ */
+export async function deleteShareGroupStates(
+  node: GroupStateParts,
+  groupId: string,
+  topicIds: ReadonlySet<string> | null,
+): Promise<Map<string, number> | ShareOffsetsRefusal> {
+  const found = await node.groups.handle<Map<string, NamedPartitions> | ShareOffsetsRefusal>(
+    groupId,
+    (core, given) => core.deleteShareOffsets(groupId, topicIds, ownContext(given)),
+    (errorCode) => ({ errorCode, errorMessage: errorMessage(errorCode) }),
+  );
+  return found instanceof Map ? deleteShareStates(node, groupId, found) : found;
 }

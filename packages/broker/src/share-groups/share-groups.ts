@@ -1,13 +1,13 @@
 /** The share groups that fetch from this node: the sessions of their members, and the partitions that they share. */
 import type { RefusedAcknowledgement, SharePartitionLimits } from '@millrace/coordinator';
+import type { MetadataImage } from '@millrace/metadata';
 import { ErrorCode, errorMessage } from '@millrace/protocol';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
 import type { GroupSettings } from '../coordinators/group-environment.js';
 import type { ShareMetrics } from '../metrics/share-metrics.js';
-import type { BrokerServices } from '../node/broker-services.js';
 import { findPartitionById } from '../replication/find-partition.js';
 import type { DeadLetterSettings } from './dead-letters.js';
-import { LedSharePartition } from './led-share-partition.js';
+import { LedSharePartition, type SharePartitionParts } from './led-share-partition.js';
 import { type ShareSession, ShareSessions } from './share-sessions.js';
 
 export interface ShareGroupSettings {
@@ -20,7 +20,7 @@ export interface ShareGroupSettings {
 }
 
 /** Whether the feature `share.version` enables share groups in this cluster. */
-export function supportsShareGroups({ image }: BrokerServices): boolean {
+export function supportsShareGroups({ image }: { readonly image: MetadataImage }): boolean {
   return (image.features.get('share.version') ?? 0) >= 1;
 }
 
@@ -57,7 +57,7 @@ export class ShareGroups {
   }
 
   /** Finds a partition that this node leads, and loads its state at the first use. Returns an error code if it cannot be fetched here. */
-  partition(node: BrokerServices, groupId: string, topicId: string, index: number): LedSharePartition | ErrorCode {
+  partition(node: SharePartitionParts, groupId: string, topicId: string, index: number): LedSharePartition | ErrorCode {
     const found = findPartitionById(node, topicId, index);
     if (typeof found === 'number') return found;
     const ofGroup = this.#partitions.get(groupId) ?? new Map<string, LedSharePartition>();
@@ -71,7 +71,7 @@ export class ShareGroups {
   }
 
   async acknowledge(
-    node: BrokerServices,
+    node: SharePartitionParts,
     { groupId, memberId }: Pick<ShareSession, 'groupId' | 'memberId'>,
     topicId: string,
     index: number,

@@ -2,11 +2,13 @@
  * Writes and reads `__remote_log_metadata` with Produce and Fetch requests to its leaders. A broker reads only the partitions that it needs,
  * and only when it needs them.
  */
-import { api, type Api } from '@millrace/network-client';
+import type { Api } from '@millrace/network-client';
+import type { Platform } from '@millrace/platform';
 import { type Decoded, ErrorCode, errorName, ProtocolError, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
-import { fetchRequest, fetchResponse } from '@millrace/protocol/messages/fetch';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
-import { produceRequest, produceResponse } from '@millrace/protocol/messages/produce';
+import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
+import { fetchApi } from '@millrace/protocol/messages/fetch';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import { produceApi } from '@millrace/protocol/messages/produce';
 import {
   decodeSegmentEvent,
   encodeSegmentEvent,
@@ -16,14 +18,14 @@ import {
   type SegmentEvent,
   type TopicIdPartition,
 } from '@millrace/remote-storage';
-import { createTopics } from '../metadata/controller-requests.js';
-import type { BrokerServices } from '../node/broker-services.js';
+import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
+import type { NodeSettings } from '../dynamic-config/node-settings.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
+import type { ControllerChannel } from '../metadata/controller-channel.js';
+import type { ReplicaParts } from '../replication/find-partition.js';
 
 export const REMOTE_LOG_METADATA_TOPIC = '__remote_log_metadata';
 
-const produce = api(produceRequest, produceResponse);
-const fetch = api(fetchRequest, fetchResponse);
-const listOffsets = api(listOffsetsRequest, listOffsetsResponse, { keepsBytes: false });
 const LATEST = -1;
 const EARLIEST = -2;
 /** Some thousand records, which are replayed in a few milliseconds. */
@@ -57,14 +59,23 @@ interface Replayed {
   nextRead: Promise<void> | null;
 }
 
+export interface TieringParts extends ReplicaParts {
+  readonly platform: Platform;
+  readonly clusterId: string;
+  readonly settings: NodeSettings;
+  readonly dynamicConfig: DynamicConfig;
+  readonly controller: ControllerChannel;
+  readonly peers: BrokerPeers;
+}
+
 export class MetadataTopic {
-  readonly #node: BrokerServices;
+  readonly #node: TieringParts;
   readonly #settings: MetadataTopicSettings;
   readonly #replayed = new Map<number, Replayed>();
   #topicId = '';
   #creating: Promise<void> | null = null;
 
-  constructor(node: BrokerServices, settings: MetadataTopicSettings) {
+  constructor(node: TieringParts, settings: MetadataTopicSettings) {
     this.#node = node;
     this.#settings = settings;
   }
@@ -97,7 +108,7 @@ export class MetadataTopic {
     if (event.decidedAt !== undefined) headers.push(header(DECIDED_AT_HEADER, event.decidedAt));
     builder.append(now, null, encodeSegmentEvent(event, nodeId, now), headers);
     const partitionData = [{ index: replayed.index, records: builder.build() }];
-    const { responses } = await this.#send(replayed, produce, {
+    const { responses } = await this.#send(replayed, produceApi, {
       transactionalId: null,
       acks: -1,
       timeoutMs: Math.floor(settings.requestTimeoutMs / 2),
@@ -134,7 +145,11 @@ export class MetadataTopic {
       'remote.storage.enable': false,
     }).map(([name, value]) => ({ name, value: String(value) }));
     const topic = { name: REMOTE_LOG_METADATA_TOPIC, numPartitions: partitions, replicationFactor, assignments: [], configs };
-    const { topics } = await controller.send(createTopics, { topics: [topic], timeoutMs: settings.requestTimeoutMs, validateOnly: false });
+    const { topics } = await controller.send(createTopicsApi, {
+      topics: [topic],
+      timeoutMs: settings.requestTimeoutMs,
+      validateOnly: false,
+    });
     const { errorCode, errorMessage } = topics[0]!;
     if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
       throw new Error(`cannot create ${REMOTE_LOG_METADATA_TOPIC}: ${errorMessage ?? errorName(errorCode)}`);
@@ -182,7 +197,7 @@ export class MetadataTopic {
     while (replayed.nextOffset < endOffset) {
       const partitions = [{ partition: replayed.index, fetchOffset: replayed.nextOffset, partitionMaxBytes: FETCH_BYTES }];
       const topics = [{ topicId: this.#topicId, partitions }];
-      const { responses } = await this.#send(replayed, fetch, { maxWaitMs: 0, minBytes: 0, maxBytes: FETCH_BYTES, topics });
+      const { responses } = await this.#send(replayed, fetchApi, { maxWaitMs: 0, minBytes: 0, maxBytes: FETCH_BYTES, topics });
       const { records } = succeeded(replayed, responses[0]?.partitions[0]);
       const before = replayed.nextOffset;
       if (records instanceof Uint8Array) this.#replay(replayed, records);
@@ -228,7 +243,7 @@ export class MetadataTopic {
   async #offset(replayed: Replayed, timestamp: number): Promise<number> {
     const currentLeaderEpoch = this.#topic().partitions[replayed.index]!.leaderEpoch;
     const topics = [{ name: REMOTE_LOG_METADATA_TOPIC, partitions: [{ partitionIndex: replayed.index, currentLeaderEpoch, timestamp }] }];
-    const response = await this.#send(replayed, listOffsets, { replicaId: -1, isolationLevel: 0, topics });
+    const response = await this.#send(replayed, listOffsetsApi, { replicaId: -1, isolationLevel: 0, topics });
     return succeeded(replayed, response.topics[0]?.partitions[0]).offset;
   }
 

@@ -4,9 +4,10 @@
  */
 import type { BrokerConfig } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
-import { Backoff, pause } from '@millrace/network-client';
 import type { Files, Platform, Timer } from '@millrace/platform';
+import { Backoff, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
 import {
   deleteSegment,
   Limiter,
@@ -18,11 +19,9 @@ import {
   type TieringProgress,
 } from '@millrace/remote-storage';
 import type { Log } from '@millrace/storage';
-import { alterPartition } from '../metadata/controller-requests.js';
-import type { BrokerServices } from '../node/broker-services.js';
 import { ReplicationQuota } from '../quotas/replication-throttles.js';
 import type { Partition } from '../replication/partition.js';
-import { MetadataTopic, type MetadataTopicSettings, REMOTE_LOG_METADATA_TOPIC } from './metadata-topic.js';
+import { MetadataTopic, type MetadataTopicSettings, REMOTE_LOG_METADATA_TOPIC, type TieringParts } from './metadata-topic.js';
 import { RemoteMetrics } from './remote-metrics.js';
 import { RemoteOffsets } from './remote-offsets.js';
 import { openRemoteSettings } from './remote-settings.js';
@@ -65,7 +64,7 @@ export class RemoteLogManager {
   readonly #skipping = new Set<Partition>();
   // The logs need `reads` before the other parts of the node exist, so `attach` sets these.
   offsets!: RemoteOffsets;
-  #node!: BrokerServices;
+  #node!: TieringParts;
   #metadata!: MetadataTopic;
   #timer: Timer | null = null;
   #isClosed = false;
@@ -103,7 +102,7 @@ export class RemoteLogManager {
     });
   }
 
-  attach(node: BrokerServices): void {
+  attach(node: TieringParts): void {
     this.#node = node;
     this.#metadata = new MetadataTopic(node, this.#metadataSettings);
     this.offsets = new RemoteOffsets(node, this.#metadata, this.#reader, this.#readers);
@@ -188,7 +187,7 @@ export class RemoteLogManager {
         const message = `tiering of ${partition.name} failed; trying again`;
         if (++failures < FAILURES_BEFORE_WARNING) logger.debug(message, { error: String(error) });
         else this.#warn(message, error);
-        await new Promise<void>((resolve) => timers.schedule(this.#backoff.afterFailures(failures), resolve, { keepAlive: false }));
+        await sleep(timers, this.#backoff.afterFailures(failures), { keepAlive: false });
       }
     }
     task.isRunning = false;
@@ -232,7 +231,7 @@ export class RemoteLogManager {
       run: (work, topic, job) =>
         (work === 'copy' ? copiers : deleters).run(() => this.#metrics.count(work === 'copy' ? 'RemoteCopy' : 'RemoteDelete', topic, job)),
       copying: async (topic, bytes) => {
-        while (!this.#isClosed && quota.isExceeded(clock.monotonic())) await pause(timers, THROTTLE_CHECK_MS);
+        while (!this.#isClosed && quota.isExceeded(clock.monotonic())) await sleep(timers, THROTTLE_CHECK_MS);
         quota.record(bytes, clock.monotonic());
         this.#metrics.mark('RemoteCopyBytes', topic, bytes);
       },
@@ -247,7 +246,7 @@ export class RemoteLogManager {
     const { leaderEpoch, replicas } = partition;
     const newIsrWithEpochs = replicas.isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
     const topics = [{ topicId, partitions: [{ partitionIndex, leaderEpoch, newIsrWithEpochs, partitionEpoch: replicas.partitionEpoch }] }];
-    const response = await controller.send(alterPartition, {
+    const response = await controller.send(alterPartitionApi, {
       brokerId: nodeId,
       brokerEpoch: image.brokers.get(nodeId)?.epoch ?? -1,
       topics,

@@ -4,9 +4,8 @@ import { type Decoded, ErrorCode, ProtocolError } from '@millrace/protocol';
 import type { ListOffsetsRequest } from '@millrace/protocol/messages/list-offsets';
 import type { Limiter, SegmentReader } from '@millrace/remote-storage';
 import type { Log, TimestampOffset } from '@millrace/storage';
-import type { BrokerServices } from '../node/broker-services.js';
 import { findLeader } from '../replication/find-partition.js';
-import type { MetadataTopic } from './metadata-topic.js';
+import type { MetadataTopic, TieringParts } from './metadata-topic.js';
 
 const MAX_TIMESTAMP = -3;
 const LATEST_TIERED = -5;
@@ -17,12 +16,12 @@ const nothing: TimestampOffset = { timestamp: -1, offset: -1, leaderEpoch: -1 };
 export type TieredOffsets = ReadonlyMap<object, TimestampOffset | number>;
 
 export class RemoteOffsets {
-  readonly #node: BrokerServices;
+  readonly #node: TieringParts;
   readonly #metadata: MetadataTopic;
   readonly #reader: SegmentReader;
   readonly #readers: Limiter;
 
-  constructor(node: BrokerServices, metadata: MetadataTopic, reader: SegmentReader, readers: Limiter) {
+  constructor(node: TieringParts, metadata: MetadataTopic, reader: SegmentReader, readers: Limiter) {
     this.#node = node;
     this.#metadata = metadata;
     this.#reader = reader;

@@ -2,7 +2,7 @@
 import { type BrokerConfig, brokerTable } from '@millrace/config';
 import type { Files, Logger } from '@millrace/platform';
 import { type CreateRemoteStore, fileSystemStore, type RemoteStore, StoreSettings } from '@millrace/remote-storage';
-import { StartError } from '../node/start-error.js';
+import { StartError } from '../start-error.js';
 import type { MetadataTopicSettings } from './metadata-topic.js';
 
 const STORE = 'remote.log.storage.manager.class.name';

@@ -3,35 +3,26 @@
  * the producer state from the remote segment before the leader's first local record, and continues after that segment. With
  * follower.fetch.last.tiered.offset.enable, an empty follower also skips the local records that are in remote storage (KIP-1023).
  */
-import { api } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
-import { offsetForLeaderEpochRequest, offsetForLeaderEpochResponse } from '@millrace/protocol/messages/offset-for-leader-epoch';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import { offsetForLeaderEpochApi } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import type { RemoteSegment, SegmentReader } from '@millrace/remote-storage';
 import { restartAfterRemote } from '@millrace/storage/tiering';
-import type { BrokerServices } from '../node/broker-services.js';
 import type { Partition } from '../replication/partition.js';
-import type { MetadataTopic } from './metadata-topic.js';
+import type { MetadataTopic, TieringParts } from './metadata-topic.js';
 
-const listOffsets = api(listOffsetsRequest, listOffsetsResponse, { keepsBytes: false });
-const offsetForLeaderEpoch = api(offsetForLeaderEpochRequest, offsetForLeaderEpochResponse);
 const EARLIEST = -2;
 const EARLIEST_LOCAL = -4;
 const EARLIEST_PENDING_UPLOAD = -6;
 
 /** Does nothing if the role or the log of the replica changes meanwhile. Its fetcher then gets the error again. */
-export async function skipTiered(
-  node: BrokerServices,
-  metadata: MetadataTopic,
-  reader: SegmentReader,
-  partition: Partition,
-): Promise<void> {
+export async function skipTiered(node: TieringParts, metadata: MetadataTopic, reader: SegmentReader, partition: Partition): Promise<void> {
   const { log, leaderId, leaderEpoch: currentLeaderEpoch, topic, index } = partition;
   const { logEndOffset } = log;
 
   const leaderOffset = async (timestamp: number): Promise<number> => {
     const topics = [{ name: topic, partitions: [{ partitionIndex: index, currentLeaderEpoch, timestamp }] }];
-    const response = await node.peers.send(leaderId, listOffsets, { replicaId: node.nodeId, isolationLevel: 0, topics });
+    const response = await node.peers.send(leaderId, listOffsetsApi, { replicaId: node.nodeId, isolationLevel: 0, topics });
     return succeeded(response.topics[0]?.partitions[0]).offset;
   };
   // If the leader has the last record of the segment in the same epoch, it also has all records before it.
@@ -39,7 +30,7 @@ export async function skipTiered(
     const leaderEpoch = leaderEpochs.at(-1)?.epoch;
     if (leaderEpoch === undefined) return true;
     const topics = [{ topic, partitions: [{ partition: index, currentLeaderEpoch, leaderEpoch }] }];
-    const response = await node.peers.send(leaderId, offsetForLeaderEpoch, { replicaId: node.nodeId, topics });
+    const response = await node.peers.send(leaderId, offsetForLeaderEpochApi, { replicaId: node.nodeId, topics });
     const found = succeeded(response.topics[0]?.partitions[0]);
     return found.leaderEpoch === leaderEpoch && found.endOffset > endOffset;
   };

@@ -1,25 +1,19 @@
 /** Who may do what, with logins and ACLs as a client sees them. */
-import { type Api, api, type BrokerConnection, openConnection, type SaslOptions } from '@millrace/network-client';
+import { type Api, type BrokerConnection, openConnection, type SaslOptions } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, apiByKey } from '@millrace/protocol';
-import * as heartbeatMessages from '@millrace/protocol/messages/consumer-group-heartbeat';
-import * as createAclsMessages from '@millrace/protocol/messages/create-acls';
-import * as deleteAclsMessages from '@millrace/protocol/messages/delete-acls';
-import * as describeAclsMessages from '@millrace/protocol/messages/describe-acls';
-import * as shareFetchMessages from '@millrace/protocol/messages/share-fetch';
+import { consumerGroupHeartbeatApi } from '@millrace/protocol/messages/consumer-group-heartbeat';
+import { createAclsApi } from '@millrace/protocol/messages/create-acls';
+import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';
+import { describeAclsApi } from '@millrace/protocol/messages/describe-acls';
+import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';
 import { describe, expect, test } from 'vitest';
-import { guardOf } from '../../src/access/table.js';
 import { apiTable, startCluster } from '../../src/index.js';
 import * as apis from '../apis.js';
 import { patientNodes } from '../patient-nodes.js';
 import { batch, type Properties, type Story, valuesIn, withBroker } from '../story.js';
 import { CHANGELOG, heartbeatOf, streamsGroupDescribe, streamsGroupHeartbeat } from '../streams-requests.js';
 
-const createAcls = api(createAclsMessages.createAclsRequest, createAclsMessages.createAclsResponse);
-const deleteAcls = api(deleteAclsMessages.deleteAclsRequest, deleteAclsMessages.deleteAclsResponse);
-const describeAcls = api(describeAclsMessages.describeAclsRequest, describeAclsMessages.describeAclsResponse);
-const heartbeat = api(heartbeatMessages.consumerGroupHeartbeatRequest, heartbeatMessages.consumerGroupHeartbeatResponse);
-const shareFetch = api(shareFetchMessages.shareFetchRequest, shareFetchMessages.shareFetchResponse);
 const { TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID } = AclResourceType;
 const { READ, WRITE, CREATE, DELETE, DESCRIBE } = AclOperation;
 
@@ -87,9 +81,12 @@ const fetched = (...names: string[]) => ({
   topics: names.map((topic) => ({ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 2 ** 20 }] })),
 });
 
-test.each(apiTable.flatMap((row) => row.on.map((kind) => [row.name, kind, row.key] as const)))('%s on a %s has a guard', (_, kind, key) => {
-  expect(guardOf(kind, key)).toBeDefined();
-});
+test.each(apiTable.flatMap((row) => row.on.map((kind) => [row.name, kind, row] as const)))(
+  '%s on a %s has a guard',
+  async (_, _kind, row) => {
+    expect((await row.load()).permission).toBeTypeOf('function');
+  },
+);
 
 describe('without any ACL for it, a client gets an error from', () => {
   const group = { groupId: 'g', memberId: 'm', generationId: 1 };
@@ -157,9 +154,9 @@ describe('without any ACL for it, a client gets an error from', () => {
       [31, apis.alterPartitionReassignments, { timeoutMs: 1000, topics: [] }],
       [31, apis.describeLogDirs, { topics: null }],
       [31, apis.listConfigResources, { resourceTypes: [] }],
-      [31, createAcls, { creations: [acl(TOPIC, 't', READ)] }],
-      [31, describeAcls, { ...topicFilter, operation: 1, permissionType: 1 }],
-      [31, deleteAcls, { filters: [{ ...topicFilter, operation: 1, permissionType: 1 }] }],
+      [31, createAclsApi, { creations: [acl(TOPIC, 't', READ)] }],
+      [31, describeAclsApi, { ...topicFilter, operation: 1, permissionType: 1 }],
+      [31, deleteAclsApi, { filters: [{ ...topicFilter, operation: 1, permissionType: 1 }] }],
     ] as const
   ).map(([code, called, ...rest]) => [code, called as unknown as Api<never, unknown>, ...rest] as const);
 
@@ -182,14 +179,14 @@ test('lists only what a client may see', () =>
     const visible = async () => (await clients.alice.send(apis.metadata, { topics: null })).topics.map(({ name }) => name);
     expect(await visible()).toEqual([]);
     expect((await clients.alice.send(apis.listGroups, {})).groups).toEqual([]);
-    await clients.admin.send(createAcls, { creations: [acl(TOPIC, 'o', DESCRIBE, { resourcePatternType: AclPatternType.PREFIXED })] });
+    await clients.admin.send(createAclsApi, { creations: [acl(TOPIC, 'o', DESCRIBE, { resourcePatternType: AclPatternType.PREFIXED })] });
     expect(await visible()).toEqual(['other']);
   }));
 
 test('allows exactly what the ACLs say, in one request for several topics, and after a restart', () =>
   withClients(async (clients) => {
     const creations = [acl(TOPIC, 't', READ), acl(TOPIC, 'other', WRITE), acl(TOPIC, 'mine', CREATE), acl(GROUP, 'g', READ)];
-    expect(errorsIn(await clients.admin.send(createAcls, { creations }))).toEqual([]);
+    expect(errorsIn(await clients.admin.send(createAclsApi, { creations }))).toEqual([]);
     const check = async (connection: BrokerConnection) => {
       const { responses } = await connection.sendVersion(apis.produce, produced('t', 'other'), 12);
       const codes = responses.map(({ name, partitionResponses }) => [name, partitionResponses[0]!.errorCode]);
@@ -210,7 +207,7 @@ test('allows exactly what the ACLs say, in one request for several topics, and a
 test('responds about the rest of a request as if the denied topics were not in it', () =>
   withClients(async (clients) => {
     const creations = [acl(GROUP, 'g', DELETE)];
-    await clients.admin.send(createAcls, { creations });
+    await clients.admin.send(createAclsApi, { creations });
     await clients.admin.send(apis.findCoordinator, { keyType: 0, coordinatorKeys: ['g'] });
     const topics = [{ name: 'other', partitions: [{ partitionIndex: 0 }] }];
     const deletion = await clients.alice.send(apis.offsetDelete, { groupId: 'g', topics });
@@ -227,11 +224,11 @@ test('responds about the rest of a request as if the denied topics were not in i
 
 test('assigns only topics that the client may describe to a subscription by a pattern', () =>
   withClients(async (clients) => {
-    await clients.admin.send(createAcls, { creations: [acl(GROUP, 'g', READ), acl(TOPIC, 't', READ)] });
+    await clients.admin.send(createAclsApi, { creations: [acl(GROUP, 'g', READ), acl(TOPIC, 't', READ)] });
     await clients.admin.send(apis.findCoordinator, { keyType: 0, coordinatorKeys: ['g'] });
     const joining = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 60_000, topicPartitions: [] };
     for (let assigned: unknown[] = []; assigned.length === 0; await clients.story.wait(100)) {
-      const { errorCode, assignment } = await clients.alice.send(heartbeat, { ...joining, subscribedTopicRegex: '.*' });
+      const { errorCode, assignment } = await clients.alice.send(consumerGroupHeartbeatApi, { ...joining, subscribedTopicRegex: '.*' });
       expect(errorCode).toBe(0);
       assigned = assignment?.topicPartitions ?? [];
       expect(assigned.length).toBeLessThan(2);
@@ -240,11 +237,11 @@ test('assigns only topics that the client may describe to a subscription by a pa
 
 test('shares the topics that a client may read, and returns an error for each other one', () =>
   withClients(async (clients) => {
-    await clients.admin.send(createAcls, { creations: [acl(GROUP, 'g', READ), acl(TOPIC, 't', READ)] });
+    await clients.admin.send(createAclsApi, { creations: [acl(GROUP, 'g', READ), acl(TOPIC, 't', READ)] });
     const { topics } = await clients.admin.send(apis.metadata, { topics: [{ name: 't' }, { name: 'other' }] });
     const [readable, denied] = ['t', 'other'].map((name) => topics.find((topic) => topic.name === name)!.topicId);
     const fetch = async (shareSessionEpoch: number, acknowledgementBatches: object[]) => {
-      const { errorCode, responses } = await clients.alice.send(shareFetch, {
+      const { errorCode, responses } = await clients.alice.send(shareFetchApi, {
         groupId: 'g',
         memberId: 'AAAAAAAAQACAAAAAAAAAAQ',
         shareSessionEpoch,
@@ -272,16 +269,16 @@ test('a member of a streams group must be allowed to use its topics, and to crea
     const describeGroup = () => clients.alice.send(streamsGroupDescribe, { groupIds: ['g'], includeAuthorizedOperations: true });
     await clients.admin.send(apis.findCoordinator, { keyType: 0, coordinatorKeys: ['g'] });
     await clients.story.wait(10);
-    await clients.admin.send(createAcls, { creations: [acl(GROUP, 'g', READ)] });
+    await clients.admin.send(createAclsApi, { creations: [acl(GROUP, 'g', READ)] });
     expect((await join()).errorCode).toBe(29);
-    await clients.admin.send(createAcls, { creations: [acl(TOPIC, 't', DESCRIBE), acl(TOPIC, CHANGELOG, DESCRIBE)] });
+    await clients.admin.send(createAclsApi, { creations: [acl(TOPIC, 't', DESCRIBE), acl(TOPIC, CHANGELOG, DESCRIBE)] });
     const { errorCode, status } = await join();
     expect([errorCode, status?.at(-1)?.statusDetail]).toEqual([
       0,
       `Internal topics are missing: ${CHANGELOG}; Unauthorized to CREATE on topics ${CHANGELOG}.`,
     ]);
     expect((await describeGroup()).groups).toMatchObject([{ errorCode: 0, authorizedOperations: (1 << READ) | (1 << DESCRIBE) }]);
-    await clients.admin.send(createAcls, { creations: [acl(TOPIC, 't', DESCRIBE, { permissionType: AclPermission.DENY })] });
+    await clients.admin.send(createAclsApi, { creations: [acl(TOPIC, 't', DESCRIBE, { permissionType: AclPermission.DENY })] });
     expect((await describeGroup()).groups).toMatchObject([{ errorCode: 29, topology: null }]);
   }));
 
@@ -293,23 +290,23 @@ test('shows and deletes ACLs by filters', () =>
       acl(CLUSTER, 'kafka-cluster', CREATE),
       acl(TRANSACTIONAL_ID, 'x', WRITE),
     ];
-    await clients.admin.send(createAcls, { creations });
+    await clients.admin.send(createAclsApi, { creations });
     const filter = { patternTypeFilter: 1, principalFilter: 'User:alice', hostFilter: null, permissionType: 1 };
     const list = async () => {
       const all = { ...filter, resourceTypeFilter: 1, resourceNameFilter: null, operation: 1 };
-      const { resources } = await clients.admin.send(describeAcls, all);
+      const { resources } = await clients.admin.send(describeAclsApi, all);
       return resources.flatMap(({ resourceName, acls }) => acls.map(({ operation }) => `${resourceName} ${operation}`)).toSorted();
     };
     expect(await list()).toEqual(['kafka-cluster 5', 't 3', 't 4', 'x 4']);
     const writes = { ...filter, resourceTypeFilter: 1, resourceNameFilter: null, operation: WRITE };
-    const { filterResults } = await clients.admin.send(deleteAcls, { filters: [writes] });
+    const { filterResults } = await clients.admin.send(deleteAclsApi, { filters: [writes] });
     expect(filterResults[0]!.matchingAcls.map(({ resourceName }) => resourceName).toSorted()).toEqual(['t', 'x']);
     expect(await list()).toEqual(['kafka-cluster 5', 't 3']);
   }));
 
 test('refuses ACLs if the broker has no authorizer, because nothing would obey them', () =>
   withClients(async (clients) => {
-    const { results } = await clients.admin.send(createAcls, { creations: [acl(TOPIC, 't', READ)] });
+    const { results } = await clients.admin.send(createAclsApi, { creations: [acl(TOPIC, 't', READ)] });
     expect(results).toMatchObject([{ errorCode: 54, errorMessage: 'No Authorizer is configured.' }]);
   }, withLogins));
 
@@ -345,8 +342,8 @@ test('every node of a cluster checks the client that asked, also when it forward
       await openConnection(broker, { ...settings, sasl: alice }),
     ];
     const creations = [acl(TOPIC, `mine${broker.id}`, CREATE)];
-    expect(errorsIn(await byAlice.send(createAcls, { creations }))).toEqual([31]);
-    expect(errorsIn(await byAdmin.send(createAcls, { creations }))).toEqual([]);
+    expect(errorsIn(await byAlice.send(createAclsApi, { creations }))).toEqual([31]);
+    expect(errorsIn(await byAdmin.send(createAclsApi, { creations }))).toEqual([]);
     await expect.poll(() => create(byAlice, `mine${broker.id}`)).toBe(0);
     expect(await create(byAlice, `yours${broker.id}`)).toBe(29);
     byAdmin.close();
@@ -357,7 +354,7 @@ test('every node of a cluster checks the client that asked, also when it forward
 
 test('a client that may only describe a topic cannot delete it while it is created', () =>
   withClients(async (clients) => {
-    await clients.admin.send(createAcls, { creations: [acl(TOPIC, '*', DESCRIBE)] });
+    await clients.admin.send(createAclsApi, { creations: [acl(TOPIC, '*', DESCRIBE)] });
     for (let round = 0; round < 20; round++) {
       const name = `new-${round}`;
       const [, deletion] = await Promise.all([

@@ -5,7 +5,7 @@ import { AclOperation, AclPatternType, AclPermission, AclResourceType, ZERO_UUID
 import { expect, test } from 'vitest';
 import type { GuardContext } from '../../src/access/guard.js';
 import { Access, nodeAuthorizer } from '../../src/access/node-authorizer.js';
-import { guardOf } from '../../src/access/table.js';
+import { produce } from '../../src/apis/produce.js';
 import { embeddedDefaults } from '../../src/start-broker.js';
 
 function authorizerWith(properties: Readonly<Record<string, string>>) {
@@ -55,7 +55,7 @@ test('logs a denied topic once, with the number of its partitions in the request
     partitionData: indexes.map((index) => ({ index, records: null })),
   });
   const request = { transactionalId: null, acks: -1, topicData: [topic('orders', 0, 1), topic('other', 0), topic('orders', 2)] };
-  guardOf('broker', 0)!(access, request as never, {} as GuardContext);
+  produce.permission(access, request as never, {} as GuardContext);
   const counts = lines.map((line) => /Topic:LITERAL:(\w+) .* resourceRefCount = (\d+)/.exec(line)!.slice(1));
   expect(counts).toEqual([['orders', '3'], ['other', '1']]); // prettier-ignore
 });
@@ -73,7 +73,7 @@ test('counts the partitions of many denied topics in one pass', () => {
     partitionData: [{ index: 0, records: null }],
   }));
   const access = new Access(authorizer, { user: 'alice', host: '10.0.0.7', api: 'Produce' });
-  guardOf('broker', 0)!(access, { transactionalId: null, acks: -1, topicData } as never, {} as GuardContext);
+  produce.permission(access, { transactionalId: null, acks: -1, topicData } as never, {} as GuardContext);
   expect(lines).toHaveLength(topicData.length);
   expect(reads).toBeLessThan(10 * topicData.length);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readinessProblem, whyNodeMustStay } from '../../src/node/node-checks.js';
+import { readinessProblem, whyNodeIsBehind, whyNodeMustStay } from '../../src/node/node-checks.js';
 import { createTopics, describeCluster } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 // It loads the handlers, which would take real time during the simulation.
@@ -70,8 +70,13 @@ test('a node is ready only with a quorum, and can stop only while the others can
       `${below} single-0, single-1`,
       null,
     ]);
+    const together = (skips: boolean) => whyNodeMustStay(story.node(leader).node, skips, [leader, third]);
+    expect([await together(false), await together(true)]).toEqual([`${below} orders-0, orders-1`, null]);
+    expect(await whyNodeIsBehind(story.node(third).node)).toBeNull();
     await story.stop(third);
     await story.wait(3000);
+    const seenByLeader = Object.create(story.node(leader).node, { nodeId: { value: third } });
+    expect(await whyNodeIsBehind(seenByLeader)).toBe('the replica of orders-0 is not in sync');
     for (const id of [leader, second])
       expect([ready(id), await mustStay(id, true)]).toEqual([
         null,

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import {
-  api,
   type BrokerConnection,
   clientSettings,
   FrameReader,
@@ -10,9 +9,8 @@ import {
 } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
 import { memoryFiles, memoryLogger } from '@millrace/platform/memory';
-import type { SaslAuthenticateResponse } from '@millrace/protocol/messages/sasl-authenticate';
-import * as saslAuthenticateMessages from '@millrace/protocol/messages/sasl-authenticate';
-import * as saslHandshakeMessages from '@millrace/protocol/messages/sasl-handshake';
+import { saslAuthenticateApi, type SaslAuthenticateResponse } from '@millrace/protocol/messages/sasl-authenticate';
+import { saslHandshakeApi } from '@millrace/protocol/messages/sasl-handshake';
 import { OAuthBearerClient, saltedPassword, ScramClient } from '@millrace/protocol/sasl';
 import { UnsecuredJWT } from 'jose';
 import { expect, test } from 'vitest';
@@ -31,16 +29,14 @@ const withLogins = {
   ),
 };
 const admin: SaslOptions = { mechanism: 'PLAIN', username: 'admin', password: 'admin-secret' };
-const saslHandshake = api(saslHandshakeMessages.saslHandshakeRequest, saslHandshakeMessages.saslHandshakeResponse);
-const saslAuthenticate = api(saslAuthenticateMessages.saslAuthenticateRequest, saslAuthenticateMessages.saslAuthenticateResponse);
 const allTopics = { topics: null };
 
 const authenticate = (connection: BrokerConnection, token: string) =>
-  connection.sendVersion(saslAuthenticate, { authBytes: Buffer.from(token) }, 2);
+  connection.sendVersion(saslAuthenticateApi, { authBytes: Buffer.from(token) }, 2);
 
 async function afterHandshake(story: Story): Promise<BrokerConnection> {
   const connection = await story.connect();
-  const response = await connection.sendVersion(saslHandshake, { mechanism: 'PLAIN' }, 1);
+  const response = await connection.sendVersion(saslHandshakeApi, { mechanism: 'PLAIN' }, 1);
   expect(response).toMatchObject({ errorCode: 0, mechanisms: ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] });
   return connection;
 }
@@ -64,7 +60,7 @@ test('tells a client with a wrong password why it is refused, and closes the con
 test('names the mechanisms to a client that wants another', () =>
   withBroker(withLogins, async (story) => {
     const connection = await story.connect();
-    const response = await connection.sendVersion(saslHandshake, { mechanism: 'GSSAPI' }, 1);
+    const response = await connection.sendVersion(saslHandshakeApi, { mechanism: 'GSSAPI' }, 1);
     expect(response).toMatchObject({ errorCode: 33, mechanisms: ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] });
   }));
 
@@ -119,7 +115,7 @@ test('cuts a client off that does not log in again before its session ends (KIP-
     await story.wait(59_000);
     expect((await lazy.sendVersion(metadata, allTopics, 9)).brokers).toHaveLength(1);
     // Another user cannot take over the connection.
-    await other.sendVersion(saslHandshake, { mechanism: 'PLAIN' }, 1);
+    await other.sendVersion(saslHandshakeApi, { mechanism: 'PLAIN' }, 1);
     expect(await authenticate(other, '\0admin\0admin-secret')).toMatchObject({
       errorCode: 58,
       errorMessage: 'Cannot change principals during re-authentication from User.alice: User.admin',
@@ -256,9 +252,9 @@ test.each(['SCRAM-SHA-256', 'OAUTHBEARER'] as const)('a session of %s can be ren
       mechanism === 'OAUTHBEARER'
         ? new OAuthBearerClient({ token: `${Buffer.from('{"alg":"none"}').toString('base64url')}.${claims}.` })
         : new ScramClient({ mechanism, username, password: 'secret', nonce: 'client' });
-    await connection.send(saslHandshake, { mechanism });
+    await connection.send(saslHandshakeApi, { mechanism });
     for (let message: Uint8Array | null = client.start(); ;) {
-      const { authBytes, sessionLifetimeMs }: SaslAuthenticateResponse = await connection.send(saslAuthenticate, { authBytes: message });
+      const { authBytes, sessionLifetimeMs }: SaslAuthenticateResponse = await connection.send(saslAuthenticateApi, { authBytes: message });
       message = await client.respond(authBytes);
       if (message === null) return sessionLifetimeMs ?? 0;
     }
@@ -354,8 +350,8 @@ test('names the clock if a token has expired, also if the client does not finish
   const sendToken = async (expired: string) => {
     const token = new UnsecuredJWT({ sub: 'alice' }).setExpirationTime(expired).encode();
     const connection = await openConnection(broker, settings);
-    await connection.send(saslHandshake, { mechanism: 'OAUTHBEARER' });
-    return connection.send(saslAuthenticate, { authBytes: new OAuthBearerClient({ token }).start() }).finally(() => connection.close());
+    await connection.send(saslHandshakeApi, { mechanism: 'OAUTHBEARER' });
+    return connection.send(saslAuthenticateApi, { authBytes: new OAuthBearerClient({ token }).start() }).finally(() => connection.close());
   };
   await sendToken('2 hours ago');
   expect(logger.lines.join('\n')).toMatch(/failed: the token expired \d+ seconds ago by the clock of this node/);

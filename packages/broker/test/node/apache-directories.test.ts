@@ -1,5 +1,5 @@
 /** A node on data directories of Apache Kafka 4.4.0 keeps everything that it does not support yet. */
-import { createTopics } from '../../src/metadata/controller-requests.js';
+import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
@@ -75,7 +75,7 @@ describe('a node on a directory of Apache Kafka', () => {
     expect(first.clusterId).toBe(clusterId);
     const { controller, image } = first.running.node;
     expect([...image.features].map(([name, level]) => `${name} ${level}`)).toContain('metadata.version 33');
-    const created = await controller.send(createTopics, {
+    const created = await controller.send(createTopicsApi, {
       topics: [{ name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
       timeoutMs: 1000,
       validateOnly: false,

@@ -1,9 +1,9 @@
 /** Settings of the file reach the parts of a node. */
-import { api, BrokerConnection, openConnection } from '@millrace/network-client';
+import { BrokerConnection, openConnection } from '@millrace/network-client';
 import { NetworkError } from '@millrace/platform';
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
-import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from '@millrace/protocol/messages/consumer-group-describe';
-import { streamsGroupDescribeRequest, streamsGroupDescribeResponse } from '@millrace/protocol/messages/streams-group-describe';
+import { consumerGroupDescribeApi } from '@millrace/protocol/messages/consumer-group-describe';
+import { streamsGroupDescribeApi } from '@millrace/protocol/messages/streams-group-describe';
 import { StorageError } from '@millrace/storage';
 import { expect, test, vi } from 'vitest';
 import { deleteTopics, incrementalAlterConfigs } from '../apis.js';
@@ -63,10 +63,9 @@ test('group.coordinator.rebalance.protocols turns off consumer groups and stream
   withBroker({ 'group.coordinator.rebalance.protocols': 'classic,STREAMS' }, async (story) => {
     const request = { groupIds: ['g'], includeAuthorizedOperations: false };
     const areOff = async (): Promise<boolean[]> =>
-      [
-        await story.request(api(consumerGroupDescribeRequest, consumerGroupDescribeResponse), request),
-        await story.request(api(streamsGroupDescribeRequest, streamsGroupDescribeResponse), request, 0),
-      ].map(({ groups }) => groups[0]!.errorCode === ErrorCode.UNSUPPORTED_VERSION);
+      [await story.request(consumerGroupDescribeApi, request), await story.request(streamsGroupDescribeApi, request, 0)].map(
+        ({ groups }) => groups[0]!.errorCode === ErrorCode.UNSUPPORTED_VERSION,
+      );
     expect(await areOff()).toEqual([true, false]);
     await story.restart({ 'group.coordinator.rebalance.protocols': 'classic,consumer' });
     expect(await areOff()).toEqual([false, true]);
@@ -159,8 +158,7 @@ test('connections to other nodes get more time after each attempt that timed out
     const { peers, platform } = story.node(controller).node;
     const connect = vi.spyOn(platform.network, 'connect').mockRejectedValue(new NetworkError('ETIMEDOUT', 'no connection'));
     const request = { groupIds: [], includeAuthorizedOperations: false };
-    for (let attempt = 0; attempt < 4; attempt++)
-      await peers.send((controller % 3) + 1, api(consumerGroupDescribeRequest, consumerGroupDescribeResponse), request).catch(() => {});
+    for (let attempt = 0; attempt < 4; attempt++) await peers.send((controller % 3) + 1, consumerGroupDescribeApi, request).catch(() => {});
     expect(connect.mock.calls.map(([{ timeoutMs }]) => timeoutMs)).toEqual([300, 600, 1000, 1000]);
     connect.mockRestore();
   }));

@@ -1,10 +1,9 @@
-import { api } from '@millrace/network-client';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { FileError, type Platform } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, RecordBatchBuilder } from '@millrace/protocol';
-import { fetchRequest, fetchResponse, type FetchResponsePartitionData } from '@millrace/protocol/messages/fetch';
-import { listOffsetsRequest, listOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
+import { fetchApi, fetchRequest, type FetchResponsePartitionData } from '@millrace/protocol/messages/fetch';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { describe, expect, test, vi } from 'vitest';
 import { ReplicationMetrics } from '../../src/metrics/replication-metrics.js';
 import { Partition } from '../../src/replication/partition.js';
@@ -45,7 +44,7 @@ test('a partition whose leader is not ready is fetched again soon, while the lea
   const simulation = new Simulation(1);
   const leader = new FakeBroker(simulation.node('leader').platform, 'leader', 2);
   const asked: { partition: number; ms: number }[] = [];
-  leader.handle(api(fetchRequest, fetchResponse), async ({ topics, maxWaitMs }) => {
+  leader.handle(fetchApi, async ({ topics, maxWaitMs }) => {
     const partitions = topics.flatMap((topic) => topic.partitions.map(({ partition }) => partition));
     const isNew = !asked.some(({ partition }) => partition === 1);
     for (const partition of partitions) asked.push({ partition, ms: simulation.timeMs });
@@ -80,7 +79,7 @@ test('with flush.messages=1 a new leader learns only of records that are synced 
     await leader.listen();
     const log = await openOrders(platform, 0, { flushMessages: 1 });
     const partition = new Partition(log, testNode());
-    leader.handle(api(fetchRequest, fetchResponse), ({ topics }) => {
+    leader.handle(fetchApi, ({ topics }) => {
       for (const { fetchOffset } of topics.flatMap((topic) => topic.partitions))
         told.push({ fetchOffset, flushedOffset: log.flushedOffset });
       return new Promise(() => {});
@@ -109,7 +108,7 @@ test('the next responses do not change batches that wait for room on the disk', 
     return batch.build().slice();
   });
   const unsent = [...batches.entries()];
-  leader.handle(api(fetchRequest, fetchResponse), () => {
+  leader.handle(fetchApi, () => {
     const [partitionIndex, records] = unsent.shift() ?? [];
     if (records === undefined) return new Promise(() => {});
     const partitions = [{ partitionIndex: partitionIndex!, errorCode: 0, highWatermark: 0, abortedTransactions: null, records }];
@@ -158,7 +157,7 @@ describe('a follower whose log has the offsets 0 and 1 of epoch 0, and 2 and 3 o
     for (const offset of [0, 1, 2, 3]) partition.appendAsFollower(stored(offset, offset & 2), 1, 0);
     const asked: { fetchOffset: number; lastFetchedEpoch: number; sessionEpoch: number; ms: number }[] = [];
     let isAsked = false;
-    leader.handle(api(fetchRequest, fetchResponse), async ({ topics, forgottenTopicsData, sessionEpoch, maxWaitMs }) => {
+    leader.handle(fetchApi, async ({ topics, forgottenTopicsData, sessionEpoch, maxWaitMs }) => {
       const named = topics.flatMap((topic) => topic.partitions).some((one) => one.partition === 0);
       isAsked = named || (isAsked && sessionEpoch > 0 && !forgottenTopicsData.some(({ partitions }) => partitions.includes(0)));
       const { logEndOffset: fetchOffset, latestEpoch } = partition.log;
@@ -171,7 +170,7 @@ describe('a follower whose log has the offsets 0 and 1 of epoch 0, and 2 and 3 o
         partitions.unshift({ ...empty, partitionIndex: 0, ...(typeof next === 'function' ? next(partition, fetchers) : next) });
       return { throttleTimeMs: 0, errorCode: 0, sessionId: 7, responses: [{ topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitions }] };
     });
-    leader.handle(api(listOffsetsRequest, listOffsetsResponse), () => {
+    leader.handle(listOffsetsApi, () => {
       const offset = offsets.shift()!;
       const partitions = [{ partitionIndex: 0, errorCode: offset < 0 ? ErrorCode.UNKNOWN_LEADER_EPOCH : 0, timestamp: -1, offset }];
       return { throttleTimeMs: 0, topics: [{ name: 'orders', partitions }] };

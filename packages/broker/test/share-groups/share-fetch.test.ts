@@ -1,15 +1,12 @@
 /** ShareFetch and ShareAcknowledge over the network: who gets which records, and what becomes of them. */
-import { api } from '@millrace/network-client';
 import { ErrorCode, RecordReader } from '@millrace/protocol';
-import { shareAcknowledgeRequest, shareAcknowledgeResponse } from '@millrace/protocol/messages/share-acknowledge';
-import { shareFetchRequest, shareFetchResponse } from '@millrace/protocol/messages/share-fetch';
+import { shareAcknowledgeApi } from '@millrace/protocol/messages/share-acknowledge';
+import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';
 import { expect, test } from 'vitest';
 import { initializeShareState } from '../../src/coordinators/share-state.js';
 import { findCoordinator, incrementalAlterConfigs } from '../apis.js';
 import { batch, type Properties, type Story, valuesIn, withBroker } from '../story.js';
 
-const shareFetch = api(shareFetchRequest, shareFetchResponse);
-const shareAcknowledge = api(shareAcknowledgeRequest, shareAcknowledgeResponse);
 const GROUP = 32;
 const [ACCEPT, RELEASE, REJECT, RENEW] = [1, 2, 3, 4] as const;
 
@@ -44,7 +41,7 @@ class Member {
     const response = await (
       await this.#connect()
     ).sendVersion(
-      shareFetch,
+      shareFetchApi,
       {
         groupId: 'g',
         memberId: this.#memberId,
@@ -81,7 +78,7 @@ class Member {
     const response = await (
       await this.#connect()
     ).sendVersion(
-      shareAcknowledge,
+      shareAcknowledgeApi,
       {
         groupId: 'g',
         memberId: this.#memberId,

@@ -1,24 +1,18 @@
 /** The life of a share group over the network: members, partitions, offsets, and its end. */
-import { api } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
-import * as alter from '@millrace/protocol/messages/alter-share-group-offsets';
-import * as deletion from '@millrace/protocol/messages/delete-share-group-offsets';
-import * as offsets from '@millrace/protocol/messages/describe-share-group-offsets';
-import * as description from '@millrace/protocol/messages/share-group-describe';
-import * as heartbeat from '@millrace/protocol/messages/share-group-heartbeat';
+import { alterShareGroupOffsetsApi } from '@millrace/protocol/messages/alter-share-group-offsets';
+import { deleteShareGroupOffsetsApi } from '@millrace/protocol/messages/delete-share-group-offsets';
+import { describeShareGroupOffsetsApi } from '@millrace/protocol/messages/describe-share-group-offsets';
+import { shareGroupDescribeApi } from '@millrace/protocol/messages/share-group-describe';
+import { shareGroupHeartbeatApi } from '@millrace/protocol/messages/share-group-heartbeat';
 import { expect, test } from 'vitest';
 import { createPartitions, deleteGroups, deleteTopics, findCoordinator, listGroups } from '../apis.js';
 import { batch, type Story, withBroker } from '../story.js';
 
-const shareGroupHeartbeat = api(heartbeat.shareGroupHeartbeatRequest, heartbeat.shareGroupHeartbeatResponse);
-const shareGroupDescribe = api(description.shareGroupDescribeRequest, description.shareGroupDescribeResponse);
-const describeOffsets = api(offsets.describeShareGroupOffsetsRequest, offsets.describeShareGroupOffsetsResponse);
-const alterOffsets = api(alter.alterShareGroupOffsetsRequest, alter.alterShareGroupOffsetsResponse);
-const deleteOffsets = api(deletion.deleteShareGroupOffsetsRequest, deletion.deleteShareGroupOffsetsResponse);
 const settings = { 'share.coordinator.state.topic.num.partitions': '2' };
 
 async function beat(story: Story, memberId: string, memberEpoch: number, topics: string[] | null = null) {
-  return story.request(shareGroupHeartbeat, { groupId: 'g', memberId, memberEpoch, subscribedTopicNames: topics });
+  return story.request(shareGroupHeartbeatApi, { groupId: 'g', memberId, memberEpoch, subscribedTopicNames: topics });
 }
 
 async function begin(story: Story, partitions = 2): Promise<string> {
@@ -40,7 +34,7 @@ async function join(story: Story, memberId: string): Promise<{ epoch: number; pa
 }
 
 async function startOffsets(story: Story): Promise<(readonly [number, number, number])[]> {
-  const { groups } = await story.request(describeOffsets, { groups: [{ groupId: 'g', topics: null }] });
+  const { groups } = await story.request(describeShareGroupOffsetsApi, { groups: [{ groupId: 'g', topics: null }] });
   return groups[0]!.topics.flatMap(({ partitions }) =>
     partitions.map(({ partitionIndex, startOffset, lag }) => [partitionIndex, startOffset, lag] as const),
   );
@@ -53,7 +47,7 @@ test('assigns each partition to a member, and shares partitions among more membe
     const b = await join(story, 'b');
     const c = await join(story, 'c');
     expect([b.partitions.length, c.partitions.length]).toEqual([1, 1]);
-    const { groups } = await story.request(shareGroupDescribe, { groupIds: ['g', 'none'], includeAuthorizedOperations: false });
+    const { groups } = await story.request(shareGroupDescribeApi, { groupIds: ['g', 'none'], includeAuthorizedOperations: false });
     expect(groups).toMatchObject([
       { groupId: 'g', groupState: 'Stable', assignorName: 'simple', members: [{ memberId: 'a' }, { memberId: 'b' }, { memberId: 'c' }] },
       { groupId: 'none', errorCode: ErrorCode.GROUP_ID_NOT_FOUND },
@@ -74,7 +68,7 @@ test('removes members that leave or send no heartbeats, also after a crash', () 
     await story.killAndStart();
     await story.wait(100);
     const state = async () =>
-      (await story.request(shareGroupDescribe, { groupIds: ['g'], includeAuthorizedOperations: false })).groups[0]!.groupState;
+      (await story.request(shareGroupDescribeApi, { groupIds: ['g'], includeAuthorizedOperations: false })).groups[0]!.groupState;
     expect(await state()).toBe('Stable');
     await story.wait(46_000);
     expect(await state()).toBe('Empty');
@@ -104,10 +98,12 @@ test('resets, describes and deletes the offsets of an empty group', () =>
       { topicName: 'none', partitions: [{ partitionIndex: 0, startOffset: 0 }] },
     ];
     await join(story, 'a');
-    expect(await story.request(alterOffsets, { groupId: 'g', topics })).toMatchObject({ errorCode: ErrorCode.NON_EMPTY_GROUP });
+    expect(await story.request(alterShareGroupOffsetsApi, { groupId: 'g', topics })).toMatchObject({
+      errorCode: ErrorCode.NON_EMPTY_GROUP,
+    });
     await beat(story, 'a', -1);
     const unknown = { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
-    expect(await story.request(alterOffsets, { groupId: 'g', topics })).toMatchObject({
+    expect(await story.request(alterShareGroupOffsetsApi, { groupId: 'g', topics })).toMatchObject({
       errorCode: 0,
       responses: [
         {
@@ -125,7 +121,9 @@ test('resets, describes and deletes the offsets of an empty group', () =>
       [0, 2, 3],
       [1, -1, -1],
     ]);
-    expect(await story.request(deleteOffsets, { groupId: 'g', topics: [{ topicName: 't' }, { topicName: 'none' }] })).toMatchObject({
+    expect(
+      await story.request(deleteShareGroupOffsetsApi, { groupId: 'g', topics: [{ topicName: 't' }, { topicName: 'none' }] }),
+    ).toMatchObject({
       errorCode: 0,
       responses: [
         { topicName: 't', errorCode: 0 },
@@ -177,6 +175,6 @@ test.each([
   withBroker(settings, async (story) => {
     await begin(story);
     const request = { groupId: 'g', memberId: 'a', memberEpoch: 0, rackId: null, subscribedTopicNames: ['t'], ...change };
-    expect(await story.request(shareGroupHeartbeat, request)).toMatchObject({ errorCode, assignment: null });
+    expect(await story.request(shareGroupHeartbeatApi, request)).toMatchObject({ errorCode, assignment: null });
   }),
 );

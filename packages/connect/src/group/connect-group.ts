@@ -1,5 +1,6 @@
 /** The membership of a distributed worker in the group of its cluster. */
-import { clientSettings, GroupMember, NetworkClient, type ClientOptions, type MemberAssignment } from '@millrace/network-client';
+import { clientSettings, type ClientOptions, type MemberAssignment } from '@millrace/network-client';
+import { RejoiningMember } from '@millrace/network-client/internal';
 import { Measurement, type Platform, type Timer } from '@millrace/platform';
 import type { Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
@@ -44,14 +45,12 @@ export interface ConnectGroupOptions {
 const RETRY_AFTER_MS = 500;
 /** After this many session timeouts, a worker that is cut off has noticed it and stopped its tasks. */
 const SESSIONS_UNTIL_STOPPED = 3;
-const LEAVE_TIMEOUT_MS = 2_000;
 
 export class ConnectGroup implements Membership {
   readonly joined: Promise<void>;
   readonly #options: ConnectGroupOptions;
   #onJoined: () => void = () => {};
-  readonly #client: NetworkClient;
-  readonly #member: GroupMember;
+  readonly #member: RejoiningMember;
   readonly #assignor: Assignor;
   readonly #owned = new Map<string, Runnable>();
   readonly #beans: Beans;
@@ -62,11 +61,8 @@ export class ConnectGroup implements Membership {
   #isChanged = false;
   #leader: { readonly memberId: string; readonly url: string } | null = null;
   #protocol = '';
-  #isStopped = false;
-  #timer: Timer | null = null;
   /** Joins again for connectors and tasks that wait for their worker. */
   #delayed: Timer | null = null;
-  #joining: Promise<void> | null = null;
   #watching: Timer | null = null;
   /** Resolves when the tasks have stopped that `#watch` gave up. Null once the leader knows of that. */
   #givenUp: Promise<void> | null = null;
@@ -77,16 +73,16 @@ export class ConnectGroup implements Membership {
     this.joined = new Promise((resolve) => {
       this.#onJoined = resolve;
     });
-    this.#client = new NetworkClient(clientSettings(client, 'millrace-connect'));
     this.#assignor = new Assignor(maxDelayMs, options.stopTimeoutMs);
-    this.#member = new GroupMember(this.#client, {
+    this.#member = new RejoiningMember(clientSettings(client, 'millrace-connect'), {
       groupId,
       protocolType: PROTOCOL_TYPE,
-      groupInstanceId: null,
       sessionTimeoutMs,
       heartbeatIntervalMs,
       rebalanceTimeoutMs,
-      onRejoin: () => this.#schedule(0),
+      retryAfterMs: RETRY_AFTER_MS,
+      keepAlive: true,
+      attempt: () => this.#join(),
     });
     const { metrics, clock } = client.platform;
     this.#rebalanceMs = new Measurement(clock);
@@ -95,7 +91,7 @@ export class ConnectGroup implements Membership {
       'connect-protocol': () => this.#protocol,
       'leader-name': () => this.leaderUrl ?? '',
       epoch: () => this.generation,
-      rebalancing: () => Number(this.#joining !== null),
+      rebalancing: () => Number(this.#member.isAttempting),
       'completed-rebalances-total': () => this.#rebalanceMs.count,
       'time-since-last-rebalance-ms': () => clock.monotonic() - this.#rebalancedAtMs,
       ...timeOf('rebalance', this.#rebalanceMs),
@@ -120,7 +116,7 @@ export class ConnectGroup implements Membership {
 
   start(listener: MembershipListener): void {
     this.#listener = listener;
-    this.#schedule(0);
+    this.#member.start();
     this.#watch();
   }
 
@@ -130,14 +126,10 @@ export class ConnectGroup implements Membership {
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
     this.#beans.close();
-    this.#timer?.cancel();
     this.#delayed?.cancel();
     this.#watching?.cancel();
-    await this.#member.leave('the worker stops', LEAVE_TIMEOUT_MS);
-    this.#client.close();
-    await this.#joining;
+    await this.#member.close('the worker stops');
   }
 
   /** Stops the tasks at the end of the session. A request to a coordinator that is cut off can take much longer to fail. */
@@ -152,17 +144,6 @@ export class ConnectGroup implements Membership {
     if (this.#owned.size > 0) void this.#member.beatDuringJoin();
     const leftMs = this.#member.isSessionOver ? Infinity : this.#member.sessionLeftMs + 1;
     this.#watching = client.platform.timers.schedule(Math.min(heartbeatIntervalMs, leftMs), () => this.#watch(), { keepAlive: false });
-  }
-
-  #schedule(delayMs: number): void {
-    if (this.#isStopped || this.#joining !== null) return;
-    this.#timer?.cancel();
-    this.#timer = this.#options.client.platform.timers.schedule(delayMs, () => {
-      this.#joining = this.#join().then((isJoined) => {
-        this.#joining = null;
-        if (this.#member.needsJoin) this.#schedule(isJoined ? 0 : RETRY_AFTER_MS);
-      });
-    });
   }
 
   /** True if the worker is in the group. Never throws. */
@@ -183,7 +164,7 @@ export class ConnectGroup implements Membership {
       this.#rebalanceMs.record(this.#rebalancedAtMs - startMs);
       return true;
     } catch (error) {
-      if (!this.#isStopped)
+      if (!this.#member.isStopped)
         client.platform.logger.warn('cannot join the group, trying again', { group: groupId, error: (error as Error).message });
       return false;
     }

@@ -1,9 +1,9 @@
 /** Requests that only the leader can handle go there, at most two times, because the leader may change on the way. */
+import { sleep } from '@millrace/platform/internal/waiting';
 import type { FastifyRequest } from 'fastify';
 import { parseJson } from '@millrace/text';
 import { RequestError } from '../errors.js';
 import type { Runnable } from '../herder/status-state.js';
-import { sleep } from '../worker/record-errors.js';
 import type { ApiContext, Call, Reply } from './server.js';
 import { ALGORITHM_HEADER, SIGNATURE_HEADER } from './session-key.js';
 
@@ -16,7 +16,7 @@ export async function requireLeader(
   { herder, platform }: Pick<ApiContext, 'herder' | 'platform'>,
 ): Promise<string | null> {
   const waiting = new AbortController();
-  await Promise.race([herder.membership.joined, sleep(platform, TIMEOUT_MS, waiting.signal)]);
+  await Promise.race([herder.membership.joined, sleep(platform.timers, TIMEOUT_MS, { signal: waiting.signal })]);
   waiting.abort();
   const { isLeader, leaderUrl } = herder.membership;
   if (isLeader) return null;

@@ -1,5 +1,5 @@
 /** What a user can do about the name of a class that this worker lacks. */
-import { similarOption } from '@millrace/network-client';
+import { similarOption } from '@millrace/config/internal/options';
 
 const IN_APACHE = 'Java plugins cannot be loaded, but an Apache worker with another group.id can run them against the same brokers.';
 
@@ -7,6 +7,7 @@ const IN_APACHE = 'Java plugins cannot be loaded, but an Apache worker with anot
 const replacements: readonly (readonly [foreign: RegExp, own: RegExp, remark?: string])[] = [
   [/debezium.connector.(?:mysql|mariadb)/i, /MySqlSource/i, 'It polls tables, and does not read the binary log.'],
   [/debezium.connector.postgres/i, /PostgresCdcSource/],
+  [/debezium.connector.mongodb/i, /MongoSource/, "It has the options and records of MongoDB's own connector."],
   [/jdbc\w{0,20}sink/i, /JdbcSink/],
   [/jdbc\w{0,20}source/i, /JdbcSource/],
   ...['s3', 'http', 'redis', 'elastic', 'opensearch', 'postgres', 'mysql'].flatMap((system) =>

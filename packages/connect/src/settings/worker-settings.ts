@@ -9,7 +9,7 @@ import {
   type Settings,
   type SettingsTable,
 } from '@millrace/config';
-import { similarOption } from '@millrace/network-client';
+import { similarOption } from '@millrace/config/internal/options';
 import type { Files } from '@millrace/platform';
 import { ConfigProviders } from '../options/config-providers.js';
 import type { Config } from '../options/option.js';

@@ -1,8 +1,9 @@
 /** A log in a compacted topic: every worker reads all of it, and writes through it. */
 import { Admin } from '@millrace/admin';
+import { createCompactedTopic, existingTopic } from '@millrace/admin/internal';
 import { Consumer } from '@millrace/consumer';
+import { followTopic } from '@millrace/consumer/internal';
 import type { ClientOptions, TopicPartition } from '@millrace/network-client';
-import { ErrorCode } from '@millrace/protocol';
 import type { Platform } from '@millrace/platform';
 import { Producer, type ProducerRecord } from '@millrace/producer';
 import { jsonText, parseJson } from '@millrace/text';
@@ -33,8 +34,6 @@ interface Waiter {
   resolve(): void;
 }
 
-const POLL_TIMEOUT_MS = 1_000;
-const RETRY_AFTER_MS = 1_000;
 const CLOSE_TIMEOUT_MS = 5_000;
 
 export class KafkaLog implements ConnectLog {
@@ -42,7 +41,7 @@ export class KafkaLog implements ConnectLog {
   readonly #consumer: Consumer;
   readonly #producer: Producer;
   readonly #waiters = new Set<Waiter>();
-  #reading: Promise<void> | null = null;
+  #stopReading: (() => Promise<void>) | null = null;
   #isStopped = false;
 
   constructor(options: KafkaLogOptions) {
@@ -58,16 +57,23 @@ export class KafkaLog implements ConnectLog {
 
   /** Can be called again after a failure. @throws ConfigError if the topic would lose records */
   async start(onRecord: OnRecord): Promise<void> {
-    if (this.#reading !== null) return this.readToEnd();
+    if (this.#stopReading !== null) return this.readToEnd();
     await this.#ensureTopic();
     const partitions = await this.#consumer.partitionsFor(this.#options.topic);
     if (this.#options.hasOnePartition && partitions.length > 1)
       throw new ConfigError(
         `${this.#options.setting}=${this.#options.topic}: the topic must have one partition to keep the order of records, but has ${partitions.length}`,
       );
-    this.#consumer.assign(partitions);
-    this.#consumer.seekToBeginning(partitions);
-    this.#reading = this.#read(onRecord);
+    this.#stopReading = followTopic(this.#consumer, partitions, {
+      platform: this.#options.client.platform,
+      onPoll: (records) => {
+        for (const { key, value, offset } of records) {
+          const record = recordOf(key, value);
+          if (record !== null) onRecord(record, offset);
+        }
+        return this.#release();
+      },
+    });
     await this.readToEnd();
   }
 
@@ -85,8 +91,7 @@ export class KafkaLog implements ConnectLog {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#consumer.wakeup();
-    await this.#reading;
+    await this.#stopReading?.();
     for (const { resolve } of this.#waiters) resolve();
     await Promise.all([this.#consumer.close({ timeoutMs: CLOSE_TIMEOUT_MS }), this.#producer.close({ timeoutMs: CLOSE_TIMEOUT_MS })]);
   }
@@ -107,23 +112,6 @@ export class KafkaLog implements ConnectLog {
     });
   }
 
-  async #read(onRecord: OnRecord): Promise<void> {
-    const { client, topic } = this.#options;
-    while (!this.#isStopped) {
-      try {
-        for (const { key, value, offset } of await this.#consumer.poll({ timeoutMs: POLL_TIMEOUT_MS })) {
-          const record = recordOf(key, value);
-          if (record !== null) onRecord(record, offset);
-        }
-        await this.#release();
-      } catch (error) {
-        if (this.#isStopped) return;
-        client.platform.logger.warn('cannot read the topic, trying again', { topic, error: (error as Error).message });
-        await new Promise<void>((resolve) => void client.platform.timers.schedule(RETRY_AFTER_MS, resolve));
-      }
-    }
-  }
-
   /** Positions also pass transaction markers, which are not records. */
   async #release(): Promise<void> {
     for (const waiter of this.#waiters) {
@@ -134,11 +122,9 @@ export class KafkaLog implements ConnectLog {
   }
 
   async #ensureTopic(): Promise<void> {
-    const { client, topic, setting, partitions, topicConfigs } = this.#options;
+    const { client, topic, setting, partitions, replicationFactor, topicConfigs: configs } = this.#options;
     await using admin = new Admin(client);
-    const [found] = await admin.describeTopics([topic]);
-    if (found?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-      if (found?.error !== null && found !== undefined) throw found.error;
+    if ((await existingTopic(admin, topic)) !== null) {
       const [described] = await admin.describeConfigs([{ type: 'topic', name: topic, names: ['cleanup.policy'] }]);
       const policy = described?.configs.find(({ name }) => name === 'cleanup.policy')?.value ?? 'compact';
       if (policy !== 'compact')
@@ -149,29 +135,8 @@ export class KafkaLog implements ConnectLog {
       throw new ConfigError(
         `${setting}=${topic}: the topic does not exist, and internal.topics.automatic.creation.enable is false. Create it with cleanup.policy=compact`,
       );
-    const [created] = await admin.createTopics([
-      {
-        topic,
-        partitions,
-        replicationFactor: await this.#replicationFactor(admin),
-        configs: { ...topicConfigs, 'cleanup.policy': 'compact' },
-      },
-    ]);
-    // Another worker may have created it at the same time.
-    if (created?.error !== null && created?.error.code !== ErrorCode.TOPIC_ALREADY_EXISTS)
-      throw created?.error ?? new Error(`cannot create topic ${topic}`);
-  }
-
-  async #replicationFactor(admin: Admin): Promise<number> {
-    const { client, topic, replicationFactor } = this.#options;
-    const { brokers } = await admin.describeCluster();
-    if (replicationFactor <= brokers.length) return replicationFactor;
-    client.platform.logger.warn('the topic gets fewer replicas than configured, because there are not enough brokers', {
-      topic,
-      configured: replicationFactor,
-      brokers: brokers.length,
-    });
-    return brokers.length;
+    const { error } = await createCompactedTopic(admin, { topic, partitions, replicationFactor, configs }, client.platform.logger);
+    if (error !== null) throw error;
   }
 }
 

@@ -1,6 +1,7 @@
 /** Prepares a task as a worker does: validation, the division of work, options, converters and transformations. */
 import { settingTexts, type SettingValues } from '@millrace/config';
 import { metricsRegistry, nodePlatform, type Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import type { Connector, TaskContext } from '../connector.js';
 import { ConfigError } from '../errors.js';
 import { Beans } from '../metrics/beans.js';
@@ -8,7 +9,7 @@ import { readOptions, type Config, type OptionTable } from '../options/option.js
 import { validateConnector } from '../options/validate-connector.js';
 import { Plugins } from '../plugins.js';
 import { Conversion } from '../worker/conversion.js';
-import { sleep, type Progress } from '../worker/record-errors.js';
+import type { Progress } from '../worker/record-errors.js';
 import { defaultAllowLists } from '../options/client-policy.js';
 
 export interface TestOptions {
@@ -52,7 +53,7 @@ export async function testTask(connector: Connector, settings: SettingValues, op
       signal,
       platform,
       logger: platform.logger,
-      sleep: (ms) => sleep(platform, Math.min(ms, maxSleepMs), signal),
+      sleep: (ms) => sleep(platform.timers, Math.min(ms, maxSleepMs), { signal }),
     }),
   };
 }

@@ -1,6 +1,7 @@
 /** Reads the options of clients from Kafka's properties, with the names that are in the tables of the clients. */
-import { adminTable, clientLogin, givenRecord, problemText, readSettings, type Settings } from '@millrace/config';
-import { sslOptionsOf, type ClientOptions, type SecurityProtocol } from '@millrace/network-client';
+import { adminTable, givenRecord, problemText, readSettings } from '@millrace/config';
+import type { ClientOptions } from '@millrace/network-client';
+import { scalarOptions, securityOptions, type SecurityOptions } from '@millrace/network-client/internal/properties';
 import { ConfigError } from '../errors.js';
 import { configWithPrefix, listOf, type Config } from '../options/option.js';
 import type { TaskServices } from './task.js';
@@ -9,7 +10,6 @@ import { clientProblems } from '../options/client-policy.js';
 /** The rows of a client's option table. */
 type Rows = Readonly<Record<string, { readonly type: string; readonly kafka?: string }>>;
 
-const scalar = /^(?:number|boolean|string|'.*)$/;
 const credentials = /^sasl\.(?:jaas\.config$|oauthbearer\.)/;
 const security = /^(?:security\.protocol$|ssl\.|sasl\.)/;
 
@@ -43,44 +43,25 @@ export function connectorClientOptions<Options extends ClientOptions>(
 
 /** Settings that the tables do not have are ignored. @throws ConfigError */
 export function clientOptionsOf<Options extends ClientOptions>(table: Rows, properties: Config): Partial<Options> {
-  const entries = Object.entries(table).flatMap(([name, { type, kafka }]) => {
-    const text = properties[kafka ?? name.replace(/[A-Z]/g, (letter) => `.${letter.toLowerCase()}`)]?.trim();
-    return text === undefined || !scalar.test(type) ? [] : [[name, valueOf(type, text)]];
-  });
   const servers = properties['bootstrap.servers'];
   return {
-    ...Object.fromEntries(entries),
+    ...scalarOptions(table, (name) => properties[name] ?? null),
     ...(servers !== undefined && { bootstrapServers: servers }),
     ...securityOptionsOf(properties),
   } as Partial<Options>;
 }
 
 /** TLS and the login. @throws ConfigError that names the wrong setting and never has the password */
-export function securityOptionsOf(properties: Config): Pick<ClientOptions, 'securityProtocol' | 'ssl' | 'sasl'> {
+export function securityOptionsOf(properties: Config): SecurityOptions {
   const given = Object.fromEntries(Object.entries(properties).filter(([name]) => security.test(name)));
   const { settings, problems } = readSettings(adminTable, givenRecord(given));
   const wrong = problems.filter(({ name }) => security.test(name));
   if (wrong.length > 0) throw new ConfigError(wrong.map(problemText).join('\n'));
   for (const name of ['ssl.provider', 'ssl.engine.factory.class'])
     if (settings.isGiven(name)) throw new ConfigError(`${name} is not supported. Remove it to use the TLS of Node.js.`);
-  const securityProtocol = settings.string('security.protocol').toUpperCase() as SecurityProtocol;
-  return {
-    securityProtocol,
-    ...(securityProtocol.endsWith('SSL') && { ssl: sslOptionsOf((name) => (settings.isGiven(name) ? settings.text(name) : null)) }),
-    ...(securityProtocol.startsWith('SASL') && { sasl: loginOf(settings) }),
-  };
-}
-
-function loginOf(settings: Settings): NonNullable<ClientOptions['sasl']> {
   try {
-    return clientLogin(settings)!;
+    return securityOptions(settings);
   } catch (error) {
     throw new ConfigError((error as Error).message, { cause: error });
   }
-}
-
-function valueOf(type: string, text: string): string | number | boolean {
-  if (type === 'boolean') return text.toLowerCase() === 'true';
-  // acks may be a number or a word.
-  return type === 'string' || !/^-?\d+$/.test(text) ? text : Number(text);
 }

@@ -1,5 +1,6 @@
 /** What happens when one record cannot be converted, transformed or written: retry, skip and report, or fail. */
 import type { Logger, Platform } from '@millrace/platform';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import type { Runnable } from '../herder/status-state.js';
 import { isRetriable, type NotLoaded } from '../errors.js';
 import type { ErrorCounts } from '../metrics/task-metrics.js';
@@ -108,15 +109,15 @@ export class RecordErrors<Original> {
     const { clock } = this.#platform;
     const deadlineMs = retryTimeoutMs < 0 ? Infinity : clock.monotonic() + retryTimeoutMs;
     let error = firstError;
-    for (let delayMs = FIRST_DELAY_MS; !this.#signal.aborted;) {
+    for (let failures = 0; !this.#signal.aborted;) {
       const { loading } = error as Partial<NotLoaded>;
       if (loading === undefined && !(isRetriable(error) && clock.monotonic() < deadlineMs)) break;
       try {
         if (loading === undefined) {
           this.#counts['total-record-failures']++;
           this.#counts['total-retries']++;
-          await sleep(this.#platform, Math.min(delayMs, retryDelayMaxMs, deadlineMs - clock.monotonic()), this.#signal);
-          delayMs *= 2;
+          const delayMs = backoffMs(++failures, FIRST_DELAY_MS, retryDelayMaxMs);
+          await sleep(this.#platform.timers, Math.min(delayMs, deadlineMs - clock.monotonic()), { signal: this.#signal });
         } else await loading;
         return operation();
       } catch (next) {
@@ -128,18 +129,4 @@ export class RecordErrors<Original> {
     await this.skip(original, error);
     return null;
   }
-}
-
-/** Resolves after `ms`, or when the signal is aborted. */
-export function sleep({ timers }: Platform, ms: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = timers.schedule(ms, end);
-    signal.addEventListener('abort', end);
-  });
 }

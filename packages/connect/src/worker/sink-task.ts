@@ -3,6 +3,7 @@ import { wholeJavaPattern } from '@millrace/config/internal';
 import { Consumer, consumerOptionTable, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
 import { partitionKey, type OffsetToCommit, type TopicPartition } from '@millrace/network-client';
 import { TimeSlice } from '@millrace/network-client/internal';
+import { sleep } from '@millrace/platform/internal/waiting';
 import type { SinkConnector, SinkRecord, SinkTask as OpenedSink } from '../connector.js';
 import { isRetriable } from '../errors.js';
 import { sinkOptions } from '../options/connector-options.js';
@@ -10,7 +11,7 @@ import { readOptions, type Config, type OptionsOf } from '../options/option.js';
 import { connectorClientOptions } from './client-options.js';
 import { Conversion } from './conversion.js';
 import { DeadLetters } from './dead-letters.js';
-import { RecordErrors, sleep } from './record-errors.js';
+import { RecordErrors } from './record-errors.js';
 import { errorSettings, type Task, type TaskId, type TaskServices } from './task.js';
 import { enforceRules } from '../options/option-rules.js';
 
@@ -106,7 +107,7 @@ export class SinkTask implements Task {
         signal,
         platform,
         logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
-        sleep: (ms) => sleep(platform, ms, signal),
+        sleep: (ms) => sleep(platform.timers, ms, { signal }),
         skip: (record, error) => this.#skip(record, error),
         endOffsetOf: async (topic, partition) => (await this.#consumer.endOffsets([{ topic, partition }]))[0]!.offset,
       });

@@ -4,6 +4,7 @@
  */
 import { TimeSlice } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { Producer, producerOptionTable, type ProducerOptions, type ProducerRecord } from '@millrace/producer';
 import type { SourceConnector, SourcePosition, SourceRecord } from '../connector.js';
 import { ConfigError } from '../errors.js';
@@ -12,7 +13,7 @@ import { readOptions, type Config } from '../options/option.js';
 import { ConnectorOffsets } from '../store/connector-offsets.js';
 import { connectorClientOptions } from './client-options.js';
 import { connectRecordOf, Conversion, type EncodedRecord } from './conversion.js';
-import { RecordErrors, sleep } from './record-errors.js';
+import { RecordErrors } from './record-errors.js';
 import { boundaryOf, SourceTransactions, type Converted } from './source-transactions.js';
 import { SubmittedOffsets, type Settle } from './submitted-offsets.js';
 import { errorSettings, Gate, type ExactlyOnce, type Task, type TaskId, type TaskServices } from './task.js';
@@ -158,7 +159,7 @@ export class SourceTask implements Task {
         this.#passed = 0;
         await (this.#transactions === null ? this.#sendAll(batch) : this.#sendTogether(batch, this.#transactions));
         metrics.passed.record(this.#passed);
-        await this.#waitForRoom();
+        await (batch.at(-1)!.flushesOffsets === true ? this.#flushOffsets() : this.#waitForRoom());
       }
       if (this.#failure !== null) throw this.#failure;
     } catch (error) {
@@ -200,7 +201,7 @@ export class SourceTask implements Task {
         if (attempt === MAX_ATTEMPTS || signal.aborted || error instanceof ConfigError) throw error;
         const { connector, task } = this.#id;
         platform.logger.warn('a task cannot take over from older ones, trying again', { connector, task, error: (error as Error).message });
-        await sleep(platform, RETRY_AFTER_MS, signal);
+        await sleep(platform.timers, RETRY_AFTER_MS, { signal });
       }
     }
   }
@@ -238,7 +239,7 @@ export class SourceTask implements Task {
       signal,
       platform,
       logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
-      sleep: (ms: number) => sleep(platform, ms, signal),
+      sleep: (ms: number) => sleep(platform.timers, ms, { signal }),
       offsetOf: (partition: SourcePosition) => this.#offsets.of(partition),
       onWritten: (listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>) => {
         this.#onEnd = onEnd;
@@ -324,8 +325,18 @@ export class SourceTask implements Task {
       });
   }
 
-  async #waitForRoom(): Promise<void> {
-    while ((this.#submitted.pending > MAX_PENDING || this.#pendingBytes > MAX_PENDING_BYTES) && !this.#stopping.signal.aborted)
+  async #flushOffsets(): Promise<void> {
+    await this.#waitForRoom(0);
+    if (this.#stopping.signal.aborted) return;
+    // A stop must not wait for this write, because Kafka may be away.
+    await new Promise<void>((resolve) => {
+      this.#onStop = resolve;
+      this.#flushing = this.#flushing.then(() => this.#storeOffsets()).then(resolve);
+    });
+  }
+
+  async #waitForRoom(maxPending: number = MAX_PENDING): Promise<void> {
+    while ((this.#submitted.pending > maxPending || this.#pendingBytes > MAX_PENDING_BYTES) && !this.#stopping.signal.aborted)
       await new Promise<void>((resolve) => {
         this.#onWritten = resolve;
       });
@@ -334,9 +345,11 @@ export class SourceTask implements Task {
   #scheduleFlush(): void {
     const { platform, flushIntervalMs } = this.#services;
     this.#flushTimer = platform.timers.schedule(flushIntervalMs, () => {
-      this.#flushing = this.#storeOffsets().then(() => {
-        if (!this.#stopping.signal.aborted) this.#scheduleFlush();
-      });
+      this.#flushing = this.#flushing
+        .then(() => this.#storeOffsets())
+        .then(() => {
+          if (!this.#stopping.signal.aborted) this.#scheduleFlush();
+        });
     });
   }
 
@@ -377,7 +390,10 @@ export class SourceTask implements Task {
     const { platform, stopTimeoutMs } = this.#services;
     const timeout = new AbortController();
     try {
-      return await Promise.race([sleep(platform, stopTimeoutMs, timeout.signal).then(() => false), work.then(() => true)]);
+      return await Promise.race([
+        sleep(platform.timers, stopTimeoutMs, { signal: timeout.signal }).then(() => false),
+        work.then(() => true),
+      ]);
     } finally {
       timeout.abort();
     }

@@ -81,7 +81,7 @@ export class SourceTransactions {
       if (partition !== null) this.#offsets.set(JSON.stringify(partition), { partition, offset });
       if (boundary.kind === 'connector' && endsTransaction !== undefined) await this.#end(endsTransaction);
     }
-    if (boundary.kind === 'poll') return this.#end('commit');
+    if (boundary.kind === 'poll' || (boundary.kind === 'interval' && batch.at(-1)?.[0].flushesOffsets === true)) return this.#end('commit');
     if (boundary.kind === 'interval')
       this.#timer ??= services.platform.timers.schedule(
         boundary.intervalMs,
@@ -94,6 +94,7 @@ export class SourceTransactions {
   /** As in Kafka, the offsets of aborted records are committed, or the source would read them again after a restart. */
   async #end(outcome: 'commit' | 'abort'): Promise<void> {
     const { producer, offsets, offsetsTopic, services, onDone } = this.#options;
+    this.#timer?.cancel();
     this.#timer = null;
     if (this.#open === null) return;
     if (outcome === 'abort') {

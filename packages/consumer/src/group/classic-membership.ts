@@ -4,7 +4,6 @@
  */
 import {
   GroupMember,
-  pause,
   type ClusterView,
   type Committer,
   type JoinResult,
@@ -12,6 +11,7 @@ import {
   type NetworkClient,
   type TopicPartition,
 } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import { withoutMoves } from '../assignors/cooperative-sticky-assignor.js';
@@ -33,6 +33,14 @@ type JoinOutcome =
   | { readonly kind: 'again' }
   | { readonly kind: 'failed'; readonly error: Error };
 
+/** Replaces the assignors by those of another library, which encode subscriptions and assignments themselves. */
+export interface ForeignAssignors {
+  protocols(topics: readonly string[]): { readonly name: string; readonly metadata: Uint8Array }[];
+  assign(joined: Decoded<JoinGroupResponse>): Promise<MemberAssignment[]>;
+  /** The assigned partitions that this member reads. */
+  accepted(partitions: TopicPartition[]): TopicPartition[];
+}
+
 export class ClassicMembership implements GroupMembership {
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
@@ -42,6 +50,7 @@ export class ClassicMembership implements GroupMembership {
   readonly #owner: MembershipOwner;
   readonly #member: GroupMember;
   readonly #isCooperative: boolean;
+  readonly #foreign: ForeignAssignors | null;
   #lastPollMs = 0;
   #join: Promise<void> | null = null;
   #outcome: JoinOutcome | null = null;
@@ -52,7 +61,8 @@ export class ClassicMembership implements GroupMembership {
   /** On the leader: the partition counts of the group's topics at the last assignment. A change needs a new assignment. */
   #assignedCounts: ReadonlyMap<string, number> = new Map();
 
-  constructor({ client, settings, groupId, assigned, changed, owner }: MembershipParts) {
+  constructor({ client, settings, groupId, assigned, changed, owner }: MembershipParts, foreign: ForeignAssignors | null = null) {
+    this.#foreign = foreign;
     this.#client = client;
     this.#settings = settings;
     this.#groupId = groupId;
@@ -170,7 +180,12 @@ export class ClassicMembership implements GroupMembership {
   /** A current member must rejoin even if it has no topics left, because the rebalance waits for it. */
   #canJoin(): boolean {
     const topics = this.#owner.topics();
-    return this.#member.needsJoin && this.#join === null && topics !== null && (topics.length > 0 || this.#member.generation >= 0);
+    return (
+      this.#member.needsJoin &&
+      this.#join === null &&
+      topics !== null &&
+      (topics.length > 0 || this.#member.generation >= 0 || this.#foreign !== null)
+    );
   }
 
   #topics(): readonly string[] {
@@ -190,15 +205,17 @@ export class ClassicMembership implements GroupMembership {
     this.#joinedTopics = topics;
     const { partitions: last, generation } = this.#last;
     const subscription = { topics, last, owned: this.#partitions.names(), generation, rack: this.#settings.clientRack };
-    const protocols = this.#settings.assignors.map((assignor) => ({
-      name: assignor.name,
-      metadata: encodeSubscription(assignor, subscription),
-    }));
+    const protocols =
+      this.#foreign?.protocols(topics) ??
+      this.#settings.assignors.map((assignor) => ({
+        name: assignor.name,
+        metadata: encodeSubscription(assignor, subscription),
+      }));
     this.#join = this.#member
       .join(protocols, (joined) => this.#assignAll(joined))
       .then(
         async (result) => {
-          if (result === undefined) await pause(this.#client.platform.timers, this.#client.settings.retryBackoffMs);
+          if (result === undefined) await sleep(this.#client.platform.timers, this.#client.settings.retryBackoffMs);
           else if (!result.isLeader) this.#assignedCounts = new Map();
           this.#outcome = result === undefined ? { kind: 'again' } : { kind: 'joined', result };
         },
@@ -211,6 +228,10 @@ export class ClassicMembership implements GroupMembership {
 
   /** On the leader: the assignment of every member. */
   async #assignAll(joined: Decoded<JoinGroupResponse>): Promise<MemberAssignment[]> {
+    if (this.#foreign !== null) {
+      this.#assignedCounts = await this.#owner.partitionCounts(this.#joinedTopics);
+      return this.#foreign.assign(joined);
+    }
     const assignor = this.#settings.assignors.find(({ name }) => name === joined.protocolName);
     if (assignor === undefined)
       throw new KafkaError(
@@ -232,7 +253,8 @@ export class ClassicMembership implements GroupMembership {
   }
 
   async #takeAssignment(result: JoinResult): Promise<void> {
-    const partitions = decodeAssignment(result.assignment);
+    const assigned = decodeAssignment(result.assignment);
+    const partitions = this.#foreign?.accepted(assigned) ?? assigned;
     const data = assignmentData(result.assignment);
     if (data !== null) for (const assignor of this.#settings.assignors) assignor.onAssignment?.(data);
     const going = this.#partitions.except(partitions);

@@ -2,24 +2,13 @@
  * Membership in a consumer group of KIP-848: the coordinator computes the assignment. This member gives up the partitions that it no
  * longer has, takes the new ones, and confirms both with its next heartbeat. Only then do others get what it gave up.
  */
-import { api, type Api } from '@millrace/network-client';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  consumerGroupHeartbeatRequest,
-  consumerGroupHeartbeatResponse,
-  type ConsumerGroupHeartbeatRequest,
-  type ConsumerGroupHeartbeatResponse,
-} from '@millrace/protocol/messages/consumer-group-heartbeat';
+import { consumerGroupHeartbeatApi, type ConsumerGroupHeartbeatResponse } from '@millrace/protocol/messages/consumer-group-heartbeat';
 import type { MembershipParts } from './group-membership.js';
 import type { PartitionAssignment, TopicIdPartitions } from './heartbeat-member.js';
 import { HeartbeatMembership } from './heartbeat-membership.js';
 import { TopicNames } from './topic-names.js';
 
-const consumerGroupHeartbeat: Api<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> = api(
-  consumerGroupHeartbeatRequest,
-  consumerGroupHeartbeatResponse,
-  { keepsBytes: false },
-);
 /** The first version with patterns. */
 const FIRST_VERSION_WITH_PATTERNS = 1;
 
@@ -83,7 +72,7 @@ export class ConsumerGroupMembership extends HeartbeatMembership<PartitionAssign
       topics === null || epoch < 0 ? known : { topics: topics.toSorted().join('\n'), pattern: this.owner.pattern(), owned: this.#owned };
     // Without a response, the coordinator may or may not have these fields: the next heartbeat has all of them.
     this.#sent = null;
-    const response = await this.client.sendToCoordinator('group', this.groupId, consumerGroupHeartbeat, (version) => {
+    const response = await this.client.sendToCoordinator('group', this.groupId, consumerGroupHeartbeatApi, (version) => {
       if (news === null) return plain;
       ensurePattern(news.pattern, version);
       return {

@@ -2,8 +2,9 @@
  * A member of a group whose coordinator assigns: a consumer group of KIP-848, a share group (KIP-932) or a streams group (KIP-1071). The
  * member joins with epoch 0. The responses to its heartbeats have its epoch, and its assignment whenever that changes.
  */
-import { Backoff, forgetIfMoved, type NetworkClient } from '@millrace/network-client';
+import { forgetIfMoved, type NetworkClient } from '@millrace/network-client';
 import { NetworkError, type Timer } from '@millrace/platform';
+import { Backoff } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 
 const JOINING = 0;

@@ -2,11 +2,10 @@
  * Membership in a streams group (KIP-1071): the coordinator assigns tasks, and the consumer reads the partitions of the active ones. The
  * coordinator gives an active task to another member only after the heartbeats of this one no longer report it.
  */
-import { api, type Api, type TopicPartition } from '@millrace/network-client';
+import type { TopicPartition } from '@millrace/network-client';
 import { ErrorCode, type Decoded } from '@millrace/protocol';
 import {
-  streamsGroupHeartbeatRequest,
-  streamsGroupHeartbeatResponse,
+  streamsGroupHeartbeatApi,
   type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatResponse,
 } from '@millrace/protocol/messages/streams-group-heartbeat';
@@ -39,13 +38,6 @@ export interface StreamsGroupMember {
   offsets(): Pick<Request, 'taskOffsets' | 'taskEndOffsets'>;
 }
 
-const streamsGroupHeartbeat: Api<Request, StreamsGroupHeartbeatResponse> = api(
-  streamsGroupHeartbeatRequest,
-  streamsGroupHeartbeatResponse,
-  {
-    keepsBytes: false,
-  },
-);
 /** Brokers that only have version 0 may refuse a heartbeat with task offsets. */
 const FIRST_VERSION_WITH_OFFSETS = 1;
 /** No group has this epoch, so the response has all endpoints. */
@@ -98,7 +90,7 @@ export class StreamsGroupMembership extends HeartbeatMembership<StreamsGroupTask
     const endpointInformationEpoch = this.#endpointEpoch;
     // After a failure, another coordinator may respond, which counts this epoch from the start.
     this.#endpointEpoch = NO_ENDPOINT_EPOCH;
-    const response = await this.client.sendToCoordinator('group', this.groupId, streamsGroupHeartbeat, (version) => ({
+    const response = await this.client.sendToCoordinator('group', this.groupId, streamsGroupHeartbeatApi, (version) => ({
       groupId: this.groupId,
       memberId,
       memberEpoch: epoch,

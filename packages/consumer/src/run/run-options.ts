@@ -7,7 +7,7 @@ import {
   refuseKafkajsOptions,
   valueText,
   type OptionTable,
-} from '@millrace/network-client';
+} from '@millrace/config/internal/options';
 import { checkSignal } from '@millrace/network-client/internal';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { ensureTopic } from '../subscription.js';
@@ -44,6 +44,10 @@ export interface RunOptions {
   eachBatch?: (processing: BatchProcessing) => unknown;
   /** Default 1. */
   partitionsConcurrentlyProcessed?: number;
+  /** Default 1. Above that, only records with the same key in the same partition stay in order. */
+  recordsConcurrentlyProcessed?: number;
+  /** Default 8388608. */
+  readAheadBytes?: number;
   /** Default 5, and 0 with `retryTopics`. */
   retries?: number;
   /** Default 300. */
@@ -72,7 +76,19 @@ export const runOptionTable: OptionTable<RunOptions> = {
     type: 'number',
     default: 1,
     min: 1,
-    about: 'The number of partitions processed at the same time. The records of one partition always stay in order.',
+    about: 'The number of partitions processed at the same time. The records of one partition stay in order.',
+  },
+  recordsConcurrentlyProcessed: {
+    type: 'number',
+    default: 1,
+    min: 1,
+    about: 'The number of `eachMessage` calls at the same time, in all partitions together. Only the records of one key stay in order.',
+  },
+  readAheadBytes: {
+    type: 'number',
+    default: 8 * 1024 * 1024,
+    min: 1,
+    about: 'With `recordsConcurrentlyProcessed`: how far a partition is read beyond its first unprocessed record.',
   },
   retries: {
     type: 'number',
@@ -111,6 +127,8 @@ export interface RunSettings {
   eachMessage: RunOptions['eachMessage'];
   eachBatch: RunOptions['eachBatch'];
   partitionsConcurrentlyProcessed: number;
+  recordsConcurrentlyProcessed: number;
+  readAheadBytes: number;
   retries: number;
   retryBackoffMs: number;
   retryBackoffMaxMs: number;
@@ -141,10 +159,19 @@ export function runSettings(options: RunOptions): RunSettings {
   }
   const retryTopics = checkedRetryTopics(options);
   const number = (name: keyof RunOptions): number => numberOption(runOptionTable, options, name);
+  const recordsConcurrentlyProcessed = number('recordsConcurrentlyProcessed');
+  if (recordsConcurrentlyProcessed > 1 && eachBatch !== undefined)
+    throw new TypeError('run: recordsConcurrentlyProcessed needs eachMessage; with eachBatch, use partitionsConcurrentlyProcessed');
+  if (recordsConcurrentlyProcessed > 1 && options.partitionsConcurrentlyProcessed !== undefined)
+    throw new TypeError('run: recordsConcurrentlyProcessed limits the calls of all partitions; leave out partitionsConcurrentlyProcessed');
+  if (options.readAheadBytes !== undefined && options.recordsConcurrentlyProcessed === undefined)
+    throw new TypeError('run: readAheadBytes needs recordsConcurrentlyProcessed');
   return {
     eachMessage,
     eachBatch,
     partitionsConcurrentlyProcessed: number('partitionsConcurrentlyProcessed'),
+    recordsConcurrentlyProcessed,
+    readAheadBytes: number('readAheadBytes'),
     retries: retryTopics.length > 0 && options.retries === undefined ? 0 : number('retries'),
     retryBackoffMs: number('retryBackoffMs'),
     retryBackoffMaxMs: number('retryBackoffMaxMs'),

@@ -1,5 +1,6 @@
 /** The options of a share consumer. Names and defaults are Kafka's, in camelCase. */
-import { booleanOption, clientOptionTable, numberOption, valueText, type ClientOptions, type OptionTable } from '@millrace/network-client';
+import { booleanOption, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
+import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import { checkSharedOptions } from '@millrace/network-client/internal';
 import type { AcknowledgementResult } from './share-source.js';
 

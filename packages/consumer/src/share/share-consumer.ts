@@ -2,14 +2,12 @@
  * A consumer in a share group (KIP-932): the records of a topic are shared like the messages of a queue. Each record goes to one consumer,
  * which acknowledges it, and comes again if that does not happen in time. There can be more consumers than partitions.
  */
+import { valueText } from '@millrace/config/internal/options';
 import {
-  api,
   checkPartition,
   ClientMetrics,
   clientSettings,
   NetworkClient,
-  valueText,
-  type Api,
   type ClientEvent,
   type ClientEvents,
   type Health,
@@ -19,18 +17,14 @@ import {
 } from '@millrace/network-client';
 import { abortable, checkHealth, checkSignal, onAbort, signalOf, TimeSlice } from '@millrace/network-client/internal';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
-import {
-  shareGroupHeartbeatRequest,
-  shareGroupHeartbeatResponse,
-  type ShareGroupHeartbeatRequest,
-  type ShareGroupHeartbeatResponse,
-} from '@millrace/protocol/messages/share-group-heartbeat';
+import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { closeTimeoutMs, pollSettings, waitForFarewell, type CloseOptions, type PollOptions } from '../call-options.js';
 import { ChangeSignal } from '../change-signal.js';
 import { PollMetrics, ShareMetrics } from '../consumer-metrics.js';
 import { ConsumerRecords, type ConsumerRecord, type PollProgress } from '../consumer-record.js';
 import { HeartbeatMember, type PartitionAssignment, type TopicIdPartitions } from '../group/heartbeat-member.js';
 import { TopicNames } from '../group/topic-names.js';
+import { ProcessSpans } from '../process-spans.js';
 import { ensureTopics } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
@@ -39,11 +33,6 @@ import { ShareFetcher } from './share-fetcher.js';
 import { ShareRunner, type ShareRunOptions } from './share-runner.js';
 import type { AcknowledgementResult } from './share-source.js';
 
-const shareGroupHeartbeat: Api<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> = api(
-  shareGroupHeartbeatRequest,
-  shareGroupHeartbeatResponse,
-  { keepsBytes: false },
-);
 /** The longest wait inside `poll`. Each round shows that the consumer still polls. */
 const LONGEST_SLEEP_MS = 1_000;
 /** While records are processed one by one, their acknowledgements are sent this often. */
@@ -59,6 +48,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #refresher: TopicRefresher;
   readonly #names: TopicNames;
   readonly #member: HeartbeatMember<PartitionAssignment>;
+  readonly #spans: ProcessSpans;
   readonly #fetcher: ShareFetcher;
   #topics: readonly string[] = [];
   /** The topics that the coordinator has. */
@@ -100,6 +90,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#client.metadata.allowAutoTopicCreation = allowAutoCreateTopics;
     this.#client.metadata.isUnused = (topic) => !this.#topics.includes(topic) && !this.assignment().some((each) => each.topic === topic);
     this.#changed = new ChangeSignal(this.#client.platform.timers);
+    this.#spans = new ProcessSpans(this.#client, groupId);
     this.#slice = new TimeSlice(this.#client.platform);
     this.#refresher = new TopicRefresher(this.#client, this.#changed, () => this.#topics);
     this.#names = new TopicNames(this.#client, this.#changed);
@@ -168,6 +159,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       const collect = (): ConsumerRecord[] => this.#fetcher.collect(maxRecords);
       if (renewed.length > 0) this.#handOut(renewed);
       const records = renewed.length > 0 ? renewed : await this.#next(timeoutMs, signal, collect);
+      this.#spans.polled(records);
       return new ConsumerRecords(records, this.#progress);
     });
   }
@@ -216,7 +208,12 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       this.#endPolled();
       const [record] = await this.#exclusively(() => this.#next(LONGEST_SLEEP_MS, signal, () => this.#fetcher.collect(1)));
       if (record === undefined) continue;
-      yield record;
+      this.#spans.yielded(record);
+      try {
+        yield record;
+      } finally {
+        this.#spans.endAll();
+      }
       if (!this.#settings.isExplicit && this.#closing === null)
         this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'accept');
       this.#progress.finished = 1;
@@ -237,6 +234,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     const runner = new ShareRunner(
       options,
       this.#client.platform,
+      this.#spans,
       ({ topic, partition, offset }, type) => this.#fetcher.acknowledge(topic, partition, offset, type),
       () => this.#changed.raise(),
     );
@@ -311,6 +309,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   /** Before the next records: those of the last poll must be acknowledged. */
   #endPolled(): void {
+    this.#spans.endAll();
     if (!this.#settings.isExplicit) {
       this.#polled = [];
       return this.#fetcher.acceptAll();
@@ -421,7 +420,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     const known = memberEpoch === 0 ? null : this.#sentTopics;
     this.#sentTopics = null;
     const response = await this.#client
-      .sendToCoordinator('group', groupId, shareGroupHeartbeat, {
+      .sendToCoordinator('group', groupId, shareGroupHeartbeatApi, {
         groupId,
         memberId,
         memberEpoch,
@@ -437,6 +436,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#changed.raise();
     await waitForFarewell(this.#client.platform.timers, this.#farewell(), timeoutMs, this.#hurry.signal);
     this.#member.stop();
+    this.#spans.endAll();
     if (!this.#hurry.signal.aborted) await this.#metrics.finish();
     this.#client.close();
     this.#metrics.close();

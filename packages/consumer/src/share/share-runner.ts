@@ -1,7 +1,8 @@
 /** Processes the records of a share group for `ShareConsumer.run`: several at a time, and in no order. */
-import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/network-client';
+import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
 import type { Platform } from '@millrace/platform';
 import type { ConsumerRecord } from '../consumer-record.js';
+import type { ProcessSpans } from '../process-spans.js';
 import { errorText } from '../run/dead-letter.js';
 import type { AcknowledgeType } from './acquired-records.js';
 
@@ -42,6 +43,7 @@ export class ShareRunner {
   readonly #limit: number;
   readonly #stopTimeoutMs: number;
   readonly #platform: Platform;
+  readonly #spans: ProcessSpans;
   readonly #acknowledge: (record: ConsumerRecord, type: AcknowledgeType) => void;
   readonly #onProgress: () => void;
   readonly #running = new Map<ConsumerRecord, AbortController>();
@@ -51,6 +53,7 @@ export class ShareRunner {
   constructor(
     options: ShareRunOptions,
     platform: Platform,
+    spans: ProcessSpans,
     acknowledge: (record: ConsumerRecord, type: AcknowledgeType) => void,
     onProgress: () => void,
   ) {
@@ -61,6 +64,7 @@ export class ShareRunner {
     this.#limit = numberOption(shareRunOptionTable, options, 'recordsConcurrentlyProcessed');
     this.#stopTimeoutMs = numberOption(shareRunOptionTable, options, 'stopTimeoutMs');
     this.#platform = platform;
+    this.#spans = spans;
     this.#acknowledge = acknowledge;
     this.#onProgress = onProgress;
   }
@@ -94,7 +98,7 @@ export class ShareRunner {
 
   async #process(record: ConsumerRecord, signal: AbortSignal): Promise<AcknowledgeType> {
     try {
-      const result = await this.#eachMessage({ message: record, signal });
+      const result = await this.#spans.around([record], () => this.#eachMessage({ message: record, signal }));
       return result === 'release' || result === 'reject' ? result : 'accept';
     } catch (error) {
       const isFinal = typeof error === 'object' && error !== null && 'retriable' in error && error.retriable === false;

@@ -2,30 +2,17 @@
  * One broker from which a share group's consumer fetches. Requests go one after the other, as the epochs of the share session require. Each
  * fetch takes along the acknowledgements that wait.
  */
-import { api, partitionKey, type Api, type BrokerNode, type NetworkClient, type TopicPartition } from '@millrace/network-client';
+import { partitionKey, type BrokerNode, type NetworkClient, type TopicPartition } from '@millrace/network-client';
 import { ErrorCode, errorMessage, isRetriable, KafkaError, type Decoded } from '@millrace/protocol';
 import {
-  shareAcknowledgeRequest,
-  shareAcknowledgeResponse,
+  shareAcknowledgeApi,
   type ShareAcknowledgeRequest,
   type ShareAcknowledgeResponse,
 } from '@millrace/protocol/messages/share-acknowledge';
-import {
-  shareFetchRequest,
-  shareFetchResponse,
-  type ShareFetchRequest,
-  type ShareFetchResponse,
-} from '@millrace/protocol/messages/share-fetch';
+import { shareFetchApi, type ShareFetchRequest, type ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
 import { AcquiredRecords, type AcknowledgementBatch } from './acquired-records.js';
 import type { ShareConsumerSettings } from './share-consumer-options.js';
 import { ShareSession, type SharePartition } from './share-session.js';
-
-export const shareFetchApi: Api<ShareFetchRequest, ShareFetchResponse> = api(shareFetchRequest, shareFetchResponse);
-export const shareAcknowledgeApi: Api<ShareAcknowledgeRequest, ShareAcknowledgeResponse> = api(
-  shareAcknowledgeRequest,
-  shareAcknowledgeResponse,
-  { keepsBytes: false },
-);
 
 /** What became of the acknowledgements of one partition. */
 export interface AcknowledgementResult extends TopicPartition {

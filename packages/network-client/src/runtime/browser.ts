@@ -7,7 +7,7 @@ export const runtime: Runtime = {
   hasTcp: false,
   platform: browserPlatform,
   logger: browserLogger,
-  channel: () => ({ hasSubscribers: false, publish: () => {} }),
+  channel: () => ({ hasSubscribers: false, publish: () => {}, runStores: (_context, run) => run() }),
   pathOfUrl: (fileUrl) => fileUrl,
   pbkdf2,
   loadKeyStores: () => Promise.reject(new TypeError('ssl: a browser has no key stores. Use a gateway with wss://')),

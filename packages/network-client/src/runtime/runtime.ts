@@ -8,6 +8,7 @@ import type * as Jose from 'jose';
 export interface DiagnosticsChannel {
   readonly hasSubscribers: boolean;
   publish(event: unknown): void;
+  runStores<T>(context: object, run: () => T): T;
 }
 
 export interface Runtime {

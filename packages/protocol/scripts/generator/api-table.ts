@@ -28,10 +28,7 @@ function row({ file, api, messages }: Definition): string[] {
     `    maxStableVersion: ${request.versions.to - (request.unstable ? 1 : 0)},`,
     `    flexibleVersion: ${request.flexible},`,
     `    listeners: [${api!.listeners.map((listener) => `'${listener}'`).join(', ')}],`,
-    `    load: async () => {`,
-    `      const { ${base}Request, ${base}Response } = await import('./${module}.js');`,
-    `      return { request: ${base}Request, response: ${base}Response };`,
-    '    },',
+    `    load: async () => (await import('./${module}.js')).${base}Api,`,
     '  },',
   ];
 }

@@ -11,7 +11,7 @@ export function emitLayouts(): string {
     .filter(({ kind, name }) => /^coordinator-|-record$/.test(kind) || (kind === 'data' && storedData.test(name)));
   return [
     '// Generated from packages/*/definitions/*.api; change those and run `npm run generate`.',
-    "import type { MessageLayout } from '../stored-records.js';",
+    "import type { MessageLayout } from '../tools/stored-records.js';",
     '',
     'export const layouts: readonly MessageLayout[] = [',
     ...messages.map((message) => `  ${JSON.stringify(layoutOf(message)).replaceAll(/"(\w+)":/g, '$1:')},`),

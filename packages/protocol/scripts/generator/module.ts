@@ -6,6 +6,7 @@ import { emitIsDefault, emitMakeDefault, emitWriter } from './writer-code.ts';
 
 /** Where generated code imports its functions from: single modules inside this package, the whole package elsewhere. */
 const runtime: readonly (readonly [file: string, names: readonly string[]])[] = [
+  ['apis', ['type Api']],
   ['decoded', ['type Decoded']],
   ['external-records', ['type Records']],
   ['message-codec', ['messageCodec', 'type MessageCodec']],
@@ -18,7 +19,7 @@ const runtime: readonly (readonly [file: string, names: readonly string[]])[] = 
 
 /** Generates the module of one definition file. `inside`: it belongs to the protocol package itself. */
 export function emitModule(definition: Definition, inside: boolean): string {
-  const body = definition.messages.map(emitMessage).join('\n');
+  const body = definition.messages.map(emitMessage).join('\n') + emitApi(definition);
   return `// Generated from definitions/${definition.file}; change that and run \`npm run generate\`.\n${imports(body, inside)}\n${body}`;
 }
 
@@ -57,6 +58,22 @@ function emitCodec(message: Message): string {
     ');',
     '',
   ].join('\n');
+}
+
+function emitApi({ api, messages }: Definition): string {
+  if (api === null) return '';
+  const base = api.name.charAt(0).toLowerCase() + api.name.slice(1);
+  const { root, structs } = messages.find(({ kind }) => kind === 'response')!;
+  const keepsBytes = [root, ...structs].some(({ fields }) => fields.some(({ type }) => type === 'bytes' || type === 'records'));
+  return `
+export const ${base}Api: Api<${api.name}Request, ${api.name}Response> = {
+  key: ${api.key},
+  name: '${api.name}',
+  request: ${base}Request,
+  response: ${base}Response,
+  keepsBytes: ${keepsBytes},
+};
+`;
 }
 
 function imports(text: string, inside: boolean): string {

@@ -1,4 +1,5 @@
 // Generated from definitions/add-offsets-to-txn.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unsupportedField } from '../protocol-error.js';
@@ -137,3 +138,11 @@ function writeAddOffsetsToTxnResponse(writer: Writer, message: AddOffsetsToTxnRe
     throw locate(error, field, -1);
   }
 }
+
+export const addOffsetsToTxnApi: Api<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse> = {
+  key: 25,
+  name: 'AddOffsetsToTxn',
+  request: addOffsetsToTxnRequest,
+  response: addOffsetsToTxnResponse,
+  keepsBytes: false,
+};

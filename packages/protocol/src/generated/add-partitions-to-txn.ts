@@ -1,4 +1,5 @@
 // Generated from definitions/add-partitions-to-txn.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -538,3 +539,11 @@ function writeAddPartitionsToTxnResponseAddPartitionsToTxnResult(writer: Writer,
     throw locate(error, field, index);
   }
 }
+
+export const addPartitionsToTxnApi: Api<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> = {
+  key: 24,
+  name: 'AddPartitionsToTxn',
+  request: addPartitionsToTxnRequest,
+  response: addPartitionsToTxnResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/add-raft-voter.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -216,3 +217,11 @@ function writeAddRaftVoterResponse(writer: Writer, message: AddRaftVoterResponse
     throw locate(error, field, -1);
   }
 }
+
+export const addRaftVoterApi: Api<AddRaftVoterRequest, AddRaftVoterResponse> = {
+  key: 80,
+  name: 'AddRaftVoter',
+  request: addRaftVoterRequest,
+  response: addRaftVoterResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/allocate-producer-ids.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate } from '../protocol-error.js';
@@ -129,3 +130,11 @@ function writeAllocateProducerIdsResponse(writer: Writer, message: AllocateProdu
     throw locate(error, field, -1);
   }
 }
+
+export const allocateProducerIdsApi: Api<AllocateProducerIdsRequest, AllocateProducerIdsResponse> = {
+  key: 67,
+  name: 'AllocateProducerIds',
+  request: allocateProducerIdsRequest,
+  response: allocateProducerIdsResponse,
+  keepsBytes: false,
+};

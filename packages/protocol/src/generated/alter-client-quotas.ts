@@ -1,4 +1,5 @@
 // Generated from definitions/alter-client-quotas.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -415,3 +416,11 @@ function writeAlterClientQuotasResponseEntityData(writer: Writer, message: Alter
     throw locate(error, field, -1);
   }
 }
+
+export const alterClientQuotasApi: Api<AlterClientQuotasRequest, AlterClientQuotasResponse> = {
+  key: 49,
+  name: 'AlterClientQuotas',
+  request: alterClientQuotasRequest,
+  response: alterClientQuotasResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/alter-configs.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -312,3 +313,11 @@ function writeAlterConfigsResponseAlterConfigsResourceResponse(writer: Writer, m
     throw locate(error, field, -1);
   }
 }
+
+export const alterConfigsApi: Api<AlterConfigsRequest, AlterConfigsResponse> = {
+  key: 33,
+  name: 'AlterConfigs',
+  request: alterConfigsRequest,
+  response: alterConfigsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/alter-partition-reassignments.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -387,3 +388,11 @@ function writeAlterPartitionReassignmentsResponseReassignablePartitionResponse(w
     throw locate(error, field, -1);
   }
 }
+
+export const alterPartitionReassignmentsApi: Api<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> = {
+  key: 45,
+  name: 'AlterPartitionReassignments',
+  request: alterPartitionReassignmentsRequest,
+  response: alterPartitionReassignmentsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/alter-partition.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -488,3 +489,11 @@ function writeAlterPartitionResponsePartitionData(writer: Writer, message: Alter
     throw locate(error, field, index);
   }
 }
+
+export const alterPartitionApi: Api<AlterPartitionRequest, AlterPartitionResponse> = {
+  key: 56,
+  name: 'AlterPartition',
+  request: alterPartitionRequest,
+  response: alterPartitionResponse,
+  keepsBytes: false,
+};

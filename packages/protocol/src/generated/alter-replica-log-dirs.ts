@@ -1,4 +1,5 @@
 // Generated from definitions/alter-replica-log-dirs.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -351,3 +352,11 @@ function writeAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(write
     throw locate(error, field, -1);
   }
 }
+
+export const alterReplicaLogDirsApi: Api<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> = {
+  key: 34,
+  name: 'AlterReplicaLogDirs',
+  request: alterReplicaLogDirsRequest,
+  response: alterReplicaLogDirsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/alter-share-group-offsets.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -351,3 +352,11 @@ function writeAlterShareGroupOffsetsResponseAlterShareGroupOffsetsResponsePartit
     throw locate(error, field, -1);
   }
 }
+
+export const alterShareGroupOffsetsApi: Api<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> = {
+  key: 91,
+  name: 'AlterShareGroupOffsets',
+  request: alterShareGroupOffsetsRequest,
+  response: alterShareGroupOffsetsResponse,
+  keepsBytes: false,
+};

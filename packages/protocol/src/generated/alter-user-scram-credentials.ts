@@ -1,4 +1,5 @@
 // Generated from definitions/alter-user-scram-credentials.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -297,3 +298,11 @@ function writeAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(w
     throw locate(error, field, -1);
   }
 }
+
+export const alterUserScramCredentialsApi: Api<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> = {
+  key: 51,
+  name: 'AlterUserScramCredentials',
+  request: alterUserScramCredentialsRequest,
+  response: alterUserScramCredentialsResponse,
+  keepsBytes: false,
+};

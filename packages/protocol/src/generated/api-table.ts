@@ -11,10 +11,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 13,
     flexibleVersion: 9,
     listeners: ['broker'],
-    load: async () => {
-      const { produceRequest, produceResponse } = await import('./produce.js');
-      return { request: produceRequest, response: produceResponse };
-    },
+    load: async () => (await import('./produce.js')).produceApi,
   },
   {
     key: 1,
@@ -24,10 +21,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 18,
     flexibleVersion: 12,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { fetchRequest, fetchResponse } = await import('./fetch.js');
-      return { request: fetchRequest, response: fetchResponse };
-    },
+    load: async () => (await import('./fetch.js')).fetchApi,
   },
   {
     key: 2,
@@ -37,10 +31,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 11,
     flexibleVersion: 6,
     listeners: ['broker'],
-    load: async () => {
-      const { listOffsetsRequest, listOffsetsResponse } = await import('./list-offsets.js');
-      return { request: listOffsetsRequest, response: listOffsetsResponse };
-    },
+    load: async () => (await import('./list-offsets.js')).listOffsetsApi,
   },
   {
     key: 3,
@@ -50,10 +41,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 13,
     flexibleVersion: 9,
     listeners: ['broker'],
-    load: async () => {
-      const { metadataRequest, metadataResponse } = await import('./metadata.js');
-      return { request: metadataRequest, response: metadataResponse };
-    },
+    load: async () => (await import('./metadata.js')).metadataApi,
   },
   {
     key: 8,
@@ -63,10 +51,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 10,
     flexibleVersion: 8,
     listeners: ['broker'],
-    load: async () => {
-      const { offsetCommitRequest, offsetCommitResponse } = await import('./offset-commit.js');
-      return { request: offsetCommitRequest, response: offsetCommitResponse };
-    },
+    load: async () => (await import('./offset-commit.js')).offsetCommitApi,
   },
   {
     key: 9,
@@ -76,10 +61,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 10,
     flexibleVersion: 6,
     listeners: ['broker'],
-    load: async () => {
-      const { offsetFetchRequest, offsetFetchResponse } = await import('./offset-fetch.js');
-      return { request: offsetFetchRequest, response: offsetFetchResponse };
-    },
+    load: async () => (await import('./offset-fetch.js')).offsetFetchApi,
   },
   {
     key: 10,
@@ -89,10 +71,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 6,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => {
-      const { findCoordinatorRequest, findCoordinatorResponse } = await import('./find-coordinator.js');
-      return { request: findCoordinatorRequest, response: findCoordinatorResponse };
-    },
+    load: async () => (await import('./find-coordinator.js')).findCoordinatorApi,
   },
   {
     key: 11,
@@ -102,10 +81,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 9,
     flexibleVersion: 6,
     listeners: ['broker'],
-    load: async () => {
-      const { joinGroupRequest, joinGroupResponse } = await import('./join-group.js');
-      return { request: joinGroupRequest, response: joinGroupResponse };
-    },
+    load: async () => (await import('./join-group.js')).joinGroupApi,
   },
   {
     key: 12,
@@ -115,10 +91,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 4,
     listeners: ['broker'],
-    load: async () => {
-      const { heartbeatRequest, heartbeatResponse } = await import('./heartbeat.js');
-      return { request: heartbeatRequest, response: heartbeatResponse };
-    },
+    load: async () => (await import('./heartbeat.js')).heartbeatApi,
   },
   {
     key: 13,
@@ -128,10 +101,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 4,
     listeners: ['broker'],
-    load: async () => {
-      const { leaveGroupRequest, leaveGroupResponse } = await import('./leave-group.js');
-      return { request: leaveGroupRequest, response: leaveGroupResponse };
-    },
+    load: async () => (await import('./leave-group.js')).leaveGroupApi,
   },
   {
     key: 14,
@@ -141,10 +111,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 4,
     listeners: ['broker'],
-    load: async () => {
-      const { syncGroupRequest, syncGroupResponse } = await import('./sync-group.js');
-      return { request: syncGroupRequest, response: syncGroupResponse };
-    },
+    load: async () => (await import('./sync-group.js')).syncGroupApi,
   },
   {
     key: 15,
@@ -154,10 +121,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 6,
     flexibleVersion: 5,
     listeners: ['broker'],
-    load: async () => {
-      const { describeGroupsRequest, describeGroupsResponse } = await import('./describe-groups.js');
-      return { request: describeGroupsRequest, response: describeGroupsResponse };
-    },
+    load: async () => (await import('./describe-groups.js')).describeGroupsApi,
   },
   {
     key: 16,
@@ -167,10 +131,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => {
-      const { listGroupsRequest, listGroupsResponse } = await import('./list-groups.js');
-      return { request: listGroupsRequest, response: listGroupsResponse };
-    },
+    load: async () => (await import('./list-groups.js')).listGroupsApi,
   },
   {
     key: 17,
@@ -180,10 +141,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 32767,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { saslHandshakeRequest, saslHandshakeResponse } = await import('./sasl-handshake.js');
-      return { request: saslHandshakeRequest, response: saslHandshakeResponse };
-    },
+    load: async () => (await import('./sasl-handshake.js')).saslHandshakeApi,
   },
   {
     key: 18,
@@ -193,10 +151,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 3,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { apiVersionsRequest, apiVersionsResponse } = await import('./api-versions.js');
-      return { request: apiVersionsRequest, response: apiVersionsResponse };
-    },
+    load: async () => (await import('./api-versions.js')).apiVersionsApi,
   },
   {
     key: 19,
@@ -206,10 +161,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 7,
     flexibleVersion: 5,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { createTopicsRequest, createTopicsResponse } = await import('./create-topics.js');
-      return { request: createTopicsRequest, response: createTopicsResponse };
-    },
+    load: async () => (await import('./create-topics.js')).createTopicsApi,
   },
   {
     key: 20,
@@ -219,10 +171,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 6,
     flexibleVersion: 4,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { deleteTopicsRequest, deleteTopicsResponse } = await import('./delete-topics.js');
-      return { request: deleteTopicsRequest, response: deleteTopicsResponse };
-    },
+    load: async () => (await import('./delete-topics.js')).deleteTopicsApi,
   },
   {
     key: 21,
@@ -232,10 +181,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => {
-      const { deleteRecordsRequest, deleteRecordsResponse } = await import('./delete-records.js');
-      return { request: deleteRecordsRequest, response: deleteRecordsResponse };
-    },
+    load: async () => (await import('./delete-records.js')).deleteRecordsApi,
   },
   {
     key: 22,
@@ -245,10 +191,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => {
-      const { initProducerIdRequest, initProducerIdResponse } = await import('./init-producer-id.js');
-      return { request: initProducerIdRequest, response: initProducerIdResponse };
-    },
+    load: async () => (await import('./init-producer-id.js')).initProducerIdApi,
   },
   {
     key: 23,
@@ -258,10 +201,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 4,
     listeners: ['broker'],
-    load: async () => {
-      const { offsetForLeaderEpochRequest, offsetForLeaderEpochResponse } = await import('./offset-for-leader-epoch.js');
-      return { request: offsetForLeaderEpochRequest, response: offsetForLeaderEpochResponse };
-    },
+    load: async () => (await import('./offset-for-leader-epoch.js')).offsetForLeaderEpochApi,
   },
   {
     key: 24,
@@ -271,10 +211,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => {
-      const { addPartitionsToTxnRequest, addPartitionsToTxnResponse } = await import('./add-partitions-to-txn.js');
-      return { request: addPartitionsToTxnRequest, response: addPartitionsToTxnResponse };
-    },
+    load: async () => (await import('./add-partitions-to-txn.js')).addPartitionsToTxnApi,
   },
   {
     key: 25,
@@ -284,10 +221,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => {
-      const { addOffsetsToTxnRequest, addOffsetsToTxnResponse } = await import('./add-offsets-to-txn.js');
-      return { request: addOffsetsToTxnRequest, response: addOffsetsToTxnResponse };
-    },
+    load: async () => (await import('./add-offsets-to-txn.js')).addOffsetsToTxnApi,
   },
   {
     key: 26,
@@ -297,10 +231,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => {
-      const { endTxnRequest, endTxnResponse } = await import('./end-txn.js');
-      return { request: endTxnRequest, response: endTxnResponse };
-    },
+    load: async () => (await import('./end-txn.js')).endTxnApi,
   },
   {
     key: 27,
@@ -310,10 +241,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 1,
     listeners: ['broker'],
-    load: async () => {
-      const { writeTxnMarkersRequest, writeTxnMarkersResponse } = await import('./write-txn-markers.js');
-      return { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse };
-    },
+    load: async () => (await import('./write-txn-markers.js')).writeTxnMarkersApi,
   },
   {
     key: 28,
@@ -323,10 +251,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 6,
     flexibleVersion: 3,
     listeners: ['broker'],
-    load: async () => {
-      const { txnOffsetCommitRequest, txnOffsetCommitResponse } = await import('./txn-offset-commit.js');
-      return { request: txnOffsetCommitRequest, response: txnOffsetCommitResponse };
-    },
+    load: async () => (await import('./txn-offset-commit.js')).txnOffsetCommitApi,
   },
   {
     key: 29,
@@ -336,10 +261,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { describeAclsRequest, describeAclsResponse } = await import('./describe-acls.js');
-      return { request: describeAclsRequest, response: describeAclsResponse };
-    },
+    load: async () => (await import('./describe-acls.js')).describeAclsApi,
   },
   {
     key: 30,
@@ -349,10 +271,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { createAclsRequest, createAclsResponse } = await import('./create-acls.js');
-      return { request: createAclsRequest, response: createAclsResponse };
-    },
+    load: async () => (await import('./create-acls.js')).createAclsApi,
   },
   {
     key: 31,
@@ -362,10 +281,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { deleteAclsRequest, deleteAclsResponse } = await import('./delete-acls.js');
-      return { request: deleteAclsRequest, response: deleteAclsResponse };
-    },
+    load: async () => (await import('./delete-acls.js')).deleteAclsApi,
   },
   {
     key: 32,
@@ -375,10 +291,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 4,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { describeConfigsRequest, describeConfigsResponse } = await import('./describe-configs.js');
-      return { request: describeConfigsRequest, response: describeConfigsResponse };
-    },
+    load: async () => (await import('./describe-configs.js')).describeConfigsApi,
   },
   {
     key: 33,
@@ -388,10 +301,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { alterConfigsRequest, alterConfigsResponse } = await import('./alter-configs.js');
-      return { request: alterConfigsRequest, response: alterConfigsResponse };
-    },
+    load: async () => (await import('./alter-configs.js')).alterConfigsApi,
   },
   {
     key: 34,
@@ -401,10 +311,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => {
-      const { alterReplicaLogDirsRequest, alterReplicaLogDirsResponse } = await import('./alter-replica-log-dirs.js');
-      return { request: alterReplicaLogDirsRequest, response: alterReplicaLogDirsResponse };
-    },
+    load: async () => (await import('./alter-replica-log-dirs.js')).alterReplicaLogDirsApi,
   },
   {
     key: 35,
@@ -414,10 +321,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 5,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => {
-      const { describeLogDirsRequest, describeLogDirsResponse } = await import('./describe-log-dirs.js');
-      return { request: describeLogDirsRequest, response: describeLogDirsResponse };
-    },
+    load: async () => (await import('./describe-log-dirs.js')).describeLogDirsApi,
   },
   {
     key: 36,
@@ -427,10 +331,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { saslAuthenticateRequest, saslAuthenticateResponse } = await import('./sasl-authenticate.js');
-      return { request: saslAuthenticateRequest, response: saslAuthenticateResponse };
-    },
+    load: async () => (await import('./sasl-authenticate.js')).saslAuthenticateApi,
   },
   {
     key: 37,
@@ -440,10 +341,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { createPartitionsRequest, createPartitionsResponse } = await import('./create-partitions.js');
-      return { request: createPartitionsRequest, response: createPartitionsResponse };
-    },
+    load: async () => (await import('./create-partitions.js')).createPartitionsApi,
   },
   {
     key: 38,
@@ -453,10 +351,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { createDelegationTokenRequest, createDelegationTokenResponse } = await import('./create-delegation-token.js');
-      return { request: createDelegationTokenRequest, response: createDelegationTokenResponse };
-    },
+    load: async () => (await import('./create-delegation-token.js')).createDelegationTokenApi,
   },
   {
     key: 39,
@@ -466,10 +361,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { renewDelegationTokenRequest, renewDelegationTokenResponse } = await import('./renew-delegation-token.js');
-      return { request: renewDelegationTokenRequest, response: renewDelegationTokenResponse };
-    },
+    load: async () => (await import('./renew-delegation-token.js')).renewDelegationTokenApi,
   },
   {
     key: 40,
@@ -479,10 +371,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { expireDelegationTokenRequest, expireDelegationTokenResponse } = await import('./expire-delegation-token.js');
-      return { request: expireDelegationTokenRequest, response: expireDelegationTokenResponse };
-    },
+    load: async () => (await import('./expire-delegation-token.js')).expireDelegationTokenApi,
   },
   {
     key: 41,
@@ -492,10 +381,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { describeDelegationTokenRequest, describeDelegationTokenResponse } = await import('./describe-delegation-token.js');
-      return { request: describeDelegationTokenRequest, response: describeDelegationTokenResponse };
-    },
+    load: async () => (await import('./describe-delegation-token.js')).describeDelegationTokenApi,
   },
   {
     key: 42,
@@ -505,10 +391,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 2,
     listeners: ['broker'],
-    load: async () => {
-      const { deleteGroupsRequest, deleteGroupsResponse } = await import('./delete-groups.js');
-      return { request: deleteGroupsRequest, response: deleteGroupsResponse };
-    },
+    load: async () => (await import('./delete-groups.js')).deleteGroupsApi,
   },
   {
     key: 43,
@@ -518,10 +401,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 2,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { electLeadersRequest, electLeadersResponse } = await import('./elect-leaders.js');
-      return { request: electLeadersRequest, response: electLeadersResponse };
-    },
+    load: async () => (await import('./elect-leaders.js')).electLeadersApi,
   },
   {
     key: 44,
@@ -531,10 +411,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { incrementalAlterConfigsRequest, incrementalAlterConfigsResponse } = await import('./incremental-alter-configs.js');
-      return { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
-    },
+    load: async () => (await import('./incremental-alter-configs.js')).incrementalAlterConfigsApi,
   },
   {
     key: 45,
@@ -544,10 +421,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { alterPartitionReassignmentsRequest, alterPartitionReassignmentsResponse } = await import('./alter-partition-reassignments.js');
-      return { request: alterPartitionReassignmentsRequest, response: alterPartitionReassignmentsResponse };
-    },
+    load: async () => (await import('./alter-partition-reassignments.js')).alterPartitionReassignmentsApi,
   },
   {
     key: 46,
@@ -557,10 +431,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { listPartitionReassignmentsRequest, listPartitionReassignmentsResponse } = await import('./list-partition-reassignments.js');
-      return { request: listPartitionReassignmentsRequest, response: listPartitionReassignmentsResponse };
-    },
+    load: async () => (await import('./list-partition-reassignments.js')).listPartitionReassignmentsApi,
   },
   {
     key: 47,
@@ -570,10 +441,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 32767,
     listeners: ['broker'],
-    load: async () => {
-      const { offsetDeleteRequest, offsetDeleteResponse } = await import('./offset-delete.js');
-      return { request: offsetDeleteRequest, response: offsetDeleteResponse };
-    },
+    load: async () => (await import('./offset-delete.js')).offsetDeleteApi,
   },
   {
     key: 48,
@@ -583,10 +451,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['broker'],
-    load: async () => {
-      const { describeClientQuotasRequest, describeClientQuotasResponse } = await import('./describe-client-quotas.js');
-      return { request: describeClientQuotasRequest, response: describeClientQuotasResponse };
-    },
+    load: async () => (await import('./describe-client-quotas.js')).describeClientQuotasApi,
   },
   {
     key: 49,
@@ -596,10 +461,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { alterClientQuotasRequest, alterClientQuotasResponse } = await import('./alter-client-quotas.js');
-      return { request: alterClientQuotasRequest, response: alterClientQuotasResponse };
-    },
+    load: async () => (await import('./alter-client-quotas.js')).alterClientQuotasApi,
   },
   {
     key: 50,
@@ -609,10 +471,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { describeUserScramCredentialsRequest, describeUserScramCredentialsResponse } = await import('./describe-user-scram-credentials.js');
-      return { request: describeUserScramCredentialsRequest, response: describeUserScramCredentialsResponse };
-    },
+    load: async () => (await import('./describe-user-scram-credentials.js')).describeUserScramCredentialsApi,
   },
   {
     key: 51,
@@ -622,10 +481,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { alterUserScramCredentialsRequest, alterUserScramCredentialsResponse } = await import('./alter-user-scram-credentials.js');
-      return { request: alterUserScramCredentialsRequest, response: alterUserScramCredentialsResponse };
-    },
+    load: async () => (await import('./alter-user-scram-credentials.js')).alterUserScramCredentialsApi,
   },
   {
     key: 52,
@@ -635,10 +491,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { voteRequest, voteResponse } = await import('./vote.js');
-      return { request: voteRequest, response: voteResponse };
-    },
+    load: async () => (await import('./vote.js')).voteApi,
   },
   {
     key: 53,
@@ -648,10 +501,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['controller'],
-    load: async () => {
-      const { beginQuorumEpochRequest, beginQuorumEpochResponse } = await import('./begin-quorum-epoch.js');
-      return { request: beginQuorumEpochRequest, response: beginQuorumEpochResponse };
-    },
+    load: async () => (await import('./begin-quorum-epoch.js')).beginQuorumEpochApi,
   },
   {
     key: 54,
@@ -661,10 +511,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 1,
     listeners: ['controller'],
-    load: async () => {
-      const { endQuorumEpochRequest, endQuorumEpochResponse } = await import('./end-quorum-epoch.js');
-      return { request: endQuorumEpochRequest, response: endQuorumEpochResponse };
-    },
+    load: async () => (await import('./end-quorum-epoch.js')).endQuorumEpochApi,
   },
   {
     key: 55,
@@ -674,10 +521,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { describeQuorumRequest, describeQuorumResponse } = await import('./describe-quorum.js');
-      return { request: describeQuorumRequest, response: describeQuorumResponse };
-    },
+    load: async () => (await import('./describe-quorum.js')).describeQuorumApi,
   },
   {
     key: 56,
@@ -687,10 +531,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 3,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { alterPartitionRequest, alterPartitionResponse } = await import('./alter-partition.js');
-      return { request: alterPartitionRequest, response: alterPartitionResponse };
-    },
+    load: async () => (await import('./alter-partition.js')).alterPartitionApi,
   },
   {
     key: 57,
@@ -700,10 +541,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { updateFeaturesRequest, updateFeaturesResponse } = await import('./update-features.js');
-      return { request: updateFeaturesRequest, response: updateFeaturesResponse };
-    },
+    load: async () => (await import('./update-features.js')).updateFeaturesApi,
   },
   {
     key: 58,
@@ -713,10 +551,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { envelopeRequest, envelopeResponse } = await import('./envelope.js');
-      return { request: envelopeRequest, response: envelopeResponse };
-    },
+    load: async () => (await import('./envelope.js')).envelopeApi,
   },
   {
     key: 59,
@@ -726,10 +561,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { fetchSnapshotRequest, fetchSnapshotResponse } = await import('./fetch-snapshot.js');
-      return { request: fetchSnapshotRequest, response: fetchSnapshotResponse };
-    },
+    load: async () => (await import('./fetch-snapshot.js')).fetchSnapshotApi,
   },
   {
     key: 60,
@@ -739,10 +571,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { describeClusterRequest, describeClusterResponse } = await import('./describe-cluster.js');
-      return { request: describeClusterRequest, response: describeClusterResponse };
-    },
+    load: async () => (await import('./describe-cluster.js')).describeClusterApi,
   },
   {
     key: 61,
@@ -752,10 +581,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { describeProducersRequest, describeProducersResponse } = await import('./describe-producers.js');
-      return { request: describeProducersRequest, response: describeProducersResponse };
-    },
+    load: async () => (await import('./describe-producers.js')).describeProducersApi,
   },
   {
     key: 62,
@@ -765,10 +591,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 4,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { brokerRegistrationRequest, brokerRegistrationResponse } = await import('./broker-registration.js');
-      return { request: brokerRegistrationRequest, response: brokerRegistrationResponse };
-    },
+    load: async () => (await import('./broker-registration.js')).brokerRegistrationApi,
   },
   {
     key: 63,
@@ -778,10 +601,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { brokerHeartbeatRequest, brokerHeartbeatResponse } = await import('./broker-heartbeat.js');
-      return { request: brokerHeartbeatRequest, response: brokerHeartbeatResponse };
-    },
+    load: async () => (await import('./broker-heartbeat.js')).brokerHeartbeatApi,
   },
   {
     key: 64,
@@ -791,10 +611,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { unregisterBrokerRequest, unregisterBrokerResponse } = await import('./unregister-broker.js');
-      return { request: unregisterBrokerRequest, response: unregisterBrokerResponse };
-    },
+    load: async () => (await import('./unregister-broker.js')).unregisterBrokerApi,
   },
   {
     key: 65,
@@ -804,10 +621,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { describeTransactionsRequest, describeTransactionsResponse } = await import('./describe-transactions.js');
-      return { request: describeTransactionsRequest, response: describeTransactionsResponse };
-    },
+    load: async () => (await import('./describe-transactions.js')).describeTransactionsApi,
   },
   {
     key: 66,
@@ -817,10 +631,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { listTransactionsRequest, listTransactionsResponse } = await import('./list-transactions.js');
-      return { request: listTransactionsRequest, response: listTransactionsResponse };
-    },
+    load: async () => (await import('./list-transactions.js')).listTransactionsApi,
   },
   {
     key: 67,
@@ -830,10 +641,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { allocateProducerIdsRequest, allocateProducerIdsResponse } = await import('./allocate-producer-ids.js');
-      return { request: allocateProducerIdsRequest, response: allocateProducerIdsResponse };
-    },
+    load: async () => (await import('./allocate-producer-ids.js')).allocateProducerIdsApi,
   },
   {
     key: 68,
@@ -843,10 +651,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse } = await import('./consumer-group-heartbeat.js');
-      return { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse };
-    },
+    load: async () => (await import('./consumer-group-heartbeat.js')).consumerGroupHeartbeatApi,
   },
   {
     key: 69,
@@ -856,10 +661,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { consumerGroupDescribeRequest, consumerGroupDescribeResponse } = await import('./consumer-group-describe.js');
-      return { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
-    },
+    load: async () => (await import('./consumer-group-describe.js')).consumerGroupDescribeApi,
   },
   {
     key: 70,
@@ -869,10 +671,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { controllerRegistrationRequest, controllerRegistrationResponse } = await import('./controller-registration.js');
-      return { request: controllerRegistrationRequest, response: controllerRegistrationResponse };
-    },
+    load: async () => (await import('./controller-registration.js')).controllerRegistrationApi,
   },
   {
     key: 71,
@@ -882,10 +681,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { getTelemetrySubscriptionsRequest, getTelemetrySubscriptionsResponse } = await import('./get-telemetry-subscriptions.js');
-      return { request: getTelemetrySubscriptionsRequest, response: getTelemetrySubscriptionsResponse };
-    },
+    load: async () => (await import('./get-telemetry-subscriptions.js')).getTelemetrySubscriptionsApi,
   },
   {
     key: 72,
@@ -895,10 +691,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { pushTelemetryRequest, pushTelemetryResponse } = await import('./push-telemetry.js');
-      return { request: pushTelemetryRequest, response: pushTelemetryResponse };
-    },
+    load: async () => (await import('./push-telemetry.js')).pushTelemetryApi,
   },
   {
     key: 73,
@@ -908,10 +701,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { assignReplicasToDirsRequest, assignReplicasToDirsResponse } = await import('./assign-replicas-to-dirs.js');
-      return { request: assignReplicasToDirsRequest, response: assignReplicasToDirsResponse };
-    },
+    load: async () => (await import('./assign-replicas-to-dirs.js')).assignReplicasToDirsApi,
   },
   {
     key: 74,
@@ -921,10 +711,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { listConfigResourcesRequest, listConfigResourcesResponse } = await import('./list-config-resources.js');
-      return { request: listConfigResourcesRequest, response: listConfigResourcesResponse };
-    },
+    load: async () => (await import('./list-config-resources.js')).listConfigResourcesApi,
   },
   {
     key: 75,
@@ -934,10 +721,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { describeTopicPartitionsRequest, describeTopicPartitionsResponse } = await import('./describe-topic-partitions.js');
-      return { request: describeTopicPartitionsRequest, response: describeTopicPartitionsResponse };
-    },
+    load: async () => (await import('./describe-topic-partitions.js')).describeTopicPartitionsApi,
   },
   {
     key: 76,
@@ -947,10 +731,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } = await import('./share-group-heartbeat.js');
-      return { request: shareGroupHeartbeatRequest, response: shareGroupHeartbeatResponse };
-    },
+    load: async () => (await import('./share-group-heartbeat.js')).shareGroupHeartbeatApi,
   },
   {
     key: 77,
@@ -960,10 +741,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { shareGroupDescribeRequest, shareGroupDescribeResponse } = await import('./share-group-describe.js');
-      return { request: shareGroupDescribeRequest, response: shareGroupDescribeResponse };
-    },
+    load: async () => (await import('./share-group-describe.js')).shareGroupDescribeApi,
   },
   {
     key: 78,
@@ -973,10 +751,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { shareFetchRequest, shareFetchResponse } = await import('./share-fetch.js');
-      return { request: shareFetchRequest, response: shareFetchResponse };
-    },
+    load: async () => (await import('./share-fetch.js')).shareFetchApi,
   },
   {
     key: 79,
@@ -986,10 +761,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 2,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { shareAcknowledgeRequest, shareAcknowledgeResponse } = await import('./share-acknowledge.js');
-      return { request: shareAcknowledgeRequest, response: shareAcknowledgeResponse };
-    },
+    load: async () => (await import('./share-acknowledge.js')).shareAcknowledgeApi,
   },
   {
     key: 80,
@@ -999,10 +771,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['controller', 'broker'],
-    load: async () => {
-      const { addRaftVoterRequest, addRaftVoterResponse } = await import('./add-raft-voter.js');
-      return { request: addRaftVoterRequest, response: addRaftVoterResponse };
-    },
+    load: async () => (await import('./add-raft-voter.js')).addRaftVoterApi,
   },
   {
     key: 81,
@@ -1012,10 +781,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller', 'broker'],
-    load: async () => {
-      const { removeRaftVoterRequest, removeRaftVoterResponse } = await import('./remove-raft-voter.js');
-      return { request: removeRaftVoterRequest, response: removeRaftVoterResponse };
-    },
+    load: async () => (await import('./remove-raft-voter.js')).removeRaftVoterApi,
   },
   {
     key: 82,
@@ -1025,10 +791,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['controller'],
-    load: async () => {
-      const { updateRaftVoterRequest, updateRaftVoterResponse } = await import('./update-raft-voter.js');
-      return { request: updateRaftVoterRequest, response: updateRaftVoterResponse };
-    },
+    load: async () => (await import('./update-raft-voter.js')).updateRaftVoterApi,
   },
   {
     key: 83,
@@ -1038,10 +801,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { initializeShareGroupStateRequest, initializeShareGroupStateResponse } = await import('./initialize-share-group-state.js');
-      return { request: initializeShareGroupStateRequest, response: initializeShareGroupStateResponse };
-    },
+    load: async () => (await import('./initialize-share-group-state.js')).initializeShareGroupStateApi,
   },
   {
     key: 84,
@@ -1051,10 +811,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { readShareGroupStateRequest, readShareGroupStateResponse } = await import('./read-share-group-state.js');
-      return { request: readShareGroupStateRequest, response: readShareGroupStateResponse };
-    },
+    load: async () => (await import('./read-share-group-state.js')).readShareGroupStateApi,
   },
   {
     key: 85,
@@ -1064,10 +821,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { writeShareGroupStateRequest, writeShareGroupStateResponse } = await import('./write-share-group-state.js');
-      return { request: writeShareGroupStateRequest, response: writeShareGroupStateResponse };
-    },
+    load: async () => (await import('./write-share-group-state.js')).writeShareGroupStateApi,
   },
   {
     key: 86,
@@ -1077,10 +831,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { deleteShareGroupStateRequest, deleteShareGroupStateResponse } = await import('./delete-share-group-state.js');
-      return { request: deleteShareGroupStateRequest, response: deleteShareGroupStateResponse };
-    },
+    load: async () => (await import('./delete-share-group-state.js')).deleteShareGroupStateApi,
   },
   {
     key: 87,
@@ -1090,10 +841,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { readShareGroupStateSummaryRequest, readShareGroupStateSummaryResponse } = await import('./read-share-group-state-summary.js');
-      return { request: readShareGroupStateSummaryRequest, response: readShareGroupStateSummaryResponse };
-    },
+    load: async () => (await import('./read-share-group-state-summary.js')).readShareGroupStateSummaryApi,
   },
   {
     key: 88,
@@ -1103,10 +851,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse } = await import('./streams-group-heartbeat.js');
-      return { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
-    },
+    load: async () => (await import('./streams-group-heartbeat.js')).streamsGroupHeartbeatApi,
   },
   {
     key: 89,
@@ -1116,10 +861,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { streamsGroupDescribeRequest, streamsGroupDescribeResponse } = await import('./streams-group-describe.js');
-      return { request: streamsGroupDescribeRequest, response: streamsGroupDescribeResponse };
-    },
+    load: async () => (await import('./streams-group-describe.js')).streamsGroupDescribeApi,
   },
   {
     key: 90,
@@ -1129,10 +871,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 1,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse } = await import('./describe-share-group-offsets.js');
-      return { request: describeShareGroupOffsetsRequest, response: describeShareGroupOffsetsResponse };
-    },
+    load: async () => (await import('./describe-share-group-offsets.js')).describeShareGroupOffsetsApi,
   },
   {
     key: 91,
@@ -1142,10 +881,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { alterShareGroupOffsetsRequest, alterShareGroupOffsetsResponse } = await import('./alter-share-group-offsets.js');
-      return { request: alterShareGroupOffsetsRequest, response: alterShareGroupOffsetsResponse };
-    },
+    load: async () => (await import('./alter-share-group-offsets.js')).alterShareGroupOffsetsApi,
   },
   {
     key: 92,
@@ -1155,10 +891,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { deleteShareGroupOffsetsRequest, deleteShareGroupOffsetsResponse } = await import('./delete-share-group-offsets.js');
-      return { request: deleteShareGroupOffsetsRequest, response: deleteShareGroupOffsetsResponse };
-    },
+    load: async () => (await import('./delete-share-group-offsets.js')).deleteShareGroupOffsetsApi,
   },
   {
     key: 93,
@@ -1168,10 +901,7 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker'],
-    load: async () => {
-      const { streamsGroupTopologyDescriptionUpdateRequest, streamsGroupTopologyDescriptionUpdateResponse } = await import('./streams-group-topology-description-update.js');
-      return { request: streamsGroupTopologyDescriptionUpdateRequest, response: streamsGroupTopologyDescriptionUpdateResponse };
-    },
+    load: async () => (await import('./streams-group-topology-description-update.js')).streamsGroupTopologyDescriptionUpdateApi,
   },
   {
     key: 94,
@@ -1181,9 +911,6 @@ export const apis: readonly ApiInfo[] = [
     maxStableVersion: 0,
     flexibleVersion: 0,
     listeners: ['broker', 'controller'],
-    load: async () => {
-      const { unregisterControllerRequest, unregisterControllerResponse } = await import('./unregister-controller.js');
-      return { request: unregisterControllerRequest, response: unregisterControllerResponse };
-    },
+    load: async () => (await import('./unregister-controller.js')).unregisterControllerApi,
   },
 ];

@@ -1,4 +1,5 @@
 // Generated from definitions/api-versions.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -449,3 +450,11 @@ function writeApiVersionsResponseApiVersion(writer: Writer, message: ApiVersions
     throw locate(error, field, -1);
   }
 }
+
+export const apiVersionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
+  key: 18,
+  name: 'ApiVersions',
+  request: apiVersionsRequest,
+  response: apiVersionsResponse,
+  keepsBytes: false,
+};

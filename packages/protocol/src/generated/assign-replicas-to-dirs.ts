@@ -1,4 +1,5 @@
 // Generated from definitions/assign-replicas-to-dirs.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -434,3 +435,11 @@ function writeAssignReplicasToDirsResponsePartitionData(writer: Writer, message:
     throw locate(error, field, -1);
   }
 }
+
+export const assignReplicasToDirsApi: Api<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> = {
+  key: 73,
+  name: 'AssignReplicasToDirs',
+  request: assignReplicasToDirsRequest,
+  response: assignReplicasToDirsResponse,
+  keepsBytes: false,
+};

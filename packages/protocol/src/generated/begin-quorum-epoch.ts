@@ -1,4 +1,5 @@
 // Generated from definitions/begin-quorum-epoch.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -559,3 +560,11 @@ function writeBeginQuorumEpochResponsePartitionData(writer: Writer, message: Beg
     throw locate(error, field, -1);
   }
 }
+
+export const beginQuorumEpochApi: Api<BeginQuorumEpochRequest, BeginQuorumEpochResponse> = {
+  key: 53,
+  name: 'BeginQuorumEpoch',
+  request: beginQuorumEpochRequest,
+  response: beginQuorumEpochResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/broker-heartbeat.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -243,3 +244,11 @@ function writeBrokerHeartbeatResponse(writer: Writer, message: BrokerHeartbeatRe
     throw locate(error, field, -1);
   }
 }
+
+export const brokerHeartbeatApi: Api<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = {
+  key: 63,
+  name: 'BrokerHeartbeat',
+  request: brokerHeartbeatRequest,
+  response: brokerHeartbeatResponse,
+  keepsBytes: false,
+};

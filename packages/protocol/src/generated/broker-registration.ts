@@ -1,4 +1,5 @@
 // Generated from definitions/broker-registration.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -321,3 +322,11 @@ function writeBrokerRegistrationResponse(writer: Writer, message: BrokerRegistra
     throw locate(error, field, -1);
   }
 }
+
+export const brokerRegistrationApi: Api<BrokerRegistrationRequest, BrokerRegistrationResponse> = {
+  key: 62,
+  name: 'BrokerRegistration',
+  request: brokerRegistrationRequest,
+  response: brokerRegistrationResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/consumer-group-describe.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -464,3 +465,11 @@ function writeConsumerGroupDescribeResponseMember(writer: Writer, message: Consu
     throw locate(error, field, index);
   }
 }
+
+export const consumerGroupDescribeApi: Api<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> = {
+  key: 69,
+  name: 'ConsumerGroupDescribe',
+  request: consumerGroupDescribeRequest,
+  response: consumerGroupDescribeResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/consumer-group-heartbeat.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -400,3 +401,11 @@ function writeConsumerGroupHeartbeatResponseAssignment(writer: Writer, message: 
     throw locate(error, field, index);
   }
 }
+
+export const consumerGroupHeartbeatApi: Api<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> = {
+  key: 68,
+  name: 'ConsumerGroupHeartbeat',
+  request: consumerGroupHeartbeatRequest,
+  response: consumerGroupHeartbeatResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/controller-registration.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -266,3 +267,11 @@ function writeControllerRegistrationResponse(writer: Writer, message: Controller
     throw locate(error, field, -1);
   }
 }
+
+export const controllerRegistrationApi: Api<ControllerRegistrationRequest, ControllerRegistrationResponse> = {
+  key: 70,
+  name: 'ControllerRegistration',
+  request: controllerRegistrationRequest,
+  response: controllerRegistrationResponse,
+  keepsBytes: false,
+};

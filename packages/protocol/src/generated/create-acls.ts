@@ -1,4 +1,5 @@
 // Generated from definitions/create-acls.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -263,3 +264,11 @@ function writeCreateAclsResponseAclCreationResult(writer: Writer, message: Creat
     throw locate(error, field, -1);
   }
 }
+
+export const createAclsApi: Api<CreateAclsRequest, CreateAclsResponse> = {
+  key: 30,
+  name: 'CreateAcls',
+  request: createAclsRequest,
+  response: createAclsResponse,
+  keepsBytes: false,
+};

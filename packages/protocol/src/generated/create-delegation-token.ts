@@ -1,4 +1,5 @@
 // Generated from definitions/create-delegation-token.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -284,3 +285,11 @@ function writeCreateDelegationTokenResponse(writer: Writer, message: CreateDeleg
     throw locate(error, field, -1);
   }
 }
+
+export const createDelegationTokenApi: Api<CreateDelegationTokenRequest, CreateDelegationTokenResponse> = {
+  key: 38,
+  name: 'CreateDelegationToken',
+  request: createDelegationTokenRequest,
+  response: createDelegationTokenResponse,
+  keepsBytes: true,
+};

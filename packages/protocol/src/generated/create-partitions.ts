@@ -1,4 +1,5 @@
 // Generated from definitions/create-partitions.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -322,3 +323,11 @@ function writeCreatePartitionsResponseCreatePartitionsTopicResult(writer: Writer
     throw locate(error, field, -1);
   }
 }
+
+export const createPartitionsApi: Api<CreatePartitionsRequest, CreatePartitionsResponse> = {
+  key: 37,
+  name: 'CreatePartitions',
+  request: createPartitionsRequest,
+  response: createPartitionsResponse,
+  keepsBytes: false,
+};

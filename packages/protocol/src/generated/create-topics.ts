@@ -1,4 +1,5 @@
 // Generated from definitions/create-topics.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -554,3 +555,11 @@ function writeCreateTopicsResponseCreatableTopicConfigs(writer: Writer, message:
     throw locate(error, field, -1);
   }
 }
+
+export const createTopicsApi: Api<CreateTopicsRequest, CreateTopicsResponse> = {
+  key: 19,
+  name: 'CreateTopics',
+  request: createTopicsRequest,
+  response: createTopicsResponse,
+  keepsBytes: false,
+};

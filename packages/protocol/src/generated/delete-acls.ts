@@ -1,4 +1,5 @@
 // Generated from definitions/delete-acls.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -375,3 +376,11 @@ function writeDeleteAclsResponseDeleteAclsMatchingAcl(writer: Writer, message: D
     throw locate(error, field, -1);
   }
 }
+
+export const deleteAclsApi: Api<DeleteAclsRequest, DeleteAclsResponse> = {
+  key: 31,
+  name: 'DeleteAcls',
+  request: deleteAclsRequest,
+  response: deleteAclsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/delete-groups.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -195,3 +196,11 @@ function writeDeleteGroupsResponseDeletableGroupResult(writer: Writer, message: 
     throw locate(error, field, -1);
   }
 }
+
+export const deleteGroupsApi: Api<DeleteGroupsRequest, DeleteGroupsResponse> = {
+  key: 42,
+  name: 'DeleteGroups',
+  request: deleteGroupsRequest,
+  response: deleteGroupsResponse,
+  keepsBytes: false,
+};

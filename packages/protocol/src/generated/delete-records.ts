@@ -1,4 +1,5 @@
 // Generated from definitions/delete-records.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -354,3 +355,11 @@ function writeDeleteRecordsResponseDeleteRecordsPartitionResult(writer: Writer, 
     throw locate(error, field, -1);
   }
 }
+
+export const deleteRecordsApi: Api<DeleteRecordsRequest, DeleteRecordsResponse> = {
+  key: 21,
+  name: 'DeleteRecords',
+  request: deleteRecordsRequest,
+  response: deleteRecordsResponse,
+  keepsBytes: false,
+};

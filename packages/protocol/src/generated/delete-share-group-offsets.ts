@@ -1,4 +1,5 @@
 // Generated from definitions/delete-share-group-offsets.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -240,3 +241,11 @@ function writeDeleteShareGroupOffsetsResponseDeleteShareGroupOffsetsResponseTopi
     throw locate(error, field, -1);
   }
 }
+
+export const deleteShareGroupOffsetsApi: Api<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> = {
+  key: 92,
+  name: 'DeleteShareGroupOffsets',
+  request: deleteShareGroupOffsetsRequest,
+  response: deleteShareGroupOffsetsResponse,
+  keepsBytes: false,
+};

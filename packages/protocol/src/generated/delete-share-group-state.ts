@@ -1,4 +1,5 @@
 // Generated from definitions/delete-share-group-state.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -316,3 +317,11 @@ function writeDeleteShareGroupStateResponsePartitionResult(writer: Writer, messa
     throw locate(error, field, -1);
   }
 }
+
+export const deleteShareGroupStateApi: Api<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse> = {
+  key: 86,
+  name: 'DeleteShareGroupState',
+  request: deleteShareGroupStateRequest,
+  response: deleteShareGroupStateResponse,
+  keepsBytes: false,
+};

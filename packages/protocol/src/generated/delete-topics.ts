@@ -1,4 +1,5 @@
 // Generated from definitions/delete-topics.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -291,3 +292,11 @@ function writeDeleteTopicsResponseDeletableTopicResult(writer: Writer, message: 
     throw locate(error, field, -1);
   }
 }
+
+export const deleteTopicsApi: Api<DeleteTopicsRequest, DeleteTopicsResponse> = {
+  key: 20,
+  name: 'DeleteTopics',
+  request: deleteTopicsRequest,
+  response: deleteTopicsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/describe-acls.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -312,3 +313,11 @@ function writeDescribeAclsResponseAclDescription(writer: Writer, message: Descri
     throw locate(error, field, -1);
   }
 }
+
+export const describeAclsApi: Api<DescribeAclsRequest, DescribeAclsResponse> = {
+  key: 29,
+  name: 'DescribeAcls',
+  request: describeAclsRequest,
+  response: describeAclsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/describe-client-quotas.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -372,3 +373,11 @@ function writeDescribeClientQuotasResponseEntityData(writer: Writer, message: De
     throw locate(error, field, -1);
   }
 }
+
+export const describeClientQuotasApi: Api<DescribeClientQuotasRequest, DescribeClientQuotasResponse> = {
+  key: 48,
+  name: 'DescribeClientQuotas',
+  request: describeClientQuotasRequest,
+  response: describeClientQuotasResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/describe-cluster.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -265,3 +266,11 @@ function writeDescribeClusterResponseDescribeClusterBroker(writer: Writer, messa
     throw locate(error, field, -1);
   }
 }
+
+export const describeClusterApi: Api<DescribeClusterRequest, DescribeClusterResponse> = {
+  key: 60,
+  name: 'DescribeCluster',
+  request: describeClusterRequest,
+  response: describeClusterResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/describe-configs.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -465,3 +466,11 @@ function writeDescribeConfigsResponseDescribeConfigsSynonym(writer: Writer, mess
     throw locate(error, field, -1);
   }
 }
+
+export const describeConfigsApi: Api<DescribeConfigsRequest, DescribeConfigsResponse> = {
+  key: 32,
+  name: 'DescribeConfigs',
+  request: describeConfigsRequest,
+  response: describeConfigsResponse,
+  keepsBytes: false,
+};

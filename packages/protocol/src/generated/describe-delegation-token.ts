@@ -1,4 +1,5 @@
 // Generated from definitions/describe-delegation-token.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -367,3 +368,11 @@ function writeDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(wri
     throw locate(error, field, -1);
   }
 }
+
+export const describeDelegationTokenApi: Api<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse> = {
+  key: 41,
+  name: 'DescribeDelegationToken',
+  request: describeDelegationTokenRequest,
+  response: describeDelegationTokenResponse,
+  keepsBytes: true,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/describe-groups.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -347,3 +348,11 @@ function writeDescribeGroupsResponseDescribedGroupMember(writer: Writer, message
     throw locate(error, field, -1);
   }
 }
+
+export const describeGroupsApi: Api<DescribeGroupsRequest, DescribeGroupsResponse> = {
+  key: 15,
+  name: 'DescribeGroups',
+  request: describeGroupsRequest,
+  response: describeGroupsResponse,
+  keepsBytes: true,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/describe-log-dirs.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -426,3 +427,11 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, me
     throw locate(error, field, -1);
   }
 }
+
+export const describeLogDirsApi: Api<DescribeLogDirsRequest, DescribeLogDirsResponse> = {
+  key: 35,
+  name: 'DescribeLogDirs',
+  request: describeLogDirsRequest,
+  response: describeLogDirsResponse,
+  keepsBytes: false,
+};

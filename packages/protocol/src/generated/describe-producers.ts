@@ -1,4 +1,5 @@
 // Generated from definitions/describe-producers.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -369,3 +370,11 @@ function writeDescribeProducersResponseProducerState(writer: Writer, message: De
     throw locate(error, field, -1);
   }
 }
+
+export const describeProducersApi: Api<DescribeProducersRequest, DescribeProducersResponse> = {
+  key: 61,
+  name: 'DescribeProducers',
+  request: describeProducersRequest,
+  response: describeProducersResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/describe-quorum.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -592,3 +593,11 @@ function writeDescribeQuorumResponsePartitionData(writer: Writer, message: Descr
     throw locate(error, field, index);
   }
 }
+
+export const describeQuorumApi: Api<DescribeQuorumRequest, DescribeQuorumResponse> = {
+  key: 55,
+  name: 'DescribeQuorum',
+  request: describeQuorumRequest,
+  response: describeQuorumResponse,
+  keepsBytes: false,
+};

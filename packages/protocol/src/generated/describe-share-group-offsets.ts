@@ -1,4 +1,5 @@
 // Generated from definitions/describe-share-group-offsets.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -439,3 +440,11 @@ function writeDescribeShareGroupOffsetsResponseDescribeShareGroupOffsetsResponse
     throw locate(error, field, -1);
   }
 }
+
+export const describeShareGroupOffsetsApi: Api<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> = {
+  key: 90,
+  name: 'DescribeShareGroupOffsets',
+  request: describeShareGroupOffsetsRequest,
+  response: describeShareGroupOffsetsResponse,
+  keepsBytes: false,
+};

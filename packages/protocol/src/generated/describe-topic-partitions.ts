@@ -1,4 +1,5 @@
 // Generated from definitions/describe-topic-partitions.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -508,3 +509,11 @@ function writeDescribeTopicPartitionsResponseDescribeTopicPartitionsResponsePart
     throw locate(error, field, index);
   }
 }
+
+export const describeTopicPartitionsApi: Api<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse> = {
+  key: 75,
+  name: 'DescribeTopicPartitions',
+  request: describeTopicPartitionsRequest,
+  response: describeTopicPartitionsResponse,
+  keepsBytes: false,
+};

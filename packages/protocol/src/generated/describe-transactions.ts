@@ -1,4 +1,5 @@
 // Generated from definitions/describe-transactions.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -276,3 +277,11 @@ function writeDescribeTransactionsResponseTopicData(writer: Writer, message: Des
     throw locate(error, field, index);
   }
 }
+
+export const describeTransactionsApi: Api<DescribeTransactionsRequest, DescribeTransactionsResponse> = {
+  key: 65,
+  name: 'DescribeTransactions',
+  request: describeTransactionsRequest,
+  response: describeTransactionsResponse,
+  keepsBytes: false,
+};

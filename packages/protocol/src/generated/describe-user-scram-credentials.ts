@@ -1,4 +1,5 @@
 // Generated from definitions/describe-user-scram-credentials.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -291,3 +292,11 @@ function writeDescribeUserScramCredentialsResponseCredentialInfo(writer: Writer,
     throw locate(error, field, -1);
   }
 }
+
+export const describeUserScramCredentialsApi: Api<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse> = {
+  key: 50,
+  name: 'DescribeUserScramCredentials',
+  request: describeUserScramCredentialsRequest,
+  response: describeUserScramCredentialsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/elect-leaders.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -343,3 +344,11 @@ function writeElectLeadersResponsePartitionResult(writer: Writer, message: Elect
     throw locate(error, field, -1);
   }
 }
+
+export const electLeadersApi: Api<ElectLeadersRequest, ElectLeadersResponse> = {
+  key: 43,
+  name: 'ElectLeaders',
+  request: electLeadersRequest,
+  response: electLeadersResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/end-quorum-epoch.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -622,3 +623,11 @@ function writeEndQuorumEpochResponsePartitionData(writer: Writer, message: EndQu
     throw locate(error, field, -1);
   }
 }
+
+export const endQuorumEpochApi: Api<EndQuorumEpochRequest, EndQuorumEpochResponse> = {
+  key: 54,
+  name: 'EndQuorumEpoch',
+  request: endQuorumEpochRequest,
+  response: endQuorumEpochResponse,
+  keepsBytes: false,
+};

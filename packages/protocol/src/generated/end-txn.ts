@@ -1,4 +1,5 @@
 // Generated from definitions/end-txn.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unsupportedField } from '../protocol-error.js';
@@ -161,3 +162,11 @@ function writeEndTxnResponse(writer: Writer, message: EndTxnResponse, version: n
     throw locate(error, field, -1);
   }
 }
+
+export const endTxnApi: Api<EndTxnRequest, EndTxnResponse> = {
+  key: 26,
+  name: 'EndTxn',
+  request: endTxnRequest,
+  response: endTxnResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/envelope.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate } from '../protocol-error.js';
@@ -122,3 +123,11 @@ function writeEnvelopeResponse(writer: Writer, message: EnvelopeResponse, _versi
     throw locate(error, field, -1);
   }
 }
+
+export const envelopeApi: Api<EnvelopeRequest, EnvelopeResponse> = {
+  key: 58,
+  name: 'Envelope',
+  request: envelopeRequest,
+  response: envelopeResponse,
+  keepsBytes: true,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/expire-delegation-token.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unsupportedField } from '../protocol-error.js';
@@ -130,3 +131,11 @@ function writeExpireDelegationTokenResponse(writer: Writer, message: ExpireDeleg
     throw locate(error, field, -1);
   }
 }
+
+export const expireDelegationTokenApi: Api<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse> = {
+  key: 40,
+  name: 'ExpireDelegationToken',
+  request: expireDelegationTokenRequest,
+  response: expireDelegationTokenResponse,
+  keepsBytes: false,
+};

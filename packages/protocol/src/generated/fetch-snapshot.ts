@@ -1,4 +1,5 @@
 // Generated from definitions/fetch-snapshot.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import type { Records } from '../external-records.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
@@ -714,3 +715,11 @@ function isDefaultFetchSnapshotResponseLeaderIdAndEpoch(value: FetchSnapshotResp
     value.leaderEpoch === 0 &&
     (value.unknownTags === undefined || value.unknownTags.length === 0);
 }
+
+export const fetchSnapshotApi: Api<FetchSnapshotRequest, FetchSnapshotResponse> = {
+  key: 59,
+  name: 'FetchSnapshot',
+  request: fetchSnapshotRequest,
+  response: fetchSnapshotResponse,
+  keepsBytes: true,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/fetch.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import type { Records } from '../external-records.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
@@ -1245,3 +1246,11 @@ function isDefaultFetchResponseEpochEndOffset(value: FetchResponseEpochEndOffset
     (value.endOffset === undefined || value.endOffset === -1) &&
     (value.unknownTags === undefined || value.unknownTags.length === 0);
 }
+
+export const fetchApi: Api<FetchRequest, FetchResponse> = {
+  key: 1,
+  name: 'Fetch',
+  request: fetchRequest,
+  response: fetchResponse,
+  keepsBytes: true,
+};

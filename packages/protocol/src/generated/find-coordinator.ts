@@ -1,4 +1,5 @@
 // Generated from definitions/find-coordinator.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -324,3 +325,11 @@ function writeFindCoordinatorResponseCoordinator(writer: Writer, message: FindCo
     throw locate(error, field, -1);
   }
 }
+
+export const findCoordinatorApi: Api<FindCoordinatorRequest, FindCoordinatorResponse> = {
+  key: 10,
+  name: 'FindCoordinator',
+  request: findCoordinatorRequest,
+  response: findCoordinatorResponse,
+  keepsBytes: false,
+};

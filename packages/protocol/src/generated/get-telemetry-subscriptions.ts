@@ -1,4 +1,5 @@
 // Generated from definitions/get-telemetry-subscriptions.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -177,3 +178,11 @@ function writeGetTelemetrySubscriptionsResponse(writer: Writer, message: GetTele
     throw locate(error, field, index);
   }
 }
+
+export const getTelemetrySubscriptionsApi: Api<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse> = {
+  key: 71,
+  name: 'GetTelemetrySubscriptions',
+  request: getTelemetrySubscriptionsRequest,
+  response: getTelemetrySubscriptionsResponse,
+  keepsBytes: false,
+};

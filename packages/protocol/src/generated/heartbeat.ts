@@ -1,4 +1,5 @@
 // Generated from definitions/heartbeat.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unsupportedField } from '../protocol-error.js';
@@ -149,3 +150,11 @@ function writeHeartbeatResponse(writer: Writer, message: HeartbeatResponse, vers
     throw locate(error, field, -1);
   }
 }
+
+export const heartbeatApi: Api<HeartbeatRequest, HeartbeatResponse> = {
+  key: 12,
+  name: 'Heartbeat',
+  request: heartbeatRequest,
+  response: heartbeatResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/incremental-alter-configs.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -319,3 +320,11 @@ function writeIncrementalAlterConfigsResponseAlterConfigsResourceResponse(writer
     throw locate(error, field, -1);
   }
 }
+
+export const incrementalAlterConfigsApi: Api<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> = {
+  key: 44,
+  name: 'IncrementalAlterConfigs',
+  request: incrementalAlterConfigsRequest,
+  response: incrementalAlterConfigsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/init-producer-id.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unsupportedField } from '../protocol-error.js';
@@ -221,3 +222,11 @@ function writeInitProducerIdResponse(writer: Writer, message: InitProducerIdResp
     throw locate(error, field, -1);
   }
 }
+
+export const initProducerIdApi: Api<InitProducerIdRequest, InitProducerIdResponse> = {
+  key: 22,
+  name: 'InitProducerId',
+  request: initProducerIdRequest,
+  response: initProducerIdResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/initialize-share-group-state.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -330,3 +331,11 @@ function writeInitializeShareGroupStateResponsePartitionResult(writer: Writer, m
     throw locate(error, field, -1);
   }
 }
+
+export const initializeShareGroupStateApi: Api<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse> = {
+  key: 83,
+  name: 'InitializeShareGroupState',
+  request: initializeShareGroupStateRequest,
+  response: initializeShareGroupStateResponse,
+  keepsBytes: false,
+};

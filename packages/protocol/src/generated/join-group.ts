@@ -1,4 +1,5 @@
 // Generated from definitions/join-group.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -377,3 +378,11 @@ function writeJoinGroupResponseJoinGroupResponseMember(writer: Writer, message: 
     throw locate(error, field, -1);
   }
 }
+
+export const joinGroupApi: Api<JoinGroupRequest, JoinGroupResponse> = {
+  key: 11,
+  name: 'JoinGroup',
+  request: joinGroupRequest,
+  response: joinGroupResponse,
+  keepsBytes: true,
+};

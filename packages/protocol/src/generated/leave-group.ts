@@ -1,4 +1,5 @@
 // Generated from definitions/leave-group.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -296,3 +297,11 @@ function writeLeaveGroupResponseMemberResponse(writer: Writer, message: LeaveGro
     throw locate(error, field, -1);
   }
 }
+
+export const leaveGroupApi: Api<LeaveGroupRequest, LeaveGroupResponse> = {
+  key: 13,
+  name: 'LeaveGroup',
+  request: leaveGroupRequest,
+  response: leaveGroupResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/list-config-resources.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -191,3 +192,11 @@ function writeListConfigResourcesResponseConfigResource(writer: Writer, message:
     throw locate(error, field, -1);
   }
 }
+
+export const listConfigResourcesApi: Api<ListConfigResourcesRequest, ListConfigResourcesResponse> = {
+  key: 74,
+  name: 'ListConfigResources',
+  request: listConfigResourcesRequest,
+  response: listConfigResourcesResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/list-groups.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -251,3 +252,11 @@ function writeListGroupsResponseListedGroup(writer: Writer, message: ListGroupsR
     throw locate(error, field, -1);
   }
 }
+
+export const listGroupsApi: Api<ListGroupsRequest, ListGroupsResponse> = {
+  key: 16,
+  name: 'ListGroups',
+  request: listGroupsRequest,
+  response: listGroupsResponse,
+  keepsBytes: false,
+};

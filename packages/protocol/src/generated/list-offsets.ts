@@ -1,4 +1,5 @@
 // Generated from definitions/list-offsets.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -418,3 +419,11 @@ function writeListOffsetsResponseListOffsetsPartitionResponse(writer: Writer, me
     throw locate(error, field, -1);
   }
 }
+
+export const listOffsetsApi: Api<ListOffsetsRequest, ListOffsetsResponse> = {
+  key: 2,
+  name: 'ListOffsets',
+  request: listOffsetsRequest,
+  response: listOffsetsResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/list-partition-reassignments.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -345,3 +346,11 @@ function writeListPartitionReassignmentsResponseOngoingPartitionReassignment(wri
     throw locate(error, field, index);
   }
 }
+
+export const listPartitionReassignmentsApi: Api<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> = {
+  key: 46,
+  name: 'ListPartitionReassignments',
+  request: listPartitionReassignmentsRequest,
+  response: listPartitionReassignmentsResponse,
+  keepsBytes: false,
+};

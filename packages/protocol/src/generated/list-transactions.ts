@@ -1,4 +1,5 @@
 // Generated from definitions/list-transactions.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -245,3 +246,11 @@ function writeListTransactionsResponseTransactionState(writer: Writer, message: 
     throw locate(error, field, -1);
   }
 }
+
+export const listTransactionsApi: Api<ListTransactionsRequest, ListTransactionsResponse> = {
+  key: 66,
+  name: 'ListTransactions',
+  request: listTransactionsRequest,
+  response: listTransactionsResponse,
+  keepsBytes: false,
+};

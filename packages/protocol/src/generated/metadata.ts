@@ -1,4 +1,5 @@
 // Generated from definitions/metadata.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -604,3 +605,11 @@ function writeMetadataResponseMetadataResponseBroker(writer: Writer, message: Me
     throw locate(error, field, -1);
   }
 }
+
+export const metadataApi: Api<MetadataRequest, MetadataResponse> = {
+  key: 3,
+  name: 'Metadata',
+  request: metadataRequest,
+  response: metadataResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/offset-commit.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -446,3 +447,11 @@ function writeOffsetCommitResponseOffsetCommitResponsePartition(writer: Writer, 
     throw locate(error, field, -1);
   }
 }
+
+export const offsetCommitApi: Api<OffsetCommitRequest, OffsetCommitResponse> = {
+  key: 8,
+  name: 'OffsetCommit',
+  request: offsetCommitRequest,
+  response: offsetCommitResponse,
+  keepsBytes: false,
+};

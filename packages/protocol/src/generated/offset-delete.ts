@@ -1,4 +1,5 @@
 // Generated from definitions/offset-delete.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -280,3 +281,11 @@ function writeOffsetDeleteResponseOffsetDeleteResponsePartition(writer: Writer, 
     throw locate(error, field, -1);
   }
 }
+
+export const offsetDeleteApi: Api<OffsetDeleteRequest, OffsetDeleteResponse> = {
+  key: 47,
+  name: 'OffsetDelete',
+  request: offsetDeleteRequest,
+  response: offsetDeleteResponse,
+  keepsBytes: false,
+};

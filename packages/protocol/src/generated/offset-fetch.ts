@@ -1,4 +1,5 @@
 // Generated from definitions/offset-fetch.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -777,3 +778,11 @@ function writeOffsetFetchResponseOffsetFetchResponsePartition(writer: Writer, me
     throw locate(error, field, -1);
   }
 }
+
+export const offsetFetchApi: Api<OffsetFetchRequest, OffsetFetchResponse> = {
+  key: 9,
+  name: 'OffsetFetch',
+  request: offsetFetchRequest,
+  response: offsetFetchResponse,
+  keepsBytes: false,
+};

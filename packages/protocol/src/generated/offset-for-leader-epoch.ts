@@ -1,4 +1,5 @@
 // Generated from definitions/offset-for-leader-epoch.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -373,3 +374,11 @@ function writeOffsetForLeaderEpochResponseEpochEndOffset(writer: Writer, message
     throw locate(error, field, -1);
   }
 }
+
+export const offsetForLeaderEpochApi: Api<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> = {
+  key: 23,
+  name: 'OffsetForLeaderEpoch',
+  request: offsetForLeaderEpochRequest,
+  response: offsetForLeaderEpochResponse,
+  keepsBytes: false,
+};

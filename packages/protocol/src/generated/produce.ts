@@ -1,4 +1,5 @@
 // Generated from definitions/produce.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import type { Records } from '../external-records.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
@@ -697,3 +698,11 @@ function isDefaultProduceResponseLeaderIdAndEpoch(value: ProduceResponseLeaderId
     (value.leaderEpoch === undefined || value.leaderEpoch === -1) &&
     (value.unknownTags === undefined || value.unknownTags.length === 0);
 }
+
+export const produceApi: Api<ProduceRequest, ProduceResponse> = {
+  key: 0,
+  name: 'Produce',
+  request: produceRequest,
+  response: produceResponse,
+  keepsBytes: false,
+};

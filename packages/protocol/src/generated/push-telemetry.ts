@@ -1,4 +1,5 @@
 // Generated from definitions/push-telemetry.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate } from '../protocol-error.js';
@@ -136,3 +137,11 @@ function writePushTelemetryResponse(writer: Writer, message: PushTelemetryRespon
     throw locate(error, field, -1);
   }
 }
+
+export const pushTelemetryApi: Api<PushTelemetryRequest, PushTelemetryResponse> = {
+  key: 72,
+  name: 'PushTelemetry',
+  request: pushTelemetryRequest,
+  response: pushTelemetryResponse,
+  keepsBytes: false,
+};

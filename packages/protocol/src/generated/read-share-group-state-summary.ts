@@ -1,4 +1,5 @@
 // Generated from definitions/read-share-group-state-summary.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -356,3 +357,11 @@ function writeReadShareGroupStateSummaryResponsePartitionResult(writer: Writer, 
     throw locate(error, field, -1);
   }
 }
+
+export const readShareGroupStateSummaryApi: Api<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse> = {
+  key: 87,
+  name: 'ReadShareGroupStateSummary',
+  request: readShareGroupStateSummaryRequest,
+  response: readShareGroupStateSummaryResponse,
+  keepsBytes: false,
+};

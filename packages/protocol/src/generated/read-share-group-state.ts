@@ -1,4 +1,5 @@
 // Generated from definitions/read-share-group-state.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -410,3 +411,11 @@ function writeReadShareGroupStateResponseStateBatch(writer: Writer, message: Rea
     throw locate(error, field, -1);
   }
 }
+
+export const readShareGroupStateApi: Api<ReadShareGroupStateRequest, ReadShareGroupStateResponse> = {
+  key: 84,
+  name: 'ReadShareGroupState',
+  request: readShareGroupStateRequest,
+  response: readShareGroupStateResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/remove-raft-voter.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate } from '../protocol-error.js';
@@ -129,3 +130,11 @@ function writeRemoveRaftVoterResponse(writer: Writer, message: RemoveRaftVoterRe
     throw locate(error, field, -1);
   }
 }
+
+export const removeRaftVoterApi: Api<RemoveRaftVoterRequest, RemoveRaftVoterResponse> = {
+  key: 81,
+  name: 'RemoveRaftVoter',
+  request: removeRaftVoterRequest,
+  response: removeRaftVoterResponse,
+  keepsBytes: false,
+};

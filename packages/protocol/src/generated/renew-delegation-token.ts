@@ -1,4 +1,5 @@
 // Generated from definitions/renew-delegation-token.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unsupportedField } from '../protocol-error.js';
@@ -130,3 +131,11 @@ function writeRenewDelegationTokenResponse(writer: Writer, message: RenewDelegat
     throw locate(error, field, -1);
   }
 }
+
+export const renewDelegationTokenApi: Api<RenewDelegationTokenRequest, RenewDelegationTokenResponse> = {
+  key: 39,
+  name: 'RenewDelegationToken',
+  request: renewDelegationTokenRequest,
+  response: renewDelegationTokenResponse,
+  keepsBytes: false,
+};

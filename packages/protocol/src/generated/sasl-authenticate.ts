@@ -1,4 +1,5 @@
 // Generated from definitions/sasl-authenticate.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unsupportedField } from '../protocol-error.js';
@@ -135,3 +136,11 @@ function writeSaslAuthenticateResponse(writer: Writer, message: SaslAuthenticate
     throw locate(error, field, -1);
   }
 }
+
+export const saslAuthenticateApi: Api<SaslAuthenticateRequest, SaslAuthenticateResponse> = {
+  key: 36,
+  name: 'SaslAuthenticate',
+  request: saslAuthenticateRequest,
+  response: saslAuthenticateResponse,
+  keepsBytes: true,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/sasl-handshake.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -104,3 +105,11 @@ function writeSaslHandshakeResponse(writer: Writer, message: SaslHandshakeRespon
     throw locate(error, field, index);
   }
 }
+
+export const saslHandshakeApi: Api<SaslHandshakeRequest, SaslHandshakeResponse> = {
+  key: 17,
+  name: 'SaslHandshake',
+  request: saslHandshakeRequest,
+  response: saslHandshakeResponse,
+  keepsBytes: false,
+};

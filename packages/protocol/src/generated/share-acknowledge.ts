@@ -1,4 +1,5 @@
 // Generated from definitions/share-acknowledge.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -574,3 +575,11 @@ function writeShareAcknowledgeResponseLeaderIdAndEpoch(writer: Writer, message: 
     throw locate(error, field, -1);
   }
 }
+
+export const shareAcknowledgeApi: Api<ShareAcknowledgeRequest, ShareAcknowledgeResponse> = {
+  key: 79,
+  name: 'ShareAcknowledge',
+  request: shareAcknowledgeRequest,
+  response: shareAcknowledgeResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/share-fetch.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import type { Records } from '../external-records.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
@@ -778,3 +779,11 @@ function writeShareFetchResponseLeaderIdAndEpoch(writer: Writer, message: ShareF
     throw locate(error, field, -1);
   }
 }
+
+export const shareFetchApi: Api<ShareFetchRequest, ShareFetchResponse> = {
+  key: 78,
+  name: 'ShareFetch',
+  request: shareFetchRequest,
+  response: shareFetchResponse,
+  keepsBytes: true,
+};

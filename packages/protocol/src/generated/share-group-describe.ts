@@ -1,4 +1,5 @@
 // Generated from definitions/share-group-describe.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -430,3 +431,11 @@ function writeShareGroupDescribeResponseMember(writer: Writer, message: ShareGro
     throw locate(error, field, index);
   }
 }
+
+export const shareGroupDescribeApi: Api<ShareGroupDescribeRequest, ShareGroupDescribeResponse> = {
+  key: 77,
+  name: 'ShareGroupDescribe',
+  request: shareGroupDescribeRequest,
+  response: shareGroupDescribeResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/share-group-heartbeat.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -291,3 +292,11 @@ function writeShareGroupHeartbeatResponseAssignment(writer: Writer, message: Sha
     throw locate(error, field, index);
   }
 }
+
+export const shareGroupHeartbeatApi: Api<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> = {
+  key: 76,
+  name: 'ShareGroupHeartbeat',
+  request: shareGroupHeartbeatRequest,
+  response: shareGroupHeartbeatResponse,
+  keepsBytes: false,
+};

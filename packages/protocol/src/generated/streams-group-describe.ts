@@ -1,4 +1,5 @@
 // Generated from definitions/streams-group-describe.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -1213,3 +1214,11 @@ function writeStreamsGroupDescribeResponseSubtopology(writer: Writer, message: S
 function defaultStreamsGroupDescribeResponseTopologyDescriptionNode(): Decoded<StreamsGroupDescribeResponseTopologyDescriptionNode> {
   return { name: '', nodeType: 0, sourceTopics: [], sinkTopic: null, stores: [], successors: [], unknownTags: undefined };
 }
+
+export const streamsGroupDescribeApi: Api<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse> = {
+  key: 89,
+  name: 'StreamsGroupDescribe',
+  request: streamsGroupDescribeRequest,
+  response: streamsGroupDescribeResponse,
+  keepsBytes: false,
+};

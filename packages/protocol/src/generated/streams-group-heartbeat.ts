@@ -1,4 +1,5 @@
 // Generated from definitions/streams-group-heartbeat.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -1282,3 +1283,11 @@ function writeStreamsGroupHeartbeatResponseEndpointToPartitions(writer: Writer, 
     throw locate(error, field, index);
   }
 }
+
+export const streamsGroupHeartbeatApi: Api<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> = {
+  key: 88,
+  name: 'StreamsGroupHeartbeat',
+  request: streamsGroupHeartbeatRequest,
+  response: streamsGroupHeartbeatResponse,
+  keepsBytes: false,
+};

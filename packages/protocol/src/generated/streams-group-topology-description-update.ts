@@ -1,4 +1,5 @@
 // Generated from definitions/streams-group-topology-description-update.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -391,3 +392,11 @@ function writeStreamsGroupTopologyDescriptionUpdateResponse(writer: Writer, mess
     throw locate(error, field, -1);
   }
 }
+
+export const streamsGroupTopologyDescriptionUpdateApi: Api<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse> = {
+  key: 93,
+  name: 'StreamsGroupTopologyDescriptionUpdate',
+  request: streamsGroupTopologyDescriptionUpdateRequest,
+  response: streamsGroupTopologyDescriptionUpdateResponse,
+  keepsBytes: false,
+};

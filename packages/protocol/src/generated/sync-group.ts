@@ -1,4 +1,5 @@
 // Generated from definitions/sync-group.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -267,3 +268,11 @@ function writeSyncGroupResponse(writer: Writer, message: SyncGroupResponse, vers
     throw locate(error, field, -1);
   }
 }
+
+export const syncGroupApi: Api<SyncGroupRequest, SyncGroupResponse> = {
+  key: 14,
+  name: 'SyncGroup',
+  request: syncGroupRequest,
+  response: syncGroupResponse,
+  keepsBytes: true,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/txn-offset-commit.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -464,3 +465,11 @@ function writeTxnOffsetCommitResponseTxnOffsetCommitResponsePartition(writer: Wr
     throw locate(error, field, -1);
   }
 }
+
+export const txnOffsetCommitApi: Api<TxnOffsetCommitRequest, TxnOffsetCommitResponse> = {
+  key: 28,
+  name: 'TxnOffsetCommit',
+  request: txnOffsetCommitRequest,
+  response: txnOffsetCommitResponse,
+  keepsBytes: false,
+};

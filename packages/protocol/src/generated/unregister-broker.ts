@@ -1,4 +1,5 @@
 // Generated from definitions/unregister-broker.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate } from '../protocol-error.js';
@@ -115,3 +116,11 @@ function writeUnregisterBrokerResponse(writer: Writer, message: UnregisterBroker
     throw locate(error, field, -1);
   }
 }
+
+export const unregisterBrokerApi: Api<UnregisterBrokerRequest, UnregisterBrokerResponse> = {
+  key: 64,
+  name: 'UnregisterBroker',
+  request: unregisterBrokerRequest,
+  response: unregisterBrokerResponse,
+  keepsBytes: false,
+};

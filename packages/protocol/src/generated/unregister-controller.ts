@@ -1,4 +1,5 @@
 // Generated from definitions/unregister-controller.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate } from '../protocol-error.js';
@@ -115,3 +116,11 @@ function writeUnregisterControllerResponse(writer: Writer, message: UnregisterCo
     throw locate(error, field, -1);
   }
 }
+
+export const unregisterControllerApi: Api<UnregisterControllerRequest, UnregisterControllerResponse> = {
+  key: 94,
+  name: 'UnregisterController',
+  request: unregisterControllerRequest,
+  response: unregisterControllerResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/update-features.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -288,3 +289,11 @@ function writeUpdateFeaturesResponseUpdatableFeatureResult(writer: Writer, messa
     throw locate(error, field, -1);
   }
 }
+
+export const updateFeaturesApi: Api<UpdateFeaturesRequest, UpdateFeaturesResponse> = {
+  key: 57,
+  name: 'UpdateFeatures',
+  request: updateFeaturesRequest,
+  response: updateFeaturesResponse,
+  keepsBytes: false,
+};

@@ -1,4 +1,5 @@
 // Generated from definitions/update-raft-voter.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -345,3 +346,11 @@ function isDefaultUpdateRaftVoterResponseCurrentLeader(value: UpdateRaftVoterRes
     value.port === 0 &&
     (value.unknownTags === undefined || value.unknownTags.length === 0);
 }
+
+export const updateRaftVoterApi: Api<UpdateRaftVoterRequest, UpdateRaftVoterResponse> = {
+  key: 82,
+  name: 'UpdateRaftVoter',
+  request: updateRaftVoterRequest,
+  response: updateRaftVoterResponse,
+  keepsBytes: false,
+};

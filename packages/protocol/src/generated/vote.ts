@@ -1,4 +1,5 @@
 // Generated from definitions/vote.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull, unsupportedField } from '../protocol-error.js';
@@ -511,3 +512,11 @@ function writeVoteResponsePartitionData(writer: Writer, message: VoteResponsePar
     throw locate(error, field, -1);
   }
 }
+
+export const voteApi: Api<VoteRequest, VoteResponse> = {
+  key: 52,
+  name: 'Vote',
+  request: voteRequest,
+  response: voteResponse,
+  keepsBytes: false,
+};

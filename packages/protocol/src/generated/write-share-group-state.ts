@@ -1,4 +1,5 @@
 // Generated from definitions/write-share-group-state.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -422,3 +423,11 @@ function writeWriteShareGroupStateResponsePartitionResult(writer: Writer, messag
     throw locate(error, field, -1);
   }
 }
+
+export const writeShareGroupStateApi: Api<WriteShareGroupStateRequest, WriteShareGroupStateResponse> = {
+  key: 85,
+  name: 'WriteShareGroupState',
+  request: writeShareGroupStateRequest,
+  response: writeShareGroupStateResponse,
+  keepsBytes: false,
+};

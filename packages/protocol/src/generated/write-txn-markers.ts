@@ -1,4 +1,5 @@
 // Generated from definitions/write-txn-markers.api; change that and run `npm run generate`.
+import type { Api } from '../apis.js';
 import type { Decoded } from '../decoded.js';
 import { messageCodec, type MessageCodec } from '../message-codec.js';
 import { locate, unexpectedNull } from '../protocol-error.js';
@@ -405,3 +406,11 @@ function writeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(writer: Wr
     throw locate(error, field, -1);
   }
 }
+
+export const writeTxnMarkersApi: Api<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = {
+  key: 27,
+  name: 'WriteTxnMarkers',
+  request: writeTxnMarkersRequest,
+  response: writeTxnMarkersResponse,
+  keepsBytes: false,
+};

@@ -3,8 +3,9 @@
  * choice. A leader stays leader during a rebalance. It stops when the group names another, or when the coordinator has not
  * responded for a whole session. Two registries that both believe to lead do no harm: see the claims in the log.
  */
-import { clientSettings, GroupMember, NetworkClient, type ClientOptions, type MemberAssignment } from '@millrace/network-client';
-import type { Logger, Platform, Timer } from '@millrace/platform';
+import { clientSettings, type ClientOptions, type MemberAssignment } from '@millrace/network-client';
+import { RejoiningMember } from '@millrace/network-client/internal';
+import type { Logger, Platform } from '@millrace/platform';
 import type { Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import type { Election, ElectionListener } from './election.js';
@@ -35,63 +36,37 @@ export interface GroupElectionOptions {
   readonly isSticky: boolean;
 }
 
-/** Without a LeaveGroup the group notices by itself that a member is gone, so stopping does not wait longer for it. */
-const LEAVE_TIMEOUT_MS = 2_000;
-
 export class GroupElection implements Election {
   readonly #options: GroupElectionOptions;
-  readonly #client: NetworkClient;
-  readonly #member: GroupMember;
+  readonly #member: RejoiningMember;
   readonly #logger: Logger;
   #listener: ElectionListener | null = null;
   #isLeader = false;
-  #isStopped = false;
-  #timer: Timer | null = null;
-  #joining: Promise<void> | null = null;
 
   constructor(options: GroupElectionOptions) {
     const { client, groupId, sessionTimeoutMs, heartbeatIntervalMs, rebalanceTimeoutMs } = options;
     this.#options = options;
     this.#logger = client.platform.logger;
-    this.#client = new NetworkClient(clientSettings(client, 'millrace-schema-registry'));
-    this.#member = new GroupMember(this.#client, {
+    this.#member = new RejoiningMember(clientSettings(client, 'millrace-schema-registry'), {
       groupId,
       protocolType: PROTOCOL_TYPE,
-      groupInstanceId: null,
       sessionTimeoutMs,
       heartbeatIntervalMs,
       rebalanceTimeoutMs,
-      onRejoin: () => this.#schedule(0),
+      retryAfterMs: options.retryAfterMs,
+      keepAlive: false,
+      attempt: () => this.#join(),
     });
   }
 
   start(listener: ElectionListener): void {
     this.#listener = listener;
-    this.#schedule(0);
+    this.#member.start();
   }
 
   /** Leaves the group, so that another registry leads at once. */
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#timer?.cancel();
-    await this.#member.leave('the registry stops', LEAVE_TIMEOUT_MS);
-    this.#client.close();
-    await this.#joining;
-  }
-
-  #schedule(delayMs: number): void {
-    if (this.#isStopped || this.#joining !== null) return;
-    this.#timer?.cancel();
-    this.#timer = this.#options.client.platform.timers.schedule(
-      delayMs,
-      () => {
-        this.#joining = this.#join().then((isJoined) => {
-          this.#joining = null;
-          if (this.#member.needsJoin) this.#schedule(isJoined ? 0 : this.#options.retryAfterMs);
-        });
-      },
-      { keepAlive: false },
-    );
+    await this.#member.close('the registry stops');
   }
 
   /** True if the member is in the group. Never throws. */
@@ -105,7 +80,8 @@ export class GroupElection implements Election {
       else this.#stopLeadingIfAlone();
       return joined !== undefined;
     } catch (error) {
-      if (!this.#isStopped) this.#logger.warn('the election failed, trying again', { group: groupId, error: (error as Error).message });
+      if (!this.#member.isStopped)
+        this.#logger.warn('the election failed, trying again', { group: groupId, error: (error as Error).message });
       this.#stopLeadingIfAlone();
       return false;
     }
@@ -133,7 +109,7 @@ export class GroupElection implements Election {
   }
 
   #apply({ hasDuplicates, leader }: Assignment): void {
-    if (this.#isStopped) return;
+    if (this.#member.isStopped) return;
     if (hasDuplicates)
       this.#logger.error('two registries have the same address: set host.name and port so that the others can reach each of them', {
         url: urlOf({ ...this.#options.identity, isLeader: false }),

@@ -1,5 +1,6 @@
 /** Runs one exporter: copies everything that is missing at the destination, and again after each change. */
 import type { Logger, Platform, Timer } from '@millrace/platform';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { exporterStatus, updateExporterProgress, type Exporter, type ExporterStatus } from '../core/exporter.js';
 import { contextOf } from '../core/qualified-subject.js';
 import type { RegistryNode } from '../registry-node.js';
@@ -46,7 +47,7 @@ export class ExporterRun {
   #isCopying = false;
   #hasChanged = false;
   #isStopped = false;
-  #retryMs = FIRST_RETRY_MS;
+  #failures = 0;
   #turn: Promise<void> = Promise.resolve();
 
   constructor(options: ExporterRunOptions) {
@@ -93,7 +94,7 @@ export class ExporterRun {
   async #work(): Promise<void> {
     try {
       await this.#copy();
-      this.#retryMs = FIRST_RETRY_MS;
+      this.#failures = 0;
       this.#isCopying = false;
       if (this.#hasChanged) this.#next(SETTLE_MS);
     } catch (error) {
@@ -135,7 +136,7 @@ export class ExporterRun {
     for (const item of items) {
       work(item);
       if (clock.monotonic() < restAt || this.#isStopped) continue;
-      await new Promise<void>((resolve) => void timers.schedule(0, resolve));
+      await sleep(timers, 0);
       restAt = clock.monotonic() + MAX_TURN_MS;
     }
   }
@@ -170,8 +171,7 @@ export class ExporterRun {
     const status = exporterStatus(node.registry, name);
     if (!isPassing || status.trace !== trace) await this.#saveStatus({ ...status, state: isPassing ? status.state : 'PAUSED', trace });
     if (!isPassing) return;
-    this.#next(this.#retryMs);
-    this.#retryMs = Math.min(this.#retryMs * 2, MAX_RETRY_MS);
+    this.#next(backoffMs(++this.#failures, FIRST_RETRY_MS, MAX_RETRY_MS));
   }
 
   /** Progress that could not be logged is only lost time, because copying again changes nothing. */

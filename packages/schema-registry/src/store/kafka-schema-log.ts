@@ -1,8 +1,9 @@
 /** Reads and writes the topic on a Kafka cluster. */
 import { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerRecord } from '@millrace/consumer';
+import { followTopic } from '@millrace/consumer/internal';
 import type { ClientOptions } from '@millrace/network-client';
-import { NetworkError, type Logger, type Platform } from '@millrace/platform';
+import { NetworkError, type Platform } from '@millrace/platform';
 import { Producer, type RecordMetadata } from '@millrace/producer';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { EncodedRecord, LogEntry } from '../records/log-entry.js';
@@ -18,30 +19,33 @@ export interface KafkaSchemaLogOptions {
 /** The header with the leader's signature. Other registries ignore it. */
 const WRITER_HEADER = 'millrace.writer';
 const DEFAULT_BUFFER_MEMORY = 33_554_432;
-const POLL_TIMEOUT_MS = 1_000;
+const CLOSE_TIMEOUT_MS = 1_000;
 const RECORDS_OF_A_POLL = 5_000;
-const RETRY_AFTER_MS = 1_000;
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export class KafkaSchemaLog implements SchemaLog {
   readonly #options: KafkaSchemaLogOptions;
-  readonly #logger: Logger;
   readonly #admin: Admin;
   readonly #consumer: Consumer;
   #producer: Producer | null = null;
-  #reading: Promise<void> = Promise.resolve();
-  #isClosed = false;
+  #stopReading: (() => Promise<void>) | null = null;
 
   constructor(options: KafkaSchemaLogOptions) {
     this.#options = options;
-    this.#logger = options.client.platform.logger;
     this.#admin = new Admin(options.client);
     this.#consumer = new Consumer({ ...options.client, autoOffsetReset: 'none', enableAutoCommit: false });
   }
 
   read(reader: LogReader): void {
-    this.#reading = this.#read(reader);
+    this.#stopReading = followTopic(this.#consumer, [{ topic: this.#options.topic, partition: 0 }], {
+      platform: this.#options.client.platform,
+      maxRecords: RECORDS_OF_A_POLL,
+      onPoll: (records) => {
+        if (records.length > 0) reader.onEntries(records.map(entryOf), records.at(-1)!.offset + 1);
+      },
+      onRestart: () => reader.onRestart(),
+    });
   }
 
   async endOffset(): Promise<number> {
@@ -69,44 +73,12 @@ export class KafkaSchemaLog implements SchemaLog {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#consumer.wakeup();
-    await this.#reading;
+    await this.#stopReading?.();
     await Promise.all([
-      this.#consumer.close({ timeoutMs: POLL_TIMEOUT_MS }),
+      this.#consumer.close({ timeoutMs: CLOSE_TIMEOUT_MS }),
       this.#admin.close(),
-      this.#producer?.close({ timeoutMs: POLL_TIMEOUT_MS }),
+      this.#producer?.close({ timeoutMs: CLOSE_TIMEOUT_MS }),
     ]);
-  }
-
-  async #read(reader: LogReader): Promise<void> {
-    const partition = { topic: this.#options.topic, partition: 0 };
-    this.#consumer.assign([partition]);
-    this.#consumer.seekToBeginning([partition]);
-    while (!this.#isClosed) {
-      try {
-        const records = await this.#consumer.poll({ timeoutMs: POLL_TIMEOUT_MS, maxRecords: RECORDS_OF_A_POLL });
-        const last = records.records.at(-1);
-        if (last !== undefined) reader.onEntries(Array.from(records, entryOf), last.offset + 1);
-      } catch (error) {
-        if (this.#isClosed) return;
-        await this.#onReadFailure(error as Error, reader);
-      }
-    }
-  }
-
-  async #onReadFailure(error: Error, reader: LogReader): Promise<void> {
-    const isGone = error instanceof KafkaError && error.code === ErrorCode.OFFSET_OUT_OF_RANGE;
-    this.#logger.warn('cannot read the topic', { topic: this.#options.topic, error: error.message });
-    if (isGone) {
-      this.#consumer.seekToBeginning([{ topic: this.#options.topic, partition: 0 }]);
-      reader.onRestart();
-      return;
-    }
-    const { timers } = this.#options.client.platform;
-    await new Promise<void>((resolve) => {
-      timers.schedule(RETRY_AFTER_MS, resolve, { keepAlive: false });
-    });
   }
 
   #newProducer(): Producer {

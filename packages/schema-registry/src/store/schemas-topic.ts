@@ -1,7 +1,7 @@
 /** Creates the topic if it is missing, and refuses a topic that would lose schemas. */
 import type { Admin } from '@millrace/admin';
+import { createCompactedTopic, existingTopic } from '@millrace/admin/internal';
 import type { Logger } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
 import { storeFailed } from '../core/registry-error.js';
 
 export interface SchemasTopic {
@@ -19,41 +19,13 @@ const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588;
 
 /** @throws RegistryError 50001 if the topic is not suitable; KafkaError and NetworkError */
 export async function ensureSchemasTopic(admin: Admin, wanted: SchemasTopic, logger: Logger): Promise<void> {
-  const [found] = await admin.describeTopics([wanted.topic]);
-  if (found?.error?.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) await createTopic(admin, wanted, logger);
-  else if (found?.error !== null && found !== undefined) throw found.error;
-  else if (!wanted.skipsValidation) await validate(admin, wanted, found?.partitions.length ?? 0, logger);
-}
-
-async function createTopic(
-  admin: Admin,
-  { topic, replicationFactor, configs, maxRequestSize }: SchemasTopic,
-  logger: Logger,
-): Promise<void> {
-  const { brokers } = await admin.describeCluster();
-  const factor = Math.min(replicationFactor, brokers.length);
-  if (factor < replicationFactor)
-    logger.warn('the topic gets fewer replicas than configured, because there are not enough brokers', {
-      topic,
-      configured: replicationFactor,
-      brokers: brokers.length,
-    });
-  const [created] = await admin.createTopics([
-    {
-      topic,
-      partitions: 1,
-      replicationFactor: factor,
-      configs: {
-        ...(maxRequestSize > DEFAULT_MAX_MESSAGE_BYTES ? { 'max.message.bytes': String(maxRequestSize) } : {}),
-        ...configs,
-        'cleanup.policy': 'compact',
-      },
-    },
-  ]);
-  // Another instance may have created it at the same time.
-  if (created?.error !== null && created?.error.code !== ErrorCode.TOPIC_ALREADY_EXISTS)
-    throw storeFailed(`cannot create topic ${topic}: ${created?.error.message}`, created?.error);
-  logger.info('created the topic', { topic, replicationFactor: factor });
+  const { topic, maxRequestSize } = wanted;
+  const found = await existingTopic(admin, topic);
+  if (found !== null) return wanted.skipsValidation ? undefined : validate(admin, wanted, found.partitions.length, logger);
+  const configs = { ...(maxRequestSize > DEFAULT_MAX_MESSAGE_BYTES && { 'max.message.bytes': String(maxRequestSize) }), ...wanted.configs };
+  const { error, replicationFactor } = await createCompactedTopic(admin, { ...wanted, partitions: 1, configs }, logger);
+  if (error !== null) throw storeFailed(`cannot create topic ${topic}: ${error.message}`, error);
+  logger.info('created the topic', { topic, replicationFactor });
 }
 
 async function validate(admin: Admin, { topic, maxRequestSize }: SchemasTopic, partitions: number, logger: Logger): Promise<void> {

@@ -10,7 +10,6 @@ import {
 } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema-error.js';
 import { defaultValueText } from './default-value.js';
-import { optional } from './file-descriptor.js';
 import { encodedOptions } from './option-encoding.js';
 import {
   defaultJsonName,
@@ -159,4 +158,22 @@ export class FieldDescriber {
 function entryName(fieldName: string): string {
   const camel = fieldName.replace(/(?:^|_)+(.?)/g, (_, next: string) => next.toUpperCase());
   return `${camel}Entry`;
+}
+
+/** Returns an object with one member, or an empty one without bytes. A schema may define an option that contradicts descriptor.proto. */
+export function optional<Key extends string, V>(
+  key: Key,
+  bytes: Uint8Array | undefined,
+  make: (bytes: Uint8Array) => V,
+): { [K in Key]?: V } {
+  if (bytes === undefined) return {};
+  try {
+    return { [key]: make(bytes) } as { [K in Key]: V };
+  } catch (error) {
+    throw new SchemaError(
+      'INVALID_SCHEMA',
+      '1:1',
+      `An option does not fit its definition in descriptor.proto (${error instanceof Error ? error.message : String(error)})`,
+    );
+  }
 }

@@ -20,7 +20,7 @@ import {
   ServiceOptionsSchema,
 } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema-error.js';
-import { FieldDescriber } from './field-descriptor.js';
+import { FieldDescriber, optional } from './field-descriptor.js';
 import { encodedOptions } from './option-encoding.js';
 import {
   MAX_TAG,
@@ -163,24 +163,6 @@ class FileDescriber {
 
   #options(options: Parameters<typeof encodedOptions>[0], name: string, scope: string, place: string): Uint8Array | undefined {
     return encodedOptions(options, `google.protobuf.${name}`, this.#table, scope, place);
-  }
-}
-
-/** Returns an object with one member, or an empty one without bytes. A schema may define an option that contradicts descriptor.proto. */
-export function optional<Key extends string, V>(
-  key: Key,
-  bytes: Uint8Array | undefined,
-  make: (bytes: Uint8Array) => V,
-): { [K in Key]?: V } {
-  if (bytes === undefined) return {};
-  try {
-    return { [key]: make(bytes) } as { [K in Key]: V };
-  } catch (error) {
-    throw new SchemaError(
-      'INVALID_SCHEMA',
-      '1:1',
-      `An option does not fit its definition in descriptor.proto (${error instanceof Error ? error.message : String(error)})`,
-    );
   }
 }
 

@@ -2,9 +2,9 @@
  * Checks a plain object or a message, and copies it into the one form that the encoder and the rules get. @bufbuild/protobuf checks
  * little: it drops the members that it does not know, and converts values of the wrong type.
  */
-import { isDate } from '@millrace/network-client/options';
 import { create, isMessage, toJson, type DescField, type DescMessage, type DescOneof, type Message } from '@bufbuild/protobuf';
 import { FeatureSet_FieldPresence, isWrapperDesc, StructSchema, timestampFromDate } from '@bufbuild/protobuf/wkt';
+import { isDate } from '@millrace/config/internal/options';
 import { hasMembers, isWellFormed } from '@millrace/serialization/internal';
 import { illFormedString, mismatch, ValueError } from '../serde-error.js';
 import { checkedEnum, checkedScalar, checkMapKey, isLong } from './check-scalar.js';

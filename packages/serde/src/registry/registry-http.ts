@@ -1,4 +1,5 @@
 /** Sends requests to the registry. Tries all URLs in turn, and tries again with increasing pauses. */
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { RegistryError } from './registry-error.js';
 import type { FetchResponse, RegistryAuth, RegistrySettings } from './registry-options.js';
 
@@ -82,10 +83,10 @@ export class RegistryHttp {
 
   #pause(round: number): Promise<void> {
     const { retryWaitMs, retryMaxWaitMs, random, timers } = this.#settings;
-    const longest = Math.min(retryMaxWaitMs, retryWaitMs * 2 ** round);
+    const longest = backoffMs(round + 1, retryWaitMs, retryMaxWaitMs);
     // Half of the pause is random, so that clients that failed together do not retry together.
     const waitMs = longest / 2 + (random.float() * longest) / 2;
-    return new Promise((resolve) => timers.schedule(waitMs, resolve));
+    return sleep(timers, waitMs);
   }
 }
 

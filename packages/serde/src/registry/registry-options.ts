@@ -1,5 +1,5 @@
 /** Checks the options of the registry client and fills in defaults. */
-import { checkOptionNames, valueText, type OptionNames } from '@millrace/network-client/options';
+import { checkOptionNames, valueText, type OptionNames } from '@millrace/config/internal/options';
 import { nodeClock, nodeRandom, nodeTimers, type Clock, type Random, type Timers } from '@millrace/platform';
 
 export type RegistryAuth =

@@ -3,6 +3,7 @@
  * and the others go on.
  */
 import { FileError, type Timer } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import type { LogDirectory } from '../directory/log-directory.js';
 import type { LogEnvironment } from '../log/log-config.js';
 import type { Log } from '../log/log.js';
@@ -227,6 +228,6 @@ export class LogCleaner {
     const nowMs = clock.monotonic();
     this.#throttledUntilMs = Math.max(nowMs, this.#throttledUntilMs) + (bytes / this.#settings.maxBytesPerSecond) * 1000;
     const waitMs = this.#throttledUntilMs - nowMs;
-    if (waitMs >= 1) await new Promise<void>((resolve) => timers.schedule(waitMs, resolve, { keepAlive: false }));
+    if (waitMs >= 1) await sleep(timers, waitMs, { keepAlive: false });
   }
 }

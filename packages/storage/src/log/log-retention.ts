@@ -1,4 +1,5 @@
 /** Deletes segments by age, by size of the log, or because they are before its start. Oldest first, never beyond the high watermark. */
+import { sleep } from '@millrace/platform/internal/waiting';
 import type { LogSegment } from '../segment/log-segment.js';
 import { isDiskFull } from '../storage-error.js';
 import type { TieringConfig } from './log-tiering.js';
@@ -40,8 +41,7 @@ async function deleteAfterSync(log: Log, first: LogSegment, now: number, maxSegm
     if (isDiskFull(error)) return;
     throw error;
   }
-  while (!log.isClosed && startDeletingOldSegments(log, now, maxSegments) === maxSegments)
-    await new Promise<void>((resolve) => log.environment.timers.schedule(0, resolve));
+  while (!log.isClosed && startDeletingOldSegments(log, now, maxSegments) === maxSegments) await sleep(log.environment.timers, 0);
 }
 
 function runPass(pass: Pass, now: number, maxSegments: number): number {

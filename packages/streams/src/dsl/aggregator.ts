@@ -1,6 +1,6 @@
 /** What all aggregations of streams have in common: their nodes, stores and repartition topics. */
+import { valueText } from '@millrace/config/internal/options';
 import type { Serde } from '@millrace/serialization';
-import { valueText } from '@millrace/network-client';
 import {
   type EmitStrategy,
   SessionAggregate,
@@ -17,7 +17,7 @@ import { sessionTableStore } from '../state/session-store.js';
 import type { StoreBuilder } from '../state/state-store.js';
 import { windowTableStore } from '../state/window-store.js';
 import { milliseconds, type SessionWindows, SlidingWindows, type FixedWindows, type Windowed } from '../windows.js';
-import { addProcessor, type Flow } from './k-stream.js';
+import { addProcessor, type Flow } from './flow.js';
 import { KTable } from './k-table.js';
 import {
   defined,

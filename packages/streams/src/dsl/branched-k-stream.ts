@@ -1,7 +1,8 @@
-import { checkOptionNames } from '@millrace/network-client';
+import { checkOptionNames } from '@millrace/config/internal/options';
 import { checkFunction } from '../arguments.js';
 import { synchronous } from '../promises.js';
-import { addProcessor, KStream, passOn } from './k-stream.js';
+import { addProcessor, passOn } from './flow.js';
+import type { KStream } from './k-stream.js';
 import type { Named } from './options.js';
 import type { GraphNode } from './topology-graph.js';
 
@@ -55,7 +56,7 @@ export class BranchedKStream<K, V> {
     this.#children.push(child);
     flow.graph.processorName(child); // Kafka Streams uses up a number here
     const node = addProcessor({ ...flow, node: this.#node }, child, passOn);
-    const branch = new KStream({ ...flow, name: child, node }, this.#needsRepartition);
+    const branch = new flow.graph.classes.KStream({ ...flow, name: child, node }, this.#needsRepartition);
     if (to === undefined) this.#branches.set(child, branch);
     else to(branch);
   }

@@ -14,8 +14,8 @@ import { TableSource } from '../operators/table.js';
 import { wrapping } from '../serdes.js';
 import { subscriptionStore } from '../state/key-value-store.js';
 import type { StreamPartitioner } from '../topology/topology.js';
-import { addProcessor, copartition, type Flow } from './k-stream.js';
-import { KTable } from './k-table.js';
+import { addProcessor, copartition, type Flow } from './flow.js';
+import type { KTable } from './k-table.js';
 import { tableStore, tableStoreOptions, type Materialized, type TableJoined } from './options.js';
 import { GraphNode } from './topology-graph.js';
 
@@ -109,7 +109,7 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
     if (operator.isMaterialized) topology.addStateStore(tableStore(resultStore), result);
   });
   graph.add(resolveNode, node);
-  return new KTable<K, VOut>({ graph, name: result, node, key, value: resultStore.value, sources }, operator, options);
+  return new graph.classes.KTable<K, VOut>({ graph, name: result, node, key, value: resultStore.value, sources }, operator, options);
 }
 
 /** The topics of the join have other values than the tables. */

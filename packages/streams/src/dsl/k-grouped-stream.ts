@@ -1,11 +1,11 @@
 /** A stream that is grouped by its key, and its windows. */
-import { valueText } from '@millrace/network-client';
+import { valueText } from '@millrace/config/internal/options';
 import type { EmitStrategy } from '../operators/aggregate.js';
 import type { NoPromise } from '../promises.js';
 import { type FixedWindows, SessionWindows, UnlimitedWindows, type Windowed } from '../windows.js';
 import { Aggregator, byKey, checkedAggregation, reduction, sessionParts, timeWindowParts } from './aggregator.js';
 import { CogroupedKStream } from './cogrouped-stream.js';
-import type { Flow } from './k-stream.js';
+import type { Flow } from './flow.js';
 import type { KTable } from './k-table.js';
 import { NumericAggregates } from './numeric-aggregates.js';
 import type { Materialized } from './options.js';

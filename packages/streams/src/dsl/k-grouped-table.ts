@@ -3,8 +3,8 @@ import { checkFunction } from '../arguments.js';
 import { TableAggregate, type Change } from '../operators/table.js';
 import { synchronous, type NoPromise } from '../promises.js';
 import { long, now, serdeOf, wrapping, writeNow } from '../serdes.js';
-import { addProcessor, type Flow } from './k-stream.js';
-import { KTable } from './k-table.js';
+import { addProcessor, type Flow } from './flow.js';
+import type { KTable } from './k-table.js';
 import { checkedNumbers } from './numeric-aggregates.js';
 import { defined, tableStore, tableStoreOptions, type Materialized } from './options.js';
 import { GraphNode } from './topology-graph.js';
@@ -94,7 +94,7 @@ export class KGroupedTable<K, V> {
     );
     const added = addProcessor({ ...this.#flow, node: this.#repartition }, name, operator.supplier, {}, [tableStore(store)]);
     const flow = { graph, name, node: added, key: store.key, value: store.value, sources: new Set([source]) };
-    return new KTable<K, VOut>(flow, operator, options);
+    return new graph.classes.KTable<K, VOut>(flow, operator, options);
   }
 
   #repartitionNode(topic: string, sink: string, source: string): GraphNode {

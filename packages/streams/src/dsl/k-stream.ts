@@ -1,5 +1,5 @@
 /** A stream of records. Each operator returns a new stream or table, and adds a node to the topology. */
-import { isPromise, valueText } from '@millrace/network-client';
+import { isPromise, valueText } from '@millrace/config/internal/options';
 import type { Serde } from '@millrace/serialization';
 import { checkedList, checkedPair } from '../arguments.js';
 import { joinBuffer } from '../operators/join-buffer.js';
@@ -11,11 +11,11 @@ import type { ProcessorSupplier, StreamRecord } from '../processor.js';
 import { synchronous, UnexpectedPromise, type CallOptions, type NoPromise, type MaybePromise } from '../promises.js';
 import { windowedPartitioner, wrapping } from '../serdes.js';
 import { keyValueStore } from '../state/key-value-store.js';
-import type { StoreBuilder } from '../state/state-store.js';
 import { windowStore } from '../state/window-store.js';
 import type { TopicNameExtractor } from '../topology/topology.js';
 import type { JoinWindows } from '../windows.js';
 import { BranchedKStream } from './branched-k-stream.js';
+import { addProcessor, copartition, passOn, type Flow } from './flow.js';
 import { GlobalKTable } from './global-k-table.js';
 import { KGroupedStream } from './k-grouped-stream.js';
 import { KTable } from './k-table.js';
@@ -34,57 +34,13 @@ import {
   type StreamJoined,
 } from './options.js';
 import { erased, repartition } from './repartition.js';
-import { GraphNode, type NodeTraits, type TopologyGraph } from './topology-graph.js';
-
-/** Where a stream or table is in the topology. */
-export interface Flow<K, V> {
-  readonly graph: TopologyGraph;
-  readonly name: string;
-  readonly node: GraphNode;
-  /** Undefined if it is not known: the default serde is used. */
-  readonly key: Serde<K> | undefined;
-  readonly value: Serde<V> | undefined;
-  /** The sources of its subtopology, as far as they must have the same number of partitions in a join. */
-  readonly sources: ReadonlySet<string>;
-}
-
-/** Adds a node with one processor. */
-export function addProcessor<KIn, VIn, KOut, VOut>(
-  { graph, node }: Flow<KIn, unknown>,
-  name: string,
-  supplier: ProcessorSupplier<KIn, VIn, KOut, VOut>,
-  traits: NodeTraits = {},
-  stores: readonly (string | StoreBuilder)[] = [],
-): GraphNode {
-  const added = new GraphNode(
-    name,
-    (topology, parents) => {
-      topology.addProcessor(name, supplier, ...parents);
-      if (traits.concurrency !== undefined) topology.setConcurrency(name, traits.concurrency);
-      for (const store of stores) {
-        if (typeof store === 'string') topology.connectProcessorAndStateStores(name, store);
-        else topology.addStateStore(store, name);
-      }
-    },
-    traits,
-  );
-  return graph.add(node, added);
-}
+import { GraphNode, type NodeTraits } from './topology-graph.js';
 
 /** A function whose result is `K` fits this type if `K` can be text. See `NoPromise` for the form. */
 type TextKey<K> = {
   readonly [kind: string]: unknown;
   readonly other: 'this key needs { key: serde }, or {} for the default serde of the builder';
 }[unknown extends K ? string : [K] extends [string | null | undefined] ? string : 'other'];
-
-type Place = Pick<Flow<unknown, unknown>, 'graph' | 'sources'>;
-
-/** Both sides of a join need the same number of partitions. */
-export function copartition({ graph, sources: own }: Place, other: Place): Set<string> {
-  const sources = new Set([...own, ...other.sources]);
-  graph.topology.copartitioned.push([...sources]);
-  return sources;
-}
 
 export class KStream<K, V> {
   readonly flow: Flow<K, V>;
@@ -576,8 +532,6 @@ export class KStream<K, V> {
     return new KStream(flow, false);
   }
 }
-
-export const passOn: ProcessorSupplier = (context) => ({ process: (record) => context.forward(record) });
 
 function keySelector<K, V, KOut>(operator: string, mapper: (key: K, value: V) => KOut): ProcessorSupplier<K, V, KOut | null, V> {
   const select = synchronous(`${operator}: the function that selects the key`, mapper);

@@ -7,9 +7,10 @@ import type { ProcessorContext } from '../processor.js';
 import { immediate, synchronous, type NoPromise } from '../promises.js';
 import { TopologyError } from '../streams-error.js';
 import { milliseconds } from '../windows.js';
+import { addProcessor, copartition, type Flow } from './flow.js';
 import { joinByForeignKey } from './foreign-key-join.js';
 import { KGroupedTable } from './k-grouped-table.js';
-import { addProcessor, copartition, KStream, type Flow } from './k-stream.js';
+import type { KStream } from './k-stream.js';
 import { isMaterialized, tableStore, tableStoreOptions, type Grouped, type Materialized, type Named, type TableJoined } from './options.js';
 import { GraphNode } from './topology-graph.js';
 
@@ -89,7 +90,7 @@ export class KTable<K, V> {
       }),
       { changesValue: true },
     );
-    return new KStream({ ...this.flow, name: added, node }, false);
+    return new this.flow.graph.classes.KStream({ ...this.flow, name: added, node }, false);
   }
 
   /** Holds back changes, until their window closes or for some time. */

@@ -1,5 +1,5 @@
 /** Builds a topology from streams and tables. */
-import { isRegExp, valueText } from '@millrace/network-client';
+import { isRegExp, valueText } from '@millrace/config/internal/options';
 import { storeView, TableSource } from '../operators/table.js';
 import type { ProcessorSupplier } from '../processor.js';
 import type { StoreBuilder } from '../state/state-store.js';
@@ -17,6 +17,7 @@ export class StreamsBuilder {
 
   constructor(options: TopologyOptions = {}) {
     this.#graph = new TopologyGraph(options);
+    this.#graph.classes = { KStream, KTable };
   }
 
   /** Reads topics. Without serdes, keys are text and values JSON. */

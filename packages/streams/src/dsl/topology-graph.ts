@@ -2,11 +2,13 @@
  * The nodes that the calls of the DSL have added. Their names, numbers and order are those of Kafka Streams: changelogs and repartition
  * topics have these names, so that a program finds its state again, also the state that a Java program has written.
  */
+import { checkOptionNames } from '@millrace/config/internal/options';
 import type { Serde } from '@millrace/serialization';
-import { checkOptionNames } from '@millrace/network-client';
 import { checkChoice } from '../arguments.js';
 import { StreamsError, TopologyError } from '../streams-error.js';
 import { Topology, type TopologyOptions } from '../topology/topology.js';
+import type { KStream } from './k-stream.js';
+import type { KTable } from './k-table.js';
 import { OptionUses } from './option-uses.js';
 
 /** What the optimizer and `suppress` need to know about a node. */
@@ -80,6 +82,8 @@ export class TopologyGraph {
   readonly root: GraphNode = new GraphNode('root', () => {});
   readonly topology: Topology;
   readonly optionUses: OptionUses = new OptionUses();
+  /** Streams and tables return each other. The builder puts their classes here, so that their files form no circle of imports. */
+  classes!: { readonly KStream: typeof KStream; readonly KTable: typeof KTable };
   #index = 0;
   #priority = 0;
   /** Nodes that change the key, with the repartitions of their results. */

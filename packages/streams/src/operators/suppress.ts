@@ -1,7 +1,7 @@
 /** Holds back the changes of a table: until their window closes, or for some time. Only the last change of a key is passed on. */
+import { checkOptionNames, valueText } from '@millrace/config/internal/options';
 import type { RecordHeader } from '@millrace/protocol';
 import type { Serde } from '@millrace/serialization';
-import { checkOptionNames, valueText } from '@millrace/network-client';
 import { checkChoice } from '../arguments.js';
 import { sortedByText } from '../state/sorted-map.js';
 import type { ProcessorSupplier, RecordContext } from '../processor.js';

@@ -1,6 +1,6 @@
 /** The options of the clients of an application. What the user sets under `consumer` and `producer` is obeyed or refused. */
+import { checkedNumber, valueText } from '@millrace/config/internal/options';
 import type { AutoOffsetReset, ConsumerOptions } from '@millrace/consumer';
-import { checkedNumber, valueText } from '@millrace/network-client';
 import { producerOptionTable, type ProducerOptions } from '@millrace/producer';
 import type { StreamsOptions } from './streams-options.js';
 

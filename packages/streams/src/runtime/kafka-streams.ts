@@ -1,16 +1,9 @@
 /** Runs a topology on a cluster. Several instances with the same `applicationId` share the work. */
 import { Admin } from '@millrace/admin';
-import {
-  checkedNumber,
-  checkOptionNames,
-  clientSettings,
-  ErrorCode,
-  isRetriableFailure,
-  KafkaError,
-  pause,
-  type ClientOptions,
-} from '@millrace/network-client';
+import { checkedNumber, checkOptionNames } from '@millrace/config/internal/options';
+import { clientSettings, ErrorCode, isRetriableFailure, KafkaError, type ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { TransactionError } from '@millrace/producer';
 import { partitionForKey } from '@millrace/protocol';
 import { writeNow } from '../serdes.js';
@@ -402,7 +395,7 @@ export class KafkaStreams {
         if (this.#state === 'RUNNING') this.#setState('REBALANCING');
         const { message } = error as Error;
         this.#platform.logger.warn('the tasks of this instance begin again after an error', { error: message });
-        await pause(this.#platform.timers, 1_000);
+        await sleep(this.#platform.timers, 1_000);
       }
     }
   }

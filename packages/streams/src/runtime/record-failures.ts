@@ -1,6 +1,7 @@
 /** Decides about records that cannot be read, processed or written, and keeps the skipped ones in the dead-letter topic. */
 import { ErrorCode } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
+import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
 import { immediate } from '../promises.js';
 import { isPassing, type FailedRecord, type FailedRecordHandler } from '../task/failed-record.js';
@@ -53,15 +54,7 @@ export class RecordFailures {
       this.#warnedAtMs = clock.monotonic();
       logger.warn('a record waits, because a registry or a broker has failed', { error: error.message });
     }
-    return new Promise((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        signal.removeEventListener('abort', end);
-        resolve();
-      };
-      const timer = timers.schedule(Math.min(FIRST_BACKOFF_MS * 2 ** attempts, MAX_BACKOFF_MS), end);
-      signal.addEventListener('abort', end);
-    });
+    return sleep(timers, backoffMs(attempts + 1, FIRST_BACKOFF_MS, MAX_BACKOFF_MS), { signal });
   }
 
   /** Repeats `work` after passing failures, until the abort. */

@@ -1,6 +1,7 @@
 /** The options of an application. Names and defaults are Kafka's, in camelCase. */
+import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
 import type { AutoOffsetReset, ConsumerOptions, TopicPartition } from '@millrace/consumer';
-import { checkOptions, clientOptionTable, numberOption, valueText, type ClientOptions, type OptionTable } from '@millrace/network-client';
+import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import type { ProducerOptions } from '@millrace/producer';
 import { DEFAULT_CACHE_MAX_BYTES } from '../state/record-cache.js';
 import type { FailedRecordHandler, LateRecordHandler } from '../task/failed-record.js';

@@ -1,5 +1,5 @@
 /** Records that the processors of an application make themselves. */
-import { isDate, valueText } from '@millrace/network-client/options';
+import { isDate, valueText } from '@millrace/config/internal/options';
 import type { RecordContext, StreamRecord } from '../processor.js';
 
 export function isComplete({ key, timestamp, headers }: StreamRecord): boolean {

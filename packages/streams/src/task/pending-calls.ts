@@ -4,7 +4,7 @@
  *
  * A promise that settles only marks its call. Everything else happens in `step`, when the runtime has time and room for output.
  */
-import { isPromise } from '@millrace/network-client';
+import { isPromise } from '@millrace/config/internal/options';
 import type { RecordContext } from '../processor.js';
 import { Continuation } from '../promises.js';
 import { keyText } from '../state/state-store.js';

@@ -1,5 +1,5 @@
 /** Turns the records of a sink into bytes, with their partition and the headers that their serializers add. */
-import { isPromise, valueText } from '@millrace/network-client';
+import { isPromise, valueText } from '@millrace/config/internal/options';
 import type { RecordHeader } from '@millrace/protocol';
 import type { StreamRecord } from '../processor.js';
 import { immediate } from '../promises.js';

@@ -5,7 +5,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
-import { isPromise } from '@millrace/network-client';
+import { isPromise } from '@millrace/config/internal/options';
 import { checkChoice, checkFunction } from '../arguments.js';
 import type { Punctuation, PunctuationType, RecordContext, StreamRecord } from '../processor.js';
 import { Continuation, immediate, UnexpectedPromise } from '../promises.js';

@@ -2,8 +2,8 @@
  * The nodes of a program: sources that read topics, processors with their state stores, and sinks that write topics. `StreamsBuilder`
  * makes one from the DSL; with the Processor API, add the nodes here.
  */
+import { checkedNumber, checkOptionNames, isRegExp, valueText } from '@millrace/config/internal/options';
 import type { AutoOffsetReset } from '@millrace/consumer';
-import { checkedNumber, checkOptionNames, isRegExp, valueText } from '@millrace/network-client';
 import type { Serde } from '@millrace/serialization';
 import { checkFunction } from '../arguments.js';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';

@@ -33,8 +33,10 @@ export function OverviewPage() {
                 {overview.busiest.length === 0 ? (
                   <div className="state">
                     <h2>No topics yet</h2>
+                    <p>In your clone of Millrace, or in a project that has it installed, run:</p>
+                    {/* The name on the public registry is not ours, so npx must not fetch it. */}
                     <p className="mono">
-                      echo hello | npx millrace console-producer --bootstrap-server {bootstrapServers} --topic greetings
+                      echo hello | npx --no-install millrace console-producer --bootstrap-server {bootstrapServers} --topic greetings
                     </p>
                   </div>
                 ) : (

@@ -1,6 +1,5 @@
 import { mapTypes, type ProtoField, type ProtoLabel, scalarTypes } from '../proto-file.js';
 import { mapTypeOf, type TypeEntry } from '../type-table.js';
-import { compareMessages } from './compare-messages.js';
 import type { DiffContext, DiffScope } from './diff-context.js';
 
 /** Scalar types with compatible encodings. Enums belong to the first group. */
@@ -90,7 +89,7 @@ function compareMessageTypes(context: DiffContext, scope: DiffScope, original: N
   const [before, after] = [from.type, to.type];
   if (before.kind !== 'message' || after.kind !== 'message') return;
   const inner: DiffScope = { path: name.split('.'), original: from.fullName, update: to.fullName };
-  const isCompatible = context.apart(before, after, () => compareMessages(context, inner, before, after));
+  const isCompatible = context.apart(before, after, () => context.compareMessages(context, inner, before, after));
   if (!isCompatible) context.add('FIELD_NAMED_TYPE_CHANGED', scope);
 }
 

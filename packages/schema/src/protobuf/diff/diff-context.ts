@@ -27,6 +27,8 @@ export function within(scope: DiffScope, name: string): DiffScope {
 
 /** The state of one comparison: the types of both sides, the differences so far, and the messages in progress. */
 export class DiffContext {
+  /** Messages have fields, and fields have messages. The recursion goes through here, so that their files form no circle. */
+  readonly compareMessages: (context: DiffContext, scope: DiffScope, original: ProtoMessage, update: ProtoMessage) => void;
   readonly #original: TypeTable;
   readonly #update: TypeTable;
   readonly #budget = new ComparisonBudget();
@@ -38,7 +40,8 @@ export class DiffContext {
   /** The smallest depth of a message in progress that the current result depends on. */
   #dependsOn = Infinity;
 
-  constructor(original: TypeTable, update: TypeTable) {
+  constructor(original: TypeTable, update: TypeTable, compareMessages: DiffContext['compareMessages']) {
+    this.compareMessages = compareMessages;
     this.#original = original;
     this.#update = update;
   }

@@ -10,7 +10,7 @@
  *   local-timestamp-millis, -micros, -nanos    '2026-08-22T10:11:12.123'
  *   duration                                   { months, days, milliseconds }
  */
-import { isDate } from '@millrace/network-client/options';
+import { isDate } from '@millrace/config/internal/options';
 import { asBuffer } from '../../wire/as-buffer.js';
 import { AvroInput, AvroOutput } from '../avro-bytes.js';
 import { dayText, epochDayOf, localText, localUnitsOf, timeText, timeUnitsOf } from './calendar.js';

@@ -1,0 +1,95 @@
+/** The address of the cluster, and an admin client for it. The client is loaded on first use, so that `--help` stays fast. */
+import type { Admin, ClusterDescription } from '@millrace/admin';
+import type { ConnectOptions, Platform } from '@millrace/platform';
+import { propertiesFile, type CommonOptions } from './command.js';
+import type { ToolIo } from './io.js';
+import { ToolError } from './tool.js';
+
+export const DEFAULT_BOOTSTRAP_SERVERS = '127.0.0.1:9092';
+
+/** How long a tool tries to reach a broker. */
+export const CONNECT_LIMIT_MS = 5_000;
+
+export interface ClusterAddress {
+  servers: string;
+  /** A sentence for errors that says where the address comes from, if no flag gave it. */
+  origin: string | null;
+}
+
+/** The flag wins over the properties, and those over the environment. */
+export function clusterAddress(flag: string | undefined, properties: Readonly<Record<string, string>>, io: ToolIo): ClusterAddress {
+  if (flag !== undefined) return { servers: flag, origin: null };
+  const ofProperties = properties['bootstrap.servers'];
+  if (ofProperties !== undefined) return { servers: ofProperties, origin: 'This address comes from the client properties.' };
+  const ofEnvironment = io.environment['MILLRACE_BOOTSTRAP_SERVERS'];
+  if (ofEnvironment !== undefined && ofEnvironment !== '')
+    return { servers: ofEnvironment, origin: 'This address comes from MILLRACE_BOOTSTRAP_SERVERS.' };
+  return { servers: DEFAULT_BOOTSTRAP_SERVERS, origin: 'This is the default address.' };
+}
+
+export interface AdminSettings {
+  /** Used unless `--command-config` says otherwise. */
+  defaults?: Readonly<Record<string, string>>;
+  /** These win over `--command-config`. */
+  overrides?: Readonly<Record<string, string>>;
+  connectLimitMs?: number;
+  /** Sends all requests to the first broker that accepts a connection, whatever addresses it advertises. */
+  staysOnFirstBroker?: boolean;
+}
+
+/** Runs `use` with an admin client, and closes it. @throws ToolError after seconds if no broker responds */
+export async function withAdmin<T>(
+  flags: CommonOptions,
+  io: ToolIo,
+  use: (admin: Admin) => Promise<T>,
+  { defaults = {}, overrides = {}, connectLimitMs = CONNECT_LIMIT_MS, staysOnFirstBroker = false }: AdminSettings = {},
+): Promise<T> {
+  const properties: Record<string, string> = { ...defaults, ...propertiesFile(io, flags.commandConfig), ...overrides };
+  const { bootstrapController } = flags;
+  if (bootstrapController !== undefined && flags.bootstrapServer !== undefined)
+    throw new ToolError('Only one of --bootstrap-server or --bootstrap-controller can be specified');
+  const address = bootstrapController === undefined ? clusterAddress(flags.bootstrapServer, properties, io) : null;
+  const { connectAdmin, watchConnections } = await import('./connect-admin.js');
+  // The client takes the address of brokers or of controllers, not both.
+  delete properties['bootstrap.servers'];
+  delete properties['bootstrap.controllers'];
+  const watch = watchConnections({ origin: address?.origin ?? null, limitMs: connectLimitMs, io });
+  const where = address === null ? { 'bootstrap.controllers': bootstrapController ?? '' } : { 'bootstrap.servers': address.servers };
+  const admin = connectAdmin({ ...properties, ...where }, staysOnFirstBroker ? onFirstBroker(watch.platform) : watch.platform);
+  try {
+    return await Promise.race([use(watch.reportingSlowCalls(admin)), watch.unreachable]);
+  } catch (error) {
+    throw watch.explain(error);
+  } finally {
+    await admin.close();
+  }
+}
+
+export type ClusterNode = ClusterDescription['brokers'][number];
+
+/** A node as `--json` prints it. */
+export function nodeJson({ nodeId, ...node }: ClusterNode): object {
+  return { id: nodeId, ...node };
+}
+
+/** The nodes that advertise this address. */
+export function nodesAt(address: string, nodes: readonly ClusterNode[]): ClusterNode[] {
+  const plain = (text: string): string => text.replace(/^localhost:/, '127.0.0.1:').replaceAll(/[[\]]/g, '');
+  return nodes.filter(({ host, port }) => plain(`${host}:${port}`) === plain(address));
+}
+
+function onFirstBroker(platform: Platform): Platform {
+  const { network } = platform;
+  let first: Pick<ConnectOptions, 'host' | 'port'> | null = null;
+  return {
+    ...platform,
+    network: {
+      listen: (options, accept) => network.listen(options, accept),
+      connect: async (options) => {
+        const connection = await network.connect({ ...options, ...first });
+        first ??= { host: options.host, port: options.port };
+        return connection;
+      },
+    },
+  };
+}

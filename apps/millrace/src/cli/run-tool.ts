@@ -1,0 +1,102 @@
+/** From the arguments of the process to an exit code. */
+import { KafkaError } from '@millrace/protocol';
+import type { ToolIo } from './io.js';
+import { styled } from './output.js';
+import { withPrintableLines } from './printable.js';
+import { ToolError, VERSION_TEXT } from './tool.js';
+import { tools } from '../tools/table.js';
+
+export async function runTool(args: readonly string[], terminal: ToolIo): Promise<number> {
+  const io = withPrintableLines(terminal);
+  const [name, ...rest] = args;
+  if (name === 'help' && rest[0]?.startsWith('-') === false) return runTool([...rest, '--help'], terminal);
+  if (name === undefined || name === '--help' || name === '-h' || name === 'help') {
+    io.out(overview(io));
+    return name === undefined ? 1 : 0;
+  }
+  if (name === '--version') {
+    io.out(VERSION_TEXT);
+    return 0;
+  }
+  const printError = (text: string): void => io.err(styled(io.hasColours.err, 'red', text));
+  // Kafka's own names work too: kafka-topics, kafka-topics.sh.
+  const ourName = name.replace(/^kafka-/, '').replace(/\.sh$/, '');
+  const entry = Object.hasOwn(tools, ourName) ? tools[ourName] : undefined;
+  if (entry === undefined) {
+    printError(`There is no tool ${name}. ${suggestion(ourName)}\`millrace --help\` lists the tools.`);
+    return 1;
+  }
+  try {
+    const metrics = await serveMetrics(io);
+    try {
+      // The scripts in bin/ pass their own name.
+      const command = name.endsWith('.sh') ? name : `${io.command} ${name}`;
+      return await (await entry.load()).run(rest, { ...(entry.printsRecords === true ? terminal : io), command });
+    } finally {
+      await metrics?.close();
+    }
+  } catch (error) {
+    if (error instanceof ToolError && error.exitCode === 0) return 0;
+    printError(oneLine(error));
+    return error instanceof ToolError ? error.exitCode : 1;
+  }
+}
+
+/** Programs of their own, which Kafka has among its scripts. */
+const otherPrograms: readonly (readonly [RegExp, string])[] = [
+  [/^(server(-start)?|broker)$/, 'millrace-broker'],
+  [/^connect(-|$)/, 'millrace-connect'],
+  [/^(schema-)?registry(-start)?$/, 'millrace-schema-registry'],
+];
+
+function suggestion(name: string): string {
+  const program = otherPrograms.find(([pattern]) => pattern.test(name))?.[1];
+  if (program !== undefined) return `Did you mean the program ${program}? `;
+  const typed = name.toLowerCase();
+  const names = Object.keys(tools);
+  const close = names.filter((tool) => editDistance(typed, tool) <= (typed.length > 5 ? 2 : 1));
+  const found = [...new Set([...names.filter((tool) => typed.length > 2 && tool.includes(typed)), ...close])];
+  return found.length === 0 ? '' : `Did you mean ${found.slice(0, 3).join(' or ')}? `;
+}
+
+/** Counts two swapped letters as one edit. */
+function editDistance(left: string, right: string): number {
+  const rows = [Array.from({ length: right.length + 1 }, (_, index) => index)];
+  for (let i = 1; i <= left.length; i++) {
+    const row = (rows[i] = [i]);
+    for (let j = 1; j <= right.length; j++) {
+      const isSwap = i > 1 && j > 1 && left[i - 1] === right[j - 2] && left[i - 2] === right[j - 1];
+      const replaced = rows[i - 1]![j - 1]! + Number(left[i - 1] !== right[j - 1]);
+      row[j] = Math.min(replaced, rows[i - 1]![j]! + 1, row[j - 1]! + 1, isSwap ? rows[i - 2]![j - 2]! + 1 : Infinity);
+    }
+  }
+  return rows[left.length]![right.length]!;
+}
+
+/** Does what the Java agent of the Prometheus JMX exporter does for Kafka's tools, if `KAFKA_OPTS` has it. */
+async function serveMetrics({ environment }: ToolIo): Promise<{ close(): Promise<void> } | null> {
+  if (environment['KAFKA_OPTS']?.includes('-javaagent:') !== true) return null;
+  const { startJavaAgent } = await import('@millrace/metrics');
+  const { nodePlatform, shareMetrics } = await import('@millrace/platform');
+  return startJavaAgent(environment, { ...nodePlatform(), metrics: shareMetrics() });
+}
+
+/** The message of an error on one line. If a broker sent the message, only that is returned, as Kafka's tools print it. */
+export function oneLine(error: unknown): string {
+  const original = error instanceof KafkaError && error.cause instanceof KafkaError ? error.cause : error;
+  const text = original instanceof Error ? original.message || original.name : String(original);
+  return text.replaceAll(/\s*\n\s*/g, ' ').trim();
+}
+
+function overview(io: ToolIo): string {
+  const width = Math.max(...Object.keys(tools).map((name) => name.length)) + 2;
+  const rows = Object.entries(tools).map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
+  return [
+    `${styled(io.hasColours.out, 'bold', 'Usage:')} millrace <tool> [options]`,
+    '',
+    ...rows,
+    '',
+    'Each tool takes the flags of its Kafka counterpart: `topics` those of kafka-topics. `millrace <tool> --help` lists them.',
+    'Tools connect to 127.0.0.1:9092, or to MILLRACE_BOOTSTRAP_SERVERS, unless --bootstrap-server is given.',
+  ].join('\n');
+}

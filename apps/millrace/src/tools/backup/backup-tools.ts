@@ -1,0 +1,71 @@
+/** The flags of `millrace backup` and `millrace restore`. Kafka has no such tools. */
+import { Option, type Command } from 'commander';
+import { parseFlags, repeated, toolCommand, wholeNumber, withBootstrap, type CommonOptions } from '../../cli/command.js';
+import type { ToolIo } from '../../cli/io.js';
+import type { Tool } from '../../cli/tool.js';
+
+export interface SharedFlags extends CommonOptions {
+  directory: string;
+  include?: string;
+  groups: string;
+}
+
+/** In the order of their numbers in a record batch. */
+export const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
+
+export interface BackupFlags extends SharedFlags {
+  compression: (typeof codecs)[number];
+  maxWaitMs: number;
+  check?: true;
+  requireConsistent?: true;
+}
+
+export interface RestoreFlags extends SharedFlags {
+  prefix?: string;
+  replicationFactor?: number;
+  config?: string[];
+  keepOffsets?: true;
+  offsetHeader?: string;
+}
+
+export const backupTool: Tool = {
+  async run(args, io) {
+    const flags = parseFlags<BackupFlags>(backupCommand(io), args);
+    await (await import('./backup.js')).backup(flags, io);
+    return 0;
+  },
+  commands: (io) => ({ '': backupCommand(io) }),
+};
+
+export const restoreTool: Tool = {
+  async run(args, io) {
+    const flags = parseFlags<RestoreFlags>(restoreCommand(io), args);
+    await (await import('./restore.js')).restore(flags, io);
+    return 0;
+  },
+  commands: (io) => ({ '': restoreCommand(io) }),
+};
+
+function backupCommand(io: ToolIo): Command {
+  return sharedCommand('Save topics and the positions of their consumer groups in a directory. Run it again to add what is new.', io)
+    .addOption(new Option('--compression <codec>', 'how the records are compressed').choices(codecs).default('zstd'))
+    .option('--max-wait-ms <number>', 'how long to look for a moment between transactions and commits', wholeNumber, 10_000)
+    .option('--require-consistent', 'fail and keep the last backup, instead of saving one that may not be a consistent cut')
+    .option('--check', 'only check the files of the backup; this needs no cluster');
+}
+
+function restoreCommand(io: ToolIo): Command {
+  return sharedCommand('Write a backup to a cluster, and compare the result with it. Run it again to continue.', io)
+    .option('--prefix <text>', 'put this before the name of each topic')
+    .option('--replication-factor <number>', 'the replicas of new topics (default: as before, but at most one per broker)', wholeNumber)
+    .addOption(repeated('--config <name=value>', 'a setting of new topics, such as retention.ms=-1'))
+    .option('--keep-offsets', 'give each record its former offset, or write nothing if that is impossible')
+    .option('--offset-header <name>', 'add a header with the former offset to each record');
+}
+
+function sharedCommand(description: string, io: ToolIo): Command {
+  return withBootstrap(toolCommand(description, io))
+    .requiredOption('--directory <path>', 'the directory of the backup')
+    .option('--include <pattern>', 'the topics, as a regular expression (default: all that are not internal)')
+    .option('--groups <pattern>', "the consumer groups, as a regular expression; '' for none", '.*');
+}

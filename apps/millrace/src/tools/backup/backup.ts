@@ -1,0 +1,231 @@
+/** Saves what topics contain when the run begins. A later run continues where the last one has come, also after a crash. */
+import { join } from 'node:path';
+import type { Platform } from '@millrace/platform';
+import { ErrorCode } from '@millrace/protocol';
+import type { ToolIo } from '../../cli/io.js';
+import { ToolError } from '../../cli/tool.js';
+import { topicPattern } from '../../cli/topic-filter.js';
+import { makeDurableDirectory, nodeDisk, requireEmpty, restrictBackup, type Disk } from './backup-directory.js';
+import { codecs, type BackupFlags } from './backup-tools.js';
+import { consistentCut, type Cut } from './consistent-cut.js';
+import {
+  ACLS_FILE,
+  emptyPartition,
+  readCompleteManifest,
+  readManifest,
+  readProgress,
+  warningsOf,
+  writeManifest,
+  writeProgress,
+  type Manifest,
+  type SavedTopic,
+} from './manifest.js';
+import { checkFiles, partitionFiles, PartitionWriter, type PartitionFile } from './partition-file.js';
+import { offsetsAt, ownSettings, PATTERN_ADVICE, progressOf, readRange, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
+
+const LOCK_FILE = 'backup.lock';
+/** How often a run starts again because topics or partitions were added while it looked for its cut. */
+const MAX_RESTARTS = 3;
+
+/** @param platform for the clients; by default that of this machine */
+export async function backup(flags: BackupFlags, io: ToolIo, disk: Disk = nodeDisk(), platform?: Platform): Promise<void> {
+  const { directory } = flags;
+  const { files } = disk;
+  if (flags.check !== true) await withTransfer(flags, io, (transfer) => saveLocked(transfer, disk, flags), platform);
+  const manifest = readCompleteManifest(files, directory);
+  const { topics, positions, completeAsOf, doubts = [] } = manifest;
+  const partitions = partitionFiles(files, directory, topics);
+  if (flags.check === true) checkFiles(partitions, io);
+  for (const warning of warningsOf(files, directory, manifest)) io.err(warning);
+  if (flags.requireConsistent === true && manifest.doubts?.length !== 0)
+    throw new ToolError(`The backup of ${completeAsOf} may not be a consistent cut.`);
+  const [records, bytes] = [sum(partitions.map(({ saved }) => saved.records)), sum(partitions.map(({ saved }) => saved.bytes))];
+  const groups = new Set(positions.map(({ group }) => group)).size;
+  io.out(`The backup of ${completeAsOf} is intact. Topics: ${topics.length}, records: ${records}, groups: ${groups}, bytes: ${bytes}.`);
+  if (doubts.length > 0) io.out('It may not be a consistent cut.');
+}
+
+async function saveLocked(transfer: Transfer, disk: Disk, flags: BackupFlags): Promise<void> {
+  const { directory } = flags;
+  makeDurableDirectory(disk.files, directory);
+  const lock = disk.files.lock(join(directory, LOCK_FILE));
+  if (lock === null) throw new ToolError(`Another backup is writing to ${directory}.`);
+  try {
+    await save(transfer, disk, flags);
+  } finally {
+    lock.release();
+  }
+}
+
+async function save(transfer: Transfer, disk: Disk, flags: BackupFlags): Promise<void> {
+  const { files } = disk;
+  const { directory } = flags;
+  const last = readManifest(files, directory);
+  const unfinished = readProgress(files, directory, last);
+  if (last === null && unfinished === null) requireEmpty(files, directory);
+  restrictBackup(disk, directory, last?.topics ?? [], transfer.io);
+  const began = new Date(transfer.platform.clock.now()).toISOString();
+  const { topics, cut, doubts } = await topicsAndCut(transfer, last?.topics ?? [], unfinished ?? [], flags);
+  const names = new Set(topics.map(({ topic }) => topic));
+  const older = last?.topics.filter(({ topic }) => !names.has(topic)) ?? [];
+  const all = [...older, ...topics];
+  const allDoubts = (): string[] => [...doubts, ...older.map(olderTopicDoubt), ...all.flatMap(lossDoubts)];
+  requireNoDoubts(allDoubts(), flags);
+  const store = (): void => writeProgress(files, directory, last, topics);
+  store();
+  await saveRecords(transfer, partitionFiles(files, directory, topics), cut.ends, last, codecs.indexOf(flags.compression), store);
+  try {
+    await requireSameTopics(transfer, topics);
+    checkFiles(partitionFiles(files, directory, all), transfer.io);
+  } catch (error) {
+    // The next run must not continue after records that may be wrong.
+    if (error instanceof ToolError) writeProgress(files, directory, last, []);
+    throw error;
+  }
+  requireNoDoubts(allDoubts(), flags);
+  await saveAcls(transfer, disk, directory);
+  const positions = [...(last?.positions.filter(({ topic }) => !names.has(topic)) ?? []), ...cut.positions];
+  writeManifest(files, directory, { format: 1, completeAsOf: began, doubts: allDoubts(), topics: all, positions });
+}
+
+/** A transaction can also write to a partition that is newer than the list of partitions, so that list is read twice as well. */
+async function topicsAndCut(
+  transfer: Transfer,
+  complete: readonly SavedTopic[],
+  unfinished: readonly SavedTopic[],
+  { directory, include = '.*', groups, maxWaitMs }: BackupFlags,
+): Promise<{ topics: SavedTopic[]; cut: Cut; doubts: string[] }> {
+  let topics = await topicsToSave(transfer, complete, unfinished, include);
+  const endMs = transfer.platform.clock.monotonic() + maxWaitMs;
+  for (let restarts = 0; ; restarts++) {
+    const waitMs = Math.max(0, Math.round(endMs - transfer.platform.clock.monotonic()));
+    const cut = await consistentCut(transfer, partitionFiles(transfer.platform.files, directory, topics), groups, waitMs);
+    const again = await topicsToSave(transfer, complete, unfinished, include);
+    const known = new Set(topics.map(shapeOf));
+    const added = again.filter((topic) => !known.has(shapeOf(topic)));
+    if (added.length === 0 || restarts === MAX_RESTARTS) return { topics, cut, doubts: doubtsOf(cut, added) };
+    topics = again;
+  }
+}
+
+function shapeOf({ topic, topicId, partitions }: SavedTopic): string {
+  return `${topic} ${topicId} ${partitions.length}`;
+}
+
+function doubtsOf({ moved, open, busy }: Cut, added: readonly SavedTopic[]): string[] {
+  const topics = new Set([...open, ...busy].map(({ topic }) => topic));
+  return [
+    ...moved.map(
+      (group) => `Group ${group} went on all the time. After a restore it may repeat records, also with exactly-once processing.`,
+    ),
+    ...[...topics].map(
+      (topic) => `Topic ${topic} had open transactions all the time. The backup may lack records of transactions that were committed.`,
+    ),
+    ...added.map(({ topic }) => `Topic ${topic} was created or got partitions while the backup began. The backup may lack its records.`),
+  ];
+}
+
+function olderTopicDoubt({ topic }: SavedTopic): string {
+  return `Topic ${topic} is from an earlier run than the others, because it was deleted or left out since.`;
+}
+
+function lossDoubts({ topic, partitions }: SavedTopic): string[] {
+  const lost = sum(partitions.map(({ lostOffsets = 0 }) => lostOffsets));
+  return lost === 0 ? [] : [`Topic ${topic} has gaps: the cluster deleted ${lost} of its offsets before they could be saved.`];
+}
+
+function requireNoDoubts(doubts: readonly string[], { requireConsistent }: BackupFlags): void {
+  if (requireConsistent === true && doubts.length > 0)
+    throw new ToolError(`--require-consistent: ${doubts.join(' ')} The last complete backup is unchanged.`);
+}
+
+/** Records are fetched by the name of their topic, which another topic can have taken meanwhile. */
+async function requireSameTopics({ admin }: Transfer, topics: readonly SavedTopic[]): Promise<void> {
+  const ids = new Map((await admin.listTopics()).map(({ topic, topicId }) => [topic, topicId]));
+  const replaced = topics.find(({ topic, topicId }) => ids.get(topic) !== topicId);
+  if (replaced !== undefined) throw new ToolError(`Topic ${replaced.topic} was deleted while it was saved. Run the command again.`);
+}
+
+/** Needs the same permission as a complete list of the groups, which a cluster shortens without an error. */
+async function saveAcls({ admin, io }: Transfer, { files }: Disk, directory: string): Promise<void> {
+  try {
+    files.replace(join(directory, ACLS_FILE), Buffer.from(`${JSON.stringify(await admin.describeAcls({}), null, 2)}\n`));
+  } catch (error) {
+    const { code } = error as { readonly code?: unknown };
+    if (code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+      io.err('This user may not describe the cluster. So the ACLs are not saved, and neither are groups that the user may not describe.');
+    // Some managed services do not have the request.
+    else if (code !== ErrorCode.SECURITY_DISABLED) io.err(`The ACLs are not saved: ${(error as Error).message}`);
+  }
+}
+
+/** The topics of this run, each with what is saved of it so far. The entries are copies, so the last manifest stays as it is. */
+async function topicsToSave(
+  { admin }: Transfer,
+  complete: readonly SavedTopic[],
+  unfinished: readonly SavedTopic[],
+  include: string,
+): Promise<SavedTopic[]> {
+  const all = (await admin.listTopics()).map(({ topic }) => topic);
+  const names = all.filter(topicPattern(include));
+  if (all.length === 0) throw new ToolError(`No topic matches ${include}: the cluster has none that this user may describe.`);
+  if (names.length === 0) throw new ToolError(`No topic matches ${include}: ${PATTERN_ADVICE}`);
+  const described = requireAll(await admin.describeTopics(names), ({ topic }) => `describe ${topic}`);
+  const settings = await admin.describeConfigs(names.map((name) => ({ type: 'topic', name })));
+  const configs = new Map(requireAll(settings, ({ name }) => `read the settings of ${name}`).map((one) => [one.name, one.configs]));
+  const known = new Map(complete.map((saved) => [saved.topic, saved]));
+  const begun = new Map(unfinished.map((saved) => [`${saved.topic} ${saved.topicId}`, saved]));
+  return described.map(({ topic, topicId, partitions }) => {
+    const before = begun.get(`${topic} ${topicId}`) ?? known.get(topic);
+    const saved: SavedTopic = structuredClone(before) ?? { topic, topicId, replicationFactor: 1, configs: {}, partitions: [] };
+    if (saved.topicId !== topicId)
+      throw new ToolError(
+        `The backup has another topic with the name ${topic}: its ID is ${saved.topicId}, not ${topicId}. Use a new directory.`,
+      );
+    saved.configs = ownSettings(configs.get(topic)!);
+    saved.replicationFactor = partitions[0]?.replicas.length ?? 1;
+    while (saved.partitions.length < partitions.length) saved.partitions.push({ ...emptyPartition });
+    return saved;
+  });
+}
+
+async function saveRecords(
+  transfer: Transfer,
+  partitions: readonly PartitionFile[],
+  ends: readonly number[],
+  last: Manifest | null,
+  codec: number,
+  store: () => void,
+): Promise<void> {
+  const firsts = await offsetsAt(transfer, partitions, 'earliest');
+  const known = new Set(last?.topics.map(({ topic }) => topic));
+  const ranges = partitions.map((file, index) => {
+    const end = ends[index]!;
+    return { file, start: Math.max(Math.min(firsts[index]!, end), file.saved.nextOffset), end };
+  });
+  const progress = progressOf(transfer, 'Saving', sum(ranges.map(({ start, end }) => end - start)));
+  for (const { file, start, end } of ranges) {
+    const { topic, partition, saved } = file;
+    if (end < saved.nextOffset)
+      throw new ToolError(`${topic}-${partition} ends at offset ${end}, but its backup at ${saved.nextOffset}. Use a new directory.`);
+    if ((saved.nextOffset > 0 || known.has(topic)) && start > saved.nextOffset) {
+      transfer.io.err(`Offsets ${saved.nextOffset} to ${start - 1} of ${topic}-${partition} were deleted before they could be saved.`);
+      saved.lostOffsets = (saved.lostOffsets ?? 0) + start - saved.nextOffset;
+    }
+    saved.nextOffset = start;
+    if (start >= end) continue;
+    const writer = new PartitionWriter(file, codec);
+    try {
+      let position = start;
+      for await (const { records, next, isDeleted } of readRange(transfer, file, start, end)) {
+        if (isDeleted) writer.countLost(next - position);
+        for (const record of records) writer.append(record);
+        if (progress(next - position, file)) await writer.sync(next).then(store);
+        position = next;
+      }
+      await writer.sync(end);
+    } finally {
+      writer.close();
+    }
+  }
+}

@@ -1,0 +1,144 @@
+/** The saved records of one partition: record batches with their original offsets, as in a segment of Kafka. */
+import { createHash } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import type { ConsumerRecord } from '@millrace/consumer';
+import type { File, Files } from '@millrace/platform';
+import { BATCH_LOG_OVERHEAD, RecordBatchBuilder, RecordReader, type RecordView } from '@millrace/protocol';
+import type { ToolIo } from '../../cli/io.js';
+import { progressPace, shareText } from '../../cli/progress.js';
+import { ToolError } from '../../cli/tool.js';
+import type { SavedPartition, SavedTopic } from './manifest.js';
+
+export interface PartitionFile {
+  readonly files: Files;
+  readonly path: string;
+  readonly topic: string;
+  readonly partition: number;
+  /** Its entry in the manifest. */
+  readonly saved: SavedPartition;
+}
+
+const BATCH_BYTES = 1_048_576;
+const MAX_INT32 = 2_147_483_647;
+
+export function partitionFiles(files: Files, directory: string, topics: readonly SavedTopic[]): PartitionFile[] {
+  return topics.flatMap(({ topic, partitions }) =>
+    partitions.map((saved, partition) => {
+      return { files, path: join(directory, `${topic}-${partition}`, '00000000000000000000.log'), topic, partition, saved };
+    }),
+  );
+}
+
+/** Yields the records of each batch. Call `checkFiles` first. */
+export function* savedBatches(source: PartitionFile): Generator<RecordView[]> {
+  for (const bytes of batchesOf(source)) {
+    const reader = new RecordReader(bytes, { maxDecompressedBytes: MAX_INT32 });
+    reader.nextBatch();
+    const records: RecordView[] = [];
+    for (let record = reader.nextRecord(); record !== undefined; record = reader.nextRecord()) records.push(record);
+    yield records;
+  }
+}
+
+/** @throws ToolError if a file is not what the manifest says */
+export function checkFiles(sources: readonly PartitionFile[], io: ToolIo): void {
+  const total = sources.reduce((bytes, { saved }) => bytes + saved.bytes, 0);
+  const isDue = progressPace(io);
+  let done = 0;
+  for (const source of sources) {
+    let checksum = '';
+    for (const bytes of batchesOf(source)) {
+      checksum = nextChecksum(checksum, bytes);
+      done += bytes.length;
+      if (isDue()) io.progress(`Checking ${source.topic}-${source.partition}: ${shareText(done, total, 'bytes')}`);
+    }
+    if (checksum !== source.saved.checksum) throw new ToolError(`${source.path} is damaged: its checksum is not the one in backup.json.`);
+  }
+}
+
+export class PartitionWriter {
+  readonly #file: File;
+  readonly #codec: number;
+  readonly #saved: SavedPartition;
+  /** Ahead of `#saved` until the file is synced. */
+  readonly #written: SavedPartition;
+  #batch: RecordBatchBuilder | null = null;
+  #baseOffset = 0;
+
+  /** Removes what an interrupted run wrote after its last entry in the manifest. */
+  constructor(target: PartitionFile, codec: number) {
+    const { files, path, saved } = target;
+    requireSize(target);
+    files.makeDirectory(dirname(path));
+    files.syncDirectory(dirname(dirname(path)));
+    this.#file = files.open(path, 'create');
+    files.syncDirectory(dirname(path));
+    this.#file.truncate(saved.bytes);
+    this.#codec = codec;
+    this.#saved = saved;
+    this.#written = { ...saved };
+  }
+
+  append({ offset, timestamp, key, value, headers }: ConsumerRecord): void {
+    if ((this.#batch?.estimatedSize ?? 0) >= BATCH_BYTES || offset - this.#baseOffset > MAX_INT32) this.#writeBatch();
+    if (this.#batch === null) this.#baseOffset = offset;
+    this.#batch ??= new RecordBatchBuilder({ codec: this.#codec, baseOffset: offset, maxBytes: MAX_INT32 });
+    this.#batch.append(timestamp, key, value, headers, offset - this.#baseOffset);
+    if (this.#written.records++ === 0) this.#written.firstOffset = offset;
+    this.#written.lastOffset = offset;
+  }
+
+  countLost(offsets: number): void {
+    this.#written.lostOffsets = (this.#written.lostOffsets ?? 0) + offsets;
+  }
+
+  /** Makes the records durable, and only then updates the entry of the manifest. */
+  async sync(nextOffset: number): Promise<void> {
+    this.#writeBatch();
+    await this.#file.sync();
+    Object.assign(this.#saved, this.#written, { nextOffset });
+  }
+
+  close(): void {
+    this.#file.close();
+  }
+
+  #writeBatch(): void {
+    if (this.#batch === null) return;
+    const bytes = this.#batch.build();
+    for (let at = 0; at < bytes.length;) at += this.#file.writeSync(bytes, at, bytes.length - at, this.#written.bytes + at);
+    this.#written.bytes += bytes.length;
+    this.#written.checksum = nextChecksum(this.#written.checksum, bytes);
+    this.#batch = null;
+  }
+}
+
+function* batchesOf(source: PartitionFile): Generator<Uint8Array> {
+  const { files, path, saved } = source;
+  if (saved.bytes === 0) return;
+  requireSize(source);
+  const file = files.open(path, 'read');
+  const prefix = Buffer.alloc(BATCH_LOG_OVERHEAD);
+  try {
+    for (let position = 0; position < saved.bytes;) {
+      file.readSync(prefix, 0, BATCH_LOG_OVERHEAD, position);
+      const size = BATCH_LOG_OVERHEAD + prefix.readUInt32BE(8);
+      if (position + size > saved.bytes) throw new ToolError(`${path} is damaged: the batch at byte ${position} ends after the file.`);
+      const bytes = Buffer.allocUnsafe(size);
+      file.readSync(bytes, 0, size, position);
+      position += size;
+      yield bytes;
+    }
+  } finally {
+    file.close();
+  }
+}
+
+function requireSize({ files, path, saved }: PartitionFile): void {
+  const size = files.stat(path)?.size ?? 0;
+  if (size < saved.bytes) throw new ToolError(`${path} is damaged or missing: expected ${saved.bytes} bytes, found ${size}.`);
+}
+
+function nextChecksum(checksum: string, batch: Uint8Array): string {
+  return createHash('sha256').update(checksum).update(batch).digest('hex');
+}

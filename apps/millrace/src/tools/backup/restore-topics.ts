@@ -1,0 +1,52 @@
+/** Creates the topics of a backup, so that they accept its records unchanged. */
+import { ErrorCode } from '@millrace/protocol';
+import { ToolError } from '../../cli/tool.js';
+import type { SavedTopic } from './manifest.js';
+import { requireAll, type Transfer } from './transfer.js';
+
+/** These settings would refuse old records or replace their timestamps, so topics get them after their records. */
+export const lateSetting: RegExp = /^(?:message\.timestamp\.|confluent\.)/;
+
+/** Creates missing topics and partitions. Existing topics keep their settings. */
+export async function createTopics({ admin, io }: Transfer, topics: readonly SavedTopic[], replicas: number | undefined): Promise<void> {
+  const { brokers } = await admin.describeCluster();
+  for (const { topic, partitions, configs, replicationFactor: before } of topics) {
+    const found = await admin.describeTopics([topic]);
+    if (found[0]?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+      if (requireAll(found, () => `describe ${topic}`)[0]!.partitions.length < partitions.length)
+        requireAll(await admin.createPartitions([{ topic, totalCount: partitions.length }]), () => `add partitions to ${topic}`);
+      continue;
+    }
+    const replicationFactor = replicas ?? Math.min(before, brokers.length);
+    if (replicationFactor < (replicas ?? before))
+      io.err(`${topic} had ${before} replicas and gets ${replicationFactor}, one for each broker.`);
+    const early = Object.fromEntries(Object.entries(configs).filter(([name]) => !lateSetting.test(name)));
+    requireAll(
+      await admin.createTopics([{ topic, partitions: partitions.length, replicationFactor, configs: early }]),
+      () => `create ${topic}`,
+    );
+  }
+}
+
+/** Warns if the cluster will delete records at once. @throws ToolError if it would replace their timestamps */
+export async function checkSettings({ admin, io, platform }: Transfer, topic: string, firstTimestamp: number): Promise<void> {
+  const [found] = await admin.describeConfigs([{ type: 'topic', name: topic }]);
+  const setting = (name: string): string => found?.configs.find((one) => one.name === name)?.value ?? '';
+  if (setting('message.timestamp.type') === 'LogAppendTime')
+    throw new ToolError(
+      `${topic} would replace the timestamps of the backup. Set its message.timestamp.type to CreateTime with \`millrace configs\`.`,
+    );
+  const retentionMs = Number(setting('retention.ms'));
+  if (setting('cleanup.policy').includes('delete') && retentionMs >= 0 && firstTimestamp < platform.clock.now() - retentionMs)
+    io.err(
+      `${topic} gets records that are older than its retention.ms=${retentionMs}. To keep them, restore it with --config retention.ms=-1.`,
+    );
+}
+
+export async function applyLateSettings({ admin }: Transfer, topics: readonly SavedTopic[]): Promise<void> {
+  for (const { topic, configs } of topics) {
+    const changes = Object.entries(configs).flatMap(([name, value]) => (lateSetting.test(name) ? [{ name, value }] : []));
+    if (changes.length > 0)
+      requireAll(await admin.alterConfigs([{ type: 'topic', name: topic, changes }]), () => `change the settings of ${topic}`);
+  }
+}

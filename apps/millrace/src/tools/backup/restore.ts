@@ -1,0 +1,160 @@
+/** Writes a backup to a cluster. It checks the files and the existing records before it writes the first record. */
+import { join } from 'node:path';
+import { partitionKey } from '@millrace/network-client';
+import { nodeFiles, type Platform } from '@millrace/platform';
+import { keyValues } from '../../cli/command.js';
+import type { ToolIo } from '../../cli/io.js';
+import { ToolError } from '../../cli/tool.js';
+import { topicPattern } from '../../cli/topic-filter.js';
+import type { RestoreFlags } from './backup-tools.js';
+import { ACLS_FILE, readCompleteManifest, warningsOf, type Position, type SavedTopic } from './manifest.js';
+import { checkFiles, partitionFiles, savedBatches, type PartitionFile } from './partition-file.js';
+import { comparePartition, foreignRecord, translateOffsets, writePartition, type Target } from './restore-partition.js';
+import { applyLateSettings, checkSettings, createTopics } from './restore-topics.js';
+import { copyingProducer, offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
+
+/** @param platform by default that of this machine */
+export async function restore(flags: RestoreFlags, io: ToolIo, platform?: Platform): Promise<void> {
+  const { directory, include = '.*', prefix = '' } = flags;
+  const files = platform?.files ?? nodeFiles();
+  const manifest = readCompleteManifest(files, directory);
+  const [isTopic, isGroup] = [topicPattern(include), topicPattern(flags.groups)];
+  const chosen = manifest.topics.filter(({ topic }) => isTopic(topic));
+  if (chosen.length === 0) throw new ToolError(`No topic of the backup matches ${include}: ${PATTERN_ADVICE}`);
+  const topics = chosen.map((saved) => ({
+    ...saved,
+    topic: prefix + saved.topic,
+    configs: { ...saved.configs, ...keyValues(flags.config) },
+  }));
+  const targets = chosen.flatMap((saved, index) =>
+    partitionFiles(files, directory, [saved]).map((file) => targetOf(file, topics[index]!, flags)),
+  );
+  checkFiles(
+    targets.map(({ file }) => file),
+    io,
+  );
+  for (const warning of warningsOf(files, directory, manifest)) io.err(warning);
+  const write = async (transfer: Transfer): Promise<void> => {
+    await createTopics(transfer, topics, flags.replicationFactor);
+    await writeRecords(transfer, targets, (await compare(transfer, targets)).map(resumeOffset));
+    await deleteFillers(transfer, targets);
+    const equal = sum((await compare(transfer, targets)).map((found) => found.equal));
+    await applyLateSettings(transfer, topics);
+    const groups = await commitPositions(
+      transfer,
+      targets,
+      manifest.positions.filter(({ group }) => isGroup(group)),
+    );
+    const records = sum(targets.map(({ file }) => file.saved.records));
+    const moved = targets.filter(({ file: { saved }, end }) => saved.records > 0 && saved.lastOffset !== end - 1);
+    if (equal < records) io.err(`Retention or compaction has already removed ${records - equal} of the records.`);
+    io.out(`Restored and compared. Topics: ${topics.length}, records: ${records}, groups: ${groups}.`);
+    io.out(
+      moved.length === 0
+        ? 'All records have their former offsets.'
+        : `Records of these topics have new offsets, and the positions of groups follow them: ${[...new Set(moved.map(({ topic }) => topic))].join(', ')}`,
+    );
+    if ((manifest.doubts ?? []).length > 0) io.out('The backup may not be a consistent cut.');
+  };
+  await withTransfer(flags, io, write, platform);
+  // Old ACLs could allow what somebody has forbidden since, so the user decides.
+  const acls = join(directory, ACLS_FILE);
+  if (files.exists(acls)) io.err(`The ACLs are not restored. To add them: millrace acls --add --file ${acls}`);
+}
+
+function targetOf(file: PartitionFile, { topic, configs }: SavedTopic, { keepOffsets, offsetHeader }: RestoreFlags): Target {
+  const { records, firstOffset, lastOffset, nextOffset } = file.saved;
+  const base = keepOffsets !== true ? 0 : records === 0 ? nextOffset : firstOffset;
+  const hasGaps =
+    (records > 0 && lastOffset - firstOffset >= records) || (base > 0 && configs['cleanup.policy']?.includes('compact') === true);
+  if (keepOffsets === true && hasGaps)
+    throw new ToolError(
+      `--keep-offsets: ${file.topic}-${file.partition} has gaps in its offsets, which a producer cannot write. Use --offset-header.`,
+    );
+  return { file, topic, partition: file.partition, base, end: base + records, offsetHeader: offsetHeader ?? null };
+}
+
+interface Compared {
+  readonly target: Target;
+  /** The end offset of the partition now. */
+  readonly end: number;
+  /** The number of its records. */
+  readonly equal: number;
+}
+
+/** @throws ToolError if a partition has other records than the backup */
+async function compare(transfer: Transfer, targets: readonly Target[]): Promise<Compared[]> {
+  const [starts, ends] = [await offsetsAt(transfer, targets, 'earliest'), await offsetsAt(transfer, targets, 'latest')];
+  const progress = progressOf(transfer, 'Comparing', sum(ends) - sum(starts));
+  const found: Compared[] = [];
+  for (const [index, target] of targets.entries()) {
+    const end = ends[index]!;
+    if (end > target.end) throw foreignRecord(target, target.end);
+    let equal = 0;
+    for await (const count of comparePartition(transfer, target, starts[index]!, end)) {
+      equal += count;
+      progress(count, target);
+    }
+    found.push({ target, end, equal });
+  }
+  return found;
+}
+
+/** @throws ToolError if no record shows that an earlier restore has used the offsets so far */
+function resumeOffset({ target, end, equal }: Compared): number {
+  if (end > target.base && equal === 0) throw foreignRecord(target, end - 1);
+  return end;
+}
+
+async function writeRecords(transfer: Transfer, targets: readonly Target[], starts: readonly number[]): Promise<void> {
+  await using producer = copyingProducer(transfer);
+  const progress = progressOf(transfer, 'Restoring', sum(targets.map(({ end }) => end)) - sum(starts));
+  let checked = '';
+  for (const [index, target] of targets.entries()) {
+    if (starts[index] === target.end) continue;
+    if (checked !== target.topic) {
+      const [first] = savedBatches(target.file);
+      await checkSettings(transfer, target.topic, first?.[0]?.timestamp ?? Infinity);
+      checked = target.topic;
+    }
+    for await (const count of writePartition(producer, target, starts[index]!)) {
+      progress(count, target);
+      transfer.signal.throwIfAborted();
+    }
+  }
+}
+
+async function deleteFillers({ admin }: Transfer, targets: readonly Target[]): Promise<void> {
+  const filled = targets.flatMap(({ topic, partition, base }) => (base === 0 ? [] : [{ topic, partition, beforeOffset: base }]));
+  if (filled.length > 0) requireAll(await admin.deleteRecords(filled), ({ topic, partition }) => `move the start of ${topic}-${partition}`);
+}
+
+/** Returns the number of groups. A group that has read further since an earlier restore keeps its position. */
+async function commitPositions({ admin }: Transfer, targets: readonly Target[], saved: readonly Position[]): Promise<number> {
+  const positions = targets.flatMap((target) => {
+    const own = saved.filter(({ topic, partition }) => partition === target.partition && topic === target.file.topic);
+    const offsets = translateOffsets(
+      target,
+      own.map(({ offset }) => offset),
+    );
+    return own.map((position) => ({ ...position, topic: target.topic, offset: offsets.get(position.offset)! }));
+  });
+  const groups = new Set(positions.map(({ group }) => group));
+  for (const name of groups) {
+    const committed = new Map(
+      (await admin.listConsumerGroupOffsets(name)).map((one) => [partitionKey(one.topic, one.partition), one.offset]),
+    );
+    const newer = positions.filter(
+      ({ group, topic, partition, offset }) => group === name && offset > (committed.get(partitionKey(topic, partition)) ?? -1),
+    );
+    if (newer.length === 0) continue;
+    await admin.alterConsumerGroupOffsets(name, newer).catch((error: Error) => {
+      const isDenied = error.name.endsWith('_AUTHORIZATION_FAILED');
+      const advice = isDenied ? 'Allow this user Read for the group and its topics' : 'Stop its members';
+      throw new ToolError(
+        `The records are restored, but not the positions of group ${name}: ${error.message} ${advice} or leave it out with --groups, and run the command again.`,
+      );
+    });
+  }
+  return groups.size;
+}

@@ -1,0 +1,28 @@
+/** The flags that `cluster balance`, `cluster drain` and `topics --alter --replication-factor` share. */
+import { type Command, Option } from 'commander';
+import { numberFrom } from '../../cli/command.js';
+
+export interface MoveFlags {
+  dryRun?: true;
+  cancel?: true;
+  throttle?: number;
+  /** In percent. */
+  tolerance?: number;
+  trafficSeconds?: number;
+  json?: true;
+}
+
+export const moveFlagNames: Readonly<Record<string, string>> = { dryRun: '--dry-run', cancel: '--cancel', throttle: '--throttle' };
+
+/** @param condition begins the help of each flag */
+export function withMoveFlags(command: Command, condition: string = ''): Command {
+  const cancel = new Option('--cancel', `${condition}take back the running moves, and remove their throttles`);
+  return command
+    .option('--dry-run', `${condition}print the plan, and change nothing`)
+    .option('--throttle <bytes/s>', `${condition}the limit of each broker for copying replicas (default: 52428800)`, numberFrom(1))
+    .addOption(cancel.conflicts(['dryRun', 'throttle', 'tolerance', 'trafficSeconds']));
+}
+
+export function brokerIds(text: string): number[] {
+  return text.split(',').map(numberFrom(0));
+}

@@ -1,0 +1,46 @@
+/** `millrace health --can-stop`. */
+import type { Admin } from '@millrace/admin';
+import { type CheckedPartition, stopProblem } from '@millrace/broker/internal';
+import { describedConfigs, describedTopics, topicNames } from '../cli/admin-results.js';
+import { nodesAt, type ClusterNode } from '../cli/cluster.js';
+import { ToolError } from '../cli/tool.js';
+
+const TOPICS_AT_ONCE = 50;
+
+/**
+ * Returns the ID of the node.
+ * @param node its ID, or the address of its broker
+ * @throws ToolError with the reason if it must not stop
+ */
+export async function checkCanStop(admin: Admin, node: number | string, skipsUnavoidable: boolean): Promise<number> {
+  const { brokers: nodes } = await admin.describeCluster();
+  const { voters, observers } = await admin.describeMetadataQuorum();
+  const nodeId = typeof node === 'number' ? node : idOf(node, nodes);
+  const known = [...nodes.map((broker) => broker.nodeId), ...[...voters, ...observers].map(({ replicaId }) => replicaId)];
+  if (!known.includes(nodeId)) throw new ToolError(`the cluster has no running node ${nodeId}`);
+  const names = await topicNames(admin);
+  const topics = (await describedTopics(admin, names)).filter(({ partitions }) =>
+    partitions.some(({ inSyncReplicas }) => inSyncReplicas.includes(nodeId)),
+  );
+  const partitions: CheckedPartition[] = [];
+  for (let at = 0; at < topics.length; at += TOPICS_AT_ONCE) {
+    const described = topics.slice(at, at + TOPICS_AT_ONCE).map(async ({ topic, partitions: ofTopic }) => {
+      const settings = await describedConfigs(admin, { type: 'topic', name: topic });
+      const minInSyncReplicas = Number(settings.find(({ name }) => name === 'min.insync.replicas')?.value ?? 1);
+      for (const { partition, replicas, inSyncReplicas: isr } of ofTopic)
+        partitions.push({ topic, partition, replicas, isr, minInSyncReplicas });
+    });
+    await Promise.all(described);
+  }
+  const problem = stopProblem({ nodeId, partitions, voters, skipsUnavoidable });
+  if (problem !== null) throw new ToolError(`without node ${nodeId}, ${problem}`);
+  return nodeId;
+}
+
+/** A guess could allow stopping the wrong node, so the address must be the advertised one. */
+function idOf(address: string, nodes: readonly ClusterNode[]): number {
+  const matching = nodesAt(address, nodes);
+  if (matching.length !== 1)
+    throw new ToolError(`${address} is not the advertised address of one broker. Name the node: --can-stop <node-id>`);
+  return matching[0]!.nodeId;
+}

@@ -1,0 +1,78 @@
+/** `millrace certificates`: an authority, and certificates of nodes and clients, for development. */
+import { isAbsolute, join, resolve } from 'node:path';
+import type { Command } from 'commander';
+import type { KeyPair } from '@millrace/key-stores';
+import { parseFlags, repeated, toolCommand, wholeNumber } from '../cli/command.js';
+import type { ToolIo } from '../cli/io.js';
+import { ToolError, type Tool } from '../cli/tool.js';
+
+interface CertificateFlags {
+  directory: string;
+  node?: string[];
+  client?: string[];
+  days: number;
+}
+
+const AUTHORITY_DAYS = 3650;
+/** Clocks of other machines may be a little behind. */
+const HOUR_MS = 3_600_000;
+
+export const certificatesTool: Tool = {
+  async run(args, io) {
+    const flags = parseFlags<CertificateFlags>(certificatesCommand(io), args);
+    const directory = isAbsolute(flags.directory) ? flags.directory : resolve(flags.directory);
+    const nodes = (flags.node ?? (flags.client === undefined ? ['localhost,127.0.0.1,::1'] : [])).map((hosts) => hosts.split(','));
+    const clients = flags.client ?? (flags.node === undefined ? ['client'] : []);
+    const names = [...nodes.map(([name = '']) => name), ...clients];
+    for (const name of names) checkName(name, names);
+    const { createCertificate } = await import('@millrace/key-stores');
+    const validFromMs = io.nowMs() - HOUR_MS;
+    const authority =
+      readAuthority(directory, io) ??
+      createCertificate({ commonName: 'Millrace CA', issuer: null, validFromMs, validForDays: AUTHORITY_DAYS });
+    io.writeSecret(join(directory, 'ca.key'), authority.key);
+    io.writeText(join(directory, 'ca.pem'), authority.cert);
+    const write = (name: string, hosts: readonly string[], settings: readonly string[]): void => {
+      const { key, cert } = createCertificate({ commonName: name, issuer: authority, hosts, validFromMs, validForDays: flags.days });
+      io.writeSecret(join(directory, `${name}.pem`), key + cert + authority.cert);
+      const stores = [
+        'ssl.keystore.type=PEM',
+        `ssl.keystore.location=${join(directory, `${name}.pem`)}`,
+        'ssl.truststore.type=PEM',
+        `ssl.truststore.location=${join(directory, 'ca.pem')}`,
+      ];
+      io.writeText(join(directory, `${name}.properties`), `${[...settings, ...stores].join('\n')}\n`);
+    };
+    for (const hosts of nodes) {
+      write(hosts[0]!, hosts, ['ssl.client.auth=required']);
+      io.out(`Node ${hosts[0]}: add the lines of ${join(flags.directory, `${hosts[0]}.properties`)} to its server.properties.`);
+    }
+    for (const name of clients) {
+      write(name, [], ['security.protocol=SSL']);
+      io.out(`Client ${name}: use --command-config ${join(flags.directory, `${name}.properties`)}.`);
+    }
+    io.out(`All of them trust ${join(flags.directory, 'ca.pem')}. Keep ca.key secret: it signs further certificates.`);
+    return 0;
+  },
+  commands: (io) => ({ '': certificatesCommand(io) }),
+};
+
+function certificatesCommand(io: ToolIo): Command {
+  return toolCommand('Create an authority, and certificates of nodes and clients, for development.', io)
+    .option('--directory <path>', 'where the files are created; an authority that is there is used again', 'certificates')
+    .addOption(repeated('--node <host,…>', 'a node with its host names and addresses; may be given several times (default: localhost)'))
+    .addOption(repeated('--client <name>', 'a client; may be given several times (default: client)'))
+    .option('--days <number>', 'how long the certificates are valid', wholeNumber, 365);
+}
+
+/** Names become parts of file names. */
+function checkName(name: string, all: readonly string[]): void {
+  if (!/^[\w.@:-]+$/.test(name) || name.startsWith('.') || name === 'ca')
+    throw new ToolError(`${name === '' ? 'An empty name' : name} cannot be the name of a node or client: use letters, digits and hyphens`);
+  if (all.indexOf(name) !== all.lastIndexOf(name)) throw new ToolError(`${name} is given twice`);
+}
+
+function readAuthority(directory: string, io: ToolIo): KeyPair | null {
+  const path = join(directory, 'ca.key');
+  return io.exists(path) ? { key: io.readText(path), cert: io.readText(join(directory, 'ca.pem')) } : null;
+}

@@ -1,0 +1,151 @@
+/** A consumer with the settings of Kafka's properties. */
+import { consumerTable, type Settings } from '@millrace/config';
+import {
+  Consumer,
+  ShareConsumer,
+  type AssignorName,
+  type AutoOffsetReset,
+  type ConsumerOptions,
+  type ConsumerRecord,
+  type ShareConsumerOptions,
+  consumerOptionTable,
+  shareConsumerOptionTable,
+} from '@millrace/consumer';
+import type { Platform } from '@millrace/platform';
+import { clientOptions, clientSettings } from '../../cli/client-settings.js';
+import { CONNECT_LIMIT_MS } from '../../cli/cluster.js';
+import { watchConnections } from '../../cli/connection-watch.js';
+import { durationMs } from '../consumer-groups/datetime.js';
+import type { ToolIo } from '../../cli/io.js';
+import { ToolError } from '../../cli/tool.js';
+import type { ConsumedRecord, ConsumerPort, ShareConsumerPort, StartOffset } from './ports.js';
+
+/** Runs `consume` until it ends, or no broker can be reached. `addressOrigin` is `ClusterAddress.origin`. */
+export async function withConsumer<Port extends Pick<ConsumerPort, 'close'>>(
+  connect: (platform: Platform) => Port,
+  consume: (consumer: Port) => Promise<number>,
+  addressOrigin: string | null,
+  io: ToolIo,
+): Promise<number> {
+  const watch = watchConnections({ origin: addressOrigin, limitMs: CONNECT_LIMIT_MS, io });
+  const consumer = connect(watch.platform);
+  try {
+    const code = await Promise.race([consume(consumer), watch.unreachable]);
+    await consumer.close();
+    return code;
+  } catch (error) {
+    await consumer.close(watch.isReached ? undefined : 0);
+    throw error;
+  }
+}
+
+export function connectConsumer(properties: Readonly<Record<string, string>>, platform: Platform): ConsumerPort {
+  const consumer = new Consumer({ ...consumerOptions(clientSettings(consumerTable, properties)), platform });
+  return {
+    subscribe: (topics) => consumer.subscribe(topics instanceof RegExp ? { pattern: topics } : topics),
+    assign: (topic, partition, from) => assign(consumer, topic, partition, from),
+    poll: async (timeoutMs) => (await consumer.poll({ timeoutMs })).records.map(consumedRecord),
+    putBack: (records) => {
+      // In reverse order, so that the position of a partition ends at its first record.
+      for (const { topic, partition, offset } of records.toReversed()) consumer.seek({ topic, partition }, offset);
+    },
+    wakeup: () => consumer.wakeup(),
+    close: (timeoutMs) => consumer.close(timeoutMs === undefined ? {} : { timeoutMs }),
+  };
+}
+
+export function connectShareConsumer(properties: Readonly<Record<string, string>>, platform: Platform): ShareConsumerPort {
+  const consumer = new ShareConsumer({ ...shareConsumerOptions(clientSettings(consumerTable, properties)), platform });
+  return {
+    subscribe: (topic) => consumer.subscribe(topic),
+    poll: async (timeoutMs) => (await consumer.poll({ timeoutMs })).records.map(consumedRecord),
+    acknowledge: (record, type) => consumer.acknowledge(record, type),
+    wakeup: () => consumer.wakeup(),
+    close: (timeoutMs) => consumer.close(timeoutMs === undefined ? {} : { timeoutMs }),
+  };
+}
+
+async function assign(consumer: Consumer, topic: string, partition: number | null, from: StartOffset): Promise<void> {
+  const partitions = partition === null ? await consumer.partitionsFor(topic) : [{ topic, partition }];
+  consumer.assign(partitions);
+  if (from === 'earliest') consumer.seekToBeginning(partitions);
+  else if (from === 'latest') consumer.seekToEnd(partitions);
+  else for (const one of partitions) consumer.seek(one, from);
+}
+
+export function consumerOptions(settings: Settings): ConsumerOptions {
+  const groupId = settings.stringOrNull('group.id');
+  const groupInstanceId = settings.stringOrNull('group.instance.id');
+  const isClassic = settings.string('group.protocol').toLowerCase() === 'classic';
+  const remoteAssignor = settings.stringOrNull('group.remote.assignor');
+  // With the new protocol the broker decides, and the consumer refuses these settings.
+  const hasSetting = (name: string): boolean => isClassic || settings.isGiven(name);
+  return {
+    ...clientOptions(settings, consumerOptionTable),
+    ...(groupId !== null && { groupId }),
+    ...(groupInstanceId !== null && { groupInstanceId }),
+    autoOffsetReset: offsetReset(settings.string('auto.offset.reset')),
+    enableAutoCommit: groupId !== null && settings.boolean('enable.auto.commit'),
+    groupProtocol: isClassic ? 'classic' : 'consumer',
+    ...(remoteAssignor !== null && { groupRemoteAssignor: remoteAssignor }),
+    ...(hasSetting('session.timeout.ms') && { sessionTimeoutMs: settings.int('session.timeout.ms') }),
+    ...(hasSetting('heartbeat.interval.ms') && { heartbeatIntervalMs: settings.int('heartbeat.interval.ms') }),
+    ...(settings.isGiven('partition.assignment.strategy') && {
+      partitionAssignors: settings.list('partition.assignment.strategy').map(assignorOf),
+    }),
+    isolationLevel: settings.string('isolation.level') === 'read_committed' ? 'read_committed' : 'read_uncommitted',
+    clientRack: settings.string('client.rack'),
+  };
+}
+
+const assignorClasses: Readonly<Record<string, AssignorName>> = {
+  RangeAssignor: 'range',
+  RoundRobinAssignor: 'roundrobin',
+  StickyAssignor: 'sticky',
+  CooperativeStickyAssignor: 'cooperative-sticky',
+};
+
+/** A class is named with or without its package. */
+function assignorOf(className: string): AssignorName {
+  const name = className.slice(className.lastIndexOf('.') + 1);
+  if (Object.hasOwn(assignorClasses, name)) return assignorClasses[name]!;
+  throw new ToolError(`partition.assignment.strategy=${className}: expected ${Object.keys(assignorClasses).join(', ')}`);
+}
+
+/** Settings of consumers that have no meaning in a share group. */
+const notForShareGroups = [
+  'auto.offset.reset',
+  'enable.auto.commit',
+  'group.instance.id',
+  'isolation.level',
+  'partition.assignment.strategy',
+  'interceptor.classes',
+  'session.timeout.ms',
+  'heartbeat.interval.ms',
+  'group.protocol',
+  'group.remote.assignor',
+];
+
+export function shareConsumerOptions(settings: Settings): ShareConsumerOptions {
+  for (const name of notForShareGroups) if (settings.isGiven(name)) throw new ToolError(`${name} cannot be set when using a share group.`);
+  return {
+    ...clientOptions(settings, shareConsumerOptionTable),
+    groupId: settings.stringOrNull('group.id') ?? '',
+    // The tool acknowledges each record that it has printed.
+    shareAcknowledgementMode: 'explicit',
+    shareAcquireMode: settings.string('share.acquire.mode').toLowerCase() === 'record_limit' ? 'record_limit' : 'batch_optimized',
+    clientRack: settings.string('client.rack'),
+  };
+}
+
+function offsetReset(text: string): AutoOffsetReset {
+  if (text === 'earliest' || text === 'latest' || text === 'none') return text;
+  return { byDurationMs: durationMs(text.slice('by_duration:'.length)) };
+}
+
+function consumedRecord(record: ConsumerRecord): ConsumedRecord {
+  const { topic, partition, offset, timestamp, timestampType, deliveryCount, key, value, headers } = record;
+  // Kafka's tool prints no epoch for the records of share groups.
+  const leaderEpoch = record.leaderEpoch < 0 || deliveryCount !== null ? null : record.leaderEpoch;
+  return { topic, partition, offset, timestamp, timestampType, leaderEpoch, deliveryCount, key, value, headers };
+}

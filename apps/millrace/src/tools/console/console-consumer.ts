@@ -1,0 +1,43 @@
+/** `kafka-console-consumer`: prints records as they arrive. */
+import { nodeRandom } from '@millrace/platform';
+import type { ToolIo } from '../../cli/io.js';
+import { oneLine } from '../../cli/run-tool.js';
+import type { Tool } from '../../cli/tool.js';
+import { consoleConsumerOptions, consumerCommand, type ConsoleConsumerOptions } from './console-consumer-options.js';
+import type { ConsumerPort } from './ports.js';
+import { printRecords } from './print-records.js';
+
+export const consoleConsumerTool: Tool = {
+  async run(args, io) {
+    const options = await consoleConsumerOptions(args, io, nodeRandom().below(100_000));
+    const { connectConsumer, withConsumer } = await import('./connect-consumer.js');
+    return withConsumer(
+      (platform) => connectConsumer(options.properties, platform),
+      (consumer) => consumeToConsole(options, consumer, io),
+      options.addressOrigin,
+      io,
+    );
+  },
+  commands: (io) => ({ '': consumerCommand(io) }),
+};
+
+export function consumeToConsole(options: ConsoleConsumerOptions, consumer: ConsumerPort, io: ToolIo): Promise<number> {
+  const { topics, partition, from, skipMessageOnError } = options;
+  return printRecords(
+    options,
+    {
+      begin: () => {
+        if (typeof topics === 'string' && partition !== null) return consumer.assign(topics, partition, from);
+        return consumer.subscribe(typeof topics === 'string' ? [topics] : topics);
+      },
+      poll: (timeoutMs) => consumer.poll(timeoutMs),
+      wakeup: () => consumer.wakeup(),
+      onError: (_record, error) => {
+        if (!skipMessageOnError) throw error;
+        io.err(`Error processing message, skipping this message: ${oneLine(error)}`);
+      },
+      onRest: (records) => consumer.putBack(records),
+    },
+    io,
+  );
+}

@@ -1,0 +1,144 @@
+/** `kafka-console-producer`: sends each line of standard input as a record. */
+import { CONNECT_LIMIT_MS } from '../../cli/cluster.js';
+import type { ToolIo } from '../../cli/io.js';
+import { recordCounter } from '../../cli/progress.js';
+import { oneLine } from '../../cli/run-tool.js';
+import { ToolError, type Tool } from '../../cli/tool.js';
+import { consoleProducerOptions, producerCommand, type ConsoleProducerOptions } from './console-producer-options.js';
+import { linesOf, type Line } from './input-lines.js';
+import { recordOfJsonLine, type PartEncoder } from './json-line.js';
+import { isBlankWithoutSeparator, parseBinaryLine, parseLine } from './line-reader.js';
+import type { ProducerPort, RecordToSend } from './ports.js';
+import { plainSerializers } from './serializers.js';
+
+/** Reading pauses while this many records are not acknowledged. */
+const MAX_UNACKNOWLEDGED = 10_000;
+
+export const consoleProducerTool: Tool = {
+  async run(args, io) {
+    const options = consoleProducerOptions(args, io);
+    const encoders = { key: await partEncoder(options, 'key'), value: await partEncoder(options, 'value') };
+    const { connectProducer, watchConnections } = await import('./connect-producer.js');
+    const watch = watchConnections({ origin: options.addressOrigin, limitMs: CONNECT_LIMIT_MS, io });
+    const producer = connectProducer(options.properties, watch.platform);
+    try {
+      const code = await Promise.race([produceLines(options, producer, io, encoders), watch.unreachable]);
+      await producer.close();
+      return code;
+    } catch (error) {
+      // Without a broker, closing would wait for the delivery timeout.
+      await producer.close(watch.isReached ? undefined : 0);
+      throw error;
+    } finally {
+      io.closeInput();
+    }
+  },
+  commands: (io) => ({ '': producerCommand(io) }),
+};
+
+type Encoders = Readonly<Record<'key' | 'value', PartEncoder>>;
+
+const asText: PartEncoder = { kind: 'string', encode: (text) => text };
+
+/** Fetches or registers schemas now, so that a mistake ends the tool before the first line. */
+async function partEncoder(options: ConsoleProducerOptions, part: 'key' | 'value'): Promise<PartEncoder> {
+  const schema = options[`${part}Schema`];
+  const plain = plainSerializers[options[`${part}Format`] ?? 'string'];
+  if (schema === null) return plain === undefined ? asText : { kind: 'plain', encode: plain };
+  const { registrySerializer } = await import('./registry-values.js');
+  return { kind: 'schema', encode: await registrySerializer(options.registry, options.topic, part, schema) };
+}
+
+/**
+ * The exit code: 1 if a record was not acknowledged. With `sync` that record is the last one sent.
+ * @throws ToolError for a line that cannot be read, after the lines before it are sent
+ */
+export async function produceLines(
+  options: ConsoleProducerOptions,
+  producer: ProducerPort,
+  io: ToolIo,
+  encoders: Encoders = { key: asText, value: asText },
+): Promise<number> {
+  const pending = new Set<Promise<void>>();
+  let failures = 0;
+  let number = 0;
+  let wrongLine: unknown = null;
+  const prompt = (): void => void (io.isTerminal && io.write('>'));
+  const count = recordCounter(io, 'Sent');
+  const acknowledged = (): void => void (io.isTerminal || count(1));
+  let isStopped = false;
+  let wake = (): void => {};
+  const release = io.onInterrupt(() => {
+    isStopped = true;
+    wake();
+  });
+  // A race with one promise for Ctrl-C would keep every line in memory until that promise settles.
+  const unlessStopped = <T>(work: Promise<T>): Promise<T | null> =>
+    new Promise((resolve, reject) => {
+      wake = () => resolve(null);
+      if (isStopped) wake();
+      work.then(resolve, reject);
+    });
+  const lines = linesOf(io.input);
+  prompt();
+  for (;;) {
+    const next = await unlessStopped(lines.next()).catch((error: unknown) => {
+      wrongLine = error;
+      return null;
+    });
+    // Ctrl-C leaves the cursor behind the prompt.
+    if (next === null && io.isTerminal) io.out('');
+    if (next === null || next.done) break;
+    number++;
+    if (isSkipped(next.value, options, encoders)) {
+      prompt();
+      continue;
+    }
+    const record = await encodeLine(next.value, number, options, encoders).catch((error: unknown) => {
+      wrongLine = error;
+      return null;
+    });
+    if (record === null) break;
+    const sent = producer.send(options.topic, record).then(acknowledged, (error: unknown) => {
+      failures++;
+      io.err(`Error when sending message to topic ${options.topic}: ${oneLine(error)}`);
+    });
+    pending.add(sent);
+    void sent.then(() => pending.delete(sent));
+    if (options.sync) await unlessStopped(sent);
+    else if (pending.size >= MAX_UNACKNOWLEDGED) await unlessStopped(Promise.race(pending));
+    // With --sync, later records would overtake the one that failed.
+    if (options.sync && failures > 0) break;
+    prompt();
+  }
+  release();
+  await producer.flush();
+  await Promise.all(pending);
+  if (wrongLine !== null) throw wrongLine;
+  return failures === 0 ? 0 : 1;
+}
+
+/** A blank line is a record only where a value may be any text. */
+function isSkipped(line: Line, { json, reader }: ConsoleProducerOptions, { value }: Encoders): boolean {
+  if (typeof line !== 'string') return false;
+  if (json) return line.trim() === '';
+  if (reader.parseKey || reader.parseHeaders) return isBlankWithoutSeparator(line, reader);
+  return value.kind !== 'string' && value.encode !== plainSerializers['bytes'] && line.trim() === '' && line !== reader.nullMarker;
+}
+
+async function encodeLine(line: Line, number: number, { json, reader }: ConsoleProducerOptions, encoders: Encoders): Promise<RecordToSend> {
+  const record = json ? null : typeof line === 'string' ? parseLine(line, number, reader) : parseBinaryLine(line, number, reader);
+  const encoded = (part: Line | null, encoder: PartEncoder): Line | null | Promise<Line | null> =>
+    part === null || encoder.kind === 'string' ? part : encoder.encode(textOf(part));
+  try {
+    if (record === null) return await recordOfJsonLine(textOf(line), encoders);
+    return { key: await encoded(record.key, encoders.key), value: await encoded(record.value, encoders.value), headers: record.headers };
+  } catch (error) {
+    throw new ToolError(`line ${number}: ${oneLine(error)}`);
+  }
+}
+
+function textOf(line: Line): string {
+  if (typeof line !== 'string') throw new ToolError('a character is not valid UTF-8. Save the input as UTF-8.');
+  return line;
+}

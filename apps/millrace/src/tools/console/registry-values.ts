@@ -1,0 +1,63 @@
+/** Keys and values that follow schemas of a registry, as JSON text. Loaded only if a registry is used. */
+import { RegistryError, SchemaRegistryClient, type Part, type RegisteredSchema, type SchemaToRegister } from '@millrace/serde';
+import { JsonTextDecoder, jsonTextEncoder, schemaIdOf, type DecodedText, type JsonTextEncoder } from '@millrace/serde/internal';
+import type { SchemaType } from '@millrace/schema';
+import { oneLine } from '../../cli/run-tool.js';
+import { naming } from '../schema/schema-call.js';
+import { ToolError } from '../../cli/tool.js';
+import type { SchemaFlags, SchemaFormat } from './console-producer-options.js';
+import type { Deserializer } from './deserializers.js';
+import type { ConsumedRecord } from './ports.js';
+
+export interface RegistryAccess {
+  urls: string;
+  /** `name:password` */
+  user: string | undefined;
+}
+
+function connect({ urls, user }: RegistryAccess): SchemaRegistryClient {
+  const split = user?.indexOf(':') ?? -1;
+  const auth = user === undefined ? {} : { auth: { username: user.slice(0, split), password: user.slice(split + 1) } };
+  return new SchemaRegistryClient({ urls, maxRetries: 1, ...auth });
+}
+
+const utf8 = new TextEncoder();
+
+/** Decodes what was written with a schema. Other bytes are printed as they are, or refused if `isStrict`. */
+export function registryDeserializer(access: RegistryAccess, part: Part, isStrict: boolean): Deserializer {
+  const decoder = new JsonTextDecoder({ registry: connect(access), part });
+  const withSchema = (bytes: Uint8Array, record: ConsumedRecord): Promise<DecodedText> | null => {
+    if (schemaIdOf(bytes, record.headers, part) !== null)
+      return decoder.decode(record.topic, bytes, record.headers) as Promise<DecodedText>;
+    if (!isStrict) return null;
+    throw new ToolError(`offset ${record.offset} of ${record.topic}-${record.partition}: the ${part} was not written with a schema`);
+  };
+  const deserialize = (bytes: Uint8Array, record: ConsumedRecord): Uint8Array | Promise<Uint8Array> =>
+    withSchema(bytes, record)?.then(({ text }) => utf8.encode(text)) ?? bytes;
+  return Object.assign(deserialize, { withSchema });
+}
+
+const schemaTypes: Readonly<Record<SchemaFormat, SchemaType>> = { avro: 'AVRO', json: 'JSON', protobuf: 'PROTOBUF' };
+
+export async function registrySerializer(access: RegistryAccess, topic: string, part: Part, flags: SchemaFlags): Promise<JsonTextEncoder> {
+  const registry = connect(access);
+  return jsonTextEncoder({ registry, part }, topic, await chosenSchema(registry, `${topic}-${part}`, flags));
+}
+
+async function chosenSchema(client: SchemaRegistryClient, subject: string, flags: SchemaFlags): Promise<RegisteredSchema> {
+  const { format, text, id, references } = flags;
+  const wanted = format === null ? undefined : schemaTypes[format];
+  if (text !== undefined && id === undefined) {
+    const parsed = references === undefined ? [] : (JSON.parse(references) as NonNullable<SchemaToRegister['references']>);
+    const own = { schema: text, schemaType: wanted ?? 'AVRO', references: parsed };
+    const registered = await (flags.autoRegister ? client.register(subject, own) : client.lookup(subject, own)).catch(naming(flags.file));
+    return client.schemaById(registered.id, subject);
+  }
+  const found = await (id === undefined ? client.latestVersion(subject) : client.schemaById(id)).catch((error: unknown) => {
+    if (!(error instanceof RegistryError) || !error.isNotFound) throw error;
+    throw new ToolError(`${oneLine(error)} Register a schema first, or give one with --value-schema or --key-schema.`);
+  });
+  if (wanted !== undefined && wanted !== found.schemaType)
+    throw new ToolError(`the schema of ${subject} is of type ${found.schemaType}, not ${wanted}`);
+  return found;
+}

@@ -1,0 +1,59 @@
+/** The CSV format of `--export` and `--from-file`: `topic,partition,offset`, preceded by the group if there are several. */
+import { csvRows, type CsvRow } from '../../cli/csv.js';
+import type { ToolIo } from '../../cli/io.js';
+import { ToolError } from '../../cli/tool.js';
+import type { NewOffset } from './new-offsets.js';
+
+const columnNames = ['group', 'topic', 'partition', 'offset'];
+
+export function resetPlanLine(groupId: string | null, { topic, partition, offset }: NewOffset): string {
+  return [...(groupId === null ? [] : [quoted(groupId)]), quoted(topic), partition, offset].join(',');
+}
+
+export function readResetPlan(file: string, io: ToolIo, groupIds: readonly string[]): Map<string, NewOffset[]> {
+  // A line break in quotes is part of the name of a group.
+  return parseResetPlan(file, io.readText(file, 'verbatim'), groupIds);
+}
+
+/** Returns offsets by group. Lines without a group belong to the one group that flags name. */
+export function parseResetPlan(file: string, text: string, groupIds: readonly string[]): Map<string, NewOffset[]> {
+  const rows = inOrder(file, csvRows(file, text, 3));
+  const isMixed = rows.some(({ fields }) => fields.length === 3) && groupIds.length === 1;
+  const plan = new Map<string, NewOffset[]>();
+  for (const { fields, line } of rows) {
+    const refuse = (cause: string): never => {
+      const expected = groupIds.length === 1 ? 'topic,partition,offset' : 'group,topic,partition,offset';
+      throw new ToolError(`${file}:${line}: ${fields.join(',')}: expected ${expected}${cause}`);
+    };
+    const [groupId = '', topic = '', ...numbers] = fields.length === 3 && groupIds.length === 1 ? [groupIds[0], ...fields] : fields;
+    if (numbers.length !== 2 || topic === '') refuse('');
+    // `orders,0,1,200` would be a line of another group, which nobody asked for.
+    if (isMixed && groupId !== groupIds[0] && /^\d+$/.test(topic)) refuse(', without separators in numbers');
+    const [partition, offset] = numbers.map((text = '') => wholeNumberOf(text) ?? refuse(`, but '${text}' is not a whole number ≥ 0`));
+    if (!plan.has(groupId)) plan.set(groupId, []);
+    plan.get(groupId)!.push({ topic, partition: partition!, offset: offset! });
+  }
+  return plan;
+}
+
+/** If the first row names the columns, they may have any order, and there may be others. */
+function inOrder(file: string, rows: readonly CsvRow[]): readonly CsvRow[] {
+  const names = rows[0]?.fields.map((name) => name.toLowerCase().replace(/^new[-_ ]|[-_ ]?id$/, '')) ?? [];
+  const [group = -1, ...others] = columnNames.map((name) => names.indexOf(name));
+  if (others.includes(-1)) return rows;
+  const indexes = group < 0 ? others : [group, ...others];
+  return rows.slice(1).map(({ fields, line }) => {
+    if (fields.length > names.length) throw new ToolError(`${file}:${line}: ${fields.join(',')}: expected ${names.length} fields`);
+    return { fields: indexes.map((index) => fields[index] ?? ''), line };
+  });
+}
+
+/** Spreadsheets add `.0` or `.00`. `1.000` and `1,200` may have separators of thousands, and `1.2E+11` has lost digits. */
+function wholeNumberOf(text: string): number | null {
+  const digits = /^\+?(\d{1,15})(?:[.,]00?)?$/.exec(text)?.[1];
+  return digits === undefined ? null : Number(digits);
+}
+
+function quoted(text: string): string {
+  return /[",\s]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}

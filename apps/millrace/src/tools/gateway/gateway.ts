@@ -1,0 +1,87 @@
+/** `millrace gateway`: lets clients in browsers reach a cluster over WebSocket, until Ctrl-C. */
+import { type Command, InvalidArgumentError } from 'commander';
+import { clusterAddress } from '../../cli/cluster.js';
+import { parseFlags, propertiesFile, repeated, toolCommand, wholeNumber } from '../../cli/command.js';
+import type { ToolIo } from '../../cli/io.js';
+import { oneLine } from '../../cli/run-tool.js';
+import { type Tool, ToolError } from '../../cli/tool.js';
+
+interface GatewayFlags {
+  bootstrapServer?: string;
+  commandConfig?: string;
+  allowedOrigin?: string[];
+  host: string;
+  port: number;
+  tlsCertificate?: string;
+  allowAnonymous?: true;
+  maxConnections: number;
+  maxConnectionsPerIp: number;
+}
+
+export const gatewayTool: Tool = {
+  async run(args, io) {
+    const flags = parseFlags<GatewayFlags>(gatewayCommand(io), args);
+    const { host, port, tlsCertificate, maxConnections, maxConnectionsPerIp } = flags;
+    const origins = checkedOrigins(flags.allowedOrigin ?? []);
+    const properties = propertiesFile(io, flags.commandConfig);
+    const { servers } = clusterAddress(flags.bootstrapServer, properties, io);
+    const [{ startGateway }, { adminTable }, { clientOptions, clientSettings }] = await Promise.all([
+      import('./gateway-server.js'),
+      import('@millrace/config'),
+      import('../../cli/client-settings.js'),
+    ]);
+    const client = clientOptions(clientSettings(adminTable, { ...properties, 'bootstrap.servers': servers }));
+    const isOpen = !['127.0.0.1', '::1', 'localhost'].includes(host);
+    if (isOpen && client.sasl === undefined && flags.allowAnonymous !== true)
+      throw new ToolError(
+        `--host ${host}: everybody who reaches this address could use the cluster without a login. Use a SASL listener and --command-config, or add --allow-anonymous.`,
+      );
+    const interrupted = new Promise<void>((resolve) => void io.onInterrupt(resolve));
+    const certificate = tlsCertificate === undefined ? null : io.readText(tlsCertificate, 'properties');
+    const warn = (line: string): void => io.err(line);
+    const gateway = await startGateway({ client, origins, host, port, certificate, maxConnections, maxConnectionsPerIp, warn }).catch(
+      (error: unknown) => {
+        throw new ToolError(`The gateway did not start: ${oneLine(error)}`);
+      },
+    );
+    io.out(`The gateway to ${servers} is on ${gateway.url}. Ctrl-C stops it.`);
+    if (isOpen && certificate === null)
+      io.err('Logins and records reach the gateway unencrypted. Add --tls-certificate, or let only a proxy with HTTPS reach it.');
+    await interrupted;
+    await gateway.stop();
+    return 0;
+  },
+  commands: (io) => ({ '': gatewayCommand(io) }),
+};
+
+function gatewayCommand(io: ToolIo): Command {
+  return toolCommand('Let clients in browsers reach a cluster over WebSocket.', io)
+    .option('--bootstrap-server <host:port,…>', 'the brokers to connect to (default: MILLRACE_BOOTSTRAP_SERVERS or 127.0.0.1:9092)')
+    .option('--command-config <file>', 'a properties file with client settings; its login is used only to list the brokers')
+    .addOption(
+      repeated('--allowed-origin <origin>', 'pages that may connect, such as http://localhost:5173; required, may be given several times'),
+    )
+    .option('--host <address>', 'the address to listen on; any other than this machine needs a SASL listener', '127.0.0.1')
+    .option('--port <port>', 'the port to listen on; 0 for a free one', wholeNumber, 9080)
+    .option('--tls-certificate <file>', 'serve wss://, with the private key and the certificate chain in this PEM file')
+    .option('--allow-anonymous', 'listen on another address although the brokers require no login')
+    .option('--max-connections <count>', 'the limit for all clients together', limit, 1000)
+    .option('--max-connections-per-ip <count>', 'the limit for one address; raise it behind a proxy', limit, 100);
+}
+
+function limit(text: string): number {
+  const count = wholeNumber(text);
+  if (count < 1) throw new InvalidArgumentError('Expected at least 1.');
+  return count;
+}
+
+/** Returns them as browsers send them. */
+function checkedOrigins(given: readonly string[]): string[] {
+  if (given.length === 0) throw new ToolError('Name the pages that may connect, such as --allowed-origin http://localhost:5173.');
+  return given.map((text) => {
+    if (/^https?:\/\/[^/*?#@]+\/?$/i.test(text) && URL.canParse(text)) return new URL(text).origin;
+    throw new ToolError(
+      `--allowed-origin ${text}: expected scheme, host and port without a path or wildcard, such as https://shop.example.`,
+    );
+  });
+}

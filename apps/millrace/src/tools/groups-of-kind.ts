@@ -1,0 +1,93 @@
+/** What `kafka-share-groups` and `kafka-streams-groups` do alike: listing and deleting groups. */
+import type { Admin } from '@millrace/admin';
+import { succeeded, withPrintedType } from '../cli/admin-results.js';
+import type { ToolIo } from '../cli/io.js';
+import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
+import { printable } from '../cli/printable.js';
+import { oneLine } from '../cli/run-tool.js';
+import { ToolError } from '../cli/tool.js';
+
+export interface GroupKind {
+  readonly type: 'share' | 'streams';
+  readonly states: readonly string[];
+  /** What is wrong with a group that is not in the list. */
+  readonly unknown: string;
+}
+
+/** @param options `state` is true without names: then all states are shown */
+export async function listGroupsOfKind(
+  { type, states }: GroupKind,
+  { state, json }: { state?: string | true; json?: true },
+  admin: Admin,
+  io: ToolIo,
+): Promise<number> {
+  const wanted = state === undefined || state === true ? null : state.split(',').map((name) => stateNamed(name, state, states));
+  const groups = await admin.listGroups({ types: [type], ...(wanted !== null && { states: wanted }) });
+  if (json) printJson(io, groups.map(withPrintedType));
+  else if (state === undefined) for (const { groupId } of groups) io.out(printable(groupId));
+  else {
+    const width = columnWidth(
+      groups.map(({ groupId }) => groupId),
+      15,
+    );
+    printHeading(io, `${cell('GROUP', width)} STATE`);
+    for (const { groupId, state: name } of groups) io.out(`${cell(groupId, width)} ${name}`);
+  }
+  return 0;
+}
+
+function stateNamed(name: string, given: string, states: readonly string[]): string {
+  const found = states.find((state) => state.toLowerCase() === name.trim().toLowerCase());
+  if (found === undefined) throw new ToolError(`Invalid state list '${given}'. Valid states are: ${states.join(', ')}`);
+  return found;
+}
+
+/** The groups that flags name, or all of this kind. */
+export async function selectGroupsOfKind(
+  { type }: GroupKind,
+  { group, allGroups }: { group?: string[]; allGroups?: true },
+  admin: Admin,
+): Promise<string[]> {
+  return allGroups ? (await admin.listGroups({ types: [type] })).map(({ groupId }) => groupId) : [...new Set(group)];
+}
+
+/** Deletes those without members, and returns them. */
+export async function deleteGroupsOfKind(
+  { type, unknown }: GroupKind,
+  groupIds: readonly string[],
+  admin: Admin,
+  io: ToolIo,
+): Promise<string[]> {
+  const known = new Map((await admin.listGroups({ types: [type] })).map((group) => [group.groupId, group.state]));
+  const deleted: string[] = [];
+  const failures: string[] = [];
+  for (const groupId of groupIds) {
+    const state = known.get(groupId);
+    const problem =
+      state === undefined
+        ? `Group '${groupId}' ${unknown}.`
+        : state === 'Empty'
+          ? await problemOf(async () => void succeeded(await admin.deleteConsumerGroups([groupId])))
+          : `${type === 'share' ? 'Share' : 'Streams'} group '${groupId}' is not EMPTY.`;
+    if (problem === null) deleted.push(groupId);
+    else failures.push(`* Group '${groupId}' could not be deleted due to: ${problem}`);
+  }
+  const names = `'${deleted.join("', '")}'`;
+  if (failures.length === 0) io.out(`Deletion of requested ${type} groups (${names}) was successful.`);
+  else {
+    io.err(`\nError: Deletion of some ${type} groups failed:`);
+    for (const failure of failures) io.err(failure);
+    if (deleted.length > 0) io.out(`\nThese ${type} groups were deleted successfully: ${names}`);
+  }
+  return deleted;
+}
+
+/** Returns the message of the error, or null. */
+export async function problemOf(run: () => Promise<void>): Promise<string | null> {
+  try {
+    await run();
+    return null;
+  } catch (error) {
+    return oneLine(error);
+  }
+}

@@ -1,0 +1,128 @@
+/** Copies records until the process is interrupted. Offsets are committed only after the target has acknowledged the records. */
+import { consumerTable, producerTable } from '@millrace/config';
+import { Consumer, type ConsumerRecord } from '@millrace/consumer';
+import { nodePlatform, type Platform } from '@millrace/platform';
+import { Producer } from '@millrace/producer';
+import { clientSettings } from '../../cli/client-settings.js';
+import { consumerOptions } from '../console/connect-consumer.js';
+import { producerOptions } from '../console/connect-producer.js';
+import type { ToolIo } from '../../cli/io.js';
+import { FLOW_INTERVAL_MS } from '../../cli/progress.js';
+import { oneLine } from '../../cli/run-tool.js';
+import type { MirrorOptions } from './mirror-maker.js';
+
+/** Polls whose records may wait for the target at a time. */
+const MAX_POLLS_IN_FLIGHT = 20;
+
+export async function mirror(options: MirrorOptions, io: ToolIo): Promise<number> {
+  const platform = nodePlatform({ log: { level: 'warn', write: (text) => io.err(text.trimEnd()) } });
+  const producer = new Producer({ ...producerOptions(clientSettings(producerTable, options.producer)), platform });
+  const copied = { records: 0 };
+  const streams = Array.from({ length: options.streams }, () => new Stream(options, producer, platform, io, copied));
+  const stopReporting = reportCopied(copied, platform, io);
+  io.progress(
+    `Copying topics from ${options.consumer['bootstrap.servers']} to ${options.producer['bootstrap.servers']}. Stop with Ctrl-C.`,
+  );
+  const stopAll = (): void => streams.forEach((stream) => stream.stop());
+  const removeHandler = io.onInterrupt(stopAll);
+  try {
+    // If one fails, the others must not go on alone: their process has to end, so that it is started again.
+    await Promise.all(streams.map((stream) => stream.run().finally(stopAll)));
+    return 0;
+  } finally {
+    removeHandler();
+    stopReporting();
+    await producer.close();
+    io.progress(`Copied a total of ${copied.records} records.`);
+  }
+}
+
+/** Prints the number whenever it has changed. A timer does it, so that the last records before a pause are reported too. */
+function reportCopied(copied: { readonly records: number }, { timers }: Platform, io: ToolIo): () => void {
+  let reported = 0;
+  const report = (): void => {
+    if (copied.records > reported) io.progress(`Copied ${copied.records} records so far.`);
+    reported = copied.records;
+    timer = timers.schedule(FLOW_INTERVAL_MS, report);
+  };
+  let timer = timers.schedule(FLOW_INTERVAL_MS, report);
+  return () => timer.cancel();
+}
+
+/** One consumer of the group, and the records that it has given to the producer. */
+class Stream {
+  readonly #options: MirrorOptions;
+  readonly #producer: Producer;
+  readonly #platform: Platform;
+  readonly #io: ToolIo;
+  readonly #consumer: Consumer;
+  /** Shared by all streams. */
+  readonly #copied: { records: number };
+  /** One promise for the records of each poll, oldest first. They never reject. */
+  readonly #inFlight: Promise<void>[] = [];
+  #failure: Error | null = null;
+  #isStopped = false;
+
+  constructor(options: MirrorOptions, producer: Producer, platform: Platform, io: ToolIo, copied: { records: number }) {
+    this.#copied = copied;
+    this.#options = options;
+    this.#producer = producer;
+    this.#platform = platform;
+    this.#io = io;
+    this.#consumer = new Consumer({
+      ...consumerOptions(clientSettings(consumerTable, options.consumer)),
+      platform,
+      rebalanceListener: { onAssigned: (added) => this.#reportAssigned(added.length), onRevoked: () => this.#commit(), onLost: () => {} },
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#consumer.wakeup();
+  }
+
+  async run(): Promise<void> {
+    const { clock } = this.#platform;
+    this.#consumer.subscribe({ pattern: this.#options.topics });
+    try {
+      for (let nextCommitMs = clock.monotonic() + this.#options.commitIntervalMs; !this.#isStopped && this.#failure === null;) {
+        const records = await this.#consumer.poll();
+        if (!records.isEmpty) this.#inFlight.push(this.#send(records.records));
+        if (this.#inFlight.length > MAX_POLLS_IN_FLIGHT) await this.#inFlight.shift();
+        if (clock.monotonic() < nextCommitMs) continue;
+        // After a failure, or in a rebalance, the next commit includes these offsets.
+        await this.#commit().catch((error: Error) => this.#io.err(`The offsets could not be committed yet: ${oneLine(error)}`));
+        nextCommitMs = clock.monotonic() + this.#options.commitIntervalMs;
+      }
+    } finally {
+      // Gives up the partitions, which commits.
+      await this.#consumer.close();
+    }
+    if (this.#failure !== null) throw this.#failure;
+  }
+
+  #reportAssigned(added: number): void {
+    if (added > 0) this.#io.progress(`Copying ${added} more partition${added === 1 ? '' : 's'}.`);
+  }
+
+  async #send(records: readonly ConsumerRecord[]): Promise<void> {
+    await Promise.all(
+      records.map(({ topic, key, value, headers, timestamp }) =>
+        this.#producer.send({ topic, key, value, headers, ...(timestamp >= 0 && { timestamp }) }).then(
+          () => void this.#copied.records++,
+          (error: Error) => {
+            if (this.#options.abortsOnFailure) this.#failure ??= error;
+            else this.#io.err(`A record of ${topic} could not be written and is left out: ${oneLine(error)}`);
+          },
+        ),
+      ),
+    );
+  }
+
+  /** After a failure nothing is committed, so that the next run starts before the record. */
+  async #commit(): Promise<void> {
+    const positions = this.#consumer.consumedOffsets();
+    await Promise.all(this.#inFlight.splice(0));
+    if (this.#failure === null) await this.#consumer.commit(positions);
+  }
+}

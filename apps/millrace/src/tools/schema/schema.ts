@@ -1,0 +1,169 @@
+/** `millrace schema`: work with a schema registry, ours or Confluent's. Kafka has no such tool. */
+import type { SchemaRegistryClient, SchemaRegistryOptions } from '@millrace/serde/registry';
+import { Option, type Command } from 'commander';
+import { parseFlags, repeated, toolCommand, withJson } from '../../cli/command.js';
+import type { ToolIo } from '../../cli/io.js';
+import { ToolError, type Tool } from '../../cli/tool.js';
+import type { SchemaCall, SchemaFlags } from './schema-call.js';
+
+interface Action {
+  readonly usage: string;
+  readonly summary: string;
+  readonly declare: (command: Command) => Command;
+  readonly load: () => Promise<(call: SchemaCall) => Promise<number>>;
+}
+
+const typeOption = (): Option =>
+  new Option('--type <type>', 'the type of the schema (default: by the file name, .avsc, .json or .proto)').choices([
+    'AVRO',
+    'JSON',
+    'PROTOBUF',
+  ]);
+const referenceOption = (): Option =>
+  repeated('--reference <name=subject:version>', 'a schema that this one references; may be given several times');
+const versionOption = (text: string): Option => new Option('--version <version>', text);
+
+const actions: Readonly<Record<string, Action>> = {
+  register: {
+    usage: '<subject> <file>',
+    summary: 'register a schema and print its version and ID',
+    declare: (command) =>
+      command
+        .addOption(typeOption())
+        .addOption(referenceOption())
+        .option('--normalize', 'register the normalized form of the schema')
+        .option('--json', 'print JSON'),
+    load: async () => (await import('./subject-actions.js')).registerSchema,
+  },
+  get: {
+    usage: '[subject]',
+    summary: 'print a schema, by its subject or ID',
+    declare: (command) =>
+      command
+        .addOption(versionOption('a number, or latest'))
+        .option('--id <id>', 'the ID, instead of a subject')
+        .option('--json', 'print JSON with ID, version, references, metadata and rules'),
+    load: async () => (await import('./subject-actions.js')).getSchema,
+  },
+  list: {
+    usage: '[subject]',
+    summary: 'list subjects, or the versions of a subject',
+    declare: (command) =>
+      withJson(command).option('--prefix <prefix>', 'only subjects with this prefix').option('--deleted', 'include deleted ones'),
+    load: async () => (await import('./subject-actions.js')).listSubjects,
+  },
+  check: {
+    usage: '<subject> <file>',
+    summary: 'check whether a schema could be registered; exit code 1 if not',
+    declare: (command) =>
+      command
+        .addOption(typeOption())
+        .addOption(referenceOption())
+        .addOption(versionOption('compare with this version or latest (default: as the compatibility level of the subject requires)'))
+        .option('--normalize', 'compare the normalized form of the schema')
+        .option('--json', 'print JSON'),
+    load: async () => (await import('./subject-actions.js')).checkSchema,
+  },
+  diff: {
+    usage: '<subject> <from> <to>',
+    summary: 'print the changes between two versions, and whether they are compatible',
+    declare: withJson,
+    load: async () => (await import('./compare-schemas.js')).diffSchemas,
+  },
+  delete: {
+    usage: '<subject>',
+    summary: 'delete a subject, or one version of it',
+    declare: (command) =>
+      command
+        .addOption(versionOption('only this version'))
+        .option('--permanent', 'delete permanently; the version must have been deleted before'),
+    load: async () => (await import('./subject-actions.js')).deleteSchemas,
+  },
+  types: {
+    usage: '<subject...>',
+    summary: 'print TypeScript types for the values of subjects',
+    declare: (command) =>
+      command
+        .addOption(new Option('--long <type>', 'the TypeScript type of Avro longs').choices(['number', 'bigint', 'auto']))
+        .option('--out <file>', 'write to this file'),
+    load: async () => (await import('./compare-schemas.js')).writeTypes,
+  },
+  export: {
+    usage: '',
+    summary: 'print all schemas with their IDs, one per line',
+    declare: (command) =>
+      command.option('--prefix <prefix>', 'only subjects with this prefix').option('--out <file>', 'write to this file'),
+    load: async () => (await import('./transfer-schemas.js')).exportSchemas,
+  },
+  import: {
+    usage: '<file>',
+    summary: 'import schemas that `export` wrote, with the same IDs and versions',
+    declare: (command) => command,
+    load: async () => (await import('./transfer-schemas.js')).importSchemas,
+  },
+};
+
+export const schemaTool: Tool = {
+  run: (args, io) => runSchema(args, io),
+  commands: (io) => ({
+    '': toolCommand('Work with a schema registry.', io),
+    ...Object.fromEntries(Object.entries(actions).map(([name, action]) => [name, actionCommand(name, action, io)])),
+  }),
+};
+
+type Connect = (options: SchemaRegistryOptions) => SchemaRegistryClient | Promise<SchemaRegistryClient>;
+
+const connectRegistry: Connect = async (options) => new (await import('@millrace/serde/registry')).SchemaRegistryClient(options);
+
+/** Tests replace `connect`. */
+export async function runSchema(args: readonly string[], io: ToolIo, connect: Connect = connectRegistry): Promise<number> {
+  const [name = '--help', ...rest] = args;
+  if (name === '--help') {
+    io.out(overview(io.command));
+    return args.length === 0 ? 1 : 0;
+  }
+  const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
+  if (action === undefined) throw new ToolError(`${io.command}: expected ${Object.keys(actions).join(', ')}, got ${name}`);
+  const command = actionCommand(name, action, io);
+  const flags = parseFlags<SchemaFlags>(command, rest);
+  const client = await connect({
+    urls: flags.url ?? io.environment['SCHEMA_REGISTRY_URL'] ?? 'http://localhost:8081',
+    maxRetries: 1,
+    ...authOf(flags),
+  });
+  const run = await action.load();
+  return run({ client, flags, args: command.args, io });
+}
+
+function actionCommand(name: string, action: Action, io: ToolIo): Command {
+  return action.declare(withRegistry(plainCommand(name, action, io)));
+}
+
+/** A command without the common flag `--version`, which means the version of a schema here. */
+function plainCommand(name: string, action: Action, io: ToolIo): Command {
+  const command = toolCommand(action.summary, io, name);
+  const withoutVersion = command.createCommand(command.name());
+  withoutVersion.copyInheritedSettings(command).description(action.summary).helpOption('--help', 'print this').allowExcessArguments(false);
+  return action.usage === '' ? withoutVersion : withoutVersion.arguments(action.usage);
+}
+
+function withRegistry(command: Command): Command {
+  return command
+    .option('--url <url,…>', 'the schema registry (default: SCHEMA_REGISTRY_URL or http://localhost:8081)')
+    .option('--user <name:password>', 'the credentials for basic authentication')
+    .option('--token <token>', 'a bearer token');
+}
+
+function authOf({ user, token }: SchemaFlags): Pick<SchemaRegistryOptions, 'auth'> {
+  if (user !== undefined && token !== undefined) throw new ToolError('Options --user and --token cannot be specified together.');
+  if (token !== undefined) return { auth: { token } };
+  if (user === undefined) return {};
+  const split = user.indexOf(':');
+  if (split < 0) throw new ToolError('--user: expected name:password');
+  return { auth: { username: user.slice(0, split), password: user.slice(split + 1) } };
+}
+
+function overview(command: string): string {
+  const rows = Object.entries(actions).map(([name, { usage, summary }]) => `  ${`${name} ${usage}`.padEnd(32)}${summary}`);
+  return [`Usage: ${command} <action> [options]`, '', ...rows, '', `\`${command} <action> --help\` lists its options.`].join('\n');
+}

@@ -1,0 +1,257 @@
+/** `millrace start`: runs a broker, a controller and a schema registry on this machine until Ctrl-C. */
+import type { RecordValidator, RunningBroker } from '@millrace/broker';
+import type { MetricsServer } from '@millrace/metrics';
+import type { LogLevel } from '@millrace/platform';
+import type { RunningRegistry } from '@millrace/schema-registry';
+import { Command, Option } from 'commander';
+import { DEFAULT_BOOTSTRAP_SERVERS } from '../cli/cluster.js';
+import { keyValues, parseFlags, repeated, toolCommand, wholeNumber } from '../cli/command.js';
+import { LOCAL_NODE, NODE_SERVES, type ToolIo } from '../cli/io.js';
+import { ownCommand } from '../cli/own-command.js';
+import { overridesOfEnvironment } from './start-variables.js';
+import { type Tool, ToolError } from '../cli/tool.js';
+import { startConsoleOf, streamsOption } from './web-console.js';
+
+interface StartFlags {
+  nodes?: number;
+  directory: string;
+  memory?: true;
+  host: string;
+  port: number;
+  logLevel: LogLevel;
+  override?: string[];
+  /** False with `--no-schema-registry`. */
+  schemaRegistry: boolean;
+  schemaRegistryPort: number;
+  consolePort?: number;
+  connect?: string;
+  streams?: string[];
+  metricsPort?: number;
+}
+
+const levels: readonly LogLevel[] = ['debug', 'info', 'warn', 'error', 'silent'];
+
+export const startTool: Tool = {
+  async run(args, io) {
+    const flags = parseFlags<StartFlags>(startCommand(io), args);
+    flags.override = [...(await overridesOfEnvironment(io)), ...(flags.override ?? [])];
+    if (flags.nodes !== undefined) return runCluster({ ...flags, nodes: flags.nodes }, io);
+    const externalRegistry = keyValues(flags.override)['confluent.schema.registry.url'];
+    const validation = flags.schemaRegistry || externalRegistry !== undefined ? new LateValidation() : undefined;
+    if (externalRegistry !== undefined) await validation?.use(externalRegistry);
+    // Before the start, so that a signal during the start stops the broker cleanly too.
+    const interrupted = new Promise<void>((resolve) => {
+      io.onInterrupt(() => resolve());
+    });
+    const { startBroker, StartCancelledError } = await import('@millrace/broker');
+    const stopping = new AbortController();
+    void interrupted.then(() => stopping.abort());
+    const broker = await startBroker({
+      ...(flags.memory ? {} : { directory: flags.directory }),
+      host: flags.host,
+      port: flags.port,
+      logLevel: flags.logLevel,
+      overrides: flags.override ?? [],
+      ...(validation !== undefined && { recordValidator: validation }),
+      signal: stopping.signal,
+    }).catch((error: unknown) => {
+      if (error instanceof StartCancelledError) return null;
+      throw error;
+    });
+    if (broker === null) return 0;
+    try {
+      return await serveUntilStopped(broker, interrupted, flags, io, externalRegistry === undefined ? validation : undefined);
+    } finally {
+      // A running broker would keep the process alive after an error.
+      await broker.stop();
+    }
+  },
+  commands: (io) => ({ '': startCommand(io) }),
+};
+
+/** Runs a process for each node, and the schema registry in this one. */
+async function runCluster(flags: StartFlags & { nodes: number }, io: ToolIo): Promise<number> {
+  if (flags.memory === true) throw new ToolError('--memory: a cluster keeps its data in directories. Use `startCluster` in a test.');
+  const interrupted = new Promise<void>((resolve) => {
+    io.onInterrupt(() => resolve());
+  });
+  const { startLocalCluster } = await import('./local-cluster/run-cluster.js');
+  const registryUrl = flags.schemaRegistry && flags.schemaRegistryPort > 0 ? registryAddress(flags) : null;
+  const hasOwnUrl = keyValues(flags.override)['confluent.schema.registry.url'] !== undefined;
+  const validation = registryUrl === null || hasOwnUrl ? [] : [`confluent.schema.registry.url=${registryUrl}`];
+  const cluster = await startLocalCluster({ ...flags, override: [...validation, ...(flags.override ?? [])] }, io, interrupted);
+  if (cluster === null) return 0;
+  try {
+    for (const line of clusterGreeting(cluster.bootstrapServers, cluster.directories)) io.out(line);
+    const registry = flags.schemaRegistry ? await startSchemaRegistry(cluster.bootstrapServers, flags, io) : null;
+    const console = await startConsole(cluster.bootstrapServers, registry, flags, io);
+    await interrupted;
+    io.out('Stopping.');
+    await console?.stop();
+    await registry?.stop();
+  } finally {
+    await cluster.stop();
+  }
+  return 0;
+}
+
+async function serveUntilStopped(
+  broker: RunningBroker,
+  interrupted: Promise<void>,
+  flags: StartFlags,
+  io: ToolIo,
+  validation: LateValidation | undefined,
+): Promise<number> {
+  const isLocalNode = io.environment[LOCAL_NODE] !== undefined;
+  for (const line of isLocalNode ? [NODE_SERVES] : greeting(broker.bootstrapServers, broker.directories)) io.out(line);
+  const registry = flags.schemaRegistry ? await startSchemaRegistry(broker.bootstrapServers, flags, io) : null;
+  await validation?.use(registry?.url ?? null);
+  const console = await startConsole(broker.bootstrapServers, registry, flags, io);
+  const metrics = flags.metricsPort === undefined ? null : await startMetrics(broker, flags.host, flags.metricsPort, io);
+  const failure = await Promise.race([interrupted, broker.running.failed]);
+  if (failure === undefined && !isLocalNode) io.out('Stopping.');
+  await console?.stop();
+  await registry?.stop();
+  await metrics?.close();
+  if (failure !== undefined) throw failure;
+  return 0;
+}
+
+function startCommand(io: ToolIo): Command {
+  const command = toolCommand('Start a broker and controller on this machine.', io);
+  return command
+    .allowExcessArguments()
+    .action(() => {
+      const [argument] = command.args;
+      if (argument === undefined) return;
+      throw new ToolError(
+        `${io.command} takes only flags, such as --override key=value, not ${argument}. To start a broker with a properties file: millrace-broker ${argument}`,
+      );
+    })
+    .option('--directory <path>', 'the data directory; created and formatted if it is new', './data')
+    .option(
+      '--nodes <count>',
+      'start a cluster of this many nodes, each in a process of its own, on this port and the next ones',
+      wholeNumber,
+    )
+    .option('--memory', 'keep the data in memory and lose it at the end')
+    .option('--host <address>', 'the address to listen on', '127.0.0.1')
+    .option('--port <port>', 'the port to listen on; 0 for a free one', wholeNumber, 9092)
+    .addOption(new Option('--log-level <level>', 'the lowest level to log').choices(levels).default('warn'))
+    .addOption(repeated('--override <key=value>', 'any setting of the broker; may be given several times'))
+    .option('--no-schema-registry', 'do not start a schema registry')
+    .option('--schema-registry-port <port>', 'the port of the schema registry; 0 for a free one', wholeNumber, 8081)
+    .option('--console-port <port>', 'serve the web console on this port of 127.0.0.1; 0 for a free one', wholeNumber)
+    .option('--connect <url>', 'a worker of Kafka Connect for the console, such as http://localhost:8083')
+    .addOption(streamsOption())
+    .option('--metrics-port <port>', 'serve metrics for Prometheus on this port; with --nodes also on the next ones', wholeNumber);
+}
+
+/** Returns null, with a message, if the registry cannot start. The broker keeps running without it. */
+async function startSchemaRegistry(bootstrapServers: string, flags: StartFlags, io: ToolIo): Promise<RunningRegistry | null> {
+  const { startRegistry } = await import('@millrace/schema-registry');
+  try {
+    const registry = await startRegistry({
+      properties: {
+        'kafkastore.bootstrap.servers': bootstrapServers,
+        'kafkastore.topic.replication.factor': String(Math.min(3, flags.nodes ?? 1)),
+        'millrace.log.level': flags.logLevel,
+        listeners: registryAddress(flags),
+      },
+    });
+    io.out(`A schema registry listens on ${registry.url}. Register a schema:`);
+    io.out(
+      `  curl -X POST -H 'Content-Type: application/json' --data '{"schema":"{\\"type\\":\\"string\\"}"}' ${registry.url}/subjects/greetings-value/versions`,
+    );
+    return registry;
+  } catch (error) {
+    io.err(
+      `The schema registry did not start: ${(error as Error).message}. Choose another port with --schema-registry-port, or use --no-schema-registry.`,
+    );
+    return null;
+  }
+}
+
+async function startConsole(
+  bootstrapServers: string,
+  registry: RunningRegistry | null,
+  { consolePort, connect, streams, metricsPort, host, nodes = 1 }: StartFlags,
+  io: ToolIo,
+): Promise<{ stop(): Promise<void> } | null> {
+  if (consolePort === undefined) {
+    if (connect !== undefined || streams !== undefined) io.err('--connect and --streams have no effect without --console-port.');
+    return null;
+  }
+  const ports = metricsPort === undefined ? [] : Array.from({ length: nodes }, (_, index) => metricsPort + index);
+  const metricsUrls = ports.map((port) => `http://${urlHost(host)}:${port}/metrics`);
+  return startConsoleOf(
+    { bootstrapServers, schemaRegistryUrl: registry?.url, connectUrl: connect, streamsUrls: streams, metricsUrls, port: consolePort },
+    io,
+  );
+}
+
+/** Returns null, with a message, if the port is in use. The broker keeps running without it. */
+async function startMetrics(broker: RunningBroker, host: string, port: number, io: ToolIo): Promise<MetricsServer | null> {
+  const { serveMetrics } = await import('@millrace/metrics');
+  try {
+    const server = await serveMetrics(broker.running.node.platform, { setting: '--metrics-port', host, port });
+    if (io.environment[LOCAL_NODE] === undefined) io.out(`Prometheus finds metrics on http://${urlHost(host)}:${server.port}/metrics.`);
+    return server;
+  } catch (error) {
+    io.err((error as Error).message);
+    return null;
+  }
+}
+
+function urlHost(host: string): string {
+  return host.includes(':') ? `[${host}]` : host;
+}
+
+function registryAddress({ host, schemaRegistryPort }: StartFlags): string {
+  return `http://${urlHost(host)}:${schemaRegistryPort}`;
+}
+
+function clusterGreeting(bootstrapServers: string, directories: readonly string[]): string[] {
+  const [first = ''] = bootstrapServers.split(',');
+  const where = first === DEFAULT_BOOTSTRAP_SERVERS ? '' : ` --bootstrap-server ${first}`;
+  return [
+    `Millrace is a Kafka cluster of ${directories.length} nodes, with its data in ${directories.join(', ')}. Ctrl-C stops it.`,
+    `bootstrap.servers=${bootstrapServers}`,
+    'Try next:',
+    `  ${ownCommand()} topics${where} --create --topic greetings --partitions 3`,
+    `  ${ownCommand()} topics${where} --describe --topic greetings`,
+  ];
+}
+
+/** Where the broker listens, and what to try next. */
+export function greeting(bootstrapServers: string, directories: readonly string[]): string[] {
+  const data = directories.length === 0 ? 'memory' : directories.join(', ');
+  const where = bootstrapServers === DEFAULT_BOOTSTRAP_SERVERS ? '' : ` --bootstrap-server ${bootstrapServers}`;
+  return [
+    `Millrace is a Kafka broker on ${bootstrapServers}, with its data in ${data}. Ctrl-C stops it. Try next:`,
+    `  ${ownCommand()} topics${where} --create --topic greetings`,
+    `  echo hello | ${ownCommand()} console-producer${where} --topic greetings`,
+    `  ${ownCommand()} console-consumer${where} --topic greetings --from-beginning`,
+  ];
+}
+
+/** Schema validation for a broker whose registry starts after it. Until then producers are asked to retry. */
+class LateValidation implements RecordValidator {
+  #validator: RecordValidator | null = null;
+  #isOver = false;
+
+  check(...record: Parameters<RecordValidator['check']>): ReturnType<RecordValidator['check']> {
+    if (this.#validator !== null) return this.#validator.check(...record);
+    return this.#isOver ? { problem: 'no schema registry is running that could validate the record' } : 'later';
+  }
+
+  /** Null: no registry will start. */
+  async use(urls: string | null): Promise<void> {
+    this.#isOver = urls === null;
+    if (urls === null) return;
+    const { SchemaRegistryClient } = await import('@millrace/serde/registry');
+    const { SchemaValidator } = await import('@millrace/serde/validation');
+    // No retries: the next record tries again.
+    this.#validator = new SchemaValidator({ registry: new SchemaRegistryClient({ urls, maxRetries: 0, requestTimeoutMs: 10_000 }) });
+  }
+}

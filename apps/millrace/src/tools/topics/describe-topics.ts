@@ -1,0 +1,119 @@
+/** `kafka-topics --describe`. */
+import type { Admin, ConfigEntry, PartitionDescription, TopicDescription, TopicListing } from '@millrace/admin';
+import { describedConfigs, describedTopics } from '../../cli/admin-results.js';
+import type { ToolIo } from '../../cli/io.js';
+import { printJson } from '../../cli/output.js';
+import { requireTopics, selectTopics, type TopicSelection } from './select-topics.js';
+
+export interface DescribeTopicsOptions extends TopicSelection {
+  underReplicatedPartitions?: true;
+  unavailablePartitions?: true;
+  underMinIsrPartitions?: true;
+  atMinIsrPartitions?: true;
+  topicsWithOverrides?: true;
+  json?: true;
+}
+
+/** What is shown of one topic. */
+interface ShownTopic {
+  topic: TopicDescription;
+  /** The settings that are not defaults. */
+  overrides: readonly ConfigEntry[];
+  hasTopicLine: boolean;
+  partitions: readonly PartitionDescription[];
+}
+
+export async function describeTopics(options: DescribeTopicsOptions, admin: Admin, io: ToolIo): Promise<void> {
+  if (options.ifExists && options.topic !== undefined && options.topicId !== undefined && !options.json) {
+    io.out('Only topic id will be used when both --topic and --topic-id are specified and topicId is not Uuid.ZERO_UUID');
+  }
+  const topics = await selectTopics(options, admin);
+  requireTopics(topics, options);
+  const shown = topics.length === 0 ? [] : await shownTopics(topics, options, admin);
+  if (options.json)
+    return printJson(io, shown.filter(({ hasTopicLine, partitions }) => hasTopicLine || partitions.length > 0).map(topicJson));
+  for (const { topic, overrides, hasTopicLine, partitions } of shown) {
+    if (hasTopicLine) io.out(topicLine(topic, overrides));
+    for (const partition of partitions) io.out(partitionLine(topic.topic, partition));
+  }
+}
+
+async function shownTopics(topics: readonly TopicListing[], options: DescribeTopicsOptions, admin: Admin): Promise<readonly ShownTopic[]> {
+  const live = new Set((await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId));
+  const described = await describedTopics(
+    admin,
+    topics.map(({ topic }) => topic),
+  );
+  const shown: ShownTopic[] = [];
+  for (const topic of described.toSorted((a, b) => (a.topic < b.topic ? -1 : 1))) {
+    const configs = await describedConfigs(admin, { type: 'topic', name: topic.topic });
+    shown.push(shownTopic(topic, configs, live, options));
+  }
+  return shown;
+}
+
+function shownTopic(
+  topic: TopicDescription,
+  configs: readonly ConfigEntry[],
+  live: ReadonlySet<number>,
+  options: DescribeTopicsOptions,
+): ShownTopic {
+  const isReport =
+    (options.underReplicatedPartitions ?? options.unavailablePartitions ?? options.underMinIsrPartitions ?? options.atMinIsrPartitions) ===
+    true;
+  const overrides = configs.filter((entry) => entry.source !== 'DEFAULT_CONFIG');
+  const minIsr = Number(configs.find((entry) => entry.name === 'min.insync.replicas')?.value ?? 1);
+  return {
+    topic,
+    overrides,
+    hasTopicLine: !isReport && (!options.topicsWithOverrides || overrides.length > 0),
+    partitions: options.topicsWithOverrides
+      ? []
+      : topic.partitions
+          .toSorted((a, b) => a.partition - b.partition)
+          .filter((partition) => !isReport || isReported(partition, options, minIsr, live)),
+  };
+}
+
+/** With several reports, a partition is shown if any of them includes it. */
+function isReported(
+  { leader, replicas, inSyncReplicas: isr }: PartitionDescription,
+  options: DescribeTopicsOptions,
+  minIsr: number,
+  live: ReadonlySet<number>,
+): boolean {
+  return (
+    (options.underReplicatedPartitions === true && isr.length < replicas.length) ||
+    (options.unavailablePartitions === true && (leader === null || !live.has(leader.nodeId))) ||
+    (options.underMinIsrPartitions === true && (leader === null || isr.length < minIsr)) ||
+    (options.atMinIsrPartitions === true && isr.length === minIsr)
+  );
+}
+
+function topicJson({ topic, overrides, partitions }: ShownTopic): object {
+  const configs = Object.fromEntries(overrides.map(({ name, value }) => [name, value]));
+  return { name: topic.topic, topicId: topic.topicId, isInternal: topic.isInternal, configs, partitions: partitions.map(partitionJson) };
+}
+
+function partitionJson({ partition, leader, replicas, ...rest }: PartitionDescription): object {
+  const { inSyncReplicas: isr, eligibleLeaderReplicas: elr, lastKnownEligibleLeaderReplicas: lastKnownElr } = rest;
+  return { partition, leader: leader?.nodeId ?? null, replicas, isr, elr, lastKnownElr };
+}
+
+function topicLine(topic: TopicDescription, overrides: readonly ConfigEntry[]): string {
+  const configs = overrides.map(({ name, value }) => `${name}=${value}`).join(',');
+  return `Topic: ${topic.topic}\tTopicId: ${topic.topicId}\tPartitionCount: ${topic.partitions.length}\tReplicationFactor: ${topic.partitions[0]?.replicas.length ?? 0}\tConfigs: ${configs}`;
+}
+
+function partitionLine(topic: string, partition: PartitionDescription): string {
+  const elr = (brokers: readonly number[] | null): string => (brokers === null ? 'N/A' : brokers.join(','));
+  return [
+    `\tTopic: ${topic}`,
+    `Partition: ${partition.partition}`,
+    `Leader: ${partition.leader?.nodeId ?? 'none'}`,
+    `Replicas: ${partition.replicas.join(',')}`,
+    `Isr: ${partition.inSyncReplicas.join(',')}`,
+    `Elr: ${elr(partition.eligibleLeaderReplicas)}`,
+    `LastKnownElr: ${elr(partition.lastKnownEligibleLeaderReplicas)}`,
+  ].join('\t');
+}

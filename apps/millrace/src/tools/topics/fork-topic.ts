@@ -1,0 +1,178 @@
+/** `topics --fork`: copies a topic as it was at a time. It needs only the calls of ordinary clients, so it works with any cluster. */
+import type { ConfigEntry } from '@millrace/admin';
+import type { ConsumerRecord } from '@millrace/consumer';
+import type { TopicPartition } from '@millrace/network-client';
+import type { Producer } from '@millrace/producer';
+import { ErrorCode } from '@millrace/protocol';
+import { consistentCut } from '../backup/consistent-cut.js';
+import { lateSetting } from '../backup/restore-topics.js';
+import {
+  copyingProducer,
+  offsetsAt,
+  ownSettings,
+  progressOf,
+  readRange,
+  requireAll,
+  sum,
+  withTransfer,
+  type Transfer,
+} from '../backup/transfer.js';
+import { keyValues } from '../../cli/command.js';
+import type { ToolIo } from '../../cli/io.js';
+import { oneLine } from '../../cli/run-tool.js';
+import { ToolError } from '../../cli/tool.js';
+import type { TopicsOptions } from './topics.js';
+
+interface Range extends TopicPartition {
+  readonly start: number;
+  readonly end: number;
+}
+
+interface Copied {
+  readonly records: number;
+  readonly oldestTimestamp: number;
+}
+
+const LONG_MAX = '9223372036854775807';
+/** Reading goes on while the records of this many polls are not acknowledged. */
+const MAX_PENDING_POLLS = 16;
+const MAX_CUT_WAIT_MS = 1_000;
+
+export async function forkTopic(options: TopicsOptions, io: ToolIo): Promise<void> {
+  const { topic = '', to = '', at = Infinity } = options;
+  const overrides = keyValues(options.config);
+  await withTransfer(options, io, async (transfer) => {
+    const { admin } = transfer;
+    const { partitions } = requireAll(await admin.describeTopics([topic]), () => `fork ${topic}`)[0]!;
+    const entries = await settingsOf(transfer, topic);
+    const ranges = await committedRanges(transfer, topic, partitions.length);
+    const configs = { ...ownSettings(entries), ...overrides };
+    const { whileCopying, afterwards } = settingsInTwoSteps(configs, entries);
+    const replicationFactor = options.replicationFactor ?? partitions[0]!.replicas.length;
+    const created = await admin.createTopics([{ topic: to, partitions: partitions.length, replicationFactor, configs: whileCopying }]);
+    if (options.ifNotExists && created[0]?.error?.code === ErrorCode.TOPIC_ALREADY_EXISTS) return;
+    requireAll(created, () => `create ${to}`);
+    const copied = await removingOnFailure(transfer, to, async () => {
+      const result = await copyRecords(transfer, ranges, to, at);
+      requireAll(await admin.alterConfigs([{ type: 'topic', name: to, changes: afterwards }]), () => `change the settings of ${to}`);
+      return result;
+    });
+    warnAboutCleanup(transfer, options, entries, overrides, copied);
+    const time = at === Infinity ? '' : ` at ${new Date(at).toISOString()}`;
+    io.out(`Forked topic ${topic}${time} to ${to}. Partitions: ${partitions.length}, records: ${copied.records}.`);
+  });
+}
+
+async function settingsOf({ admin }: Transfer, topic: string): Promise<readonly ConfigEntry[]> {
+  return requireAll(await admin.describeConfigs([{ type: 'topic', name: topic }]), () => `read the settings of ${topic}`)[0]!.configs;
+}
+
+/** Each range ends before the first open transaction, because its outcome is not known. */
+async function committedRanges(transfer: Transfer, topic: string, count: number): Promise<Range[]> {
+  const partitions = Array.from({ length: count }, (_, partition) => ({ topic, partition }));
+  const { ends, open, busy } = await consistentCut(transfer, partitions, '', MAX_CUT_WAIT_MS);
+  const starts = await offsetsAt(transfer, partitions, 'earliest');
+  for (const { partition } of open)
+    transfer.io.err(`${topic}-${partition} has an open transaction. The records from offset ${ends[partition]} on are left out.`);
+  if (open.length === 0 && busy.length > 0 && count > 1)
+    transfer.io.err(`Transactions wrote to ${topic} all the time. The fork may have only a part of the last ones.`);
+  return partitions.map(({ partition }) => ({
+    topic,
+    partition,
+    start: Math.min(starts[partition]!, ends[partition]!),
+    end: ends[partition]!,
+  }));
+}
+
+/** While it is written, the fork accepts and keeps every timestamp, whatever the defaults of the brokers are. */
+function settingsInTwoSteps(
+  configs: Readonly<Record<string, string>>,
+  known: readonly ConfigEntry[],
+): { whileCopying: Record<string, string>; afterwards: { name: string; value: string | null }[] } {
+  // The names of the limits depend on the version of the cluster.
+  const limits = known.filter(({ name }) => /^message\.timestamp\.\w+\.max\.ms$/.test(name)).map(({ name }) => [name, LONG_MAX] as const);
+  const open = { 'message.timestamp.type': 'CreateTime', ...Object.fromEntries(limits) };
+  const late = new Set([...Object.keys(open), ...Object.keys(configs).filter((name) => lateSetting.test(name))]);
+  return {
+    whileCopying: { ...Object.fromEntries(Object.entries(configs).filter(([name]) => !late.has(name))), ...open },
+    afterwards: [...late].map((name) => ({ name, value: configs[name] ?? null })),
+  };
+}
+
+/** Half a fork looks like a whole one, so it must not stay. */
+async function removingOnFailure<T>({ admin, signal }: Transfer, topic: string, fill: () => Promise<T>): Promise<T> {
+  try {
+    return await fill();
+  } catch (error) {
+    const isDeleted = await admin.deleteTopics([topic]).then(
+      ([result]) => result?.error === null,
+      () => false,
+    );
+    const reason = signal.aborted ? 'Interrupted' : oneLine(error).replace(/\.$/, '');
+    throw new ToolError(`${reason}. ${isDeleted ? `The incomplete topic ${topic} was deleted.` : `Delete the incomplete topic ${topic}.`}`);
+  }
+}
+
+async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: string, at: number): Promise<Copied> {
+  const producer = copyingProducer(transfer);
+  const progress = progressOf(transfer, 'Forking', sum(ranges.map(({ start, end }) => end - start)));
+  const pending: Promise<Error | null>[] = [];
+  const settle = async (left: number): Promise<void> => {
+    for (const outcome of pending.splice(0, Math.max(0, pending.length - left))) {
+      const error = await outcome;
+      if (error !== null) throw error;
+    }
+  };
+  let [count, oldestTimestamp] = [0, Infinity];
+  try {
+    for (const range of ranges) {
+      let position = range.start;
+      // Producers choose the timestamps, so an early record can follow a late one. That is why the whole range is read.
+      for await (const { records, next, isDeleted } of readRange(transfer, range, range.start, range.end)) {
+        if (isDeleted)
+          transfer.io.err(
+            `Offsets ${position} to ${next - 1} of ${range.topic}-${range.partition} were deleted before they could be copied.`,
+          );
+        const wanted = records.filter(({ timestamp }) => timestamp <= at);
+        for (const { timestamp } of wanted) if (timestamp >= 0) oldestTimestamp = Math.min(oldestTimestamp, timestamp);
+        count += wanted.length;
+        if (wanted.length > 0) pending.push(write(producer, { topic: to, partition: range.partition }, wanted));
+        await settle(MAX_PENDING_POLLS);
+        progress(next - position, range);
+        position = next;
+        transfer.signal.throwIfAborted();
+      }
+    }
+    await settle(0);
+    return { records: count, oldestTimestamp };
+  } finally {
+    await producer.close({ timeoutMs: 0 });
+  }
+}
+
+/** Returns the error instead of throwing it, because the caller looks at it later. */
+function write(producer: Producer, { topic, partition }: TopicPartition, records: readonly ConsumerRecord[]): Promise<Error | null> {
+  const copies = records.map(({ key, value, headers, timestamp }) => {
+    return { partition, key, value, headers, timestamp: timestamp < 0 ? undefined : timestamp };
+  });
+  return producer.sendBatch(topic, copies).then(
+    () => null,
+    (error: Error) => new ToolError(`Cannot write to ${topic}-${partition}: ${error.message}`),
+  );
+}
+
+function warnAboutCleanup(
+  { io, platform }: Transfer,
+  { topic, to, at }: TopicsOptions,
+  entries: readonly ConfigEntry[],
+  overrides: Readonly<Record<string, string>>,
+  { oldestTimestamp }: Copied,
+): void {
+  const ofOriginal = (name: string): string => entries.find((entry) => entry.name === name)?.value ?? '';
+  const ofFork = (name: string): string => overrides[name] ?? ofOriginal(name);
+  if (at !== undefined && ofOriginal('cleanup.policy').includes('compact'))
+    io.err(`${topic} is compacted. A key that was written again after that time may be missing in ${to}.`);
+  const retentionMs = Number(ofFork('retention.ms'));
+  if (ofFork('cleanup.policy').includes('delete') && retentionMs >= 0 && oldestTimestamp < platform.clock.now() - retentionMs)
+    io.err(`${to} has records that are older than its retention.ms=${retentionMs}. To keep them, fork with --config retention.ms=-1.`);
+}

@@ -1,0 +1,172 @@
+/** Asks a URL again and again, and writes the JSON objects of each response as records. */
+import {
+  defineSource,
+  jsonText,
+  RetriableError,
+  type Data,
+  type OptionTable,
+  type SourceConnector,
+  type SourceRecord,
+} from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
+import { textOfBody } from './body.js';
+import { jsonReader, type JsonReader } from './fractions.js';
+import { compareOffsets, type Offset } from './offsets.js';
+import { headersOf, requestOptions, Requests, urlProblem, withoutQuery } from './requests.js';
+import { unsupported } from './unsupported.js';
+
+const isPointer = (value: unknown): string | null =>
+  value === '' || String(value).startsWith('/') ? null : 'expected a JSON pointer such as /data/items';
+
+const options = {
+  'http.url': {
+    type: 'STRING',
+    validate: urlProblem,
+    importance: 'HIGH',
+    doc: 'The URL to ask. `${offset}` stands for the offset of the last record.',
+  },
+  ...requestOptions,
+  topic: { type: 'STRING', check: 'non-empty string', importance: 'HIGH', doc: 'The topic to write to.' },
+  'poll.interval.ms': { type: 'LONG', default: 60_000, check: '[1,...]', importance: 'HIGH', doc: 'The time between two requests.' },
+  'records.pointer': {
+    type: 'STRING',
+    default: '',
+    validate: isPointer,
+    importance: 'HIGH',
+    doc: 'Where the records are in the response, as a JSON pointer. Default: the response is a record, or a list of them.',
+  },
+  'records.format': {
+    type: 'STRING',
+    default: 'json',
+    check: '[json, string]',
+    doc: '`json` gives values without a schema, whose fractions are 64-bit floats. `string` gives JSON text with all digits.',
+  },
+  'offset.pointer': {
+    type: 'STRING',
+    default: null,
+    validate: (value) => (value === null ? null : isPointer(value)),
+    importance: 'HIGH',
+    doc: 'Where a record has a number or text that grows, such as `/id`. Without it, each response is written as a whole.',
+  },
+  'offset.initial': { type: 'STRING', default: '', doc: 'The value of `${offset}` before the first record.' },
+  'key.pointer': {
+    type: 'STRING',
+    default: null,
+    validate: (value) => (value === null ? null : isPointer(value)),
+    doc: 'Where a record has its key. Default: no key.',
+  },
+} as const satisfies OptionTable;
+
+export const httpSource: SourceConnector = defineSource({
+  name: 'millrace.http.HttpSourceConnector',
+  version: MILLRACE_VERSION,
+  options,
+  unsupported,
+  check: (given) => void headersOf(given),
+
+  async *read(context) {
+    const { options: given, signal, sleep, offsetOf, logger } = context;
+    const requests = new Requests(context);
+    const valueOf = given['records.format'] === 'string' ? jsonText : jsonReader(logger, 'records.format');
+    const partition = given['offset.pointer'] === null ? null : { url: withoutQuery(given['http.url']) };
+    let last = (partition === null ? null : (offsetOf(partition)?.['offset'] ?? null)) as Offset | null;
+    let isPointerProven = false;
+    while (!signal.aborted) {
+      const url = given['http.url'].replaceAll('${offset}', () => encodeURIComponent(last ?? given['offset.initial']));
+      try {
+        const items = itemsOf(textOfBody(await requests.send({ url, method: 'GET' })), given['records.pointer'], isPointerProven);
+        if (items === null && !isPointerProven)
+          logger.warn('the response has nothing at records.pointer', { pointer: given['records.pointer'] });
+        isPointerProven ||= items !== null && items.length > 0;
+        const records = recordsOf(items ?? [], given, valueOf).filter(({ offset }) => isAfter(offset, last));
+        const batch = records.map(({ value, key, offset }, index): SourceRecord => {
+          // A restart continues after the offset, so it may only be stored with the last record that has it.
+          if (isAfter(records[index + 1]?.offset ?? null, offset)) last = offset;
+          return { topic: given.topic, key, value, sourcePartition: partition, sourceOffset: last === null ? null : { offset: last } };
+        });
+        if (batch.length > 0) yield batch;
+      } catch (error) {
+        if (!(error instanceof RetriableError)) throw error;
+        if (signal.aborted) return;
+        logger.warn('cannot read from a URL, trying again', { error: (error as Error).message });
+        continue;
+      }
+      await sleep(given['poll.interval.ms']);
+    }
+  },
+});
+
+interface Found {
+  readonly value: Data;
+  readonly key: Data;
+  readonly offset: Offset | null;
+}
+
+interface Pointers {
+  readonly 'offset.pointer': string | null;
+  readonly 'key.pointer': string | null;
+}
+
+/** Null if the response lacks the pointer, because some services leave out an empty list. @throws Error if the pointer is wrong */
+function itemsOf(text: string, pointer: string, isPointerProven: boolean): readonly unknown[] | null {
+  if (text.trim() === '') return [];
+  let json: unknown;
+  try {
+    json = parseJsonKeepingDigits(text);
+  } catch (error) {
+    throw new Error(`The response is not JSON: ${text.slice(0, 200)}`, { cause: error });
+  }
+  const items = at(json, pointer);
+  if (items === null) return [];
+  if (items !== undefined) return Array.isArray(items) ? items : [items];
+  const other = isPointerProven ? null : listPointerOf(json);
+  if (other === null) return null;
+  throw new Error(`records.pointer=${pointer}: the response has nothing there, but a list at "${other.slice(0, 200)}"`);
+}
+
+/** The pointer to the first list that is not empty. */
+function listPointerOf(json: unknown): string | null {
+  if (typeof json !== 'object' || json === null) return null;
+  if (Array.isArray(json)) return json.length > 0 ? '' : null;
+  for (const [name, member] of Object.entries(json)) {
+    const rest = listPointerOf(member);
+    if (rest !== null) return `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}${rest}`;
+  }
+  return null;
+}
+
+/** The records of a response by their offsets, because many services return the newest first. */
+function recordsOf(items: readonly unknown[], pointers: Pointers, valueOf: JsonReader): readonly Found[] {
+  const found = items.map((value): Found => {
+    const key = pointers['key.pointer'] === null ? null : at(value, pointers['key.pointer']);
+    return {
+      value: valueOf(value),
+      key: typeof key === 'object' && key !== null ? jsonText(key) : ((key ?? null) as Data),
+      offset: offsetOfRecord(value, pointers),
+    };
+  });
+  return pointers['offset.pointer'] === null ? found : found.toSorted((one, other) => compareOffsets(one.offset!, other.offset!));
+}
+
+/** @throws Error if the record has none, because the source could not go on after it */
+function offsetOfRecord(value: unknown, { 'offset.pointer': pointer }: Pointers): Offset | null {
+  if (pointer === null) return null;
+  const offset = at(value, pointer);
+  if (typeof offset === 'number' || typeof offset === 'string') return offset;
+  if (typeof offset === 'bigint' || offset instanceof JsonNumber) return offset.toString();
+  throw new Error(`offset.pointer=${pointer}: expected a number or text in ${jsonText(value).slice(0, 200)}`);
+}
+
+function isAfter(offset: Offset | null, last: Offset | null): boolean {
+  return offset === null || last === null || compareOffsets(offset, last) > 0;
+}
+
+/** The value that a JSON pointer names. */
+function at(json: unknown, pointer: string): unknown {
+  const steps = pointer.split('/').slice(1);
+  return steps.reduce<unknown>((found, step) => {
+    const name = step.replaceAll('~1', '/').replaceAll('~0', '~');
+    return typeof found === 'object' && found !== null && Object.hasOwn(found, name) ? (found as Record<string, unknown>)[name] : undefined;
+  }, json);
+}

@@ -1,0 +1,63 @@
+/** The periodic work of a task. The failure of one chore, topic or group never holds up the others. */
+import type { OptionTable, TaskContext } from '@millrace/connect';
+import { backoffMs } from '@millrace/platform/internal/waiting';
+
+const FIRST_RETRY_MS = 1_000;
+const MAX_RETRY_MS = 60_000;
+const QUIET_MS = 60_000;
+/** Different warnings in that time. */
+const MAX_WARNINGS = 1_000;
+
+type Context = Pick<TaskContext<OptionTable>, 'logger' | 'platform' | 'signal'>;
+
+/** Returns false if a part of the work is left, which is then tried again before the interval is over. */
+type Work = () => Promise<boolean | void>;
+
+export class Chores {
+  readonly #context: Context;
+  readonly #chores: { readonly what: string; readonly work: Work; readonly intervalMs: number; nextMs: number; failures: number }[] = [];
+  readonly #warned = new Set<string>();
+  #quietUntilMs = 0;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** The work is due at once, and then after each interval. */
+  add(what: string, intervalSeconds: number, work: Work): void {
+    this.#chores.push({ what, work, intervalMs: intervalSeconds * 1_000, nextMs: 0, failures: 0 });
+  }
+
+  async runDue(): Promise<void> {
+    const { platform, signal } = this.#context;
+    for (const chore of this.#chores) {
+      if (signal.aborted || platform.clock.monotonic() < chore.nextMs) continue;
+      const isDone = await this.attempt(chore.what, chore.work);
+      chore.failures = isDone ? 0 : chore.failures + 1;
+      const retryMs = isDone ? Infinity : backoffMs(chore.failures, FIRST_RETRY_MS, MAX_RETRY_MS);
+      chore.nextMs = platform.clock.monotonic() + Math.min(chore.intervalMs, retryMs);
+    }
+  }
+
+  /** Returns whether the work is complete. A failure is only logged. */
+  async attempt(what: string, work: Work): Promise<boolean> {
+    try {
+      return (await work()) !== false;
+    } catch (error) {
+      this.warn(what, error as Error);
+      return false;
+    }
+  }
+
+  /** Logs the same failure once a minute. */
+  warn(what: string, { message }: Error): void {
+    const { logger, platform, signal } = this.#context;
+    if (platform.clock.monotonic() >= this.#quietUntilMs) {
+      this.#warned.clear();
+      this.#quietUntilMs = platform.clock.monotonic() + QUIET_MS;
+    }
+    if (signal.aborted || this.#warned.has(what + message) || this.#warned.size >= MAX_WARNINGS) return;
+    this.#warned.add(what + message);
+    logger.warn(`cannot ${what}`, { error: message });
+  }
+}

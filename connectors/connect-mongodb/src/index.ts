@@ -1,0 +1,3 @@
+/** Connectors for MongoDB. */
+export { mongoSink } from './sink/sink.js';
+export { mongoSource } from './source/source.js';

@@ -1,0 +1,73 @@
+/** The stored position, in the form of the Java connector, so that each can continue where the other has stopped. */
+import type { SourcePosition } from '@millrace/connect';
+import type { Binary } from 'bson';
+import type { MongoClient } from 'mongodb';
+import { readJson } from '../bson/read-json.js';
+import { asDocument, documentOf } from '../bson/values.js';
+import { jsonOf } from '../bson/write-json.js';
+import { uriOf } from '../connection-options.js';
+import { isTemporary } from '../connection.js';
+import type { SourceOptions } from './options.js';
+
+export type ResumeToken = { readonly _data: string; readonly _typeBits?: Binary };
+
+export interface Position {
+  /** During a copy, this is where the changes since its first attempt begin. */
+  token: ResumeToken | null;
+  isCopying: boolean;
+  /** The ID of the replica set or sharded cluster, if it is known. */
+  deployment: string | null;
+}
+
+export const RESTART_ADVICE =
+  'To begin again, stop the connector, delete its offsets (DELETE /connectors/<name>/offsets) and resume it with startup.mode=copy_existing.';
+
+export function partitionOf(options: SourceOptions): SourcePosition {
+  const { scheme, hosts } = uriOf(options);
+  const namespace = options.collection === '' ? options.database : `${options.database}.${options.collection}`;
+  return { ns: options['offset.partition.name'] || `${scheme}://${hosts.toSorted().join(',')}/${namespace}` };
+}
+
+/** @throws Error if the offset has no resume token */
+export function positionOf(offset: SourcePosition): Position {
+  const isCopying = 'copy' in offset;
+  const text = String(offset['_id']);
+  const token = text.startsWith('{') ? Object.fromEntries(asDocument(readJson(text), '_id')) : {};
+  const isToken = typeof token['_data'] === 'string' && /^[\da-f]{18,}$/i.test(token['_data']);
+  // During a copy, the Java connector stores the ID of a document instead.
+  if (!isToken && !isCopying) throw new Error('The offset must have a resume token as JSON text in _id, such as {"_data": "8266…"}');
+  return { token: isToken ? (token as unknown as ResumeToken) : null, isCopying, deployment: offset['deployment']?.toString() ?? null };
+}
+
+export function offsetOf({ token, isCopying, deployment }: Position): SourcePosition {
+  const offset: Record<string, string> = { _id: jsonOf(documentOf(token!), 'ExtendedJson') };
+  if (isCopying) offset['copy'] = 'true';
+  if (deployment !== null) offset['deployment'] = deployment;
+  return offset;
+}
+
+/**
+ * The token of an idle stream is only a time, which any server accepts. So the source compares the identity of the server too.
+ * @returns that identity, or null if the user may not read it
+ */
+export async function checkDeployment(client: MongoClient, { deployment }: Position): Promise<string | null> {
+  const hello = await client.db('admin').command({ hello: 1 }, { readPreference: client.readPreference });
+  const isSharded = hello['msg'] === 'isdbgrid';
+  if (!isSharded && hello['setName'] === undefined && hello['isreplicaset'] !== true)
+    throw new Error('Change streams need a replica set. Start mongod with --replSet and run rs.initiate(). One member is enough.');
+  const found = await identityOf(client, isSharded).catch((error: unknown) => {
+    if (isTemporary(error)) throw error;
+    return null;
+  });
+  if (found !== null && deployment !== null && found !== deployment)
+    throw new Error(`The stored offset belongs to the deployment ${deployment}, but connection.uri leads to ${found}. ${RESTART_ADVICE}`);
+  return found;
+}
+
+async function identityOf(client: MongoClient, isSharded: boolean): Promise<string | null> {
+  const id: { toHexString(): string } | undefined = isSharded
+    ? (await client.db('config').collection('version').findOne())?.['clusterId']
+    : (await client.db('admin').command({ replSetGetConfig: 1 }, { readPreference: client.readPreference }))['config'].settings
+        ?.replicaSetId;
+  return id?.toHexString() ?? null;
+}

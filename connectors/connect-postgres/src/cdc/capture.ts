@@ -1,0 +1,141 @@
+/**
+ * The life of a task. Snapshots and changes take turns: the slot is read exactly up to the moment of a snapshot, then come its rows, and then
+ * later changes. So a snapshot never needs a new slot, and no change that waits in the slot is lost.
+ */
+import type { SourcePosition } from '@millrace/connect';
+import { backoffMs } from '@millrace/platform/internal/waiting';
+import { isTemporary } from '../connection.js';
+import { follow } from './follow.js';
+import type { Format } from './options.js';
+import { positionOf, Progress } from './progress.js';
+import { adoptTables, planSnapshot, publishTables, trackTables } from './publication.js';
+import { Session, StartAgain, type Batches, type Task } from './session.js';
+import { createSlot, findSlot, gapOf, identifyLog, type Slot, type Snapshot } from './slot.js';
+import { readSnapshot } from './snapshot.js';
+import { warnOfUnusedPatterns } from './unused-patterns.js';
+
+const FIRST_RETRY_MS = 500;
+const LAST_RETRY_MS = 30_000;
+
+export class Capture {
+  readonly #task: Task;
+  /** The last offset that the worker has got. */
+  #offset: SourcePosition | null = null;
+  /** Marks the offsets after a gap. */
+  #epoch: number | null = null;
+
+  constructor(task: Task) {
+    this.#task = task;
+  }
+
+  /** Goes on after each interruption of the connection. */
+  async *read(): Batches {
+    const { signal, sleep, logger, platform } = this.#task.context;
+    for (let failures = 0; !signal.aborted;) {
+      const [session, startMs] = [new Session(this.#task), platform.clock.monotonic()];
+      try {
+        for await (const records of this.#run(session)) {
+          this.#offset = records.at(-1)!.sourceOffset;
+          if (records[0]!.isOffsetOnly !== true || platform.clock.monotonic() - startMs > LAST_RETRY_MS) failures = 0;
+          yield records;
+        }
+        return;
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof StartAgain) && (!isTemporary(error) || failures++ === this.#task.setup.options['errors.max.retries']))
+          throw error;
+        logger.warn('the capture was interrupted, connecting again', { error: (error as Error).message });
+      } finally {
+        session.close();
+      }
+      await sleep(backoffMs(failures, FIRST_RETRY_MS, LAST_RETRY_MS));
+    }
+  }
+
+  async *#run(session: Session): Batches {
+    const { options } = session.setup;
+    const isStreaming = options['snapshot.mode'] !== 'initial_only';
+    await session.open();
+    const slot = await this.#resume(session, isStreaming);
+    const { progress, context } = session;
+    // A slot cannot decode changes that are older than its publication.
+    let skipsBacklog = progress.isNew && session.selection.publication === null;
+    await this.#prepareTables(session, isStreaming);
+    for (let hasSlot = slot !== null || !isStreaming; ; [hasSlot, skipsBacklog] = [true, false]) {
+      const planned = [...session.selection.captured].filter(({ oid }) => progress.tables.of(oid) === 'pending');
+      if (planned.length > 0) await context.sleep(options['snapshot.delay.ms']);
+      let snapshot: Snapshot | null = null;
+      if (!hasSlot || skipsBacklog || planned.length > 0) snapshot = await createSlot(session, hasSlot ? 'temporary' : 'lasting');
+      if (snapshot !== null) {
+        if (isStreaming && hasSlot && !skipsBacklog) yield* follow(session, snapshot.lsn, () => this.#storedLsn(progress));
+        progress.advanceTo(snapshot.lsn);
+        yield [session.checkpoint()];
+        yield* readSnapshot(session, snapshot, planned);
+        await context.sleep(options['streaming.delay.ms']);
+      }
+      if (!isStreaming) return;
+      yield* follow(session, null, () => this.#storedLsn(progress));
+    }
+  }
+
+  /** Sets the progress of the session, and returns the slot if there is one. @throws Error if they do not fit */
+  async #resume(session: Session, isStreaming: boolean): Promise<Slot | null> {
+    const { setup, context, partition } = session;
+    const { options } = setup;
+    // The offset is read second, because an earlier task stores offsets until it leaves the slot.
+    const slot = isStreaming ? await findSlot(session) : null;
+    const format = setup.isDebezium ? 'debezium' : ((options['record.format.version'] ?? null) as Format | null);
+    session.progress = new Progress(this.#offset ?? context.offsetOf(partition), format);
+    const log = await identifyLog(session);
+    const gap = session.progress.isNew || !isStreaming ? null : gapOf(session, session.progress, log, slot);
+    if (gap !== null) {
+      if (!['when_needed', 'always'].includes(options['snapshot.mode']))
+        throw new Error(
+          `${gap}, and changes may have been missed. Stop the connector and delete its offsets to begin with a new snapshot, or set snapshot.mode=when_needed.`,
+        );
+      context.logger.warn(`${gap}. A new snapshot begins, which does not show the rows that were deleted meanwhile.`);
+      session.progress = new Progress(null, session.progress.format);
+    }
+    const { progress } = session;
+    progress.identity = log.identity;
+    progress.logEnd = log.ends.get(log.identity.timeline)!;
+    if (gap !== null) this.#epoch = context.platform.random.uint32();
+    progress.epoch = this.#epoch;
+    if (slot?.isLost === true) {
+      // Only the default name shows that this connector has created the slot.
+      if (setup.slot !== setup.reader)
+        throw new Error(
+          `slot.name=${setup.slot}: the server has removed the log that the slot needs. Drop it with pg_drop_replication_slot, and restart the task.`,
+        );
+      await session.client.query('SELECT pg_drop_replication_slot($1)', [setup.slot]);
+      return null;
+    }
+    progress.advanceTo(slot?.confirmed ?? 0n);
+    return slot;
+  }
+
+  async #prepareTables(session: Session, isStreaming: boolean): Promise<void> {
+    const { setup, progress } = session;
+    const isStart = this.#offset === null;
+    if (session.selection.captured.size === 0 && isStart) {
+      const message = `table.include.list=${setup.options['table.include.list'].join(',')} matches no table`;
+      if (!setup.isDebezium) throw new Error(message);
+      setup.warn(message);
+    }
+    if (isStart) await warnOfUnusedPatterns(session);
+    if (!progress.knowsTables) adoptTables(session);
+    if (isStreaming) {
+      trackTables(session);
+      await publishTables(session, isStart || progress.isNew);
+    }
+    if (progress.isNew || (isStart && setup.options['snapshot.mode'] === 'always')) planSnapshot(session);
+    if (isStreaming) trackTables(session);
+  }
+
+  /** 0 while the stored offset is one of Debezium, or one from before a gap, whose place means nothing in this log. */
+  #storedLsn({ identity }: Progress): bigint {
+    const stored = this.#task.context.offsetOf(this.#task.partition);
+    const isOurs = stored !== null && stored['system'] === identity!.system && (this.#epoch === null || stored['epoch'] === this.#epoch);
+    return isOurs ? positionOf(stored).lsn : 0n;
+  }
+}

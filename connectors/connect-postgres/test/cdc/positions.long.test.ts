@@ -1,0 +1,176 @@
+/** A stored offset is continued exactly, or the task says why it cannot be. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { startBroker } from '@millrace/broker';
+import { startWorker } from '@millrace/connect';
+import { debeziumPostgresSource, postgresCdcSource } from '../../src/index.js';
+import { Consumer } from '@millrace/consumer';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
+import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
+import { workerProperties } from '@millrace/tests/connect/worker-properties.js';
+import { newDatabase, RunningCapture } from './running-capture.js';
+
+describe.skipIf(missingPostgres !== null)(titled('positions of change data capture', missingPostgres), () => {
+  let server: PostgresServer;
+  beforeAll(async () => void (server = await PostgresServer.start()));
+  afterAll(() => server?.remove());
+
+  /** A capture that has read row 1 and has left its slot. */
+  async function stopped(connector = postgresCdcSource) {
+    const { name, sql, config } = await newDatabase(
+      server,
+      'CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1); CREATE TABLE other (id int)',
+    );
+    const capture = new RunningCapture(connector, { ...config, 'table.include.list': 'public.t' });
+    await capture.start({}, 1);
+    return { name, sql, capture };
+  }
+
+  describe.each([postgresCdcSource, debeziumPostgresSource])('$name', (connector) => {
+    test('fails at a slot that is gone or was made again, and takes a snapshot with when_needed', async () => {
+      const { name, sql, capture } = await stopped(connector);
+      await sql(`SELECT pg_drop_replication_slot('${name}'); INSERT INTO t VALUES (2)`);
+      expect(String(await capture.start())).toContain('is gone');
+      await sql(`SELECT pg_create_logical_replication_slot('${name}', 'pgoutput')`);
+      expect(String(await capture.start())).toMatch(/begins at .* after the offset .* delete its offsets/);
+      void capture.start({ 'snapshot.mode': 'when_needed' });
+      expect(await capture.untilEvent('t r2')).toEqual(['t r1', 't r1', 't r2']);
+    });
+
+    test('advances an idle slot, and does not take that for a gap', async () => {
+      const { name, sql, capture } = await stopped(connector);
+      void capture.start();
+      const [{ lsn }] = await sql('INSERT INTO other VALUES (1) RETURNING pg_current_wal_insert_lsn() AS lsn');
+      await capture.until(
+        async () => (await sql(`SELECT FROM pg_replication_slots WHERE slot_name = '${name}' AND confirmed_flush_lsn > '${lsn}'`)).length,
+      );
+      await capture.stop();
+      await sql('INSERT INTO t VALUES (2)');
+      void capture.start();
+      expect(await capture.untilEvent('t c2')).toEqual(['t r1', 't c2']);
+    });
+
+    test('writes each record once with a restart after every batch', async () => {
+      const { sql, config } = await newDatabase(
+        server,
+        'CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int); CREATE TABLE c (id int, k text, PRIMARY KEY (k, id)); INSERT INTO a VALUES (3), (1), (2); INSERT INTO c SELECT id, id % 2 FROM a',
+      );
+      const capture = new RunningCapture(connector, { ...config, 'max.batch.size': '2', 'skipped.operations': 'none' });
+      await capture.start({}, 1);
+      await sql('DELETE FROM a WHERE id = 1; INSERT INTO b VALUES (1); TRUNCATE b');
+      while (!capture.events.includes('c r3')) expect(await capture.start({}, 1)).toBeUndefined();
+      await sql('UPDATE a SET id = 4 WHERE id = 2; INSERT INTO b VALUES (5), (6), (7)');
+      while (!capture.events.includes('b c7')) expect(await capture.start({}, 1)).toBeUndefined();
+      expect(capture.events.join()).toBe('a r1,a d1,b c1,b t,a r2,a r3,c r2,c r1,c r3,a d2,a c4,b c5,b c6,b c7');
+    });
+  });
+
+  test('fails at an offset of another server or beyond the log, and at a gap after an offset of Debezium', async () => {
+    const { capture } = await stopped();
+    const { offset } = capture;
+    for (const [wrong, message] of [
+      [{ ...offset, system: '1' }, 'system identifier 1'],
+      [{ ...offset, timeline: 9 }, 'timeline 9'],
+      [{ lsn: 'FF/0', event: 0 }, 'FF/0 is beyond'],
+      [{ lsn: 100, lsn_commit: 100, txId: 1 }, 'after the offset 0/64'],
+      [{ lsn: 'what' }, 'Offsets of PostgreSQL are'],
+    ] as const) {
+      capture.offset = wrong;
+      expect(String(await capture.start())).toContain(message);
+    }
+  });
+
+  test('passes on what waits in a slot before it takes a new snapshot', async () => {
+    const { sql, capture } = await stopped();
+    await sql('UPDATE t SET id = 2');
+    capture.offset = null;
+    void capture.start();
+    expect(await capture.untilEvent('t r2')).toEqual(['t r1', 't d1', 't c2', 't r2']);
+  });
+
+  test('continues an offset of record format 1 inside a transaction, and keeps that format', async () => {
+    const { name, sql, config } = await newDatabase(
+      server,
+      'CREATE TABLE t (id int PRIMARY KEY, u int NOT NULL UNIQUE, price money, hosts inet[]); ALTER TABLE t REPLICA IDENTITY USING INDEX t_u_key; CREATE PUBLICATION millrace FOR TABLE t',
+    );
+    await sql(`SELECT pg_create_logical_replication_slot('${name}', 'pgoutput')`);
+    await sql("INSERT INTO t SELECT i, i, 1234.5, '{::1}' FROM generate_series(1, 3) i");
+    const [{ data: begin }] = await sql(
+      `SELECT data FROM pg_logical_slot_peek_binary_changes('${name}', NULL, 1, 'proto_version', '1', 'publication_names', 'millrace')`,
+    );
+    const capture = new RunningCapture(postgresCdcSource, { ...config, 'max.batch.size': '1' });
+    capture.offset = { lsn: `0/${begin.readUInt32BE(5).toString(16)}`, event: 1 };
+    await capture.start({}, 1);
+    await capture.start({}, 1);
+    await sql('UPDATE t SET price = price * -1 WHERE id = 1; DELETE FROM t WHERE id = 1');
+    await capture.start({ 'record.format.version': '2' }, 2);
+    expect(capture.values.map(({ after }, index) => [capture.records[index]!.key, after?.price, after?.hosts])).toEqual([
+      [{ u: 2 }, '$1,234.50', '{::1}'],
+      [{ u: 3 }, '$1,234.50', '{::1}'],
+      [{ id: 1 }, '-1234.50', ['::1']],
+      [{ u: 1 }, undefined, undefined],
+    ]);
+  });
+
+  test('writes each row once through restarts of a task with exactly-once support', async () => {
+    const { sql, config } = await newDatabase(server, 'CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 600)');
+    const broker = await startBroker();
+    onTestFinished(() => broker.stop());
+    const properties = {
+      ...workerProperties(broker.bootstrapServers),
+      'key.converter': 'JsonConverter',
+      'value.converter': 'JsonConverter',
+      'exactly.once.source.support': 'enabled',
+    };
+    const worker = await startWorker({ properties, connectors: [debeziumPostgresSource] });
+    onTestFinished(() => worker.stop());
+    const body = JSON.stringify({
+      ...config,
+      'connector.class': debeziumPostgresSource.name,
+      'exactly.once.support': 'required',
+      'max.batch.size': '20',
+    });
+    expect((await fetch(`${worker.url}/connectors/${config.name}/config`, { method: 'PUT', body })).status).toBe(201);
+    await using consumer = new Consumer({
+      bootstrapServers: broker.bootstrapServers,
+      groupId: 'once',
+      autoOffsetReset: 'earliest',
+      isolationLevel: 'read_committed',
+    });
+    consumer.subscribe('shop.public.t');
+    const ids: number[] = [];
+    for (const id of [1, 600, 601, 900, 1200]) {
+      while (!ids.includes(id)) for (const { keyText } of await consumer.poll()) ids.push(JSON.parse(keyText!).payload.id);
+      await fetch(`${worker.url}/connectors/${config.name}/tasks/0/restart`, { method: 'POST' });
+      if (id === 600) await sql('INSERT INTO t SELECT generate_series(601, 1200)');
+    }
+    expect(ids).toEqual(Array.from({ length: 1200 }, (_, index) => index + 1));
+  });
+
+  test('lets the server shut down while the worker takes nothing, and follows it to a new timeline', async () => {
+    const { name, sql, capture } = await stopped();
+    const [{ data_directory: directory }] = await sql('SHOW data_directory');
+    let resume!: () => void;
+    const paused = new Promise<void>((resolve) => (resume = resolve));
+    capture.onBatch = () => paused;
+    void capture.start({ 'max.queue.size': '2' });
+    await sql('INSERT INTO t VALUES (2)');
+    await capture.untilEvent('t c2');
+    await sql('INSERT INTO t VALUES (3)');
+    const pid = Number.parseInt(readFileSync(join(directory, 'postmaster.pid'), 'utf8'));
+    process.kill(pid, 'SIGINT');
+    await expect.poll(() => existsSync(join(directory, 'postmaster.pid'))).toBe(false);
+    writeFileSync(join(directory, 'standby.signal'), '');
+    await server.run();
+    const client = await server.connect(name);
+    await client.query('SELECT pg_promote()');
+    await client.query('INSERT INTO t VALUES (4)');
+    await client.end();
+    resume();
+    expect(await capture.untilEvent('t c4')).toEqual(['t r1', 't c2', 't c3', 't c4']);
+    await capture.stop();
+    capture.offset = { ...capture.offset, timeline: 1 };
+    expect(String(await capture.start())).toContain('where timeline 1 ends');
+  });
+});

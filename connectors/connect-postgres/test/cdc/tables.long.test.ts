@@ -1,0 +1,221 @@
+/** Which tables, rows and values change data capture passes on, and its kinds of snapshots. */
+import { JsonData } from '@millrace/connect';
+import { debeziumPostgresSource, postgresCdcSource } from '../../src/index.js';
+import { seededRandom } from '@millrace/platform/simulated';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
+import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
+import { randomTables } from './random-tables.js';
+import { newDatabase, RunningCapture } from './running-capture.js';
+
+const LARGE = "(SELECT string_agg(md5(i::text), '') FROM generate_series(1, 300) i)";
+const UNAVAILABLE = '__debezium_unavailable_value';
+const SIGNALS = 'CREATE TABLE signals (id serial PRIMARY KEY, type text, data text);';
+const table = (name: string) => `CREATE TABLE ${name} (id int PRIMARY KEY); INSERT INTO ${name} VALUES (1);`;
+const signal = (type: string, data: object) => `INSERT INTO signals (type, data) VALUES ('${type}', '${JSON.stringify(data)}');`;
+const signalled = { 'snapshot.mode': 'no_data', 'signal.data.collection': 'public.signals', 'table.include.list': 'public.t' };
+
+describe.skipIf(missingPostgres !== null)(titled('tables of change data capture', missingPostgres), () => {
+  let server: PostgresServer;
+  beforeAll(async () => void (server = await PostgresServer.start()));
+  afterAll(() => server?.remove());
+
+  async function started(definitions: string, options: Record<string, string> = {}, connector = postgresCdcSource) {
+    const { sql, config } = await newDatabase(server, definitions);
+    const capture = new RunningCapture(connector, { ...config, ...options });
+    const ended = capture.start();
+    await capture.until(() => capture.offset?.['tables_pending'] === '');
+    return { sql, capture, ended };
+  }
+
+  describe.each([postgresCdcSource, debeziumPostgresSource])('$name', (connector) => {
+    test('has the rows of tables that are created, renamed or included later', async () => {
+      const { sql, capture } = await started(table('a') + table('b') + table('x'), { 'table.include.list': 'public.a.*' }, connector);
+      const created = connector === postgresCdcSource ? 'a2 r1' : 'a2 c1';
+      await sql(table('a2'));
+      await capture.untilEvent(created);
+      await sql('ALTER TABLE x RENAME TO a3');
+      await capture.untilEvent('a3 r1');
+      await capture.stop();
+      void capture.start({ 'table.include.list': 'public.[ab].{0,1}' });
+      await capture.untilEvent('b r1');
+      await sql('INSERT INTO b VALUES (2)');
+      expect(await capture.untilEvent('b c2')).toEqual(['a r1', created, 'a3 r1', 'b r1', 'b c2']);
+    });
+
+    test('sends the changes of partitions to their included table, with its masks', async () => {
+      const { sql, capture } = await started(
+        `CREATE TABLE t (id int PRIMARY KEY, card text) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1);
+         INSERT INTO t VALUES (1, 'a'); CREATE PUBLICATION p FOR ALL TABLES`,
+        { 'publication.name': 'p', 'table.include.list': 'public.t', 'column.mask.with.2.chars': 'public.t.card' },
+        connector,
+      );
+      await sql("CREATE TABLE t2 (card text, id int NOT NULL); ALTER TABLE t ATTACH PARTITION t2 DEFAULT; INSERT INTO t VALUES (2, 'b')");
+      expect(await capture.untilEvent('t c2')).toEqual(['t r1', 't c2']);
+      expect(capture.values.map(({ after }) => JSON.stringify(after))).toEqual(['{"id":1,"card":"**"}', '{"id":2,"card":"**"}']);
+    });
+
+    test('has a record for every value of every type, also in a log that is older than the catalog', async () => {
+      const { definitions, transaction, alteration } = randomTables(7, () => true);
+      const { sql, capture } = await started(
+        `${definitions}; CREATE TABLE z (id int PRIMARY KEY, n int, grid int[], round numeric(3,-2))`,
+        {},
+        connector,
+      );
+      await capture.stop();
+      for (let round = 0; round < 30; round++) await sql(round % 10 === 5 ? alteration() : transaction());
+      await sql(
+        "INSERT INTO z VALUES (1, NULL, '[0:1][0:1]={{1,2},{3,4}}', 1234); UPDATE z SET n = 1; ALTER TABLE z ALTER n SET NOT NULL; DROP TABLE large; DROP TYPE mood CASCADE",
+      );
+      void capture.start();
+      await capture.untilEvent('z u1');
+      const json = new JsonData({ isNumeric: false, usesDefaults: true });
+      for (const { valueSchema, value } of capture.records) expect(() => json.toJson(valueSchema!, value!)).not.toThrow();
+      expect(capture.values.at(-2).after).toEqual({ id: 1, n: null, grid: [1, 2, 3, 4], round: '1200' });
+      expect(capture.warnings.join()).toContain('public.z.grid: an array has several dimensions');
+    });
+
+    test('reads large values again for a new key, for types without a placeholder, and on request', async () => {
+      const { sql, capture } = await started(
+        `CREATE TABLE t (id int PRIMARY KEY, body text, wanted text, vector real[]); INSERT INTO t SELECT 1, ${LARGE}, ${LARGE}, array_agg(sin(i)) FROM generate_series(1, 1536) i`,
+        {
+          'post.processors': 'again',
+          'post.processors.again.type': 'io.debezium.processors.reselect.ReselectColumnsPostProcessor',
+          'post.processors.again.reselect.columns.include.list': 'public.t:wanted',
+        },
+        connector,
+      );
+      await sql('UPDATE t SET id = 2; UPDATE t SET id = 2');
+      await capture.untilEvent('t u2');
+      const [first, , moved, updated] = capture.values.map(({ after }) => after);
+      expect([moved, updated]).toEqual([
+        { ...first, id: 2 },
+        { ...first, id: 2, body: UNAVAILABLE },
+      ]);
+    });
+  });
+
+  test('keeps out of a snapshot what the publication or the filters keep out', async () => {
+    const { capture } = await started(
+      `CREATE TABLE t (id int PRIMARY KEY, secret text); INSERT INTO t VALUES (1, 'a'), (2, 'b'); CREATE TABLE heir () INHERITS (t); INSERT INTO heir VALUES (3);
+       CREATE PUBLICATION millrace FOR TABLE ONLY t (id) WHERE (id > 1)`,
+      { 'table.blacklist': 'public.heir' },
+    );
+    expect(capture.values.map(({ after }) => after)).toEqual([{ id: 2 }]);
+  });
+
+  test('fails instead of leaving a masked number readable', async () => {
+    await expect(started(table('t'), { 'column.mask.with.2.chars': '.*' })).rejects.toThrow('public.t.id, whose type int4 is not text');
+  });
+
+  test('does not publish a new table until it has a key', async () => {
+    const { sql, capture } = await started(table('a'));
+    await sql('CREATE TABLE b AS SELECT 1 AS id');
+    await capture.until(() => capture.warnings.join().includes('lacks public.b'));
+    await sql('UPDATE b SET id = 2; ALTER TABLE b ADD PRIMARY KEY (id)');
+    expect(await capture.untilEvent('b r2')).toEqual(['a r1', 'b r2']);
+  });
+
+  test('limits batches in bytes, and has the rows of a table that is rewritten during the snapshot', async () => {
+    const { sql, config } = await newDatabase(
+      server,
+      `CREATE TABLE a AS SELECT generate_series(1, 30) AS id, repeat('x', 200000) AS body; ALTER TABLE a ADD PRIMARY KEY (id); ${table('b')}`,
+    );
+    const capture = new RunningCapture(postgresCdcSource, { ...config, 'max.queue.size.in.bytes': '300000' });
+    const sizes: number[] = [];
+    capture.onBatch = ({ length }) => sql(sizes.push(length) === 1 ? 'ALTER TABLE b ALTER id TYPE bigint' : 'SELECT pg_sleep(0.01)');
+    void capture.start();
+    await capture.untilEvent('b r1');
+    await sql('INSERT INTO a SELECT id + 30, body FROM a');
+    expect(await capture.untilEvent('a c60')).toHaveLength(61);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(2);
+  });
+
+  test('reads once with initial_only and leaves nothing behind, and at each start with always', async () => {
+    const { sql, capture, ended } = await started(table('t'), { 'snapshot.mode': 'initial_only' });
+    expect([await ended, await capture.start(), capture.events]).toEqual([undefined, undefined, ['t r1']]);
+    expect(
+      await sql(
+        'SELECT 1 FROM pg_publication UNION SELECT 1 FROM pg_replication_slots WHERE database = current_database() AND NOT temporary',
+      ),
+    ).toEqual([]);
+    await capture.start({ 'snapshot.mode': 'always' }, 1);
+    await capture.start({}, 1);
+    expect(capture.events).toEqual(['t r1', 't r1', 't r1']);
+  });
+
+  test('writes heartbeats and runs their query', async () => {
+    const { capture } = await started(table('t'), { 'heartbeat.interval.ms': '20', 'heartbeat.action.query': 'UPDATE t SET id = id + 1' });
+    await capture.until(() => capture.values.some(({ after }) => after?.id === 3));
+    expect(capture.records[1]).toMatchObject({ topic: '__debezium-heartbeat.shop', key: { serverName: 'shop' } });
+  });
+
+  test('warns of each pattern that matches nothing', async () => {
+    const { capture } = await started('CREATE TABLE t (id int PRIMARY KEY, card text, password text)', {
+      'schema.include.list': 'public,hr',
+      'table.include.list': 'public.t,orders',
+      'column.exclude.list': 'public.t.card,t.password',
+      'column.mask.hash.MD5.with.salt.secret': 'card',
+    });
+    expect(capture.warnings.map((one) => one.split(' matches no')[0])).toEqual([
+      'schema.include.list: the pattern hr',
+      'table.include.list: the pattern orders',
+      'column.exclude.list: the pattern t.password',
+      'column.mask.hash.MD5.with.salt.…: the pattern card',
+    ]);
+  });
+
+  test('obeys signals, and logs wrong ones', async () => {
+    const { sql, capture } = await started(`${SIGNALS} ${table('t')} INSERT INTO t VALUES (2), (3)`, signalled);
+    const execute = (type: string, filter: string) =>
+      signal('execute-snapshot', {
+        type,
+        'data-collections': ['"public"."t"'],
+        'additional-conditions': [{ 'data-collection': 'public.t', filter }],
+      });
+    await sql(
+      signal('unknown', {}) + execute('blocking', 'DELETE FROM t') + execute('incremental', 'true); COMMIT; DELETE FROM t; SELECT (1'),
+    );
+    await capture.until(() => capture.warnings.length === 3);
+    expect(capture.warnings.join()).toMatch(/type unknown.*read-only.*giving up an incremental/);
+    await sql(
+      execute('incremental', 'true') + signal('stop-snapshot', {}) + execute('incremental', 'id = 2') + signal('pause-snapshot', {}),
+    );
+    await sql(execute('blocking', 'SELECT * FROM t WHERE id = 3'));
+    await capture.untilEvent('t r3');
+    await sql(signal('resume-snapshot', {}));
+    expect(await capture.untilEvent('t r2')).toEqual(['t r3', 't r2']);
+    expect(capture.values[1].source.snapshot).toBe('incremental');
+  });
+
+  test('an incremental snapshot gives the table, through changes and restarts', async () => {
+    const { sql, capture } = await started(
+      `${SIGNALS} CREATE TABLE t (id int PRIMARY KEY, n int, body text); INSERT INTO t SELECT id, 0, CASE id % 2 WHEN 0 THEN ${LARGE} END FROM generate_series(1, 200) id`,
+      { ...signalled, 'incremental.snapshot.chunk.size': '10' },
+    );
+    await capture.stop();
+    await sql(signal('execute-snapshot', { 'data-collections': ['public.t'] }));
+    const random = seededRandom(1);
+    // Each of these commits between a batch and the query for the next chunk.
+    capture.onBatch = (records) =>
+      records.some(({ value }) => value?.op === 'r') &&
+      sql(`UPDATE t SET n = n + 1 WHERE id % 3 = ${random.below(3)}; UPDATE t SET n = n + 1 WHERE id % 5 = 0;
+        DELETE FROM t WHERE id = ${random.below(200)}; UPDATE t SET id = -id WHERE id = ${random.below(200)}`);
+    for (let restarts = 0; restarts < 3; restarts++) await capture.start({}, 3);
+    void capture.start();
+    await capture.until(() => !('incremental' in capture.offset!));
+    await sql('INSERT INTO t VALUES (999, 0)');
+    await capture.untilEvent('t c999');
+    const copy = new Map();
+    for (const { before, after } of capture.values) {
+      if (after === null) copy.delete(before.id);
+      else {
+        expect(after.n).toBeGreaterThanOrEqual(copy.get(after.id)?.n ?? 0);
+        copy.set(after.id, after.body === UNAVAILABLE ? { ...after, body: copy.get(after.id)?.body } : after);
+      }
+    }
+    expect([...copy.values()].toSorted((left, right) => left.id - right.id)).toEqual(await sql('SELECT * FROM t ORDER BY id'));
+    const reads = capture.events.filter((event) => event.startsWith('t r'));
+    expect(new Set(reads).size).toBe(reads.length);
+  });
+});

@@ -1,0 +1,157 @@
+/**
+ * What all converters with a schema registry have in common: the ID of the schema in front of the data, and the wait for the
+ * registry. Names and options are those of Confluent's converters.
+ */
+import {
+  DataError,
+  NotLoaded,
+  readOptions,
+  RetriableError,
+  type Converter,
+  type ConverterPlugin,
+  type Data,
+  type OptionsOf,
+  type OptionTable,
+  type Schema,
+  type SchemaAndValue,
+  type UnsupportedOption,
+} from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { RegistryError, type RegisteredSchema, type SerializerOptions } from '@millrace/serde';
+import { registryOptions, serializerOptions } from './registry-options.js';
+
+const dataOptions = {
+  'ignore.default.for.nullables': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Whether an optional field that is null stays null although it has a default.',
+  },
+} as const;
+
+/** Both functions return a promise while the registry has to respond first. They are called again when it resolves. */
+export type Write = (topic: string, value: Data) => Uint8Array | Promise<unknown>;
+export type Read = (topic: string, bytes: Uint8Array) => SchemaAndValue | Promise<unknown>;
+
+/** A format such as Avro. */
+export interface Format {
+  /** @throws DataError if the format has no such schema */
+  writerOf(schema: Schema): Write;
+  /** @throws DataError if Connect has no such schema */
+  readerOf(schema: RegisteredSchema): Read | Promise<Read>;
+}
+
+export interface FormatPlugin<Table extends OptionTable> {
+  /** The class of Confluent's converter. */
+  readonly name: string;
+  readonly schemaType: 'AVRO' | 'JSON' | 'PROTOBUF';
+  /** The options that only this format has. */
+  readonly options: Table;
+  readonly unsupported: readonly UnsupportedOption[];
+  create(serializer: SerializerOptions, options: OptionsOf<Table> & { readonly 'ignore.default.for.nullables': boolean }): Format;
+}
+
+export function registryConverter<const Table extends OptionTable>(plugin: FormatPlugin<Table>): ConverterPlugin {
+  return {
+    name: plugin.name,
+    version: MILLRACE_VERSION,
+    options: { ...registryOptions, ...dataOptions, ...plugin.options },
+    unsupported: plugin.unsupported,
+    check: (_options, config) => void serializerOptions(config),
+    isForHeaders: false,
+    isForRecords: true,
+    create: (config) => {
+      const serializer = serializerOptions(config);
+      return new RegistryConverter(
+        plugin,
+        serializer,
+        plugin.create(serializer, { ...readOptions(plugin.options, config), ...readOptions(dataOptions, config) }),
+      );
+    },
+  };
+}
+
+const MAX_SCHEMAS = 1_000;
+export const PREFIX_LENGTH = 5;
+/** How often a record may wait for the registry. Only schemas with rules need it each time. */
+const MAX_LOADS = 5;
+
+class RegistryConverter implements Converter {
+  readonly #plugin: Pick<FormatPlugin<OptionTable>, 'name' | 'schemaType'>;
+  readonly #registry: SerializerOptions['registry'];
+  readonly #format: Format;
+  readonly #writers = new Map<Schema, Write>();
+  readonly #readers = new Map<number, Read>();
+  #loads = 0;
+
+  constructor(plugin: Pick<FormatPlugin<OptionTable>, 'name' | 'schemaType'>, { registry }: SerializerOptions, format: Format) {
+    this.#plugin = plugin;
+    this.#registry = registry;
+    this.#format = format;
+  }
+
+  toBytes(schema: Schema | null, value: Data, topic: string): Uint8Array | null {
+    if (value === null) return null;
+    if (schema === null) throw new DataError(`${this.#plugin.name} needs records with a schema`);
+    // A null value has no bytes at all, so the schema itself is never optional.
+    const write = this.#writers.get(schema) ?? remembered(this.#writers, schema, this.#format.writerOf({ ...schema, isOptional: false }));
+    const bytes = this.#loaded(() => write(topic, value));
+    this.#loads = 0;
+    return bytes;
+  }
+
+  fromBytes(bytes: Uint8Array | null, topic: string): SchemaAndValue {
+    if (bytes === null) return { schema: null, value: null };
+    if (bytes.length < PREFIX_LENGTH || bytes[0] !== 0)
+      throw new DataError('Unknown magic byte! The data was not written with a schema registry: choose the converter for its format');
+    const id = new DataView(bytes.buffer, bytes.byteOffset).getInt32(1);
+    const read = this.#loaded<Read>(() => this.#readers.get(id) ?? this.#load(id));
+    const value = this.#loaded(() => read(topic, bytes));
+    this.#loads = 0;
+    return value;
+  }
+
+  async #load(id: number): Promise<void> {
+    const schema = await this.#registry.schemaById(id);
+    const expected = this.#plugin.schemaType;
+    if (schema.schemaType !== expected) throw new DataError(`The schema ${id} is ${schema.schemaType}, expected ${expected}`);
+    remembered(this.#readers, id, await this.#format.readerOf(schema));
+  }
+
+  /** Returns the result if it is there. Otherwise the record is converted again when the registry has responded. */
+  #loaded<Result>(get: () => Result | Promise<unknown>): Result {
+    let result: Result | Promise<unknown>;
+    try {
+      result = get();
+    } catch (error) {
+      this.#loads = 0;
+      throw failureOf(error);
+    }
+    if (!(result instanceof Promise)) return result;
+    if (++this.#loads > MAX_LOADS) {
+      this.#loads = 0;
+      result.catch(() => {});
+      throw new DataError('Schemas with rules are not supported by the converter');
+    }
+    throw new NotLoaded(
+      result.catch((error: unknown) => {
+        // Only responses count: the registry may be away for long.
+        this.#loads = 0;
+        throw failureOf(error);
+      }),
+    );
+  }
+}
+
+function remembered<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): Value {
+  if (map.size === MAX_SCHEMAS) map.clear();
+  map.set(key, value);
+  return value;
+}
+
+/** A registry that is away can come back. */
+function failureOf(error: unknown): Error {
+  const { cause, message } = error as Error;
+  const registry = [error, cause].find((candidate): candidate is RegistryError => candidate instanceof RegistryError);
+  if (registry !== undefined && (registry.status === 0 || registry.status >= 500)) return new RetriableError(message);
+  return error instanceof DataError ? error : new DataError(message, { cause: error });
+}

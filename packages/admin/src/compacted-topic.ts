@@ -1,0 +1,27 @@
+/** Finds and creates the compacted topics in which the registry and Connect keep their state. */
+import type { Logger } from '@millrace/platform';
+import { ErrorCode } from '@millrace/protocol';
+import type { Admin, ItemResult, NewTopic, TopicDescription } from './index.js';
+
+/** Returns null if the topic does not exist. @throws KafkaError */
+export async function existingTopic(admin: Admin, topic: string): Promise<TopicDescription | null> {
+  const found = (await admin.describeTopics([topic]))[0]!;
+  if (found.error?.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return null;
+  if (found.error !== null) throw found.error;
+  return found;
+}
+
+/** The topic gets at most one replica for each broker. It is no error if another instance creates it at the same time. */
+export async function createCompactedTopic(
+  admin: Admin,
+  { topic, partitions, replicationFactor: configured, configs }: NewTopic & { readonly replicationFactor: number },
+  logger: Logger,
+): Promise<ItemResult & { readonly replicationFactor: number }> {
+  const brokers = (await admin.describeCluster()).brokers.length;
+  const replicationFactor = Math.min(configured, brokers);
+  if (replicationFactor < configured)
+    logger.warn('the topic gets fewer replicas than configured, because there are not enough brokers', { topic, configured, brokers });
+  const compacted = { ...configs, 'cleanup.policy': 'compact' };
+  const { error } = (await admin.createTopics([{ topic, partitions, replicationFactor, configs: compacted }]))[0]!;
+  return { replicationFactor, error: error?.code === ErrorCode.TOPIC_ALREADY_EXISTS ? null : error };
+}

@@ -1,0 +1,112 @@
+/** One reading of a cluster: its metadata, joined with what the brokers report about their log directories. */
+import {
+  type Broker,
+  type Cluster,
+  type Directory,
+  nameOf,
+  type Partition,
+  type ReplicaDirectory,
+  type TopicPartition,
+} from './planner/cluster.js';
+
+export type Settings = ReadonlyMap<string, string>;
+
+export interface ClusterState extends Cluster {
+  readonly brokers: readonly BrokerState[];
+  readonly partitions: readonly PartitionState[];
+  readonly byName: ReadonlyMap<string, PartitionState>;
+  readonly topicSettings: ReadonlyMap<string, Settings>;
+  /** The dynamic settings by broker ID, and the defaults of all brokers under the empty name. */
+  readonly brokerSettings: ReadonlyMap<string, Settings>;
+}
+
+export interface BrokerState extends Broker {
+  readonly isFenced: boolean;
+  /** Why a broker that is not fenced did not describe its log directories. */
+  readonly failure: string | null;
+}
+
+export interface PartitionState extends Partition {
+  readonly addingReplicas: readonly number[];
+  readonly removingReplicas: readonly number[];
+  readonly logs: readonly ReplicaLog[];
+  /** The copies of moves between log directories. */
+  readonly futureLogs: readonly ReplicaLog[];
+}
+
+export interface ReplicaLog extends ReplicaDirectory {
+  readonly bytes: number;
+}
+
+export interface DirectoryReport extends Omit<Directory, 'disk'> {
+  readonly replicas: readonly (TopicPartition & { readonly sizeInBytes: number; readonly isFuture: boolean })[];
+}
+
+export interface BrokerReport extends Omit<BrokerState, 'isUp' | 'directories'> {
+  readonly directories: readonly DirectoryReport[];
+}
+
+/** Its `replicas` are those of the metadata, which include the ones that are being removed. */
+export type PartitionReport = Omit<PartitionState, 'bytes' | 'bytesPerSecond' | 'logs' | 'futureLogs'>;
+
+export interface ClusterReport extends Pick<ClusterState, 'topicSettings' | 'brokerSettings'> {
+  readonly brokers: readonly BrokerReport[];
+  readonly partitions: Iterable<PartitionReport>;
+}
+
+/** Brokers measure a disk at different moments, so their figures for its free space may differ by this share of its size. */
+const SAME_DISK_SHARE = 0.005;
+
+export function* clusterState({ brokers, partitions, topicSettings, brokerSettings }: ClusterReport): Generator<void, ClusterState, void> {
+  const byName = new Map<string, PartitionReport & { bytes: number; logs: ReplicaLog[]; futureLogs: ReplicaLog[] }>();
+  for (const partition of partitions) {
+    const replicas = partition.replicas.filter((id) => !partition.removingReplicas.includes(id));
+    byName.set(nameOf(partition), { ...partition, replicas, bytes: 0, logs: [], futureLogs: [] });
+    yield;
+  }
+  for (const { id: brokerId, directories } of brokers)
+    for (const { path, replicas } of directories) {
+      for (const replica of replicas) {
+        const partition = byName.get(nameOf(replica));
+        if (partition === undefined) continue;
+        (replica.isFuture ? partition.futureLogs : partition.logs).push({ brokerId, path, bytes: replica.sizeInBytes });
+        partition.bytes = Math.max(partition.bytes, replica.sizeInBytes);
+      }
+      yield;
+    }
+  return { brokers: withDisks(brokers), partitions: [...byName.values()], byName, topicSettings, brokerSettings };
+}
+
+/** The protocol does not name disks. Directories of different brokers share one if host, size and free space agree. */
+function withDisks(brokers: readonly BrokerReport[]): BrokerState[] {
+  const disks: { host: string; totalBytes: number; usableBytes: number; brokerIds: number[] }[] = [];
+  return brokers.map((broker) => {
+    const { id, host } = broker;
+    const directories = broker.directories.map(({ path, totalBytes, usableBytes, isCordoned = false }) => {
+      let index = disks.findIndex(
+        (disk) =>
+          disk.host === host &&
+          disk.totalBytes === totalBytes &&
+          Math.abs(disk.usableBytes - usableBytes) <= SAME_DISK_SHARE * totalBytes &&
+          !disk.brokerIds.includes(id),
+      );
+      if (index < 0) index = disks.push({ host, totalBytes, usableBytes, brokerIds: [] }) - 1;
+      disks[index]!.brokerIds.push(id);
+      return { path, totalBytes, usableBytes, isCordoned, disk: String(index) };
+    });
+    return { ...broker, isUp: directories.length > 0, directories };
+  });
+}
+
+export function isReassigning({ addingReplicas, removingReplicas }: PartitionState): boolean {
+  return addingReplicas.length + removingReplicas.length > 0;
+}
+
+export function isMoving(partition: PartitionState): boolean {
+  return isReassigning(partition) || partition.futureLogs.length > 0;
+}
+
+/** The replicas from before the running reassignment. */
+export function formerReplicas({ replicas, addingReplicas, removingReplicas }: PartitionState): number[] {
+  return [...replicas.filter((id) => !addingReplicas.includes(id)), ...removingReplicas];
+}

@@ -1,0 +1,253 @@
+/** Plans, reaches or cancels a goal through the admin API. Nothing is stored outside the cluster, so any machine can continue a run. */
+import { nodePlatform, type Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
+import { adminPort, type BalanceAdmin } from './admin-port.js';
+import { canRevert, movesTowards, revert } from './cancel.js';
+import { BalanceError, type ClusterPort } from './cluster-port.js';
+import { type ClusterState, isMoving } from './cluster-state.js';
+import { Mover, ongoingMove, type Progress } from './mover.js';
+import { type Cluster, listed, nameOf } from './planner/cluster.js';
+import { type Goal, planInSteps, type PlanOptions } from './planner/plan-moves.js';
+import type { Move, Plan } from './planner/plan.js';
+import { DEFAULT_THROTTLE_BYTES_PER_SECOND, foreignRates, marksOf, Throttles } from './throttles.js';
+import { TrafficMeter } from './traffic-meter.js';
+
+export interface MoveOptions extends PlanOptions {
+  readonly platform?: Pick<Platform, 'clock' | 'timers'>;
+  /** The limit of each broker for sending and for receiving copies. Default 50 MiB. */
+  readonly throttleBytesPerSecond?: number;
+  /** How long to measure the traffic of partitions before planning. Default 0: traffic does not count. */
+  readonly trafficSampleMs?: number;
+  /** Rejects with its reason. The moves that have started go on with their throttles, until the next call continues or cancels them. */
+  readonly signal?: AbortSignal;
+  /** Called with the first plan, and with each later one that has moves. */
+  readonly onPlan?: (plan: ClusterPlan) => void;
+  readonly onProgress?: (progress: Progress) => void;
+}
+
+export interface ClusterPlan extends Plan {
+  /** The moves that run already. The plan takes them for finished. */
+  readonly running: readonly Move[];
+}
+
+export interface MoveResult {
+  readonly moves: number;
+  readonly bytes: number;
+}
+
+const POLL_MS = 250;
+const RETRY_MS = 1_000;
+/** The controller learns of a lifted cordon only from a heartbeat of the broker, and refuses the moves until then. */
+const MAX_FRUITLESS_PLANS = 30;
+const MAX_SETTLE_POLLS = 40;
+
+/** Reads the cluster and returns the plan for a goal. Changes nothing. */
+export async function describePlan(admin: BalanceAdmin, goal: Goal, options: MoveOptions = {}): Promise<ClusterPlan> {
+  return (await Run.begin(admin, goal, options)).plan();
+}
+
+/**
+ * Moves replicas until the goal is reached, and removes the throttles. A drain also cordons its brokers, so that they stay empty.
+ * @throws BalanceError if the goal cannot be reached, and the errors of the admin client
+ */
+export async function moveReplicas(admin: BalanceAdmin, goal: Goal, options: MoveOptions = {}): Promise<MoveResult> {
+  return (await Run.begin(admin, goal, options)).reach();
+}
+
+/** Takes back the running moves of a goal, with their throttles and the cordon of a drain, and returns their number. Finished moves stay. */
+export async function cancelMoves(
+  admin: BalanceAdmin,
+  goal: Goal,
+  options: Pick<MoveOptions, 'platform' | 'signal'> = {},
+): Promise<number> {
+  return (await Run.begin(admin, goal, options)).cancel();
+}
+
+class Run {
+  readonly #port: ClusterPort;
+  readonly #goal: Goal;
+  readonly #options: MoveOptions;
+  readonly #platform: Pick<Platform, 'clock' | 'timers'>;
+  readonly #throttles: Throttles;
+  readonly #foreignRates: string | null;
+  #state: ClusterState;
+  #readMs = 0;
+
+  static async begin(admin: BalanceAdmin, goal: Goal, options: MoveOptions): Promise<Run> {
+    const { platform = nodePlatform(), throttleBytesPerSecond = 1, trafficSampleMs = 0 } = options;
+    if (!Number.isSafeInteger(throttleBytesPerSecond) || throttleBytesPerSecond < 1)
+      throw new RangeError(`throttleBytesPerSecond=${throttleBytesPerSecond}: expected a whole number ≥ 1`);
+    if (!Number.isSafeInteger(trafficSampleMs) || trafficSampleMs < 0)
+      throw new RangeError(`trafficSampleMs=${trafficSampleMs}: expected a whole number ≥ 0`);
+    const port = adminPort(admin, platform.timers);
+    return new Run(port, goal, options, platform, await port.read());
+  }
+
+  constructor(port: ClusterPort, goal: Goal, options: MoveOptions, platform: Pick<Platform, 'clock' | 'timers'>, state: ClusterState) {
+    this.#port = port;
+    this.#goal = goal;
+    this.#options = options;
+    this.#platform = platform;
+    this.#state = state;
+    this.#throttles = new Throttles(port, 'command', state);
+    this.#foreignRates = foreignRates(state);
+  }
+
+  async plan(): Promise<ClusterPlan> {
+    const plan = await this.#platform.timers.runStepped(planInSteps(await this.#withTraffic(), this.#goal, this.#options));
+    const [problems, warnings] = [[...plan.problems], [...plan.warnings]];
+    for (const { id, failure } of this.#state.brokers) if (failure !== null) warnings.push(`Broker ${id} counts as down: ${failure}.`);
+    if (this.#foreignRates !== null && plan.moves.length > 0) {
+      const text = `The cluster has rates that stay in force: ${this.#foreignRates}.`;
+      if (this.#options.throttleBytesPerSecond === undefined) warnings.push(text);
+      else problems.push(`${text} Delete them with \`millrace configs\`, or give no throttle.`);
+    }
+    return { ...plan, problems, warnings, running: this.#state.partitions.filter(isMoving).map(ongoingMove) };
+  }
+
+  async reach(): Promise<MoveResult> {
+    try {
+      const result = await this.#planAndMove();
+      await this.#removeThrottles();
+      return result;
+    } catch (error) {
+      // The first error is the one to report. If this fails too, the next run finds the marks.
+      await this.#removeIdleThrottles().catch(() => {});
+      throw error;
+    }
+  }
+
+  async cancel(): Promise<number> {
+    const goal = this.#goal;
+    const { owners } = marksOf(this.#state);
+    const own = this.#state.partitions.filter((partition) => isMoving(partition) && owners.has(nameOf(partition)));
+    const wanted = own.filter(({ topic, removingReplicas }) => {
+      if (goal.type === 'drain') return removingReplicas.some((id) => goal.brokerIds.includes(id));
+      return goal.type !== 'replication-factor' || goal.topics.includes(topic);
+    });
+    await revert(this.#port, wanted.filter(canRevert));
+    if (goal.type === 'drain') await this.#cordon(goal.brokerIds, null);
+    const kept = wanted.filter((partition) => !canRevert(partition)).map(nameOf);
+    if (kept.length > 0)
+      throw new BalanceError(
+        `The moves of ${listed(kept)} go on, because too few of their former replicas are in sync. Cancel again when those are back.`,
+      );
+    if (wanted.length === own.length) await this.#removeThrottles();
+    return wanted.length;
+  }
+
+  async #planAndMove(): Promise<MoveResult> {
+    const goal = this.#goal;
+    const result = { moves: 0, bytes: 0 };
+    let plan = await this.#checkedPlan();
+    this.#options.signal?.throwIfAborted();
+    if (goal.type === 'balance') await this.#cordon(this.#cordoned(goal.brokerIds ?? []), null);
+    if (goal.type === 'drain') {
+      await this.#cordon(goal.brokerIds, '*');
+      if (await this.#revertMovesTowards(goal.brokerIds)) plan = await this.#checkedPlan();
+    }
+    this.#options.onPlan?.(plan);
+    for (let fruitless = 0; plan.moves.length + plan.running.length > 0;) {
+      const mover = await this.#carryOut(plan);
+      const { finishedMoves, copiedBytes } = mover.progress(this.#state);
+      result.moves += finishedMoves;
+      result.bytes += copiedBytes;
+      // Sizes change under load, so a balance could find new moves for ever. The other goals must also cover new partitions.
+      if (mover.skipped === null && (goal.type === 'balance' || goal.type === 'relieve-disks')) break;
+      fruitless = copiedBytes > 0 ? 0 : fruitless + 1;
+      if (fruitless >= MAX_FRUITLESS_PLANS)
+        throw new BalanceError(`The moves make no progress: ${mover.skipped ?? 'the cluster keeps changing'}`);
+      if (mover.skipped !== null) await this.#readAfter(RETRY_MS);
+      plan = await this.#checkedPlan();
+      if (finishedMoves > 0 && plan.moves.length > 0) this.#options.onPlan?.(plan);
+    }
+    if (plan.leaderless.length > 0)
+      throw new BalanceError(
+        `Everything has moved except ${listed(plan.leaderless)}: there is no leader to copy from. Start a broker that has the records, or delete the topic.`,
+      );
+    return result;
+  }
+
+  async #checkedPlan(): Promise<ClusterPlan> {
+    const plan = await this.plan();
+    if (plan.problems.length > 0) throw new BalanceError(plan.problems.join(' '));
+    return plan;
+  }
+
+  async #carryOut({ moves }: Plan): Promise<Mover> {
+    const { throttleBytesPerSecond = DEFAULT_THROTTLE_BYTES_PER_SECOND, onProgress } = this.#options;
+    const mover = new Mover(this.#port, this.#throttles, this.#state, moves);
+    for (;;) {
+      await mover.advance(this.#state, this.#platform.clock.monotonic(), throttleBytesPerSecond);
+      if (mover.cancelled !== null)
+        throw new BalanceError(`Somebody has cancelled or replaced the move of ${mover.cancelled}, so no further move starts.`);
+      onProgress?.(mover.progress(this.#state));
+      if (mover.isDone) return mover;
+      // Reading a large cluster may take a quarter of the time at most.
+      await this.#readAfter(Math.max(POLL_MS, Math.min(10 * RETRY_MS, 3 * this.#readMs)));
+    }
+  }
+
+  async #revertMovesTowards(brokerIds: readonly number[]): Promise<boolean> {
+    const partitions = movesTowards(this.#state, brokerIds);
+    if (partitions.length === 0) return false;
+    await revert(this.#port, partitions);
+    await this.#readAfter(RETRY_MS);
+    return true;
+  }
+
+  #cordoned(brokerIds: readonly number[]): number[] {
+    return this.#state.brokers
+      .filter(({ id, directories }) => brokerIds.includes(id) && directories.every(({ isCordoned }) => isCordoned === true))
+      .map(({ id }) => id);
+  }
+
+  /** Only a running broker accepts a change of its settings. */
+  async #cordon(brokerIds: readonly number[], value: '*' | null): Promise<void> {
+    const running = this.#state.brokers.filter(({ id, isUp }) => isUp && brokerIds.includes(id));
+    if (running.length === 0) return;
+    const changes = [{ name: 'cordoned.log.dirs', value }];
+    const errors = await this.#port.alterConfigs(running.map(({ id }) => ({ type: 'broker', name: String(id), changes })));
+    // A cluster with an older metadata.version refuses the setting. It can be drained all the same.
+    for (const error of errors) if (error.name !== 'INVALID_CONFIG' && error.name !== 'INVALID_REQUEST') throw error;
+  }
+
+  async #withTraffic(): Promise<Cluster> {
+    const { trafficSampleMs = 0 } = this.#options;
+    if (trafficSampleMs === 0) return this.#state;
+    const { clock, timers } = this.#platform;
+    const meter = new TrafficMeter();
+    const endMs = clock.monotonic() + trafficSampleMs;
+    for (;;) {
+      const nowMs = clock.monotonic();
+      const cluster = await timers.runStepped(meter.measure(this.#state, nowMs, 0));
+      if (nowMs >= endMs) return cluster;
+      await this.#readAfter(Math.min(10 * RETRY_MS, trafficSampleMs / 4));
+    }
+  }
+
+  /** Waits until the brokers show it, so that the next command does not take our rates for somebody else's. */
+  async #removeThrottles(): Promise<void> {
+    if (!(await this.#throttles.remove(this.#state))) return;
+    for (let polls = 0; polls < MAX_SETTLE_POLLS; polls++) {
+      await this.#readAfter(POLL_MS);
+      if (![...marksOf(this.#state).owners.values()].includes('command')) return;
+    }
+  }
+
+  async #removeIdleThrottles(): Promise<void> {
+    const state = await this.#port.read();
+    if (!state.partitions.some(isMoving)) await this.#throttles.remove(state);
+  }
+
+  async #readAfter(pauseMs: number): Promise<void> {
+    const { clock, timers } = this.#platform;
+    const { signal } = this.#options;
+    await sleep(timers, pauseMs, signal && { signal });
+    signal?.throwIfAborted();
+    const startMs = clock.monotonic();
+    this.#state = await this.#port.read();
+    this.#readMs = clock.monotonic() - startMs;
+    signal?.throwIfAborted();
+  }
+}

@@ -1,0 +1,15 @@
+/** BrokerHeartbeat (KIP-631): a broker keeps its session, and requests to be unfenced or to shut down. */
+import { AclOperation } from '@millrace/protocol';
+import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
+import { onCluster } from '../access/guard.js';
+import { type ControllerHandler, controllerHandler } from './shared/controller.js';
+
+export const brokerHeartbeat: ControllerHandler = controllerHandler(brokerHeartbeatApi, {
+  permission: onCluster(AclOperation.CLUSTER_ACTION, refuse),
+  decide: (controller, request, details) => controller.brokerHeartbeat(request, details),
+  refuse,
+});
+
+function refuse(errorCode: number): BrokerHeartbeatResponse {
+  return { throttleTimeMs: 0, errorCode, shouldShutDown: false };
+}

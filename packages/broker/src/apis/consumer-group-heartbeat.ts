@@ -1,0 +1,18 @@
+/** ConsumerGroupHeartbeat (KIP-848): joins, keeps and leaves a consumer group, and returns the assignment of the member. */
+import { ErrorCode } from '@millrace/protocol';
+import { consumerGroupHeartbeatApi, type ConsumerGroupHeartbeatResponse } from '@millrace/protocol/messages/consumer-group-heartbeat';
+import { maySubscribe, refusedGroupHeartbeat, supportsConsumerGroups } from './shared/consumer-groups.js';
+import { groupContext } from './shared/groups.js';
+import { type AnyHandler, handler } from './handler.js';
+
+export const consumerGroupHeartbeat: AnyHandler = handler(consumerGroupHeartbeatApi, {
+  permission: maySubscribe,
+  async handle(node, request, context): Promise<ConsumerGroupHeartbeatResponse> {
+    if (!supportsConsumerGroups(node)) return refusedGroupHeartbeat(ErrorCode.UNSUPPORTED_VERSION);
+    return node.groups.handle<ConsumerGroupHeartbeatResponse>(
+      request.groupId,
+      (core, given) => core.consumerGroupHeartbeat(request, groupContext(context, given)),
+      refusedGroupHeartbeat,
+    );
+  },
+});

@@ -1,0 +1,29 @@
+/** FetchSnapshot (KIP-630): a part of a snapshot, for a node that is behind the start of the metadata log. */
+import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { fetchSnapshotApi } from '@millrace/protocol/messages/fetch-snapshot';
+import { onCluster } from '../access/guard.js';
+import { fetchSnapshotFromWire, fetchSnapshotToWireResponse } from '../quorum/raft-wire.js';
+import { type NodeHandler, nodeHandler } from './handler.js';
+import { askQuorum, invalidInQuorum, leaderOfReply, type RaftResponseOf, refusedInQuorum } from './shared/quorum.js';
+
+export const fetchSnapshot: NodeHandler = nodeHandler(fetchSnapshotApi, {
+  permission: onCluster(AclOperation.CLUSTER_ACTION, refusedInQuorum),
+  async handle(node, request, { apiVersion }) {
+    const message = request.topics.length === 1 ? fetchSnapshotFromWire(request) : null;
+    const reply = await askQuorum(node, () => fetchSnapshotFromWire(request), {
+      type: 'fetchSnapshot',
+      ...invalidInQuorum,
+      snapshotId: { endOffset: -1, epoch: -1 },
+      position: 0,
+      size: 0,
+      bytes: new Uint8Array(0),
+    });
+    let response = reply.response as RaftResponseOf<'fetchSnapshot'>;
+    if (response.errorCode === ErrorCode.NONE && message !== null) {
+      const part = await node.quorum.readSnapshot(message);
+      const isBeyond = message.position >= part.size;
+      response = { ...response, ...part, ...(isBeyond && { errorCode: ErrorCode.POSITION_OUT_OF_RANGE }) };
+    }
+    return fetchSnapshotToWireResponse(response, apiVersion, leaderOfReply(node, reply));
+  },
+});

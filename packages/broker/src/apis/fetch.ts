@@ -1,0 +1,339 @@
+/**
+ * Fetch for consumers (KIP-74, KIP-98, KIP-227, KIP-516): returns the available records, or waits for `minBytes` up to `maxWaitMs`.
+ * The response refers to ranges of the log, which are read when the socket can take them.
+ */
+import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
+import { fetchApi, type FetchRequest, type FetchResponse, type FetchResponsePartitionData } from '@millrace/protocol/messages/fetch';
+import { checkedByHandler, occurrences } from '../access/guard.js';
+import { endpointOf } from '../metadata/endpoints.js';
+import type { BrokerServices } from './services.js';
+import { type FetchContext, type FetchPartition, moveToEnd, type OpenContext, partitionsOf } from '../replication/fetch-session-cache.js';
+import type { DataWaiter, Partition } from '../replication/partition.js';
+import type { QuietPartitions } from '../replication/quiet-partitions.js';
+import { type ReadLimits, type PartitionRead, readPartitions, recordProgress, releaseReads } from '../replication/read-partitions.js';
+import { type AnyHandler, handler, type RequestContext } from './handler.js';
+
+export const fetch: AnyHandler = handler(fetchApi, {
+  permission: checkedByHandler,
+  isOfBroker: ({ replicaId, replicaState }) => Math.max(replicaId, replicaState.replicaId) >= 0,
+  handle(node, request, context): FetchResponse | Promise<FetchResponse | null> {
+    const replicaId = context.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId;
+    const follower = replicaId >= 0 ? { id: replicaId, brokerEpoch: request.replicaState.replicaEpoch } : null;
+    const session = openSession(node, request, context);
+    if (session.kind === 'error') return topLevelError(session.errorCode);
+    const quotaBytes = follower === null ? node.clientQuotas.maxBytes(context) : Infinity;
+    const limits: ReadLimits = {
+      maxBytes: Math.min(request.maxBytes, node.settings.fetchMaxBytes, quotaBytes),
+      upTo: follower !== null ? 'logEnd' : request.isolationLevel === 1 ? 'lastStable' : 'highWatermark',
+      byTopicId: context.apiVersion >= 13,
+      follower,
+      // Since version 11 consumers may read from a follower (KIP-392).
+      rack: follower === null && context.apiVersion >= 11 ? request.rackId : null,
+      denied: context.access.isUnlimited ? null : deniedTopics(node, session, follower !== null, context),
+    };
+    const isDenied = (limits.denied?.size ?? 0) > 0;
+    const readsAll = isDenied || (session.kind === 'incremental' && session.readsAll);
+    if (follower !== null && !isDenied) recordProgress(node, partitionsOf(session, readsAll), limits);
+    const reads = readAndSettle(node, session, partitionsOf(session, readsAll), limits);
+    const isEmpty = session.kind !== 'incremental' && reads.length === 0;
+    const enough = Math.min(request.minBytes, limits.maxBytes);
+    if (request.maxWaitMs <= 0 || isEmpty || isEnough(reads, enough)) {
+      return respond(node, session, reads, context);
+    }
+    releaseReads(reads);
+    return new DelayedFetch(node, session, limits, enough, context).wait(request.maxWaitMs, reads);
+  },
+});
+
+/** Reads these partitions, and tells their session which of them are quiet. */
+function readAndSettle(
+  node: BrokerServices,
+  context: OpenContext,
+  partitions: readonly FetchPartition[],
+  limits: ReadLimits,
+): PartitionRead[] {
+  const reads = readPartitions(node, partitions, limits);
+  if (context.kind !== 'incremental') return reads;
+  const { quiet } = context.session;
+  for (const read of reads) {
+    if (read.source !== null && !hasNews(context, read) && isAtEnd(read, read.source)) quiet.settle(read.requested, read.source);
+    else quiet.wake(read.requested);
+  }
+  return reads;
+}
+
+/** A follower that is not in sync does not count, because each of its requests may let it join. */
+function isAtEnd({ requested, followerId }: PartitionRead, { log, replicas }: Partition): boolean {
+  if (followerId === null) return requested.fetchOffset >= log.highWatermark;
+  return requested.fetchOffset === log.logEndOffset && replicas?.isr.includes(followerId) === true;
+}
+
+/** Checks all topics of the session, because an incremental request names only those that have changed. */
+function deniedTopics(node: BrokerServices, session: OpenContext, isFollower: boolean, context: RequestContext): Set<string> | null {
+  const { access, apiVersion } = context;
+  if (isFollower && access.allowsOnCluster(AclOperation.CLUSTER_ACTION)) return null;
+  const partitions = session.kind === 'incremental' ? [...session.session.partitions.values()] : session.partitions;
+  const denied = new Set<string>();
+  const checked = new Set<string>();
+  const keyOf = ({ topic, topicId }: FetchPartition): string => (apiVersion >= 13 ? topicId : topic);
+  const references = occurrences(partitions, keyOf);
+  for (const partition of partitions) {
+    const key = keyOf(partition);
+    if (checked.has(key)) continue;
+    checked.add(key);
+    const name = apiVersion >= 13 ? node.image.topicById(key)?.name : key;
+    const isAllowed =
+      !isFollower && (name === undefined || access.allows(AclOperation.READ, AclResourceType.TOPIC, name, true, () => references(key)));
+    if (!isAllowed) denied.add(key);
+  }
+  return denied;
+}
+
+/** A fetch that waits for more bytes. It reads again at the end of each turn in which one of its partitions has new data. */
+class DelayedFetch implements DataWaiter {
+  readonly #node: BrokerServices;
+  readonly #session: OpenContext;
+  /** Null unless the request is incremental. */
+  readonly #quiet: QuietPartitions | null;
+  readonly #limits: ReadLimits;
+  readonly #enough: number;
+  readonly #context: RequestContext;
+  #resolve: (response: FetchResponse | null) => void = () => {};
+  #cancelTimer: () => void = () => {};
+  readonly #watched = new Set<Partition>();
+  #readScheduled = false;
+  #done = false;
+
+  constructor(node: BrokerServices, session: OpenContext, limits: ReadLimits, enough: number, context: RequestContext) {
+    this.#node = node;
+    this.#session = session;
+    this.#quiet = session.kind === 'incremental' ? session.session.quiet : null;
+    this.#limits = limits;
+    this.#enough = enough;
+    this.#context = context;
+  }
+
+  wait(maxWaitMs: number, reads: PartitionRead[]): Promise<FetchResponse | null> {
+    return new Promise((resolve) => {
+      this.#resolve = resolve;
+      // Nobody gets the response then, but the request memory is released.
+      this.#context.connection.whenClosed = () => {
+        this.#finish();
+        resolve(null);
+      };
+      this.#node.delayed.begin('Fetch');
+      if (this.#quiet !== null) this.#quiet.waiter = this;
+      this.#watch(reads);
+      const timer = this.#node.platform.timers.schedule(maxWaitMs, () => this.#readAgain(true), { keepAlive: false });
+      this.#cancelTimer = () => timer.cancel();
+    });
+  }
+
+  moreData(): void {
+    if (this.#readScheduled || this.#done) return;
+    this.#readScheduled = true;
+    this.#node.platform.timers.soon(() => {
+      this.#readScheduled = false;
+      this.#readAgain(false);
+    });
+  }
+
+  /** The session watches the quiet partitions. */
+  #watch(reads: readonly PartitionRead[]): void {
+    for (const { requested, source } of reads) {
+      if (source === null || this.#quiet?.awake.has(requested) === false) continue;
+      this.#watched.add(source);
+      source.watchData(this);
+    }
+  }
+
+  #readAgain(timeIsOver: boolean): void {
+    if (this.#done) return;
+    // The session has ended, or has gone on with another request. That may have added topics which this client may not read.
+    const isOutdated = this.#quiet !== null && this.#quiet.waiter !== this;
+    const partitions = isOutdated ? [] : partitionsOf(this.#session, timeIsOver);
+    const reads = readAndSettle(this.#node, this.#session, partitions, this.#limits);
+    if (!timeIsOver && !isOutdated && !isEnough(reads, this.#enough)) {
+      releaseReads(reads);
+      return this.#watch(reads);
+    }
+    if (timeIsOver) this.#node.delayed.expired(this.#limits.follower === null ? 'consumer' : 'follower');
+    this.#finish();
+    this.#resolve(respond(this.#node, this.#session, reads, this.#context));
+  }
+
+  #finish(): void {
+    this.#done = true;
+    this.#node.delayed.end('Fetch');
+    this.#context.connection.whenClosed = null;
+    this.#cancelTimer();
+    if (this.#quiet?.waiter === this) this.#quiet.waiter = null;
+    for (const source of this.#watched) source.unwatchData(this);
+  }
+}
+
+function isEnough(reads: readonly PartitionRead[], enough: number): boolean {
+  let bytes = 0;
+  for (const read of reads) {
+    if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
+    // A follower that knows the new high watermark can serve what is committed at once.
+    if (read.followerId !== null && read.requested.lastHighWatermark >= 0 && read.highWatermark > read.requested.lastHighWatermark)
+      return true;
+    if (read.followerId !== null && read.requested.lastLogStartOffset >= 0 && read.logStartOffset > read.requested.lastLogStartOffset)
+      return true;
+    bytes += read.records?.byteLength ?? 0;
+  }
+  return bytes >= enough;
+}
+
+function openSession(node: BrokerServices, request: Decoded<FetchRequest>, context: RequestContext): FetchContext {
+  // If a partition is named twice, the last entry counts, in the place of the first, as in Kafka. Otherwise it would be sent twice.
+  const partitions = new Map<string, FetchPartition>();
+  for (const topic of request.topics) {
+    for (const requested of topic.partitions) {
+      partitions.set(`${topic.topicId}/${topic.topic}/${requested.partition}`, {
+        topic: topic.topic,
+        topicId: topic.topicId,
+        partition: requested.partition,
+        fetchOffset: requested.fetchOffset,
+        maxBytes: requested.partitionMaxBytes,
+        // As in Kafka, every negative epoch means none.
+        currentLeaderEpoch: Math.max(-1, requested.currentLeaderEpoch),
+        lastFetchedEpoch: requested.lastFetchedEpoch,
+        logStartOffset: requested.logStartOffset,
+        lastHighWatermark: -1,
+        lastLogStartOffset: -1,
+        place: 0,
+      });
+    }
+  }
+  const forgotten = request.forgottenTopicsData.flatMap((topic) =>
+    topic.partitions.map((partition) => ({
+      topic: topic.topic,
+      topicId: topic.topicId,
+      partition,
+    })),
+  );
+  const { sessionId, sessionEpoch } = request;
+  const usesTopicIds = context.apiVersion >= 13;
+  return node.fetchSessions.open(
+    {
+      sessionId,
+      sessionEpoch,
+      usesTopicIds,
+      partitions: [...partitions.values()],
+      forgotten,
+    },
+    node.platform.clock.now(),
+  );
+}
+
+/** A consumer above its quota gets no records, and asks again after the time in the response. */
+function respond(node: BrokerServices, session: OpenContext, reads: readonly PartitionRead[], context: RequestContext): FetchResponse {
+  const { clientQuotas } = node;
+  if (clientQuotas.has('consumer_byte_rate')) {
+    const bytes = reads.reduce((sum, { records, followerId }) => sum + (followerId === null ? (records?.byteLength ?? 0) : 0), 0);
+    const throttleTimeMs = bytes === 0 ? 0 : clientQuotas.record('consumer_byte_rate', context, bytes);
+    if (throttleTimeMs > 0) {
+      clientQuotas.unrecord('consumer_byte_rate', context, bytes);
+      releaseReads(reads);
+      return { throttleTimeMs, errorCode: ErrorCode.NONE, sessionId: sessionIdOf(session), responses: [] };
+    }
+  }
+  return buildResponse(node, session, reads, context);
+}
+
+function sessionIdOf(session: OpenContext): number {
+  return session.kind === 'sessionless' ? 0 : (session.session?.id ?? 0);
+}
+
+function buildResponse(
+  node: BrokerServices,
+  session: OpenContext,
+  reads: readonly PartitionRead[],
+  context: RequestContext,
+): FetchResponse {
+  const byTopic = new Map<string, { topic: string; topicId: string; partitions: FetchResponsePartitionData[] }>();
+  for (const read of reads) {
+    if (!hasNews(session, read)) continue;
+    const { topic, topicId } = read.requested;
+    const key = context.apiVersion >= 13 ? topicId : topic;
+    let entry = byTopic.get(key);
+    if (entry === undefined) byTopic.set(key, (entry = { topic, topicId, partitions: [] }));
+    entry.partitions.push(partitionData(read, context.apiVersion));
+    read.requested.lastHighWatermark = read.highWatermark;
+    read.requested.lastLogStartOffset = read.logStartOffset;
+    if (read.followerId !== null) noteReplicated(node, read, read.followerId);
+    else if (read.source !== null)
+      node.trafficMetrics.fetched(read.source.topic, read.errorCode === ErrorCode.NONE ? (read.records?.byteLength ?? 0) : null);
+    if (session.kind === 'incremental' && read.records !== null) moveToEnd(session.session, read.requested);
+  }
+  const nodeEndpoints = context.apiVersion >= 16 ? leaderEndpoints(node, reads, context) : [];
+  return {
+    throttleTimeMs: 0,
+    errorCode: ErrorCode.NONE,
+    sessionId: sessionIdOf(session),
+    responses: [...byTopic.values()],
+    nodeEndpoints,
+  };
+}
+
+/** Where the leaders are reached that the response names, so that clients need no metadata request (KIP-951). */
+function leaderEndpoints({ image }: BrokerServices, reads: readonly PartitionRead[], { listenerName }: RequestContext) {
+  const leaders = new Set(reads.flatMap(({ currentLeader }) => (currentLeader === null ? [] : [currentLeader.leaderId])));
+  return [...leaders].flatMap((id) => {
+    const broker = image.brokers.get(id);
+    const endpoint = broker === undefined ? undefined : endpointOf(broker, listenerName);
+    return endpoint === undefined
+      ? []
+      : [
+          {
+            nodeId: id,
+            host: endpoint.host,
+            port: endpoint.port,
+            rack: endpoint.rack,
+          },
+        ];
+  });
+}
+
+function noteReplicated(
+  { platform, replicationMetrics, throttles }: BrokerServices,
+  { records, source }: PartitionRead,
+  followerId: number,
+): void {
+  if (records === null) return;
+  replicationMetrics.bytesOut.mark(records.byteLength);
+  if (source?.isAdding(followerId) === true) replicationMetrics.reassignmentBytesOut.mark(records.byteLength);
+  if (source?.throttled.asLeader === true) throttles.leader.record(records.byteLength, platform.clock.monotonic());
+}
+
+// An incremental response contains only partitions that have changed (KIP-227).
+function hasNews(session: OpenContext, read: PartitionRead): boolean {
+  if (session.kind !== 'incremental') return true;
+  if (read.records !== null && read.records.byteLength > 0) return true;
+  if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
+  return read.highWatermark !== read.requested.lastHighWatermark || read.logStartOffset !== read.requested.lastLogStartOffset;
+}
+
+function partitionData(read: PartitionRead, apiVersion: number): FetchResponsePartitionData {
+  const data: FetchResponsePartitionData = {
+    partitionIndex: read.requested.partition,
+    errorCode: read.errorCode,
+    highWatermark: read.highWatermark,
+    lastStableOffset: read.lastStableOffset,
+    logStartOffset: read.logStartOffset,
+    abortedTransactions: read.abortedTransactions,
+    records: read.records ?? noRecords,
+  };
+  if (read.divergingEpoch !== null) data.divergingEpoch = read.divergingEpoch;
+  if (read.preferredReadReplica >= 0) data.preferredReadReplica = read.preferredReadReplica;
+  if (read.currentLeader !== null && apiVersion >= 16) data.currentLeader = read.currentLeader;
+  return data;
+}
+
+const noRecords = new Uint8Array(0);
+
+function topLevelError(errorCode: number): FetchResponse {
+  return { throttleTimeMs: 0, errorCode, sessionId: 0, responses: [] };
+}

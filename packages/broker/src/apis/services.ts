@@ -1,0 +1,93 @@
+/** The parts of a node that the APIs use. The levels below the APIs name the few that they need in interfaces of their own. */
+import type { Platform } from '@millrace/platform';
+import type { MetadataImage } from '@millrace/metadata';
+import type { LogManager } from '@millrace/storage';
+import type { NodeAuthorizer } from '../access/node-authorizer.js';
+import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
+import type { LogLevels } from '../dynamic-config/log-levels.js';
+import type { ChangeLog } from '../events/change-log.js';
+import type { FetchSessionCache } from '../replication/fetch-session-cache.js';
+import type { ControllerChannel } from '../metadata/controller-channel.js';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
+import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
+import type { ShareCoordinators } from '../coordinators/share-coordinators.js';
+import type { TransactionCoordinators } from '../coordinators/transaction-coordinators.js';
+import type { Verifications } from '../coordinators/transaction-partitions.js';
+import type { BrokerPeers } from '../metadata/broker-peers.js';
+import type { ProducerIds } from '../metadata/producer-ids.js';
+import type { StreamsTopics } from '../metadata/streams-topics.js';
+import type { DelayedOperations } from '../metrics/delayed-operations.js';
+import type { ReplicationMetrics } from '../metrics/replication-metrics.js';
+import type { RequestMetrics } from '../metrics/request-metrics.js';
+import type { ShareMetrics } from '../metrics/share-metrics.js';
+import type { TrafficMetrics } from '../metrics/traffic-metrics.js';
+import type { NodeSettings } from '../dynamic-config/node-settings.js';
+import type { RecordValidator } from '../record-validation/record-validator.js';
+import type { Partition } from '../replication/partition.js';
+import type { Partitions } from '../replication/partitions.js';
+import type { ReplicaMoves } from '../replication/replica-moves.js';
+import type { ClientQuotas } from '../quotas/client-quotas.js';
+import type { ReplicationThrottles } from '../quotas/replication-throttles.js';
+import type { ShareGroups } from '../share-groups/share-groups.js';
+import type { ClientTelemetry } from '../telemetry/client-telemetry.js';
+import type { RemoteLogManager } from '../tiered-storage/remote-log-manager.js';
+
+/** What every node has. */
+export interface NodeServices {
+  readonly platform: Platform;
+  readonly nodeId: number;
+  readonly clusterId: string;
+  readonly settings: NodeSettings;
+  /** The last committed image. */
+  readonly image: MetadataImage;
+  readonly logs: LogManager;
+  /** Empty on a node that is only a controller. */
+  readonly partitions: Partitions;
+  readonly quorum: MetadataQuorum;
+  /** The way to the controller that leads. */
+  readonly controller: ControllerChannel;
+  readonly dynamicConfig: DynamicConfig;
+  readonly logLevels: LogLevels;
+  readonly changes: ChangeLog;
+  readonly requestMetrics: RequestMetrics;
+  /** Null if nobody could read what clients push. */
+  readonly telemetry: ClientTelemetry | null;
+  readonly clientQuotas: ClientQuotas;
+  /** Null without authorizer.class.name: then everybody may do everything. */
+  readonly authorizer: NodeAuthorizer | null;
+}
+
+export interface BrokerServices extends NodeServices {
+  /** The replicas that move between log directories. */
+  readonly moves: ReplicaMoves;
+  /** Null without remote.log.storage.system.enable. */
+  readonly remoteLogs: RemoteLogManager | null;
+  /** The way to other brokers. */
+  readonly peers: BrokerPeers;
+  readonly groups: GroupCoordinators;
+  readonly transactions: TransactionCoordinators;
+  readonly shareStates: ShareCoordinators;
+  readonly shareGroups: ShareGroups;
+  readonly streamsTopics: StreamsTopics;
+  readonly verifications: Verifications;
+  readonly producerIds: ProducerIds;
+  readonly fetchSessions: FetchSessionCache;
+  /** Null without a schema registry. Topics that require validation then refuse records. */
+  readonly recordValidator: RecordValidator | null;
+  readonly trafficMetrics: TrafficMetrics;
+  readonly replicationMetrics: ReplicationMetrics;
+  readonly shareMetrics: ShareMetrics;
+  readonly delayed: DelayedOperations;
+  readonly throttles: ReplicationThrottles;
+  /** replica.selector.class: the replica that a consumer of a rack should read from, -1 for the leader (KIP-392). Null: always the leader. */
+  readonly replicaSelector: ((partition: Partition, rack: string, fetchOffset: number) => number) | null;
+}
+
+/** Adds `image` afterwards: V8 stores an object literal with a getter as a hash table, and each request reads a dozen of these parts. */
+export function withImage<Services extends NodeServices>(parts: Omit<Services, 'image'>): Services {
+  return Object.defineProperty(parts, 'image', { get: committedImage, configurable: true }) as Services;
+}
+
+function committedImage(this: NodeServices): MetadataImage {
+  return this.quorum.image;
+}

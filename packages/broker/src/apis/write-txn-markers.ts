@@ -1,0 +1,35 @@
+/** WriteTxnMarkers (KIP-98, KIP-1228): a transaction coordinator ends transactions in the partitions of this node. */
+import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { writeTxnMarkersApi, type WriteTxnMarkersResponse } from '@millrace/protocol/messages/write-txn-markers';
+import { denied } from '../access/guard.js';
+import { writeMarker } from '../coordinators/transaction-markers.js';
+import { byError } from '../events/requested-changes.js';
+import { type AnyHandler, handler } from './handler.js';
+
+export const writeTxnMarkers: AnyHandler = handler(writeTxnMarkersApi, {
+  /** Coordinators end transactions, and administrators those that hang. */
+  permission(access, { markers }) {
+    if (access.allowsOnCluster(AclOperation.ALTER, false) || access.allowsOnCluster(AclOperation.CLUSTER_ACTION)) return null;
+    const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+    return denied({
+      markers: markers.map(({ producerId, topics }) => ({
+        producerId,
+        topics: topics.map(({ name, partitionIndexes }) => ({
+          name,
+          partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode })),
+        })),
+      })),
+    });
+  },
+  async handle(node, request): Promise<WriteTxnMarkersResponse> {
+    const markers = request.markers.filter(({ topics }) => topics.length > 0);
+    return { markers: await Promise.all(markers.map((marker) => writeMarker(node, marker))) };
+  },
+  changes(request, { markers }) {
+    const aborted = new Set(request.markers.filter((marker) => !marker.transactionResult).map(({ producerId }) => producerId));
+    return markers.flatMap(({ producerId, topics }) => {
+      const action = aborted.has(producerId) ? 'abort transaction' : 'commit transaction';
+      return topics.flatMap(({ name, partitions }) => byError(action, { producerId, topic: name }, partitions));
+    });
+  },
+});

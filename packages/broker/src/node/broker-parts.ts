@@ -1,0 +1,234 @@
+/** The parts of a node with the role of a broker: its replicas, its coordinators, and its registration with the controller. */
+import { type BrokerConfig, interNodeLogin } from '@millrace/config';
+import { ConfigResourceType, type MetadataImage, supportsCordonedLogDirs } from '@millrace/metadata';
+import type { Files, Platform } from '@millrace/platform';
+import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
+import { assignReplicasToDirsApi } from '@millrace/protocol/messages/assign-replicas-to-dirs';
+import type { LogDirectory } from '@millrace/storage';
+import { type BrokerServices, type NodeServices, withImage } from '../apis/services.js';
+import { GroupCoordinators } from '../coordinators/group-coordinators.js';
+import { GroupSettings, groupTopics } from '../coordinators/group-environment.js';
+import { ShareCoordinators } from '../coordinators/share-coordinators.js';
+import { TransactionCoordinators, type TransactionCoordinatorsOptions } from '../coordinators/transaction-coordinators.js';
+import { writeMarkerToLeaders } from '../coordinators/transaction-markers.js';
+import { Verifications } from '../coordinators/transaction-partitions.js';
+import type { ActiveController } from '../metadata/active-controller.js';
+import { BrokerPeers } from '../metadata/broker-peers.js';
+import { ProducerIds } from '../metadata/producer-ids.js';
+import { StreamsTopics } from '../metadata/streams-topics.js';
+import { DelayedOperations } from '../metrics/delayed-operations.js';
+import { ReplicationMetrics } from '../metrics/replication-metrics.js';
+import { ShareMetrics } from '../metrics/share-metrics.js';
+import { TrafficMetrics } from '../metrics/traffic-metrics.js';
+import { replicationThrottles } from '../quotas/replication-throttles.js';
+import { FetchSessionCache } from '../replication/fetch-session-cache.js';
+import { type ReplicaCluster, ReplicaManager } from '../replication/replica-manager.js';
+import { ReplicaMoves } from '../replication/replica-moves.js';
+import { replicaSelector } from '../replication/replica-selector.js';
+import { ShareGroups } from '../share-groups/share-groups.js';
+import { StartError } from '../start-error.js';
+import type { RemoteLogManager } from '../tiered-storage/remote-log-manager.js';
+import { BrokerLifecycle, type BrokerStatus } from './broker-lifecycle.js';
+import { MetadataPublisher } from './metadata-publisher.js';
+import type { NodeBase } from './node-base.js';
+import type { NodeListeners } from './node-listeners.js';
+import type { NodeSecurity } from './node-security.js';
+import { connectTimeouts, replicaManagerOptions, shareCoordinatorOptions } from './part-options.js';
+import { NO_EPOCH, type SharedParts } from './shared-parts.js';
+
+export interface BrokerParts {
+  readonly services: BrokerServices;
+  readonly lifecycle: BrokerLifecycle;
+  readonly publisher: MetadataPublisher;
+}
+
+/** Null without tiered storage, whose code is then not loaded. */
+export async function openTieredStorage({ platform, config, stops }: NodeBase, files: Files): Promise<RemoteLogManager | null> {
+  if (!config.isBroker || !config.boolean('remote.log.storage.system.enable')) return null;
+  const { openRemoteLogs } = await import('../tiered-storage/remote-log-manager.js');
+  const remoteLogs = await openRemoteLogs(platform, config, files);
+  stops.set('remoteLogs', () => remoteLogs.close());
+  return remoteLogs;
+}
+
+export function brokerParts(shared: SharedParts, node: NodeServices, security: NodeSecurity | null, optional: OptionalParts): BrokerParts {
+  const { platform, config, clusterId, health, stops } = shared;
+  const toBrokers = security?.connectingTo(config.interBrokerListenerName) ?? platform;
+  const lifecycle = new BrokerLifecycle(platform, config, node.controller, clusterId, () => brokerStatus(node));
+  health.onDirectoryFailed = () => lifecycle.beatSoon();
+  lifecycle.onDirectoryUnreported = (reason) => health.giveUp(reason);
+  const services = brokerServices(node, config, toBrokers, lifecycle, optional);
+  const replicas = new ReplicaManager(toBrokers, node.partitions, replicaManagerOptions(config), replicaCluster(services, lifecycle));
+  const { nodeId, logs, dynamicConfig, moves, peers, groups, transactions, shareStates, shareGroups } = services;
+  const publisher = new MetadataPublisher({ platform, nodeId, logs, dynamicConfig, replicas, moves, groups, transactions, shareStates });
+  shared.subscribers.push({
+    publish: (update) => {
+      lifecycle.refresh(update.image);
+      return publisher.publish(update);
+    },
+  });
+  stops.set('brokerLifecycle', (stop) => {
+    if (lifecycle.epoch >= 0) stop.registration = lifecycle;
+    return lifecycle.stop(stop.isOrderly && config.boolean('controlled.shutdown.enable'));
+  });
+  stops.set('broker', () => {
+    for (const part of [groups, transactions, shareStates, shareGroups, peers, replicas]) part.close();
+    return publisher.stop();
+  });
+  services.remoteLogs?.attach(services);
+  return { services, lifecycle, publisher };
+}
+
+/** Resolves when the broker leads its partitions and serves clients. */
+export async function joinAsBroker(
+  { config, logs, quorum, dynamicConfig, stops }: SharedParts,
+  { services: { remoteLogs }, lifecycle, publisher }: BrokerParts,
+  listeners: NodeListeners,
+  controller: ActiveController | null,
+): Promise<void> {
+  await quorum.caughtUp();
+  controller?.endSession(config.nodeId);
+  await lifecycle.register({
+    listeners: listeners.advertised(),
+    directories: logs.directories.flatMap(({ directoryId, error }) => (error === null ? (directoryId ?? []) : [])),
+    previousEpoch: logs.cleanShutdownBrokerEpoch ?? NO_EPOCH,
+  });
+  // Earlier metadata may name this node as the leader of partitions that its former process led.
+  await quorum.applied(lifecycle.epoch);
+  // A cancelled start stops the parts below while this function still waits.
+  if (stops.hasBegun) return;
+  if (remoteLogs === null) refuseTieredTopics(quorum.image);
+  dynamicConfig.onUpdated = () => listeners.update(() => lifecycle.advertise(listeners.advertised(), quorum.image));
+  await publisher.start(quorum.image);
+  await lifecycle.unfence();
+  // The controller has now made this broker the leader of partitions. Clients must not find it before it leads them.
+  await publisher.whenIdle();
+  if (!stops.hasBegun) listeners.begin('broker');
+  remoteLogs?.start();
+}
+
+type OptionalParts = Pick<BrokerServices, 'remoteLogs' | 'recordValidator'>;
+
+function brokerServices(
+  node: NodeServices,
+  config: BrokerConfig,
+  toBrokers: Platform,
+  lifecycle: BrokerLifecycle,
+  optional: OptionalParts,
+): BrokerServices {
+  const { platform, settings, logs, quorum } = node;
+  const throttles = replicationThrottles(config, () => quorum.image);
+  const producerIds = new ProducerIds(platform.timers, node.controller, config.nodeId, () => lifecycle.epoch);
+  const peerOptions = {
+    nodeId: config.nodeId,
+    listenerName: config.interBrokerListenerName,
+    requestTimeoutMs: settings.requestTimeoutMs,
+    connectTimeouts: connectTimeouts(config, settings.requestTimeoutMs),
+    sasl: interNodeLogin(config, config.interBrokerListenerName),
+  };
+  const services: BrokerServices = withImage({
+    ...node,
+    ...optional,
+    ...coordinators(node, config, producerIds, (marker, report) => writeMarkerToLeaders(services, marker, report)),
+    moves: new ReplicaMoves(platform, {
+      logs,
+      quota: throttles.alterLogDirs,
+      copiesAtOnce: config.intOrNull('num.replica.alter.log.dirs.threads') ?? logs.directories.length,
+      backoffMs: config.int('replica.fetch.backoff.ms'),
+    }),
+    peers: new BrokerPeers(toBrokers, peerOptions, () => quorum.image),
+    throttles,
+    streamsTopics: new StreamsTopics(),
+    verifications: new Verifications(platform.metrics),
+    producerIds,
+    fetchSessions: new FetchSessionCache(config.int('max.incremental.fetch.session.cache.slots'), platform.random),
+    trafficMetrics: new TrafficMetrics(platform.metrics),
+    replicationMetrics: new ReplicationMetrics(platform.metrics),
+    shareMetrics: new ShareMetrics(platform.metrics),
+    delayed: new DelayedOperations(platform.metrics),
+    replicaSelector: replicaSelector(config, () => quorum.image, platform.logger),
+  });
+  return services;
+}
+
+function coordinators(
+  { platform, settings, quorum, dynamicConfig }: NodeServices,
+  config: BrokerConfig,
+  producerIds: ProducerIds,
+  writeMarker: TransactionCoordinatorsOptions['writeMarker'],
+): Pick<BrokerServices, 'groups' | 'transactions' | 'shareStates' | 'shareGroups'> {
+  const groupSettings = new GroupSettings(
+    () => quorum.image,
+    () => dynamicConfig.broker,
+  );
+  const groups = new GroupCoordinators(platform, {
+    environment: {
+      ...settings.group,
+      topics: () => groupTopics(quorum.image),
+      settingsOf: (groupId) => groupSettings.of(groupId),
+    },
+    commitTimeoutMs: config.int('offsets.commit.timeout.ms'),
+    codec: config.int('offsets.topic.compression.codec'),
+    expiryIntervalMs: settings.offsetsRetentionCheckIntervalMs,
+    partitionsWhenNew: settings.offsetsTopic.partitions,
+  });
+  const transactions = new TransactionCoordinators(platform, {
+    config: settings.transaction,
+    partitionsWhenNew: settings.transactionsTopic.partitions,
+    commitTimeoutMs: settings.requestTimeoutMs,
+    transactionVersion: () => quorum.image.features.get('transaction.version') ?? 0,
+    takeProducerId: () => producerIds.take(),
+    writeMarker,
+  });
+  const shareStates = new ShareCoordinators(platform, {
+    ...shareCoordinatorOptions(config),
+    partitionExists: (topicId, partition) => quorum.image.partition(topicId, partition) !== undefined,
+  });
+  const shareGroups = new ShareGroups(
+    config.int('group.share.max.share.sessions'),
+    groupSettings,
+    () => (quorum.image.features.get('share.version') ?? 0) >= 2,
+  );
+  return { groups, transactions, shareStates, shareGroups };
+}
+
+function replicaCluster(services: BrokerServices, lifecycle: BrokerLifecycle): ReplicaCluster {
+  const { quorum, controller, logs, remoteLogs, throttles, moves, replicationMetrics: metrics } = services;
+  return {
+    get image() {
+      return quorum.image;
+    },
+    get brokerEpoch() {
+      return lifecycle.epoch;
+    },
+    alterPartition: (request) => controller.send(alterPartitionApi, request),
+    assignDirectories: (request) => controller.send(assignReplicasToDirsApi, request),
+    directoryOf: (log) => logs.directoryOf(log)?.directoryId ?? null,
+    skipTiered: remoteLogs?.skipTiered,
+    throttles,
+    moves,
+    metrics,
+  };
+}
+
+function brokerStatus({ image, logs, dynamicConfig }: NodeServices): BrokerStatus {
+  const idsOf = (directories: readonly LogDirectory[]): string[] => directories.flatMap(({ directoryId }) => directoryId ?? []);
+  const cordoned = dynamicConfig.cordonedDirectories(logs.directories.map(({ path }) => path));
+  return {
+    metadataOffset: image.offset,
+    offlineDirectories: idsOf(logs.directories.filter(({ error }) => error !== null)),
+    cordonedDirectories: supportsCordonedLogDirs(image.metadataVersion)
+      ? idsOf(logs.directories.filter(({ path }) => cordoned.has(path)))
+      : null,
+  };
+}
+
+/** As the leader of such a topic, this broker would report its first local offset as the start, and the remote records would be deleted. */
+function refuseTieredTopics(image: MetadataImage): void {
+  for (const { name } of image.topics.byId.values()) {
+    if (image.configValues(ConfigResourceType.TOPIC, name).get('remote.storage.enable')?.trim().toLowerCase() !== 'true') continue;
+    throw new StartError(
+      `Topic ${name} has remote.storage.enable=true, but remote.log.storage.system.enable is false. Turn tiered storage off for all topics first.`,
+    );
+  }
+}

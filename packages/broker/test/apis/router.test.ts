@@ -1,0 +1,51 @@
+import { ErrorCode, ProtocolError } from '@millrace/protocol';
+import { expect, test, vi } from 'vitest';
+import { apiTable } from '../../src/index.js';
+import { refusalOf } from '../../src/apis/shared/request-limits.js';
+import { describeCluster } from '../apis.js';
+import { withBroker } from '../story.js';
+
+test.each([new TypeError('a bug'), new ProtocolError('invalid-value', 'a bug')])(
+  'logs a %s that a handler throws at once with its stack',
+  (bug) =>
+    withBroker({}, async (story) => {
+      const handler = await apiTable.find(({ name }) => name === 'DescribeCluster')!.load();
+      const errors = vi.spyOn(story.node.node.platform.logger, 'error').mockImplementation(() => {});
+      const handle = vi.spyOn(handler, 'handle').mockImplementation(() => {
+        throw bug;
+      });
+      try {
+        // The first request loads the handler, and the second one finds it.
+        for (let count = 0; count < 2; count++)
+          await expect(story.request(describeCluster, { includeClusterAuthorizedOperations: false })).rejects.toThrow(/closed|reset/);
+      } finally {
+        handle.mockRestore();
+      }
+      const logged = ['DescribeClusterRequest failed', { error: bug.stack }];
+      expect(errors.mock.calls).toEqual([logged, logged]);
+    }),
+);
+
+test('every version of every API is refused with a response or by closing the connection', async () => {
+  const withResponse: string[] = [];
+  for (const api of apiTable) {
+    const { response } = await api.load();
+    for (let version = api.minVersion; version <= api.maxVersion; version++) {
+      const refusal = refusalOf(response, version, 'too long');
+      if (refusal === null) continue;
+      expect(refusal).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
+      withResponse.push(`${api.name} ${version}`);
+    }
+  }
+  expect(withResponse).toEqual(
+    expect.arrayContaining([
+      'ApiVersions 0',
+      'ApiVersions 4',
+      'JoinGroup 5',
+      'JoinGroup 9',
+      'ConsumerGroupHeartbeat 1',
+      'InitProducerId 4',
+    ]),
+  );
+  expect(withResponse).not.toContain('Produce 9');
+});

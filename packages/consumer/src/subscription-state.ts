@@ -1,0 +1,126 @@
+/** The subscription of a consumer, with the retry topics of `run`. It tells the metadata and the group about each change. */
+import type { NetworkClient } from '@millrace/network-client';
+import type { Assignment } from './assignment.js';
+import type { ChangeSignal } from './change-signal.js';
+import type { ConsumerSettings } from './consumer-options.js';
+import type { GroupMembership } from './group/group-membership.js';
+import type { PartitionState } from './partition-state.js';
+import type { RunSettings } from './run/run-options.js';
+import { ensureTopics, matchingTopics, subscribedTopics, type Subscription, type TopicPattern } from './subscription.js';
+import { TopicRefresher } from './topic-refresher.js';
+
+export class SubscriptionState {
+  /** The part of the subscription that `run` has added. */
+  readonly retryTopics: Set<string> = new Set();
+  readonly refresher: TopicRefresher;
+  readonly #client: NetworkClient;
+  readonly #settings: ConsumerSettings;
+  readonly #assigned: Assignment;
+  readonly #changed: ChangeSignal;
+  readonly #membership: () => GroupMembership | null;
+  #current: Subscription = { kind: 'none' };
+
+  constructor(
+    client: NetworkClient,
+    settings: ConsumerSettings,
+    assigned: Assignment,
+    changed: ChangeSignal,
+    membership: () => GroupMembership | null,
+  ) {
+    this.#client = client;
+    this.#settings = settings;
+    this.#assigned = assigned;
+    this.#changed = changed;
+    this.#membership = membership;
+    const chosen = (): Iterable<PartitionState> => (this.kind === 'partitions' ? assigned.values() : []);
+    this.refresher = new TopicRefresher(client, changed, () => this.topics, chosen);
+    client.metadata.onUpdate(() => this.#onMetadata());
+    client.metadata.isUnused = (topic, idleMs) => idleMs >= client.settings.metadataMaxAgeMs && !this.#uses(topic);
+  }
+
+  get kind(): Subscription['kind'] {
+    return this.#current.kind;
+  }
+
+  get topics(): readonly string[] {
+    return subscribedTopics(this.#current);
+  }
+
+  /** The pattern whose topics the coordinator looks for. */
+  get remotePattern(): string | null {
+    return this.#current.kind === 'remote pattern' ? this.#current.pattern : null;
+  }
+
+  subscribe(topics: string | readonly string[] | TopicPattern, keepsRetryTopics: boolean): void {
+    const membership = this.#membership();
+    if (membership === null) throw new TypeError('subscribe: the option groupId is required; without a group, call assign');
+    if (this.#current.kind === 'partitions') throw new TypeError('subscribe: partitions are chosen with assign; call unsubscribe first');
+    ensureTopics('subscribe', topics);
+    if (!keepsRetryTopics) this.retryTopics.clear();
+    if (typeof topics === 'object' && 'pattern' in topics) {
+      if (this.retryTopics.size > 0) throw new TypeError('subscribe: run with retryTopics needs topics by name, not a pattern');
+      this.#subscribeToPattern(topics.pattern);
+    } else {
+      const names = [...new Set([...(typeof topics === 'string' ? [topics] : topics), ...this.retryTopics])];
+      this.#client.metadata.watchOnly(names);
+      this.#current = { kind: 'topics', topics: names };
+    }
+    membership.onSubscriptionChange('the subscription changed');
+  }
+
+  /** Replaces the retry topics of the previous run. They stay after a stop, so that the next run needs no rebalance. */
+  setRetryTopics({ retryTopics, deadLetter }: RunSettings): void {
+    const names = retryTopics.map(({ topic }) => topic);
+    if (names.length === 0 && this.retryTopics.size === 0) return;
+    if (this.#current.kind !== 'topics') throw new TypeError('run: retryTopics needs subscribe with topics by name');
+    const own = this.#current.topics.filter((topic) => !this.retryTopics.has(topic));
+    const taken = names.length === 0 ? undefined : own.find((topic) => topic === deadLetter?.topic || names.includes(topic));
+    if (taken !== undefined)
+      throw new TypeError(
+        `run: topic '${taken}' is subscribed to, so it cannot be a retry or dead-letter topic; leave it out of subscribe`,
+      );
+    const isSame = names.length === this.retryTopics.size && names.every((topic) => this.retryTopics.has(topic));
+    if (isSame) return;
+    this.subscribe([...own, ...names], false);
+    for (const topic of names) this.retryTopics.add(topic);
+  }
+
+  /** Ends the subscription, in favour of chosen partitions or of nothing. */
+  replaceBy(kind: 'none' | 'partitions'): void {
+    this.#current = { kind };
+    this.retryTopics.clear();
+  }
+
+  #subscribeToPattern(pattern: RegExp | string): void {
+    if (typeof pattern === 'string') {
+      if (this.#settings.groupProtocol !== 'consumer')
+        throw new TypeError(`subscribe: pattern '${pattern}': a string requires groupProtocol 'consumer'; pass a RegExp instead`);
+      this.#client.metadata.watchOnly(new Set([...this.#assigned.values()].map(({ topic }) => topic)));
+      this.#current = { kind: 'remote pattern', pattern };
+      return;
+    }
+    this.#client.metadata.watchOnly(null);
+    this.#current = { kind: 'pattern', pattern, topics: [] };
+    this.refresher.refresh();
+  }
+
+  #onMetadata(): void {
+    const { view } = this.#client.metadata;
+    if (this.#current.kind === 'pattern') {
+      const topics = matchingTopics(this.#current.pattern, view.topics.values(), this.#settings.excludeInternalTopics);
+      const isChanged = topics.join('\n') !== this.#current.topics.join('\n');
+      this.#current = { ...this.#current, topics };
+      if (isChanged) this.#membership()?.onSubscriptionChange('the topics that match have changed');
+    }
+    this.#membership()?.onMetadata(view);
+    this.#changed.raise();
+  }
+
+  #uses(topic: string): boolean {
+    return (
+      this.topics.includes(topic) ||
+      this.#membership()?.needsTopic(topic) === true ||
+      [...this.#assigned.values()].some((state) => state.topic === topic)
+    );
+  }
+}
