@@ -13,7 +13,6 @@ import { NetworkError } from '@millrace/platform';
 import { OffsetAnswer } from '@millrace/network-client';
 import { OffsetResponse } from '@millrace/network-client';
 import { OffsetToCommit } from '@millrace/network-client';
-import { OptionTable } from '@millrace/network-client';
 import { SignalOptions } from '@millrace/network-client';
 import { TopicPartition } from '@millrace/network-client';
 import { VersionRange } from '@millrace/network-client';
@@ -265,6 +264,7 @@ interface LogDirDescription extends ItemResult {
   readonly path: string;
   readonly totalBytes: number;
   readonly usableBytes: number;
+  readonly isCordoned?: boolean;
   readonly replicas: readonly ReplicaInfo[];
 }
 interface MemberDescription {
@@ -305,6 +305,16 @@ interface NewTopic {
 }
 type OffsetSpec = keyof typeof offsetTimestamps | {
   readonly timestamp: number;
+};
+interface OptionRow {
+  readonly type: string;
+  readonly default?: number | boolean | string;
+  readonly min?: number;
+  readonly kafka?: string;
+  readonly about: string;
+}
+type OptionTable<Options> = {
+  readonly [Name in keyof Options]-?: OptionRow;
 };
 interface PartitionDescription {
   readonly partition: number;

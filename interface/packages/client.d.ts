@@ -35,6 +35,7 @@ import { ConsumerRecord } from '@millrace/consumer';
 import { ConsumerRecords } from '@millrace/consumer';
 import { ConsumerStream } from '@millrace/consumer/node-streams';
 import { ConsumerStreamOptions } from '@millrace/consumer/node-streams';
+import { Context } from '@opentelemetry/api';
 import { CreatedTopic } from '@millrace/admin';
 import { Data } from '@millrace/producer';
 import { DeadLetterOptions } from '@millrace/consumer';
@@ -80,8 +81,6 @@ import { OffsetSource } from '@millrace/producer';
 import { OffsetSpec } from '@millrace/admin';
 import { OffsetToCommit } from '@millrace/network-client';
 import { OnError } from '@millrace/producer';
-import { OptionRow } from '@millrace/network-client';
-import { OptionTable } from '@millrace/network-client';
 import { PartitionDescription } from '@millrace/admin';
 import { PartitionProducers } from '@millrace/admin';
 import { PartitionReassignment } from '@millrace/admin';
@@ -101,6 +100,7 @@ import { QuotaFilter } from '@millrace/admin';
 import { QuotaOptions } from '@millrace/admin';
 import { RaftVoterEndpoint } from '@millrace/admin';
 import { RebalanceListener } from '@millrace/consumer';
+import { ReceivedRecord } from '@millrace/network-client';
 import { RecordHeaders } from '@millrace/producer';
 import { RecordMetadata } from '@millrace/producer';
 import { RecordOrigin } from '@millrace/consumer';
@@ -170,6 +170,17 @@ declare class Kafka {
   admin(options?: Omit<AdminOptions, Address | 'bootstrapControllers'>): Admin;
   health(options?: HealthOptions): Promise<Health>;
 }
+interface OptionRow {
+  readonly type: string;
+  readonly default?: number | boolean | string;
+  readonly min?: number;
+  readonly kafka?: string;
+  readonly about: string;
+}
+type OptionTable<Options> = {
+  readonly [Name in keyof Options]-?: OptionRow;
+};
+declare function contextOf(record: ReceivedRecord): Context;
 declare function openTelemetry(): Instrumentation;
 export type { AcknowledgeType };
 export type { AcknowledgementResult };
@@ -334,4 +345,5 @@ export type { ProducerStreamOptions as './node-streams ProducerStreamOptions' };
 export type { RecordSender as './node-streams RecordSender' };
 export { consumerStream as './node-streams consumerStream' };
 export { producerStream as './node-streams producerStream' };
+export { contextOf as './opentelemetry contextOf' };
 export { openTelemetry as './opentelemetry openTelemetry' };

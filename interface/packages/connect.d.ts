@@ -265,6 +265,7 @@ interface SourceRecord extends Partial<Omit<ConnectRecord, 'topic' | 'offset'>> 
   readonly sourcePartition: SourcePosition | null;
   readonly sourceOffset: SourcePosition | null;
   readonly isOffsetOnly?: boolean;
+  readonly flushesOffsets?: boolean;
   readonly endsTransaction?: 'commit' | 'abort';
   readonly onDone?: (isWritten: boolean) => void;
 }

@@ -13,7 +13,6 @@ import { NetworkError } from '@millrace/platform';
 import { OffsetAnswer } from '@millrace/network-client';
 import { OffsetResponse } from '@millrace/network-client';
 import { OffsetToCommit } from '@millrace/network-client';
-import { OptionTable } from '@millrace/network-client';
 import { Readable } from 'node:stream';
 import { RecordHeader } from '@millrace/protocol';
 import { RecordRun } from '@millrace/protocol';
@@ -201,6 +200,16 @@ interface MessageProcessing extends Processing {
   readonly attempt: number;
   readonly origin: RecordOrigin;
 }
+interface OptionRow {
+  readonly type: string;
+  readonly default?: number | boolean | string;
+  readonly min?: number;
+  readonly kafka?: string;
+  readonly about: string;
+}
+type OptionTable<Options> = {
+  readonly [Name in keyof Options]-?: OptionRow;
+};
 declare const PROTOCOL_TYPE = "consumer";
 interface PartitionName {
   readonly topic: string;
@@ -240,6 +249,8 @@ interface RunOptions {
   eachMessage?: (processing: MessageProcessing) => unknown;
   eachBatch?: (processing: BatchProcessing) => unknown;
   partitionsConcurrentlyProcessed?: number;
+  recordsConcurrentlyProcessed?: number;
+  readAheadBytes?: number;
   retries?: number;
   retryBackoffMs?: number;
   retryBackoffMaxMs?: number;

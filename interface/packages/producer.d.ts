@@ -11,7 +11,6 @@ import { LogLevel } from '@millrace/platform';
 import { NetworkClient } from '@millrace/network-client';
 import { NetworkError } from '@millrace/platform';
 import { OffsetToCommit } from '@millrace/network-client';
-import { OptionTable } from '@millrace/network-client';
 import { RecordHeader } from '@millrace/protocol';
 import { Serde } from '@millrace/serialization';
 import { SerdeError } from '@millrace/serialization';
@@ -71,6 +70,16 @@ declare class OpenTransaction {
   abort(): Promise<void>;
   abandon(): Promise<void>;
 }
+interface OptionRow {
+  readonly type: string;
+  readonly default?: number | boolean | string;
+  readonly min?: number;
+  readonly kafka?: string;
+  readonly about: string;
+}
+type OptionTable<Options> = {
+  readonly [Name in keyof Options]-?: OptionRow;
+};
 declare class PartitionQueue {
   readonly topic: string;
   readonly partition: number;

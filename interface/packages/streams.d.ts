@@ -3,7 +3,6 @@ import { ClientOptions } from '@millrace/network-client';
 import { ConsumerOptions } from '@millrace/consumer';
 import { Deserializer } from '@millrace/serialization';
 import { HttpServer } from '@millrace/platform';
-import { OptionTable } from '@millrace/network-client';
 import { ProducerOptions } from '@millrace/producer';
 import { RecordHeader } from '@millrace/protocol';
 import { Serde } from '@millrace/serialization';
@@ -371,6 +370,16 @@ declare class NumericAggregates<K, V, KOut> {
   mean(numberOf: (value: V, key: K) => number, options?: Materialized<K, SumAndCount>): KTable<KOut, number>;
 }
 type OptionKind = 'named' | 'consumed' | 'produced' | 'grouped' | 'repartitioned' | 'materialized' | 'windowed' | 'joined' | 'streamJoined' | 'tableJoined';
+interface OptionRow {
+  readonly type: string;
+  readonly default?: number | boolean | string;
+  readonly min?: number;
+  readonly kafka?: string;
+  readonly about: string;
+}
+type OptionTable<Options> = {
+  readonly [Name in keyof Options]-?: OptionRow;
+};
 declare class OptionUses {
   add(operator: string, kind: OptionKind, options: object): void;
   check(): void;
@@ -817,6 +826,10 @@ declare class TopologyGraph {
   readonly root: GraphNode;
   readonly topology: Topology;
   readonly optionUses: OptionUses;
+  classes: {
+    readonly KStream: typeof KStream;
+    readonly KTable: typeof KTable;
+  };
   constructor(options?: TopologyOptions);
   processorName(prefix: string): string;
   storeName(prefix: string): string;
