@@ -126,6 +126,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
     this.#assembler = new FrameAssembler(options.maxRequestBytes, {
       reserve: (size) => this.#reserveMemory(size),
       pool: options.frames,
+      onWaiting: (isWaiting) => (isWaiting ? this.#gate.shut(ShutReason.frameMemory) : this.#gate.open(ShutReason.frameMemory)),
     });
     this.#gate = new Gate(() => this.#pump());
     this.#writer = new ResponseWriter(socket, options.pool, options.clock, options.traffic, () => this.#onResponsesSent());

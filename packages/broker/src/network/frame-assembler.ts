@@ -32,6 +32,8 @@ export interface FrameAssemblerOptions {
   readonly reserve?: (size: number) => boolean;
   /** For the frames of Produce requests. Handlers of other requests may keep parts of a frame. */
   readonly pool?: FramePool;
+  /** Between the calls with true and false, a frame waits for room in the pool and `feed` must not be called. Without it, no frame waits. */
+  readonly onWaiting?: (isWaiting: boolean) => void;
 }
 
 export class FrameAssembler {
@@ -44,6 +46,7 @@ export class FrameAssembler {
   #frame: Uint8Array | null = null;
   #memory: FrameMemory | null = null;
   #filled = 0;
+  #cancelWait: (() => void) | null = null;
 
   constructor(maxSize: number, options: FrameAssemblerOptions = {}) {
     this.maxSize = maxSize;
@@ -73,7 +76,7 @@ export class FrameAssembler {
       if (this.#headerFilled < 4 || !this.#begin()) return at - from;
     }
     const take = Math.min(this.#size - this.#filled, view.length - at);
-    if (this.#filled + take > this.#frame!.length) this.#grow(this.#filled + take, this.#isProduce(view, at));
+    if (this.#filled + take > this.#frame!.length && !this.#grow(this.#filled + take, this.#isProduce(view, at))) return at - from;
     const isInPlace = this.#size >= MIN_DIRECT_BYTES && view.buffer === this.#frame!.buffer;
     if (!isInPlace) this.#frame!.set(view.subarray(at, at + take), this.#filled);
     this.#filled += take;
@@ -98,6 +101,7 @@ export class FrameAssembler {
 
   /** Returns the memory of an incomplete frame. Nothing may be read into it afterwards. */
   close(): void {
+    this.#cancelWait?.();
     this.#memory?.release();
     this.#memory = null;
     this.#frame = null;
@@ -119,15 +123,37 @@ export class FrameAssembler {
     return this.#filled === 0 ? view[at] === 0 && view[at + 1] === 0 : this.#filled > 1 && frame[0] === 0 && frame[1] === 0;
   }
 
-  #grow(bytes: number, isProduce: boolean): void {
+  /** Returns false if the frame waits for its memory. */
+  #grow(bytes: number, isProduce: boolean): boolean {
     const size = this.#size;
-    const wanted = size <= maxPooledBytes || bytes >= size * PROVEN_SHARE ? size : this.#bufferSize(bytes);
-    const memory = isProduce && size >= minPooledBytes ? (this.#options.pool?.take(wanted) ?? null) : null;
-    const grown = memory?.bytes.subarray(0, wanted) ?? new Uint8Array(this.#bufferSize(bytes));
-    if (this.#filled > 0) grown.set(this.#frame!.subarray(0, this.#filled));
+    const isProven = size <= maxPooledBytes || bytes >= size * PROVEN_SHARE;
+    // Only whole frames go into the arena, because the beginnings of waiting frames would split it.
+    const wanted = isProven ? size : Math.min(this.#bufferSize(bytes), maxPooledBytes);
+    const pool = isProduce && size >= minPooledBytes && wanted >= bytes ? this.#options.pool : undefined;
+    const memory = pool?.take(wanted) ?? null;
+    if (memory === null && pool !== undefined && this.#waitForRoom(pool, wanted)) return false;
+    this.#moveTo(memory?.bytes.subarray(0, wanted) ?? new Uint8Array(this.#bufferSize(bytes)), memory);
+    return true;
+  }
+
+  #waitForRoom(pool: FramePool, bytes: number): boolean {
+    const { onWaiting } = this.#options;
+    if (onWaiting === undefined) return false;
+    this.#cancelWait = pool.waitForRoom(bytes, (memory) => {
+      this.#cancelWait = null;
+      if (memory !== null) this.#moveTo(memory.bytes, memory);
+      onWaiting(false);
+    });
+    if (this.#cancelWait === null) return false;
+    onWaiting(true);
+    return true;
+  }
+
+  #moveTo(frame: Uint8Array, memory: FrameMemory | null): void {
+    if (this.#filled > 0) frame.set(this.#frame!.subarray(0, this.#filled));
     this.#memory?.release();
     this.#memory = memory;
-    this.#frame = grown;
+    this.#frame = frame;
   }
 
   #bufferSize(bytes: number): number {

@@ -2,7 +2,7 @@
  * Memory for the frames of Produce requests, which is used again. Large buffers are expensive to make and to free: without this, that is
  * half of the processor time of large requests.
  */
-import type { Timers } from '@millrace/platform';
+import type { Timer, Timers } from '@millrace/platform';
 import { ARENA_BYTES, FrameArena } from './frame-arena.js';
 
 const SMALLEST_BITS = 9;
@@ -18,6 +18,14 @@ const MAX_BYTES = 128 * 1024 * 1024;
 const MAX_ARENAS = 2;
 /** Buffers that were not needed for this long are left to the garbage collector. */
 const TRIM_MS = 10_000;
+/** A full arena usually has room again much sooner. Otherwise slow clients hold it, and others must not depend on them. */
+const MAX_WAIT_MS = 500;
+
+interface Waiter {
+  readonly size: number;
+  readonly deadline: Timer;
+  readonly onEnd: (memory: FrameMemory | null) => void;
+}
 
 /** The memory of one frame. It goes back to the pool when nobody holds it any more, and to the garbage collector if a holder forgets it. */
 export class FrameMemory {
@@ -59,6 +67,10 @@ export class FramePool {
   readonly #collectedArenas = new FinalizationRegistry<null>(() => {
     this.#arenas--;
   });
+  /** At most one for each connection, the oldest first. */
+  readonly #waiters = new Set<Waiter>();
+  /** After a wait in vain, no frame waits until the next trim. */
+  #isWaitingUseless = false;
 
   constructor(timers: Timers) {
     this.#timers = timers;
@@ -70,6 +82,37 @@ export class FramePool {
     memory?.hold();
     return memory;
   }
+
+  /**
+   * Waits for room in the arena after `take` has returned null. Memory outside of it is slower than the wait, and has no limit. `onEnd` gets null
+   * if the wait takes too long. Returns a function that cancels the wait, or null if there is nothing to wait for.
+   */
+  waitForRoom(size: number, onEnd: Waiter['onEnd']): (() => void) | null {
+    if (this.#arena === null || this.#isWaitingUseless || size <= maxPooledBytes || size > ARENA_BYTES) return null;
+    const giveUp = (): void => {
+      this.#isWaitingUseless = true;
+      this.#trimLater();
+      this.#remove(waiter);
+      onEnd(null);
+    };
+    const waiter: Waiter = { size, onEnd, deadline: this.#timers.schedule(MAX_WAIT_MS, giveUp, { keepAlive: false }) };
+    this.#waiters.add(waiter);
+    return () => this.#remove(waiter);
+  }
+
+  #remove(waiter: Waiter): void {
+    waiter.deadline.cancel();
+    this.#waiters.delete(waiter);
+  }
+
+  readonly #serveWaiters = (): void => {
+    for (const waiter of this.#waiters) {
+      const memory = this.take(waiter.size);
+      if (memory === null) continue;
+      this.#remove(waiter);
+      waiter.onEnd(memory);
+    }
+  };
 
   #takeBuffer(index: number): FrameMemory | null {
     const idle = this.#idle[index]!;
@@ -89,7 +132,12 @@ export class FramePool {
     }
     const arena = this.#arena;
     const range = arena.take(size);
-    return range === null ? null : new FrameMemory(range, () => arena.give(range));
+    if (range === null) return null;
+    return new FrameMemory(range, () => {
+      arena.give(range);
+      // A waiter may run its request at once, which must not happen in the middle of a write.
+      if (this.#waiters.size > 0) this.#timers.soon(this.#serveWaiters);
+    });
   }
 
   #make(index: number): FrameMemory | null {
@@ -112,6 +160,7 @@ export class FramePool {
 
   #trim(): void {
     this.#willTrim = false;
+    this.#isWaitingUseless = false;
     if (this.#arena?.review() === false) this.#arena = null;
     let isEmpty = this.#arena === null;
     for (const [index, idle] of this.#idle.entries()) {

@@ -17,6 +17,8 @@ export const ShutReason = {
   effect: 32,
   /** The broker has many request bytes, so a large request waits for an earlier one. */
   earlierRequest: 64,
+  /** A large request waits for room in the arena. */
+  frameMemory: 128,
 } as const;
 
 export class Gate {
