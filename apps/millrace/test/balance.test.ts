@@ -1,3 +1,4 @@
+import { Admin } from '@millrace/admin';
 import { type RunningCluster, startCluster } from '@millrace/broker';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runTool } from '../src/cli/run-tool.js';
@@ -14,6 +15,23 @@ describe('on a cluster of Millrace', () => {
     () => cluster.bootstrapServers,
     () => cluster.nodes[2]!.stop(),
   );
+});
+
+test('a drain fails if its broker keeps replicas of a topic that the user may not describe', async () => {
+  const properties = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  };
+  await using cluster = await startCluster({ nodes: 2, controllers: 1, properties });
+  const { bootstrapServers } = cluster;
+  await using admin = new Admin({ bootstrapServers, logLevel: 'silent' });
+  await admin.createTopics([{ topic: 'secret', assignments: [[2]] }]);
+  const acl = { resourceType: 'topic', resourceName: 'secret', patternType: 'literal', principal: 'User:alice', host: '*' };
+  await admin.createAcls([{ ...acl, operation: 'all', permission: 'allow' }]);
+  await expect.poll(() => cluster.nodes.map(({ running }) => running!.node.image.acls.size)).toEqual([1, 1]);
+  const io = fakeIo();
+  expect(await runTool(['cluster', 'drain', '--id', '2', '--bootstrap-server', bootstrapServers], io)).toBe(1);
+  expect(io.complaints.join()).toContain('Everything has moved except topic secret');
 });
 
 test.each([

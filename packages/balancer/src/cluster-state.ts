@@ -24,6 +24,8 @@ export interface BrokerState extends Broker {
   readonly isFenced: boolean;
   /** Why a broker that is not fenced did not describe its log directories. */
   readonly failure: string | null;
+  /** It has logs of these topics, and the metadata lacks them: the user may not describe them, or they were just deleted. */
+  readonly unlistedTopics: readonly string[];
 }
 
 export interface PartitionState extends Partition {
@@ -42,7 +44,7 @@ export interface DirectoryReport extends Omit<Directory, 'disk'> {
   readonly replicas: readonly (TopicPartition & { readonly sizeInBytes: number; readonly isFuture: boolean })[];
 }
 
-export interface BrokerReport extends Omit<BrokerState, 'isUp' | 'directories'> {
+export interface BrokerReport extends Omit<BrokerState, 'isUp' | 'directories' | 'unlistedTopics'> {
   readonly directories: readonly DirectoryReport[];
 }
 
@@ -64,21 +66,26 @@ export function* clusterState({ brokers, partitions, topicSettings, brokerSettin
     byName.set(nameOf(partition), { ...partition, replicas, bytes: 0, logs: [], futureLogs: [] });
     yield;
   }
+  const unlisted = new Map(brokers.map(({ id }) => [id, new Set<string>()]));
   for (const { id: brokerId, directories } of brokers)
     for (const { path, replicas } of directories) {
       for (const replica of replicas) {
         const partition = byName.get(nameOf(replica));
-        if (partition === undefined) continue;
+        if (partition === undefined) {
+          unlisted.get(brokerId)!.add(replica.topic);
+          continue;
+        }
         (replica.isFuture ? partition.futureLogs : partition.logs).push({ brokerId, path, bytes: replica.sizeInBytes });
         partition.bytes = Math.max(partition.bytes, replica.sizeInBytes);
       }
       yield;
     }
-  return { brokers: withDisks(brokers), partitions: [...byName.values()], byName, topicSettings, brokerSettings };
+  const states = withDisks(brokers).map((broker) => ({ ...broker, unlistedTopics: [...unlisted.get(broker.id)!] }));
+  return { brokers: states, partitions: [...byName.values()], byName, topicSettings, brokerSettings };
 }
 
 /** The protocol does not name disks. Directories of different brokers share one if host, size and free space agree. */
-function withDisks(brokers: readonly BrokerReport[]): BrokerState[] {
+function withDisks(brokers: readonly BrokerReport[]): Omit<BrokerState, 'unlistedTopics'>[] {
   const disks: { host: string; totalBytes: number; usableBytes: number; brokerIds: number[] }[] = [];
   return brokers.map((broker) => {
     const { id, host } = broker;

@@ -40,6 +40,8 @@ const RETRY_MS = 1_000;
 /** The controller learns of a lifted cordon only from a heartbeat of the broker, and refuses the moves until then. */
 const MAX_FRUITLESS_PLANS = 30;
 const MAX_SETTLE_POLLS = 40;
+/** A broker may report the logs of a deleted topic for a moment longer than the metadata does. */
+const MAX_DELETION_POLLS = 12;
 
 /** Reads the cluster and returns the plan for a goal. Changes nothing. */
 export async function describePlan(admin: BalanceAdmin, goal: Goal, options: MoveOptions = {}): Promise<ClusterPlan> {
@@ -97,6 +99,9 @@ class Run {
     const plan = await this.#platform.timers.runStepped(planInSteps(await this.#withTraffic(), this.#goal, this.#options));
     const [problems, warnings] = [[...plan.problems], [...plan.warnings]];
     for (const { id, failure } of this.#state.brokers) if (failure !== null) warnings.push(`Broker ${id} counts as down: ${failure}.`);
+    const unlisted = this.#unlistedTopics();
+    if (unlisted.length > 0)
+      warnings.push(`The plan leaves out topic ${listed(unlisted)}: this user may not describe it, or it is being deleted.`);
     if (this.#foreignRates !== null && plan.moves.length > 0) {
       const text = `The cluster has rates that stay in force: ${this.#foreignRates}.`;
       if (this.#options.throttleBytesPerSecond === undefined) warnings.push(text);
@@ -165,11 +170,37 @@ class Run {
       throw new BalanceError(
         `Everything has moved except ${listed(plan.leaderless)}: there is no leader to copy from. Start a broker that has the records, or delete the topic.`,
       );
+    if (goal.type === 'drain') await this.#requireAllListed();
     return result;
   }
 
+  /** The metadata leaves out the topics that the user may not describe. Calling the broker empty would then lose their replicas. */
+  async #requireAllListed(): Promise<void> {
+    for (let polls = 0; this.#unlistedTopics().length > 0; polls++) {
+      if (polls >= MAX_DELETION_POLLS)
+        throw new BalanceError(
+          `Everything has moved except topic ${listed(this.#unlistedTopics())}, which this user may not describe. Allow Describe on all topics, and drain again.`,
+        );
+      await this.#readAfter(POLL_MS);
+    }
+  }
+
+  /** A leaving broker that is down may have a replica of any topic that the others have. */
+  #unlistedTopics(): string[] {
+    const { brokers } = this.#state;
+    const ids = this.#goal.type === 'drain' ? this.#goal.brokerIds : null;
+    const leaving = brokers.filter(({ id, isUp }) => isUp && ids?.includes(id) === true);
+    if (this.#goal.type === 'replication-factor') return [];
+    return [...new Set((leaving.length === ids?.length ? leaving : brokers).flatMap(({ unlistedTopics }) => unlistedTopics))];
+  }
+
   async #checkedPlan(): Promise<ClusterPlan> {
-    const plan = await this.plan();
+    let plan = await this.plan();
+    // Just after a move, outdated metadata can show its old and new replicas together, which look like a higher replication factor.
+    if (plan.problems.length > 0 && marksOf(this.#state).owners.size > 0) {
+      await this.#readAfter(RETRY_MS);
+      plan = await this.plan();
+    }
     if (plan.problems.length > 0) throw new BalanceError(plan.problems.join(' '));
     return plan;
   }

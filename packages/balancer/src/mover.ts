@@ -115,6 +115,10 @@ export class Mover {
         this.#finished.moves++;
         this.#finished.bytes += move.bytes;
         if (isOwn && partition !== undefined && partition.leader !== move.to[0]) elections.push(move);
+      } else if (move.directories.some(({ brokerId }) => !state.brokers.some(({ id, isUp }) => isUp && id === brokerId))) {
+        // A broker that is down shows neither the log nor its copy, and that must not count as a cancellation.
+        this.#running.delete(name);
+        this.skipped = `${name} cannot move to a log directory of a broker that is down`;
       } else if (nowMs - (running.doubtedSinceMs ??= nowMs) >= DOUBT_MS) {
         this.#running.delete(name);
         this.skipped = `the move of ${name} was cancelled`;

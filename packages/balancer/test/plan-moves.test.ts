@@ -104,6 +104,11 @@ describe('for any cluster', () => {
       expect(planMoves(applied(cluster, planMoves(cluster, balance)), balance).moves).toEqual([]);
     }));
 
+  test('the result of a balance gives no move with twice the tolerance, at which a controller starts', () =>
+    forAll(anyCluster, (cluster) => {
+      expect(planMoves(applied(cluster, planMoves(cluster, balance)), balance, { tolerance: 0.2 }).moves).toEqual([]);
+    }));
+
   test('a balance never puts a partition into fewer racks', () =>
     forAll(anyCluster, (cluster) => {
       for (const { from, to } of planMoves(cluster, balance).moves)
@@ -160,6 +165,21 @@ test.each(Object.entries(sizes))('a new broker gets its share for at most 1.2 ti
     { ...runs, numRuns: Math.ceil(runs.numRuns / 10) },
   ),
 );
+
+test('a new broker in one of several racks gets its share for at most 1.2 times the bytes that it has then', () =>
+  fc.assert(
+    fc.property(fc.nat(), between(3, 5), between(1, 4), between(1, 3), (seed, racks, perRack, factor) => {
+      const count = racks * perRack;
+      const inRack = (id: number) => broker(id, { rack: `rack-${id % racks}` });
+      const striped = { ...stripedCluster(seed, count, count * 60, factor, sizes.exponential), brokers: times(count, inRack) };
+      const { partitions } = applied(striped, planMoves(striped, balance));
+      const plan = planMoves({ brokers: times(count + 1, inRack), partitions }, balance);
+      const { bytes } = plan.brokers[count]!.after;
+      expect(plan.bytes / bytes).toBeLessThanOrEqual(1.2);
+      expect(bytes / plan.brokers[0]!.after.bytes).toBeGreaterThan(0.85);
+    }),
+    { ...runs, numRuns: Math.ceil(runs.numRuns / 10) },
+  ));
 
 const three = times(3, (id) => broker(id));
 
