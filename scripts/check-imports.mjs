@@ -16,7 +16,7 @@ const levels = [
   ['network', 'quorum', 'record-validation'],
   ['access', 'metadata'],
   ['replication'],
-  ['coordinators', 'tiered-storage'],
+  ['balancing', 'coordinators', 'tiered-storage'],
   ['share-groups'],
   ['apis'],
   ['node'],

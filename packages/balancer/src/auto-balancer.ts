@@ -5,12 +5,12 @@
 import type { Platform } from '@millrace/platform';
 import { movesTowards, revert } from './cancel.js';
 import type { ClusterPort } from './cluster-port.js';
+import { canFinish, crammedBrokers, fullBrokers, healthOf } from './cluster-health.js';
 import { type ClusterState, isMoving } from './cluster-state.js';
 import { Mover } from './mover.js';
 import { type Cluster, listed, nameOf } from './planner/cluster.js';
-import { DiskShare } from './planner/layout.js';
 import { type Goal, planInSteps, type PlanOptions } from './planner/plan-moves.js';
-import type { Plan } from './planner/plan.js';
+import type { Move, Plan } from './planner/plan.js';
 import { foreignRates, marksOf, Throttles } from './throttles.js';
 import { TrafficMeter } from './traffic-meter.js';
 
@@ -19,12 +19,16 @@ export interface AutoBalanceSettings {
   readonly intervalMs: number;
   readonly deadBrokerMs: number;
   readonly throttleBytesPerSecond: number;
+  /** How long the files of a replica that has moved away stay on the disk. */
+  readonly deleteDelayMs: number;
 }
 
 interface Work {
   readonly goal: Goal | null;
   readonly mover: Mover;
   readonly throttles: Throttles;
+  /** The brokers whose disks were full when it was planned. */
+  readonly full: readonly number[];
 }
 
 /** A balance starts at twice the differences at which it ends, so that a cluster near the limit does not move all the time. */
@@ -38,10 +42,13 @@ const UNEVEN_INTERVALS = 10;
 /** The doubling is forgotten after the load has been even for this many times the current wait. */
 const FORGET_FACTOR = 100;
 const POLL_MS = 1_000;
+/** Work that takes longer logs its progress after this many intervals, so that a move that stands still is noticed. */
+const PROGRESS_INTERVALS = 20;
 
 export class AutoBalancer {
   readonly #platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly #port: ClusterPort;
+  readonly #term: AbortSignal | undefined;
   readonly #traffic = new TrafficMeter();
   #downSinceMs = new Map<number, number>();
   #healthySinceMs: number | null = null;
@@ -49,11 +56,19 @@ export class AutoBalancer {
   #evenLooks = 0;
   #patience = UNEVEN_INTERVALS;
   #work: Work | null = null;
+  /** The mover may not know all moves that run, so the next look takes them from the cluster. */
+  #isWorkOutdated = false;
+  /** When a replica was last seen moving. The predecessor may have moved one just now. */
+  #movedMs: number;
   #lastStatus = '';
+  #lastStatusMs = 0;
 
-  constructor(platform: Pick<Platform, 'clock' | 'timers' | 'logger'>, port: ClusterPort) {
+  /** @param term is aborted when the controller resigns. A look then fails, and that is not worth a line in the log. */
+  constructor(platform: Pick<Platform, 'clock' | 'timers' | 'logger'>, port: ClusterPort, term?: AbortSignal) {
+    this.#term = term;
     this.#platform = platform;
     this.#port = port;
+    this.#movedMs = platform.clock.monotonic();
   }
 
   /** Whether it has moves to finish or throttles to remove, which it also does after it was turned off. */
@@ -69,7 +84,7 @@ export class AutoBalancer {
       await this.#decide(await this.#port.read(), settings);
     } catch (error) {
       this.#status('warn', `failed, and tries again: ${(error as Error).message}`);
-      this.#work?.mover.dropPending('a step failed');
+      this.#isWorkOutdated = true;
     }
     return this.isBusy ? Math.min(settings.intervalMs, Math.max(POLL_MS, 3 * (clock.monotonic() - startMs))) : settings.intervalMs;
   }
@@ -84,31 +99,48 @@ export class AutoBalancer {
     const { owners } = marksOf(state);
     const foreign = state.partitions.find((partition) => isMoving(partition) && owners.get(nameOf(partition)) !== 'controller');
     this.#healthySinceMs = trouble === null && foreign === undefined ? (this.#healthySinceMs ?? nowMs) : null;
+    if (this.#work !== null || foreign !== undefined) this.#movedMs = nowMs;
+    if (this.#isWorkOutdated && this.#work !== null) this.#takeOver(state);
+    this.#isWorkOutdated = false;
 
+    if (await this.#cancelStuck(state, dead)) return;
+    // A command and the controller would overwrite each other's throttles.
+    if (state.partitions.some((partition) => owners.get(nameOf(partition)) === 'command' && canFinish(partition, down))) {
+      this.#work = null;
+      return this.#status('info', 'waits: somebody else moves replicas');
+    }
     if (dead.length > 0 && (await this.#replace(state, cluster, dead))) return;
-    if (foreign !== undefined && owners.has(nameOf(foreign)) && dead.length === 0) this.#work = null;
-    else if (this.#work === null && [...owners.values()].includes('controller')) this.#takeOver(state);
+    if (this.#work === null && [...owners.values()].includes('controller')) this.#takeOver(state);
     if (this.#work !== null) return this.#continue(this.#work, state, settings, trouble);
     if (dead.length > 0 || !settings.isEnabled) return;
     if (foreign !== undefined) return this.#status('info', 'waits: somebody else moves replicas');
-    if ((trouble === null || isDueToFullDisks) && (await this.#relieve(state, cluster))) return;
+    // Until the moved replicas are deleted, their disks look fuller than they are, and would be relieved twice.
+    const isSettled = nowMs - this.#movedMs >= settings.deleteDelayMs + settings.intervalMs;
+    if (isSettled && (trouble === null || isDueToFullDisks) && (await this.#relieve(state, cluster))) return;
     if (trouble !== null) return this.#status('info', `waits: ${trouble}`);
-    if (nowMs - this.#healthySinceMs! < HEALTHY_INTERVALS * settings.intervalMs) return;
+    if (!isSettled || nowMs - this.#healthySinceMs! < HEALTHY_INTERVALS * settings.intervalMs) return;
     // These are the throttles of a command that was interrupted.
     if (owners.size > 0) return this.#takeOver(state);
     await this.#balance(state, cluster);
   }
 
+  /** A move to a dead broker or onto a disk without room never ends, and would keep all other work waiting. */
+  async #cancelStuck(state: ClusterState, dead: readonly number[]): Promise<boolean> {
+    const { owners } = marksOf(state);
+    const crammed = crammedBrokers(state);
+    const toDead = movesTowards(state, dead);
+    const stuck = toDead.length > 0 ? toDead : movesTowards(state, crammed).filter((one) => owners.get(nameOf(one)) === 'controller');
+    if (stuck.length === 0) return false;
+    await revert(this.#port, stuck);
+    const cause = toDead.length > 0 ? `dead broker ${listed(dead)}` : `broker ${listed(crammed)}, whose disks are full`;
+    this.#status('info', `cancels the moves of ${listed(stuck.map(nameOf))} to ${cause}`);
+    this.#isWorkOutdated = true;
+    return true;
+  }
+
   /** Returns whether it has decided something. A replacement goes before any other work. */
   async #replace(state: ClusterState, cluster: Cluster, dead: readonly number[]): Promise<boolean> {
     const current = this.#work?.goal;
-    const stuck = movesTowards(state, dead);
-    if (stuck.length > 0) {
-      await revert(this.#port, stuck);
-      this.#status('info', `cancels the moves of ${listed(stuck.map(nameOf))} to dead broker ${listed(dead)}`);
-      this.#work = null;
-      return true;
-    }
     if (current?.type === 'drain' && dead.every((id) => current.brokerIds.includes(id))) return false;
     // Then the network is a more likely cause, and the few others could not take everything.
     if (this.#downSinceMs.size > state.brokers.filter(({ isUp }) => isUp).length) {
@@ -160,21 +192,24 @@ export class AutoBalancer {
 
   #begin(state: ClusterState, goal: Goal, { moves, bytes }: Plan, decision: string): boolean {
     if (moves.length === 0) return false;
-    const throttles = this.#work?.throttles ?? new Throttles(this.#port, 'controller', state);
-    this.#work = { goal, throttles, mover: new Mover(this.#port, throttles, state, moves) };
+    this.#setWork(state, goal, moves);
     const rates = foreignRates(state);
     this.#status('info', `${decision}: ${moves.length} partitions, ${bytes} bytes${rates === null ? '' : `, limited by ${rates}`}`);
     return true;
   }
 
   #takeOver(state: ClusterState): void {
-    const throttles = new Throttles(this.#port, 'controller', state);
-    this.#work = { goal: null, throttles, mover: new Mover(this.#port, throttles, state, []) };
+    this.#setWork(state, null, []);
     this.#status('info', 'takes over earlier moves and their throttles');
   }
 
+  #setWork(state: ClusterState, goal: Goal | null, moves: readonly Move[]): void {
+    const throttles = this.#work?.throttles ?? new Throttles(this.#port, 'controller', state);
+    this.#work = { goal, throttles, mover: new Mover(this.#port, throttles, state, moves), full: fullBrokers(state) };
+  }
+
   async #continue(
-    { goal, mover, throttles }: Work,
+    { goal, mover, throttles, full }: Work,
     state: ClusterState,
     settings: AutoBalanceSettings,
     trouble: string | null,
@@ -182,6 +217,7 @@ export class AutoBalancer {
     const { clock, logger } = this.#platform;
     if (!settings.isEnabled) mover.dropPending('it was turned off');
     if (goal?.type === 'balance' && trouble !== null) mover.dropPending(trouble);
+    if (goal?.type === 'balance' && fullBrokers(state).some((id) => !full.includes(id))) mover.dropPending('a disk has become full');
     if (goal?.type === 'drain' && state.brokers.some(({ id, isUp }) => isUp && goal.brokerIds.includes(id)))
       mover.dropPending('the broker is back');
     for (const move of await mover.advance(state, clock.monotonic(), settings.throttleBytesPerSecond)) {
@@ -194,56 +230,22 @@ export class AutoBalancer {
         ...(directories !== '' && { directories }),
       });
     }
-    if (!mover.isDone) return;
+    const { finishedMoves, moves, copiedBytes, bytes } = mover.progress(state);
+    if (!mover.isDone) {
+      if (clock.monotonic() - this.#lastStatusMs < PROGRESS_INTERVALS * settings.intervalMs) return;
+      this.#lastStatus = '';
+      return this.#status('info', `is still moving: ${finishedMoves} of ${moves} partitions, ${copiedBytes} of ${bytes} bytes`);
+    }
     await throttles.remove(state);
     this.#work = null;
     this.#healthySinceMs = null;
-    const { finishedMoves, moves } = mover.progress(state);
     this.#status('info', `has finished ${finishedMoves} of ${moves} moves${mover.skipped === null ? '' : `: ${mover.skipped}`}`);
   }
 
   #status(level: 'info' | 'warn', text: string): void {
-    if (text !== this.#lastStatus) this.#platform.logger[level](`the balancer ${text}`);
+    if (text === this.#lastStatus || this.#term?.aborted === true) return;
+    this.#platform.logger[level](`the balancer ${text}`);
     this.#lastStatus = text;
+    this.#lastStatusMs = this.#platform.clock.monotonic();
   }
-}
-
-interface Health {
-  /** The brokers that have replicas and are fenced or not registered. */
-  readonly down: readonly number[];
-  readonly trouble: string | null;
-  /** A follower with a full disk stays out of sync until it is relieved, so waiting would not help. */
-  readonly isDueToFullDisks: boolean;
-}
-
-function* healthOf(state: ClusterState): Generator<void, Health, void> {
-  const unfenced = new Set(state.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id));
-  const down = new Set<number>();
-  const behind = new Set<number>();
-  for (const { replicas, addingReplicas, inSyncReplicas, leader } of state.partitions) {
-    for (const id of replicas) {
-      if (!unfenced.has(id)) down.add(id);
-      else if (leader === null || !(inSyncReplicas.includes(id) || addingReplicas.includes(id))) behind.add(id);
-    }
-    yield;
-  }
-  if (down.size > 0) return { down: [...down], trouble: `broker ${listed([...down])} is down`, isDueToFullDisks: false };
-  const silent = state.brokers.find(({ isFenced, isUp }) => !isFenced && !isUp);
-  if (silent !== undefined)
-    return {
-      down: [],
-      trouble: `broker ${silent.id} does not describe its log directories: ${silent.failure ?? 'none works'}`,
-      isDueToFullDisks: false,
-    };
-  const full = fullBrokers(state);
-  const trouble = behind.size === 0 ? null : `replicas on broker ${listed([...behind])} are not in sync`;
-  return { down: [], trouble, isDueToFullDisks: [...behind].every((id) => full.includes(id)) };
-}
-
-function fullBrokers({ brokers }: ClusterState): number[] {
-  return brokers
-    .filter(({ directories }) =>
-      directories.some(({ totalBytes, usableBytes }) => totalBytes > 0 && 1 - usableBytes / totalBytes > DiskShare.FULL),
-    )
-    .map(({ id }) => id);
 }

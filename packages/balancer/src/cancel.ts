@@ -1,5 +1,5 @@
 import type { ClusterPort } from './cluster-port.js';
-import { type ClusterState, isReassigning, type PartitionState } from './cluster-state.js';
+import { type ClusterState, isReassigning, type PartitionReport, type PartitionState } from './cluster-state.js';
 import { ErrorCode } from '@millrace/protocol';
 
 /** Takes back the moves of these partitions. */
@@ -19,7 +19,7 @@ export async function revert(port: ClusterPort, partitions: readonly PartitionSt
 }
 
 /** Cancelling removes the added replicas, also those that are in sync already and that min.insync.replicas now depends on. */
-export function canRevert({ inSyncReplicas, addingReplicas, minInSyncReplicas }: PartitionState): boolean {
+export function canRevert({ inSyncReplicas, addingReplicas, minInSyncReplicas }: PartitionReport): boolean {
   const staying = inSyncReplicas.filter((id) => !addingReplicas.includes(id)).length;
   return staying > 0 && staying >= Math.min(minInSyncReplicas, inSyncReplicas.length);
 }

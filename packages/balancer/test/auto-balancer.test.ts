@@ -22,7 +22,7 @@ function model(brokerCount: number, assignments: readonly (readonly number[])[])
         const replicas = world.partitions
           .filter((one) => one.replicas.includes(id))
           .map((one) => ({ ...one, sizeInBytes: world.sizeOf(one), isFuture: false }));
-        const directory = { path: '/0', totalBytes: 1000 * GIB, usableBytes: (world.full.includes(id) ? 10 : 900) * GIB, replicas };
+        const directory = { path: '/0', totalBytes: 1000 * GIB, usableBytes: world.freeGib(id) * GIB, replicas };
         const isFenced = world.down.includes(id);
         return { id, rack: null, host: `host-${id}`, isFenced, failure: null, directories: isFenced ? [] : [directory] };
       });
@@ -45,6 +45,7 @@ function model(brokerCount: number, assignments: readonly (readonly number[])[])
           };
         }
       }
+      if (world.failsAfterReassigning) throw new Error('connection reset');
       return [];
     },
     async alterConfigs(resources) {
@@ -61,13 +62,18 @@ function model(brokerCount: number, assignments: readonly (readonly number[])[])
   const world = {
     partitions: assignments.map((replicas, index) => settled(index, replicas)),
     down: [] as number[],
-    full: [] as number[],
+    freeGib: (_id: number) => 900,
+    failsAfterReassigning: false,
     isSlow: false,
     isEnabled: true,
     sizeOf: (_: PartitionReport) => GIB,
     logged: (text: string) => lines.filter((line) => line.includes(text)).length,
     counts: () => times(brokerCount, (id) => world.partitions.filter(({ replicas }) => replicas.includes(id)).length),
     throttles: () => [...settings.topic.values(), ...settings.broker.values()].flatMap((values) => [...values.keys()]),
+    markAsCommand() {
+      for (const values of settings.topic.values())
+        for (const [name, list] of values) values.set(name, list.replaceAll('2147483647', '2147483639'));
+    },
     failOver: () => void (balancer = new AutoBalancer(platform, port)),
     finishMoves() {
       world.partitions = world.partitions.map((one, index) =>
@@ -78,9 +84,15 @@ function model(brokerCount: number, assignments: readonly (readonly number[])[])
       );
     },
     async pass(intervals: number) {
-      const options = { isEnabled: world.isEnabled, intervalMs: INTERVAL_MS, deadBrokerMs: 20 * INTERVAL_MS, throttleBytesPerSecond: 1e6 };
+      const options = {
+        isEnabled: world.isEnabled,
+        intervalMs: INTERVAL_MS,
+        deadBrokerMs: 20 * INTERVAL_MS,
+        throttleBytesPerSecond: 1e6,
+        deleteDelayMs: INTERVAL_MS,
+      };
       for (const endMs = nowMs + intervals * INTERVAL_MS; nowMs < endMs;) nowMs += await balancer.look(options);
-      expect(world.logged('failed')).toBe(0);
+      expect(world.logged('failed')).toBe(Number(world.failsAfterReassigning));
     },
   };
   return world;
@@ -122,7 +134,7 @@ test('replaces nothing while most brokers are down', async () => {
 
 test('relieves a full disk although its replicas have fallen behind', async () => {
   const world = model(3, onThree);
-  world.full = [1];
+  world.freeGib = (id) => (id === 1 ? 10 : 900);
   world.partitions[0] = { ...world.partitions[0]!, inSyncReplicas: [0] };
   await world.pass(10);
   expect(world.counts()).toEqual([12, 0, 12]);
@@ -178,4 +190,54 @@ test('cancels moves to a dead broker, unless min.insync.replicas depends on an a
   world.down = [3];
   await world.pass(22);
   expect(world.partitions.map(({ replicas }) => replicas)).toEqual([[0, 1], moving.replicas]);
+});
+
+test('relieves a disk once, although the moved replicas are deleted only later', async () => {
+  const world = model(3, onThree);
+  world.sizeOf = () => 30 * GIB;
+  let freeGib = 145;
+  world.freeGib = (id) => (id === 1 ? freeGib : 900);
+  while (world.logged('has finished') === 0) await world.pass(0.01);
+  await world.pass(1);
+  freeGib += 60;
+  await world.pass(50);
+  expect([world.counts()[1], world.logged('relieves')]).toEqual([6, 1]);
+});
+
+test('cancels its moves onto a disk that has no room left', async () => {
+  const world = model(4, onThree);
+  world.isSlow = true;
+  await world.pass(4);
+  expect(world.counts()[3]).toBe(4);
+  world.freeGib = (id) => (id === 3 ? 0 : 900);
+  await world.pass(10);
+  expect([world.counts(), world.throttles(), world.logged('whose disks are full')]).toEqual([[8, 8, 8, 0], [], 1]);
+});
+
+test('keeps the throttles of moves that have started although their step failed', async () => {
+  const world = model(4, onThree);
+  Object.assign(world, { isSlow: true, failsAfterReassigning: true });
+  await world.pass(10);
+  expect(world.throttles()).toHaveLength(5);
+});
+
+test('logs the progress of moves that take long', async () => {
+  const world = model(4, onThree);
+  world.isSlow = true;
+  await world.pass(45);
+  expect(world.logged('is still moving: 0 of')).toBe(2);
+});
+
+test('replaces a dead broker only after the moves of a command have ended', async () => {
+  const world = model(4, onThree);
+  world.isSlow = true;
+  await world.pass(4);
+  world.markAsCommand();
+  world.down = [2];
+  await world.pass(30);
+  expect(world.logged('replaces')).toBe(0);
+  world.isSlow = false;
+  world.finishMoves();
+  await world.pass(3);
+  expect([world.counts()[2], world.throttles()]).toEqual([0, []]);
 });

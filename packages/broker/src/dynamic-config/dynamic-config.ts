@@ -15,6 +15,7 @@ import { logConfig } from './log-config.js';
 export class DynamicConfig {
   /** Called after each `update`. */
   onUpdated: (() => void) | null = null;
+  readonly #watchers: (() => void)[] = [];
   readonly #static: BrokerConfig;
   readonly #logger: Logger;
   #current: BrokerConfig;
@@ -40,6 +41,12 @@ export class DynamicConfig {
     this.#warn(problems);
     this.#current = config;
     this.onUpdated?.();
+    for (const watcher of this.#watchers) watcher();
+  }
+
+  /** Adds a function that is called after each `update`. */
+  watch(watcher: () => void): void {
+    this.#watchers.push(watcher);
   }
 
   /** The log directories that get no new replicas (cordoned.log.dirs, KIP-1066). */

@@ -13,6 +13,8 @@ export interface BrokerPeersOptions {
   readonly connectTimeouts: ConnectTimeouts;
   /** How this node logs in to others; null if the listener has no logins. */
   readonly sasl: SaslOptions | null;
+  /** The type of its MBean. Default: Kafka's for the channel of transaction markers. */
+  readonly metricsType?: string;
 }
 
 export class BrokerPeers {
@@ -21,11 +23,11 @@ export class BrokerPeers {
   readonly #image: () => MetadataImage;
 
   constructor(platform: Platform, options: BrokerPeersOptions, image: () => MetadataImage) {
-    const { nodeId, listenerName, requestTimeoutMs, sasl } = options;
+    const { nodeId, listenerName, requestTimeoutMs, sasl, metricsType = 'txn-marker-channel-metrics' } = options;
     this.#listenerName = listenerName;
     this.#image = image;
     const traffic = new Traffic(platform.clock);
-    platform.metrics.attributes('kafka.server:type=txn-marker-channel-metrics', traffic.readings);
+    platform.metrics.attributes(`kafka.server:type=${metricsType}`, traffic.readings);
     this.#pool = new ConnectionPool({
       platform,
       trafficOf: () => traffic,

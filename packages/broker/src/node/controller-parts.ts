@@ -3,9 +3,11 @@ import { ConfigResourceType, supportedFeatures } from '@millrace/metadata';
 import type { NodeServices } from '../apis/services.js';
 import { configKnowledge } from '../dynamic-config/config-knowledge.js';
 import { ActiveController } from '../metadata/active-controller.js';
+import { switchBalancer } from './balancer-switch.js';
 import type { AdvertisedListener } from './broker-lifecycle.js';
 import { ControllerMetrics } from './controller-metrics.js';
 import { ControllerRegistration } from './controller-registration.js';
+import type { NodeSecurity } from './node-security.js';
 import { controllerSettings } from './part-options.js';
 import type { SharedParts } from './shared-parts.js';
 
@@ -15,7 +17,8 @@ export interface ControllerParts {
   join(node: NodeServices, listeners: readonly AdvertisedListener[]): void;
 }
 
-export function controllerParts({ platform, config, clusterId, dynamicConfig, quorum, subscribers, stops }: SharedParts): ControllerParts {
+export function controllerParts(shared: SharedParts, security: NodeSecurity | null): ControllerParts {
+  const { platform, config, clusterId, dynamicConfig, quorum, subscribers, stops } = shared;
   const configs = configKnowledge(() => dynamicConfig.broker);
   const options = { ...controllerSettings(config), clusterId, configs, features: supportedFeatures };
   const active = new ActiveController(platform, quorum, options);
@@ -30,6 +33,7 @@ export function controllerParts({ platform, config, clusterId, dynamicConfig, qu
       return null;
     },
   });
+  switchBalancer(shared, active, security);
   return {
     active,
     join(node, listeners) {

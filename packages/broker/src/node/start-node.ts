@@ -88,7 +88,7 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
   const security = await openSecurity(base);
   const remoteLogs = await openTieredStorage(base, options.remoteFiles ?? platform.files);
   const shared = await sharedParts(base, security, remoteLogs);
-  const controller = config.isController ? controllerParts(shared) : null;
+  const controller = config.isController ? controllerParts(shared, security) : null;
   const activeController = controller?.active ?? null;
   const common = nodeServices(shared, activeController, options.servesMetrics === true || config.intOrNull('metrics.port') !== null);
   const recordValidator = options.recordValidator ?? null;
