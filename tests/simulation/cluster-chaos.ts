@@ -27,15 +27,15 @@ export class ClusterChaos {
     this.#members = members;
   }
 
-  /** Causes faults at random intervals until they must end. */
-  begin(): void {
+  /** Causes faults at random intervals until they must end. Those for which `isDue` returns false are left out. */
+  begin(isDue: () => boolean = () => true): void {
     const { simulation, random } = this.#world;
     const next = (): void => {
       if (isCalm(this.#world)) {
         this.#calmDown();
         return;
       }
-      this.#disturb();
+      if (isDue()) this.#disturb();
       simulation.after(100 + random.below(1_200), next);
     };
     simulation.after(2_000 + random.below(2_000), next);

@@ -41,7 +41,7 @@ function unsynced(file: File): File {
 }
 
 /** Overrides methods of `base` with those of `own`. The others keep their `this`. */
-function over<T extends object>(base: T, own: Partial<T>): T {
+export function over<T extends object>(base: T, own: Partial<T>): T {
   return new Proxy(base, {
     get: (target, name) => {
       const found: unknown = Reflect.get(own, name) ?? Reflect.get(target, name);

@@ -1,7 +1,9 @@
 /** Runs the jobs that `SeedProcesses` sends, one at a time. */
+import { runBalancing } from './balancing.js';
 import { runCluster } from './cluster.js';
 import { runExactlyOnce } from './exactly-once.js';
 import { runOneBroker } from './one-broker.js';
+import { plantedBalancingBugs } from './planted-balancing-bugs.js';
 import { firstFailure, plantedBugs } from './planted-bugs.js';
 import { plantedClusterBugs } from './planted-cluster-bugs.js';
 import { plantedProgressBugs } from './planted-progress-bugs.js';
@@ -19,6 +21,7 @@ const jobs = {
   clusters: async (seed: number) => checkEnough(await runCluster(seed)),
   'exactly-once': (seed: number) => runExactlyOnce(seed),
   'steady-load': (seed: number) => runSteadyLoad(seed),
+  balancing: (seed: number) => runBalancing(seed),
   streams: (seed: number) => runStreams(seed),
   rebalances: (seed: number) => runRebalances(seed),
   sharing: (seed: number) => runSharing(seed),
@@ -28,6 +31,7 @@ const jobs = {
   'one-broker-bug': (index: number) => firstFailure(plantedBugs[index]!, runOneBroker, 100),
   'cluster-bug': (index: number) => firstFailure(plantedClusterBugs[index]!, runCluster, 60),
   'progress-bug': (index: number) => firstFailure(plantedProgressBugs[index]!, runSteadyLoad, 10),
+  'balancing-bug': (index: number) => firstFailure(plantedBalancingBugs[index]!, runBalancing, 4),
   'transaction-bug': (index: number) => firstFailure(plantedTransactionBugs[index]!, runExactlyOnce, 25),
 };
 

@@ -3,6 +3,7 @@
  * use the time that all other tests leave. More seeds: `npm run simulate -- 20000`
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { plantedBalancingBugs } from './planted-balancing-bugs.js';
 import { plantedBugs } from './planted-bugs.js';
 import { plantedClusterBugs } from './planted-cluster-bugs.js';
 import { plantedProgressBugs } from './planted-progress-bugs.js';
@@ -51,6 +52,12 @@ describe('under faults', { timeout: TIMEOUT_MS }, () => {
     for (const { acknowledged } of await runAll('streams', 100, 15)) expect(acknowledged).toBeGreaterThanOrEqual(40);
   });
 
+  test('a controller that balances by itself loses nothing, and comes to rest in 16 seeds', async () => {
+    const outcomes = await runAll('balancing', 4, 16);
+    expect(Math.min(...outcomes.map(({ moves }) => moves))).toBeGreaterThan(0);
+    expect(outcomes.reduce((sum, { faultsDuringMoves }) => sum + faultsDuringMoves, 0)).toBeGreaterThan(3 * outcomes.length);
+  });
+
   test('no partition has two owners in a generation in 8 seeds', async () => {
     for (const { reads } of await runAll('rebalances', 4, 8)) expect(reads).toBeGreaterThan(1_000);
   });
@@ -77,6 +84,7 @@ describe.concurrent('the simulation finds', { timeout: TIMEOUT_MS }, () => {
     ...plantedBugs.map((bug, index) => ({ ...bug, index, job: 'one-broker-bug' as const })).filter((bug) => bug.takesManySeeds === true),
     ...plantedClusterBugs.map((bug, index) => ({ ...bug, index, job: 'cluster-bug' as const })),
     ...plantedProgressBugs.map((bug, index) => ({ ...bug, index, job: 'progress-bug' as const })),
+    ...plantedBalancingBugs.map((bug, index) => ({ ...bug, index, job: 'balancing-bug' as const })),
     ...plantedTransactionBugs.map((bug, index) => ({ ...bug, index, job: 'transaction-bug' as const })),
   ])('$name', async ({ job, index, found }) => {
     expect(await processes.run(job, index)).toMatch(found);

@@ -1,13 +1,14 @@
 /**
  * `npm run simulate -- 20000 5001` runs 20,000 seeds of clusters from seed 5001 on, with one process for each processor, and
  * `npm run simulate -- 20000 5001 exactly-once` as many of exactly-once processing; `steady-load` runs distant nodes under load,
- * `streams` Kafka Streams, and `one-broker` a single node. It continues after a failure, and prints each with the command that repeats it.
+ * `streams` Kafka Streams, `balancing` a controller that balances by itself, and `one-broker` a single node.
+ * It continues after a failure, and prints each with the command that repeats it.
  */
 import type { Outcome } from './one-broker.js';
 import { SeedProcesses } from './seed-processes.js';
 import { totals } from './seeds.js';
 
-const kinds = ['clusters', 'exactly-once', 'steady-load', 'streams', 'one-broker'] as const;
+const kinds = ['clusters', 'exactly-once', 'steady-load', 'streams', 'balancing', 'one-broker'] as const;
 const SEEDS_BETWEEN_REPORTS = 100;
 
 const [count = NaN, first = 1] = process.argv.slice(2, 4).map(Number);
