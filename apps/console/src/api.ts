@@ -230,6 +230,42 @@ export interface MoveRow {
   readonly totalBytes: number | null;
 }
 
+/** The plan of a balance or a drain. */
+export interface Balance {
+  readonly brokers: readonly BalanceRow[];
+  /** The first of `moveCount` moves that have not started. */
+  readonly moves: readonly PlannedMove[];
+  readonly moveCount: number;
+  /** What all of those copy. */
+  readonly bytes: number;
+  readonly runningCount: number;
+  /** Why the plan does not reach its goal. */
+  readonly problems: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+export interface BalanceRow {
+  readonly nodeId: number;
+  readonly now: BrokerShare;
+  readonly after: BrokerShare;
+}
+
+export interface BrokerShare {
+  readonly replicas: number;
+  readonly leaders: number;
+  readonly bytes: number;
+}
+
+export interface PlannedMove {
+  readonly topic: string;
+  readonly partition: number;
+  readonly from: readonly number[];
+  readonly to: readonly number[];
+  /** Of the copies, on brokers that have several log directories. */
+  readonly directories: readonly { readonly brokerId: number; readonly path: string }[];
+  readonly bytes: number;
+}
+
 export interface NewReplicas {
   readonly topic: string;
   readonly partition: number;

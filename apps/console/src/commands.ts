@@ -6,11 +6,15 @@ export type Command = (cluster: Cluster) => string;
 
 /** A line for a shell. */
 function line(tool: string, ...args: readonly (string | number)[]): Command {
+  return commandLine(`kafka-${tool}.sh`, args);
+}
+
+function commandLine(program: string, args: readonly (string | number)[]): Command {
   return ({ bootstrapServers, isSecured }) => {
     // One broker knows the others.
     const [server = ''] = bootstrapServers.split(',');
     const connection = ['--bootstrap-server', server, ...(isSecured ? ['--command-config', 'client.properties'] : [])];
-    return [`kafka-${tool}.sh`, ...[...connection, ...args].map((arg) => quoted(String(arg)))].join(' ');
+    return [program, ...[...connection, ...args].map((arg) => quoted(String(arg)))].join(' ');
   };
 }
 
@@ -33,6 +37,9 @@ export const createTopic = (topic: {
     ...(topic.replicationFactor === undefined ? [] : ['--replication-factor', topic.replicationFactor]),
     ...Object.entries(topic.configs).flatMap(([name, value]) => ['--config', `${name}=${value}`]),
   );
+/** Kafka's tools have no such command. */
+export const balanceCluster = (drained: number | null): Command =>
+  drained === null ? commandLine('millrace cluster balance', []) : commandLine('millrace cluster drain', ['--id', drained]);
 export const deleteTopic = (topic: string): Command => line('topics', '--delete', '--topic', topic);
 export const addPartitions = (topic: string, count: number): Command => line('topics', '--alter', '--topic', topic, '--partitions', count);
 

@@ -22,6 +22,7 @@ import { RecordDecoder } from './record-content.js';
 import { RecordWriter } from './record-writer.js';
 import { RetentionWatch } from './retention-watch.js';
 import { addAccessRoutes } from './routes/access-routes.js';
+import { addBalanceRoutes } from './routes/balance-routes.js';
 import { addClusterRoutes } from './routes/cluster-routes.js';
 import { addConfigRoutes } from './routes/config-routes.js';
 import { addConnectorRoutes } from './routes/connector-routes.js';
@@ -190,6 +191,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   addSchemaRoutes(server, services);
   addConfigRoutes(server, services);
   addReplicaRoutes(server, services);
+  addBalanceRoutes(server, services);
   addTransactionRoutes(server, services);
   addAccessRoutes(server, services);
   addConnectorRoutes(server, services);

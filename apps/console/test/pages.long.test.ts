@@ -95,6 +95,7 @@ test.each([
   ['/groups/billing', 'Lag of each partition'],
   ['/brokers', 'Quorum of controllers'],
   ['/brokers/1', 'server.properties'],
+  ['/brokers/balance', 'Left to copy'],
   ['/schemas', 'orders-value'],
   ['/schemas/orders-value', 'note'],
   ['/connectors', 'archive'],
@@ -267,6 +268,11 @@ test('a preferred leader is elected, a broker is emptied, and a move is cancelle
     await expect
       .poll(async () => (await fetch(`${small.url}/api/brokers/${leaves}/topics`)).json())
       .toMatchObject([{ replicationFactor: 1 }]);
+    await page.goto(`${small.url}/brokers/balance`);
+    await page.getByLabel('Goal of the plan').selectOption(`Drain broker ${leaves}`);
+    await see(new RegExp(`millrace cluster drain .* --id ${leaves}`));
+    await page.getByRole('link', { name: 'moved-0' }).waitFor();
+    expect(await seriousFindings()).toEqual([]);
     await page.goto(`${small.url}/brokers/${leaves}`);
     await press('Move replicas away');
     await submit();
@@ -582,6 +588,7 @@ test.each([900, 390])('a screen of %d pixels shows every page without scrolling 
     '/groups',
     '/groups/billing',
     '/brokers',
+    '/brokers/balance',
     '/connectors/archive',
     '/streams/revenue',
     '/schemas/orders-value',

@@ -6,6 +6,7 @@ import { nameOf } from '../segments.js';
 import { call, useChange, useSettings } from './api-client.js';
 import { Icon, Logo, type IconName } from './icons.js';
 import { AccessPage } from './pages/access.js';
+import { BalancePage } from './pages/balance.js';
 import { BrokerPage } from './pages/broker.js';
 import { BrokersPage } from './pages/brokers.js';
 import { NewConnectorPage } from './pages/connector-form.js';
@@ -108,6 +109,7 @@ function Content({ segments: [section, name, tab] }: { segments: readonly string
     case 'access':
       return <AccessPage tab={name ?? 'acls'} />;
     case 'brokers':
+      if (name === 'balance') return <BalancePage />;
       return name === undefined ? <BrokersPage /> : <BrokerPage key={name} id={name} />;
     default:
       return (

@@ -270,13 +270,13 @@ export function Confirm({
 }
 
 /** The command that does the same as a dialog. */
-export function SameInShell({ command, tool = "Kafka's tools" }: { command: Command; tool?: string }) {
+export function SameInShell({ command, tool = "Kafka's tools", title }: { command: Command; tool?: string; title?: string }) {
   const text = command(useSettings());
   const toast = useToast();
   return (
     <div className="command">
       <header>
-        <span>The same with {tool}</span>
+        <span>{title ?? `The same with ${tool}`}</span>
         {/* Browsers have a clipboard for pages of this machine and those with HTTPS only. */}
         {isSecureContext && (
           <button

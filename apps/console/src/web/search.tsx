@@ -24,6 +24,7 @@ const pages: readonly Target[] = [
   { name: 'Users', kind: 'page', href: '/access/users' },
   { name: 'Quotas', kind: 'page', href: '/access/quotas' },
   { name: 'Brokers', kind: 'page', href: '/brokers' },
+  { name: 'Balance', kind: 'page', href: '/brokers/balance' },
 ];
 const MAX_SHOWN = 50;
 

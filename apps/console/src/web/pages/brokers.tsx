@@ -125,7 +125,14 @@ export function BrokersPage() {
   const query = useApi<Overview>('/api/overview');
   const { hasMetrics } = useSettings();
   return (
-    <Page title="Brokers">
+    <Page
+      title="Brokers"
+      actions={
+        <Link className="button" href="/brokers/balance">
+          Balance
+        </Link>
+      }
+    >
       <Loaded query={query}>
         {(overview) => (
           <>
