@@ -180,3 +180,17 @@ test('a source that cannot write exactly once is refused if that is required', a
   expect(response).toContain('The connector does not support exactly-once semantics');
   expect(response).toContain('does not support connector-defined transaction boundaries');
 });
+
+test('a worker starts while the task of a killed one has an open transaction with offsets, and aborts it', async () => {
+  await call('PUT', '/connectors/killed/config', { 'connector.class': 'test.Script', script: 'first' });
+  await readUntil('killed', 'first');
+  await worker.stop();
+  // The broker would abort it only after the time limit of this test.
+  const options = { bootstrapServers: broker.bootstrapServers, transactionalId: 'connect-killed-0', transactionTimeoutMs: 900_000 };
+  await using killed = new Producer(options);
+  const transaction = await killed.beginTransaction();
+  await transaction.send({ topic: 'connect-offsets', key: '["killed",{}]', value: '{"value":"aborted"}' });
+  worker = await start();
+  expect(await call('GET', '/connectors/killed/offsets')).toBe('{"offsets":[{"partition":{},"offset":{"value":"first"}}]}');
+  await expect(transaction.commit()).rejects.toMatchObject({ isFatal: true });
+});

@@ -119,6 +119,7 @@ export function kafkaLog(name: 'config' | 'offset' | 'status', { settings, confi
     topicConfigs,
     hasOnePartition: name === 'config',
     hasTransactions: name === 'offset' || (name === 'config' && fencesLeaders(settings)),
+    startsAtOpenTransaction: name === 'offset',
   });
 }
 

@@ -26,6 +26,8 @@ export interface KafkaLogOptions {
   readonly hasOnePartition: boolean;
   /** Sources may write to the topic in transactions. */
   readonly hasTransactions: boolean;
+  /** Whether `start` ends at an open transaction, because this worker may have to start the task that aborts it. Readers call `readToEnd`. */
+  readonly startsAtOpenTransaction?: boolean;
 }
 
 interface Waiter {
@@ -74,7 +76,8 @@ export class KafkaLog implements ConnectLog {
         return this.#release();
       },
     });
-    await this.readToEnd();
+    if (this.#options.startsAtOpenTransaction === true) await this.#readTo(await this.#consumer.endOffsets(partitions));
+    else await this.readToEnd();
   }
 
   async append(records: readonly LogRecord[]): Promise<void> {
@@ -85,8 +88,7 @@ export class KafkaLog implements ConnectLog {
   }
 
   async readToEnd(): Promise<void> {
-    const ends = await this.#endOffsets();
-    await Promise.all(ends.map(({ topic, partition, offset }) => this.#reached({ topic, partition }, offset)));
+    await this.#readTo(await this.#endOffsets());
   }
 
   async stop(): Promise<void> {
@@ -102,6 +104,10 @@ export class KafkaLog implements ConnectLog {
     if (!this.#options.hasTransactions) return this.#consumer.endOffsets(partitions);
     await using admin = new Admin(this.#options.client);
     return await admin.listOffsets(partitions.map(({ topic, partition }) => ({ topic, partition, at: 'latest' })));
+  }
+
+  async #readTo(ends: readonly (TopicPartition & { readonly offset: number })[]): Promise<void> {
+    await Promise.all(ends.map(({ topic, partition, offset }) => this.#reached({ topic, partition }, offset)));
   }
 
   #reached(partition: TopicPartition, offset: number): Promise<void> {
