@@ -65,6 +65,7 @@ interface ConverterPlugin extends OptionRules {
   readonly version: string;
   readonly isForHeaders: boolean;
   readonly isForRecords: boolean;
+  readonly keepsDigits?: boolean;
   create(config: Config): Converter;
 }
 type Data = null | boolean | number | bigint | string | Uint8Array | Date | readonly Data[] | DataObject | ReadonlyMap<Data, Data>;

@@ -12,6 +12,7 @@ import {
   type Schema,
   type SchemaType,
 } from '@millrace/connect';
+import { replaceLongFractions, requireDecimal, withScale } from '@millrace/connect/internal';
 
 export type AvroJson = string | readonly AvroJson[] | { readonly type: AvroJson; readonly [property: string]: unknown };
 
@@ -86,7 +87,7 @@ function typed(avro: AvroObject): Generator {
   const { options } = rules;
   if (options !== undefined && !(Array.isArray(options) && options.length > 0))
     throw new ConfigError('arg.properties.options: expected a list with at least one value');
-  const generator = byType(avro, rules);
+  const generator = avro['logicalType'] === 'decimal' ? decimal(avro, rules) : byType(avro, replaceLongFractions(rules, Number) as Rules);
   const { schema } = generator;
   if (options === undefined || !(['struct', 'array', 'map'].includes(schema.type) || avro['logicalType'] === 'decimal')) return generator;
   const json = new JsonData({ isNumeric: true, usesDefaults: false });
@@ -97,7 +98,10 @@ function typed(avro: AvroObject): Generator {
 function decimal(avro: AvroObject, { range }: Rules): Generator {
   const { scale = 0, precision = 9 } = avro as { readonly scale?: number; readonly precision?: number };
   const schema = decimalSchema(scale);
-  const unitsOf = (value: number | bigint): bigint => BigInt(Math.round(Number(value) * 10 ** scale));
+  const unitsOf = (value: number | bigint): bigint => {
+    const tenths = withScale(requireDecimal(String(value)), scale + 1).unscaled;
+    return (tenths + (tenths < 0n ? -4n : 5n)) / 10n;
+  };
   const [min, max] = [unitsOf(range?.min ?? 0), range?.max === undefined ? 10n ** BigInt(precision) : unitsOf(range.max)];
   return {
     schema,
@@ -110,7 +114,6 @@ function decimal(avro: AvroObject, { range }: Rules): Generator {
 }
 
 function byType(avro: AvroObject, rules: Rules): Generator {
-  if (avro['logicalType'] === 'decimal') return decimal(avro, rules);
   switch (avro.type) {
     case 'record': {
       const fields = (avro['fields'] as readonly { readonly name: string; readonly type: AvroJson }[]).map((field) => ({

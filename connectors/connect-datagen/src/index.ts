@@ -2,7 +2,6 @@
 import {
   ConfigError,
   defineSource,
-  parseJson,
   schemaOf,
   textOf,
   type DataObject,
@@ -11,7 +10,7 @@ import {
   type SourceRecord,
 } from '@millrace/connect';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
-import { decodeText } from '@millrace/text/decode-text';
+import { decodeText, parseJsonKeepingDigits } from '@millrace/text';
 import { generatorOf, type AvroJson, type Generator } from './generator.js';
 import { quickstarts } from './quickstarts.js';
 
@@ -108,7 +107,7 @@ function generatorFrom(
   const setting = text === '' ? `schema.filename=${file}` : 'schema.string';
   let json: AvroJson;
   try {
-    json = ready?.schema ?? (parseJson(text === '' ? decodeText(read(file), file) : text) as AvroJson);
+    json = ready?.schema ?? (parseJsonKeepingDigits(text === '' ? decodeText(read(file), file) : text) as AvroJson);
   } catch (error) {
     throw new ConfigError(`${setting}: ${(error as Error).message}`, { cause: error });
   }

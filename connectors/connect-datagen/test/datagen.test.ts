@@ -118,6 +118,23 @@ test.each([
   ['"boolean"', '{"iteration": {"start": true}}', [true, false]],
   ['"array", "items": "int"', '{"options": [[7]]}', [[7], [7]]],
   ['"bytes", "logicalType": "decimal", "scale": 2', '{"range": {"min": -0.05, "max": -0.04}}', ['-0.05', '-0.05']],
+  [
+    '"bytes", "logicalType": "decimal", "scale": 18',
+    '{"range": {"min": 1234.567890123456789012, "max": 1234.567890123456789013}}',
+    ['1234.567890123456789012', '1234.567890123456789012'],
+  ],
+  [
+    '"bytes", "logicalType": "decimal", "scale": 18',
+    '{"range": {"min": 1.1, "max": 1.1}}',
+    ['1.100000000000000000', '1.100000000000000000'],
+  ],
+  ['"bytes", "logicalType": "decimal", "scale": 2', '{"range": {"min": -0.056, "max": -0.056}}', ['-0.06', '-0.06']],
+  [
+    '"bytes", "logicalType": "decimal", "scale": 18',
+    '{"options": [1234.567890123456789012]}',
+    ['1234.567890123456789012', '1234.567890123456789012'],
+  ],
+  ['"double"', '{"options": [0.10000000000000001]}', [0.1, 0.1]],
 ])('the type %s follows %s', async (type, rules, expected) => {
   const schema = `{"type": "record", "name": "A", "fields": [{"name": "a", "type": {"type": ${type}, "arg.properties": ${rules}}}]}`;
   expect(valuesOf(await generate({ 'schema.string': schema, iterations: '2' })).map(({ a }) => a)).toEqual(expected);

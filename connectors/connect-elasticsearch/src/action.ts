@@ -1,7 +1,7 @@
 /** A record as an action of a bulk request. Each action has an ID, so a repeated one creates no second document. */
 import { isUtf8 } from 'node:buffer';
 import { DataError, isDataObject, jsonText, memberOf, textOf, type Data, type DataObject, type SinkRecord } from '@millrace/connect';
-import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
+import { parseJsonKeepingDigits } from '@millrace/text';
 import { documentOf } from './document.js';
 import { isUpsert, usesDataStream, type Options } from './options.js';
 
@@ -79,7 +79,7 @@ function objectOf({ value, valueSchema }: SinkRecord, options: Options): DataObj
   if (value instanceof Uint8Array && !isUtf8(value)) throw new DataError('The value is not JSON: it has bytes that are not UTF-8');
   const isText = typeof value === 'string' || value instanceof Uint8Array;
   const document = (isText ? parse(Buffer.from(value).toString()) : documentOf(valueSchema, value, options['compact.map.entries'])) as Data;
-  if (!isDataObject(document) || document instanceof JsonNumber)
+  if (!isDataObject(document))
     throw new DataError('The value must be a struct, a map or a JSON object. Use the transformation HoistField$Value');
   return document;
 }

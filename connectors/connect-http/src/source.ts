@@ -11,7 +11,6 @@ import {
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
 import { textOfBody } from './body.js';
-import { jsonReader, type JsonReader } from './fractions.js';
 import { compareOffsets, type Offset } from './offsets.js';
 import { headersOf, requestOptions, Requests, urlProblem, withoutQuery } from './requests.js';
 import { unsupported } from './unsupported.js';
@@ -40,7 +39,7 @@ const options = {
     type: 'STRING',
     default: 'json',
     check: '[json, string]',
-    doc: '`json` gives values without a schema, whose fractions are 64-bit floats. `string` gives JSON text with all digits.',
+    doc: '`json` gives values without a schema, and `string` gives JSON text.',
   },
   'offset.pointer': {
     type: 'STRING',
@@ -68,7 +67,7 @@ export const httpSource: SourceConnector = defineSource({
   async *read(context) {
     const { options: given, signal, sleep, offsetOf, logger } = context;
     const requests = new Requests(context);
-    const valueOf = given['records.format'] === 'string' ? jsonText : jsonReader(logger, 'records.format');
+    const valueOf = given['records.format'] === 'string' ? jsonText : (json: unknown) => json as Data;
     const partition = given['offset.pointer'] === null ? null : { url: withoutQuery(given['http.url']) };
     let last = (partition === null ? null : (offsetOf(partition)?.['offset'] ?? null)) as Offset | null;
     let isPointerProven = false;
@@ -137,7 +136,7 @@ function listPointerOf(json: unknown): string | null {
 }
 
 /** The records of a response by their offsets, because many services return the newest first. */
-function recordsOf(items: readonly unknown[], pointers: Pointers, valueOf: JsonReader): readonly Found[] {
+function recordsOf(items: readonly unknown[], pointers: Pointers, valueOf: (json: unknown) => Data): readonly Found[] {
   const found = items.map((value): Found => {
     const key = pointers['key.pointer'] === null ? null : at(value, pointers['key.pointer']);
     return {
@@ -154,7 +153,8 @@ function offsetOfRecord(value: unknown, { 'offset.pointer': pointer }: Pointers)
   if (pointer === null) return null;
   const offset = at(value, pointer);
   if (typeof offset === 'number' || typeof offset === 'string') return offset;
-  if (typeof offset === 'bigint' || offset instanceof JsonNumber) return offset.toString();
+  // Without the sign of its exponent, the text could be a hexadecimal ID.
+  if (typeof offset === 'bigint' || offset instanceof JsonNumber) return offset.toString().replace(/^(\d+e)(?=\d)/i, '$1+');
   throw new Error(`offset.pointer=${pointer}: expected a number or text in ${jsonText(value).slice(0, 200)}`);
 }
 
@@ -167,6 +167,7 @@ function at(json: unknown, pointer: string): unknown {
   const steps = pointer.split('/').slice(1);
   return steps.reduce<unknown>((found, step) => {
     const name = step.replaceAll('~1', '/').replaceAll('~0', '~');
-    return typeof found === 'object' && found !== null && Object.hasOwn(found, name) ? (found as Record<string, unknown>)[name] : undefined;
+    const hasMembers = typeof found === 'object' && found !== null && !(found instanceof JsonNumber);
+    return hasMembers && Object.hasOwn(found, name) ? (found as Record<string, unknown>)[name] : undefined;
   }, json);
 }

@@ -1,12 +1,19 @@
 /** Receives requests, and writes each body as a record. The response waits for Kafka, so a sender that retries loses nothing. */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { defineSource, schemaOf, type OptionTable, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
+import {
+  defineSource,
+  schemaOf,
+  type Data,
+  type OptionTable,
+  type SourceConnector,
+  type SourceContext,
+  type SourceRecord,
+} from '@millrace/connect';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { serveHttp } from '@millrace/platform';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import { textOfBody } from './body.js';
-import { jsonReader, type JsonReader } from './fractions.js';
 
 const options = {
   topic: { type: 'STRING', check: 'non-empty string', importance: 'HIGH', doc: 'The topic for the bodies of the requests.' },
@@ -73,13 +80,11 @@ export const webhookSource: SourceConnector = defineSource({
 class Inbox {
   readonly #context: Context;
   readonly #waiting = new Map<ServerResponse, SourceRecord>();
-  readonly #readJson: JsonReader;
   #open = 0;
   #wake: () => void = () => {};
 
   constructor(context: Context) {
     this.#context = context;
-    this.#readJson = jsonReader(context.logger, 'webhook.format');
     context.signal.addEventListener('abort', () => this.#wake());
   }
 
@@ -126,7 +131,7 @@ class Inbox {
       if (!isAuthorized(request, body, given)) return finish(401, NOT_AUTHORIZED);
       const onDone = (isWritten: boolean): void => (isWritten ? finish(200, 'Written.') : finish(202, 'The connector has left it out.'));
       try {
-        this.#waiting.set(response, { ...recordOf(request, body, given, this.#readJson), onDone });
+        this.#waiting.set(response, { ...recordOf(request, body, given), onDone });
         this.#wake();
       } catch (error) {
         finish(400, `Expected ${given['webhook.format'] === 'json' ? 'JSON' : 'text'}: ${(error as Error).message}`);
@@ -136,7 +141,7 @@ class Inbox {
 }
 
 /** @throws Error if the body does not have the format */
-function recordOf(request: IncomingMessage, body: Buffer, given: Context['options'], readJson: JsonReader): SourceRecord {
+function recordOf(request: IncomingMessage, body: Buffer, given: Context['options']): SourceRecord {
   const format = given['webhook.format'];
   const decoded = (): string => textOfBody({ bytes: body, contentType: headerOf(request, 'content-type'), isCut: false });
   const headers = given['webhook.headers'].map((key) => ({ key, schema: text, value: headerOf(request, key) }));
@@ -144,7 +149,7 @@ function recordOf(request: IncomingMessage, body: Buffer, given: Context['option
     topic: given.topic,
     key: headerOf(request, given['webhook.key.header'] ?? ''),
     valueSchema: format === 'json' ? null : format === 'string' ? text : bytes,
-    value: format === 'json' ? readJson(parseJsonKeepingDigits(decoded())) : format === 'string' ? decoded() : body,
+    value: format === 'json' ? (parseJsonKeepingDigits(decoded()) as Data) : format === 'string' ? decoded() : body,
     headers: headers.filter(({ value }) => value !== null),
     sourcePartition: null,
     sourceOffset: null,

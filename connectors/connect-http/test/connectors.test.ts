@@ -5,6 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import {
   decimalSchema,
+  jsonText,
   readOptions,
   schemaOf,
   structOf,
@@ -15,7 +16,7 @@ import {
 } from '@millrace/connect';
 import { enforceRules } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { httpSink, httpSource } from '../src/index.js';
 
 interface Received {
@@ -269,6 +270,7 @@ test.each([
   ['"2026-10-25T02:30:00+02:00"', '"2026-10-25 02:10:00+01"'],
   ['"Thu, 01 Jan 2026 10:00:00 GMT"', '"Fri, 02 Jan 2026 10:00:00 GMT"'],
   ['1700000000.123456788', '1700000000.123456789'],
+  ['99999999999999999999e1', '10000000000000000001e2'],
   ['"9.5"', '"10.25"'],
   ['"-2"', '"-1"'],
   ['"12e4"', '"1300"'],
@@ -278,11 +280,15 @@ test.each([
   expect(batches.flat().map(({ value }) => value)).toEqual([first, second]);
 });
 
-test('the source warns once that it rounds numbers', async () => {
-  using warn = vi.spyOn(platform.logger, 'warn').mockReturnValue();
-  const [batch] = await read({}, [{ body: '[{"a":0.30000000000000004},{"b":[1.00000000000000000001]},{"c":2.00000000000000000001}]' }]);
-  expect(batch!.map(({ value }) => value)).toEqual([{ a: 0.30000000000000004 }, { b: [1] }, { c: 2 }]);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('records.format=string'), { pointer: '/b/0' }]]);
+test('the source keeps the digits that a double would change, and gives other fractions as numbers', async () => {
+  const [batch] = await read({}, [{ body: '[{"a":0.30000000000000004,"b":1e300,"c":1.50},{"b":[1.00000000000000000001]}]' }]);
+  expect(batch![0]!.value).toEqual({ a: 0.30000000000000004, b: 1e300, c: 1.5 });
+  expect(jsonText(batch![1]!.value)).toBe('{"b":[1.00000000000000000001]}');
+});
+
+test('the source finds no member inside a long number', async () => {
+  const [batch] = await read({ 'key.pointer': '/a/text' }, [{ body: '{"a":1.00000000000000000001}' }]);
+  expect(batch![0]!.key).toBeNull();
 });
 
 test('the source goes on after responses without records, and obeys the charset', async () => {

@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { request, type IncomingMessage } from 'node:http';
+import { jsonText } from '@millrace/connect';
 import { testSource } from '@millrace/connect/testing';
 import { nodePlatform } from '@millrace/platform';
 import { expect, onTestFinished, test } from 'vitest';
@@ -16,7 +17,7 @@ async function start(config: Record<string, string | number>) {
   await expect.poll(() => log).toContain('port=');
   const port = /port=(\d+)/.exec(log)![1]!;
   const post = async (body: string, headers = {}) => (await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body, headers })).status;
-  return { port, taken, post, log: () => log };
+  return { port, taken, post };
 }
 
 test('refuses wrong requests, and writes a right one with its key and headers', async () => {
@@ -50,11 +51,10 @@ test('reads a repeated member in the same way if the body has a large number', a
   expect(await taken).toMatchObject([{ value: { id: 9_007_199_254_740_993n } }]);
 });
 
-test('warns that it rounds a number', async () => {
-  const { taken, post, log } = await start({});
+test('keeps all digits of a fraction', async () => {
+  const { taken, post } = await start({});
   await post('{"price":0.12345678901234567891}');
-  expect(await taken).toMatchObject([{ value: { price: 0.12345678901234568 } }]);
-  expect(log()).toMatch(/webhook.format=string.*\/price/);
+  expect(jsonText((await taken)[0]!.value)).toBe('{"price":0.12345678901234567891}');
 });
 
 test('checks the signature of the body', async () => {

@@ -11,7 +11,7 @@ import {
   type Schema,
   type SinkRecord,
 } from '@millrace/connect';
-import { isUnavailable } from '@millrace/connect/internal';
+import { compareDecimals, isUnavailable, requireDecimal } from '@millrace/connect/internal';
 import type { Command } from './connection.js';
 import { commandOf, isCollection, keyspaceOf, type Options } from './sink-options.js';
 
@@ -74,10 +74,21 @@ function secondsToLive({ headers }: SinkRecord, given: Options): number {
 }
 
 function scoreOf({ value, valueSchema }: SinkRecord): string {
-  if (typeof value === 'bigint' && BigInt(Number(value)) !== value)
-    throw new DataError(`Redis would round the score ${value}, because scores are 64-bit floats`);
-  if (typeof value === 'number' || typeof value === 'bigint' || valueSchema?.name === logicalNames.decimal) return textOf(value);
-  throw new DataError('ZADD needs a number as value, which is the score');
+  if (typeof value === 'number') return textOf(value);
+  if (typeof value !== 'bigint' && valueSchema?.name !== logicalNames.decimal)
+    throw new DataError('ZADD needs a number as value, which is the score');
+  const text = textOf(value);
+  if (!isDouble(text))
+    throw new DataError(
+      `Redis would round the score ${text.slice(0, 100)}, because scores are 64-bit floats. To allow that, use the transformation Cast$Value with float64`,
+    );
+  return text;
+}
+
+function isDouble(text: string): boolean {
+  const double = Number(text);
+  if (!Number.isFinite(double)) return false;
+  return compareDecimals(requireDecimal(text), requireDecimal(String(Number.isInteger(double) ? BigInt(double) : double))) === 0;
 }
 
 function keyOf({ key }: SinkRecord): Argument {

@@ -216,3 +216,12 @@ test('loads a certificate in UTF-16, and names a file that is not text', () => {
   expect(load('redis.key.cert', Buffer.from(`\uFEFF${pem}`, 'utf16le'))).not.toThrow();
   expect(load('redis.cacert', Buffer.from([0x30, 0x82, 0]))).toThrow('a.pem, line 1: expected text');
 });
+
+test('refuses a decimal as a score if Redis would round it', async () => {
+  const { sink, skipped } = await open({ 'redis.command': 'ZADD' });
+  const scores = ['1234.567890123456789012', '0.100000000000000000', '9007199254740992.000000000000000000'];
+  await sink.put(scores.map((score) => ({ ...record('a', score), valueSchema: decimalSchema(18) })));
+  expect(skipped).toEqual([expect.stringContaining('Redis would round the score 1234.567890123456789012')]);
+  expect(redis.commands).toEqual(scores.slice(1).map((score) => ['ZADD', 'orders', score, 'a']));
+  await sink.stop?.();
+});

@@ -2,8 +2,9 @@
 export { MILLRACE_VERSION } from '@millrace/config/internal/version';
 export { connectorOptions, sinkOptions, sourceOptions } from './options/connector-options.js';
 export { Plugins } from './plugins.js';
-export { plainText } from './data/decimal.js';
+export { compareDecimals, plainText, requireDecimal, withScale } from './data/decimal.js';
 export { javaText } from './data/java-text.js';
+export { replaceLongFractions } from './data/long-fractions.js';
 export { isUnavailable } from './data/unavailable-value.js';
 export { enforceRules } from './options/option-rules.js';
 export { otherWorkerSettings } from './settings/other-settings.js';

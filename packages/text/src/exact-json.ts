@@ -2,7 +2,7 @@
  * JSON that keeps its values. `readJson` and `writeJson` keep every number as it is written, and the order of keys. `parseJson` and
  * `jsonText` work on plain JavaScript values, with bigint beyond ±2^53, and leave all they can to the engine, which is much faster.
  */
-import { isInteger, isNumber, isSafeNumber, parse } from 'lossless-json';
+import { compareNumber, isInteger, isNumber, isSafeNumber, parse } from 'lossless-json';
 import { lineAt, TextFileError } from './decode-text.js';
 
 /** An object is a Map, because a JavaScript object moves keys such as "7" to the front. */
@@ -83,7 +83,7 @@ export function parseJson(text: string): unknown {
 /** Like `parseJson`, but a number with a fraction or an exponent that a double would change is a `JsonNumber`. @throws SyntaxError */
 export function parseJsonKeepingDigits(text: string): unknown {
   if (!mayBeInexact.test(text)) return JSON.parse(text);
-  return withDepthError(() => parseWith(text, (one) => (isInteger(one) || isSafeNumber(one) ? plainNumber(one) : jsonNumber(one))));
+  return withDepthError(() => parseWith(text, (one) => (isInteger(one) || survivesDouble(one) ? plainNumber(one) : jsonNumber(one))));
 }
 
 /** `parseJson` for the text of a file. @throws TextFileError with the line */
@@ -117,6 +117,12 @@ export function plainJson(json: Json, numberOf: (number: JsonNumber) => unknown 
 
 function parseWith(text: string, parseNumber: (text: string) => unknown): unknown {
   return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
+}
+
+/** Unlike `isSafeNumber`, this holds for `1e21`, so the type of a number does not depend on whether its text has a long one elsewhere. */
+function survivesDouble(text: string): boolean {
+  const double = Number(text);
+  return Number.isFinite(double) && compareNumber(text, String(double)) === 0;
 }
 
 function jsonNumber(text: string): JsonNumber {

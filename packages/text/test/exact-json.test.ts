@@ -1,4 +1,14 @@
-import { formatJson, JsonNumber, jsonText, parseJson, parseJsonFile, plainJson, readJson, writeJson } from '@millrace/text';
+import {
+  formatJson,
+  JsonNumber,
+  jsonText,
+  parseJson,
+  parseJsonFile,
+  parseJsonKeepingDigits,
+  plainJson,
+  readJson,
+  writeJson,
+} from '@millrace/text';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 
@@ -54,4 +64,15 @@ test('refuses what JSON cannot express', () => {
 test('names the file and the line of an error', () => {
   expect(() => parseJsonFile('{\n"a": 1,\n}', 'x.json')).toThrow("x.json, line 3: not valid JSON: Quoted object key expected but got '}'");
   expect(() => parseJsonFile('\n', 'x.json')).toThrow('x.json, line 1: expected JSON, but the file is empty');
+});
+
+test('keeps the digits of a fraction only if a double would change it', () => {
+  const [plain, long] = [
+    ['1e21', '1e300', '1.500000000000000000', '-0.0', '0.30000000000000004', '5e-324'],
+    ['0.10000000000000001', '9007199254740993.0', '1e400', '1e-400', '4e-324'],
+  ];
+  expect(parseJsonKeepingDigits(`[${[...plain, ...long].join()}]`)).toEqual([
+    ...plain.map(Number),
+    ...long.map((text) => new JsonNumber(text)),
+  ]);
 });

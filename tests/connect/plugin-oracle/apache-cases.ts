@@ -135,6 +135,8 @@ function jsonCase(random: RandomData) {
     '[1]',
     '{',
   );
+  // Apache's converter defines a fraction without a schema as a double, whatever its length.
+  if (random.oneIn(5)) return { config: { 'schemas.enable': 'false' }, bytes: Buffer.from('{"a":1234.567890123456789012}') };
   if (random.oneIn(3)) return { config: { 'schema.content': schema }, bytes: Buffer.from(payload) };
   return { bytes: Buffer.from(`{"schema":${schema},"payload":${payload}}`) };
 }

@@ -16,6 +16,11 @@ export interface ConverterPlugin extends OptionRules {
   /** Whether it also converts headers. */
   readonly isForHeaders: boolean;
   readonly isForRecords: boolean;
+  /**
+   * Whether `toBytes` takes a `JsonNumber` of `@millrace/text` in a value without a schema, as `textOf` and `jsonText` do. It stands for a
+   * fraction that a double would change. Other converters get the double.
+   */
+  readonly keepsDigits?: boolean;
   /** @throws ConfigError */
   create(config: Config): Converter;
 }

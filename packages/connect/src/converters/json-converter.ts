@@ -68,6 +68,7 @@ export const jsonConverter: ConverterPlugin = {
   options,
   isForHeaders: true,
   isForRecords: true,
+  keepsDigits: true,
   check: (_options, config) => void jsonConverter.create(config),
   create: (config) => new JsonConverter(readOptions(options, { 'converter.type': 'value', ...config })),
 };

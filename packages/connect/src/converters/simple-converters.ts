@@ -28,6 +28,7 @@ const stringConverter: ConverterPlugin = {
   options: stringOptions,
   isForHeaders: true,
   isForRecords: true,
+  keepsDigits: true,
   check: (_options, config) => void stringConverter.create(config),
   create(config) {
     const name = readOptions(stringOptions, { 'converter.type': 'value', ...config })['converter.encoding'];

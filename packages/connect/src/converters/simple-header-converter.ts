@@ -10,6 +10,7 @@ export const simpleHeaderConverter: ConverterPlugin = {
   options: {},
   isForHeaders: true,
   isForRecords: false,
+  keepsDigits: true,
   create: () => ({
     toBytes: (schema, value) => (value === null ? null : Buffer.from(valueText(schema, value))),
     fromBytes: (bytes) => (bytes === null ? noValue : parseText(Buffer.from(bytes).toString())),

@@ -5,6 +5,7 @@ import { DataError } from '../errors.js';
 import { compareDecimals, integerOf, requireDecimal, shortestFloat, withScale } from './decimal.js';
 import { isFloating } from './java-text.js';
 import { ALWAYS_NUMERIC, decimalOfNumber, isDecimal, logicalOf, numberOfDecimal, primitiveOf, typeName } from './logical.js';
+import { replaceLongFractions } from './long-fractions.js';
 import { dataObject, isDataObject, memberOf, type Data, type DataObject, type Schema, type SchemaType } from './schema.js';
 
 export interface JsonDataOptions {
@@ -91,7 +92,8 @@ export class JsonData {
 
   /** @throws DataError */
   fromJson(schema: Schema | null, json: unknown): Data {
-    if (schema === null) return (withDoubles(json) ?? null) as Data;
+    // Kafka's converter defines a fraction without a schema as a FLOAT64.
+    if (schema === null) return (replaceLongFractions(json, Number) ?? null) as Data;
     if (json === null || json === undefined) {
       if (schema.defaultValue !== null && this.#usesDefault(schema)) return schema.defaultValue;
       if (schema.isOptional) return null;
@@ -185,18 +187,6 @@ function plainJson(value: Data, keepsZeros: boolean): unknown {
   if (Array.isArray(value)) return (value as readonly Data[]).map(inner);
   if (value instanceof Map) return Array.from(value as ReadonlyMap<Data, Data>, ([key, member]) => [inner(key), inner(member)]);
   return isDataObject(value) ? Object.fromEntries(Object.entries(value).map(([key, member]) => [key, inner(member)])) : value;
-}
-
-/** Without a schema, Connect has no decimals: a fraction is a FLOAT64, as in Kafka. Only what contains a `JsonNumber` is copied. */
-function withDoubles(json: unknown): unknown {
-  if (json instanceof JsonNumber) return Number(json.text);
-  if (!hasJsonNumber(json)) return json;
-  if (Array.isArray(json)) return json.map(withDoubles);
-  return Object.fromEntries(Object.entries(json as object).map(([key, member]) => [key, withDoubles(member)]));
-}
-
-function hasJsonNumber(json: unknown): boolean {
-  return typeof json === 'object' && json !== null && (json instanceof JsonNumber || Object.values(json).some(hasJsonNumber));
 }
 
 /** Whether JSON may be a value of this type. */

@@ -84,6 +84,7 @@ export function shortName(schema: Schema): string {
 
 export function typeName(value: Data): string {
   if (value === null) return 'null';
+  if (value instanceof JsonNumber) return 'number';
   return typeof value === 'object' ? value.constructor.name : typeof value;
 }
 

@@ -12,6 +12,8 @@
  * | Decimal                        | string, such as `12.50`                                                 |
  * | Date, Time, Timestamp          | Date, or the primitive value if it is beyond the range of a Date        |
  */
+import { JsonNumber } from '@millrace/text';
+
 export type SchemaType =
   | 'int8'
   | 'int16'
@@ -117,7 +119,8 @@ export function isDataObject(value: Data | undefined): value is DataObject {
     !Array.isArray(value) &&
     !(value instanceof Uint8Array) &&
     !(value instanceof Date) &&
-    !(value instanceof Map)
+    !(value instanceof Map) &&
+    !(value instanceof JsonNumber)
   );
 }
 

@@ -1,4 +1,4 @@
-import { jsonText } from '@millrace/text';
+import { JsonNumber, jsonText } from '@millrace/text';
 import type { Data } from './schema.js';
 
 /** A value as text: numbers and strings as they are, bytes as base64, arrays, maps and structs as JSON. */
@@ -12,7 +12,7 @@ export function textOf(value: Data): string {
 function plain(value: Data): unknown {
   // JSON would turn them into null.
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
-  if (typeof value !== 'object' || value === null) return value;
+  if (typeof value !== 'object' || value === null || value instanceof JsonNumber) return value;
   if (value instanceof Date || value instanceof Uint8Array) return textOf(value);
   if (Array.isArray(value)) return (value as readonly Data[]).map(plain);
   const entries: Iterable<readonly [Data, Data]> = value instanceof Map ? (value as ReadonlyMap<Data, Data>) : Object.entries(value);

@@ -125,6 +125,7 @@ function offsetNumber(offset: SourcePosition): number {
       400,
       `Failed to parse the following Kafka offset value in the provided offsets: '${text}'. Offset values for sink connectors need to be integers.`,
     );
+  if (!Number.isSafeInteger(Number(text))) throw new RequestError(400, `kafka_offset=${text}: expected at most ${Number.MAX_SAFE_INTEGER}`);
   return Number(text);
 }
 

@@ -3,7 +3,8 @@ import type { TlsOptions } from 'node:tls';
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest, type HTTPMethods } from 'fastify';
 import type { Admin } from '@millrace/admin';
 import type { Logger, Platform } from '@millrace/platform';
-import { jsonText, parseJson } from '@millrace/text';
+import { jsonText, parseJsonKeepingDigits } from '@millrace/text';
+import { replaceLongFractions } from '../data/long-fractions.js';
 import { RequestError } from '../errors.js';
 import type { Herder } from '../herder/herder.js';
 import type { Runnable } from '../herder/status-state.js';
@@ -151,7 +152,8 @@ async function answer(route: Route, request: FastifyRequest, reply: FastifyReply
 /** @throws RequestError */
 function parseBody(text: string): unknown {
   try {
-    return parseJson(text);
+    // Configs and offsets have no decimals, so only text can keep the digits.
+    return replaceLongFractions(parseJsonKeepingDigits(text), String);
   } catch (error) {
     throw new RequestError(500, (error as Error).message);
   }

@@ -1,4 +1,5 @@
 /** Changes the type of single fields, or of the whole key or value. */
+import { JsonNumber } from '@millrace/text';
 import { ConfigError, DataError } from '../errors.js';
 import { integerOf, nearestFloat, requireDecimal, withScale } from '../data/decimal.js';
 import { isFloating, valueText } from '../data/java-text.js';
@@ -94,6 +95,7 @@ function parseSpec(spec: readonly string[]): Map<string, SchemaType> {
 
 function castTo(schema: Schema | null, value: Data, type: SchemaType): Data {
   if (value === null) return null;
+  if (value instanceof JsonNumber) return castLongFraction(value.text, type);
   if (typeof value === 'object' && !(value instanceof Date) && !(value instanceof Uint8Array))
     throw new DataError(`Cast transformation does not support casting from ${typeName(value)}`);
   if (type === 'string') return valueText(schema, value);
@@ -130,6 +132,15 @@ function castFloat(value: number, type: SchemaType): Data {
   const limit = type === 'int64' ? 2n ** 63n : 2n ** 31n;
   const whole = value >= limit ? limit - 1n : value <= -limit ? -limit : BigInt(Math.trunc(value) || 0);
   return castExact(String(whole), type);
+}
+
+/** As a float, but from all its digits. */
+function castLongFraction(text: string, type: SchemaType): Data {
+  if (type === 'string') return text;
+  if (type.startsWith('float')) return castExact(text, type);
+  const bits = type === 'int64' ? 64 : 32;
+  const whole = withScale(requireDecimal(text), 0).unscaled;
+  return BigInt.asIntN(bits, whole) === whole ? castExact(text, type) : castFloat(Number(text), type);
 }
 
 function bitsOf(type: SchemaType): number {

@@ -1,4 +1,5 @@
 /** Replaces fields by an empty or fixed value of their type. */
+import { JsonNumber } from '@millrace/text';
 import { integerOf, nearestFloat, plainText, requireDecimal, withScale } from '../data/decimal.js';
 import { isFloating } from '../data/java-text.js';
 import { isDecimal, scaleOf, typeName } from '../data/logical.js';
@@ -45,7 +46,7 @@ export const maskField: readonly TransformationPlugin[] = keyAndValue(
 
 function emptyOf(value: Data): Data {
   if (typeof value === 'boolean') return false;
-  if (typeof value === 'number' || typeof value === 'bigint') return 0;
+  if (typeof value === 'number' || typeof value === 'bigint' || value instanceof JsonNumber) return 0;
   if (typeof value === 'string') return '';
   if (value instanceof Date) return new Date(0);
   if (Array.isArray(value)) return [];
@@ -56,10 +57,10 @@ function emptyOf(value: Data): Data {
 
 function replacementFor(schema: Schema | null, value: Data, replacement: string): Data {
   if (typeof value === 'string') return replacement;
-  if (typeof value !== 'number' && typeof value !== 'bigint')
+  if (typeof value !== 'number' && typeof value !== 'bigint' && !(value instanceof JsonNumber))
     throw new DataError(`Cannot mask value of type ${typeName(value)} with custom replacement.`);
   const exact = requireDecimal(replacement);
-  if (typeof value === 'number' && isFloating(schema, value))
+  if (value instanceof JsonNumber || (typeof value === 'number' && isFloating(schema, value)))
     return schema?.type === 'float32' ? nearestFloat(replacement) : Number(replacement);
   return integerOf(
     BigInt.asIntN(schema?.type.startsWith('int') === true ? Number(schema.type.slice(3)) : 64, withScale(exact, 0).unscaled),

@@ -1,4 +1,5 @@
 /** Converts timestamps between text, Unix time and Connect's Date, Time and Timestamp. */
+import { JsonNumber } from '@millrace/text';
 import { ConfigError, DataError } from '../errors.js';
 import { integerOf, requireDecimal, withScale } from '../data/decimal.js';
 import { logicalOf, typeName } from '../data/logical.js';
@@ -143,13 +144,13 @@ function typeOfSchema(schema: Schema): TimestampType {
 
 function typeOfValue(value: Data): TimestampType {
   if (value instanceof Date) return 'Timestamp';
-  if (typeof value === 'number' || typeof value === 'bigint') return 'unix';
+  if (typeof value === 'number' || typeof value === 'bigint' || value instanceof JsonNumber) return 'unix';
   if (typeof value === 'string') return 'string';
   throw new DataError(`TimestampConverter does not support ${typeName(value)} objects as timestamps`);
 }
 
 function msOf(value: Data, unit: bigint): bigint {
-  if (typeof value !== 'number' && typeof value !== 'bigint')
+  if (typeof value !== 'number' && typeof value !== 'bigint' && !(value instanceof JsonNumber))
     throw new DataError(`Expected Unix timestamp to be a Long, but found ${typeName(value)}`);
   const { unscaled, scale } = requireDecimal(String(value));
   return withScale({ unscaled: unscaled * unit, scale }, 0).unscaled / NS_OF_A_MS;

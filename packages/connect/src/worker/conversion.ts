@@ -2,6 +2,8 @@
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { ConnectRecord, SinkRecord, SourceRecord } from '../connector.js';
 import type { Converter } from '../converters/converter.js';
+import { hasLongFraction, replaceLongFractions } from '../data/long-fractions.js';
+import type { Data } from '../data/schema.js';
 import { ConfigError } from '../errors.js';
 import { pluginOf, type Beans } from '../metrics/beans.js';
 import { configWithPrefix, type Config } from '../options/option.js';
@@ -32,9 +34,9 @@ export class Conversion {
 
   /** @param worker the settings of the worker, whose converters apply unless the connector has its own. @throws ConfigError */
   constructor(plugins: Plugins, connector: Config, worker: Config, beans: Beans, services: TransformServices = {}) {
-    this.#key = converterOf(plugins, connector, worker, 'key', beans);
-    this.#value = converterOf(plugins, connector, worker, 'value', beans);
-    this.#header = converterOf(plugins, connector, worker, 'header', beans);
+    this.#key = converterOf(plugins, connector, worker, 'key', beans, services);
+    this.#value = converterOf(plugins, connector, worker, 'value', beans, services);
+    this.#header = converterOf(plugins, connector, worker, 'header', beans, services);
     this.#transforms = transformsOf(plugins, connector, beans, services);
   }
 
@@ -99,6 +101,7 @@ function converterOf(
   worker: Config,
   side: 'key' | 'value' | 'header',
   beans: Beans,
+  { logger }: TransformServices,
 ): Named<Converter> {
   const setting = `${side}.converter`;
   const owner = connector[setting] === undefined ? worker : connector;
@@ -108,7 +111,27 @@ function converterOf(
   beans.add('connector-task-metrics', pluginOf(`${side}-converter`, plugin));
   const own = { ...configWithPrefix(owner, `${setting}.`), 'converter.type': side };
   enforceRules(plugin, own, `${setting}.`);
-  return { name: plugin.name, part: plugin.create(own) };
+  const converter = plugin.create(own);
+  const warn = (): void =>
+    logger?.warn('a number is rounded to a 64-bit float. JsonConverter and StringConverter keep all digits', {
+      connector: connector['name'],
+      [setting]: plugin.name,
+    });
+  return { name: plugin.name, part: plugin.keepsDigits === true ? converter : withDoubles(converter, warn) };
+}
+
+/** It warns only once, because a service that sends such a number sends it in most records. */
+function withDoubles(converter: Converter, warn: () => void): Converter {
+  let hasWarned = false;
+  return {
+    toBytes(schema, value, topic) {
+      if (schema !== null || !hasLongFraction(value)) return converter.toBytes(schema, value, topic);
+      if (!hasWarned) warn();
+      hasWarned = true;
+      return converter.toBytes(null, replaceLongFractions(value, Number) as Data, topic);
+    },
+    fromBytes: (bytes, topic) => converter.fromBytes(bytes, topic),
+  };
 }
 
 function transformsOf(plugins: Plugins, config: Config, beans: Beans, { clock, logger }: TransformServices): Named<Transform>[] {

@@ -1,6 +1,7 @@
 /** Writes the records of a source together with their offsets in transactions, which end where `transaction.boundary` says (KIP-618). */
 import type { Timer } from '@millrace/platform';
 import type { Producer, ProducerRecord, RecordMetadata, Transaction } from '@millrace/producer';
+import { jsonText } from '@millrace/text';
 import type { SourceRecord } from '../connector.js';
 import type { Config } from '../options/option.js';
 import type { ConnectorOffsets } from '../store/connector-offsets.js';
@@ -78,7 +79,7 @@ export class SourceTransactions {
       const sent = written === null ? null : this.#open.send(written);
       if (sent !== null) this.size++;
       if (isWatched(record)) this.#watched.push([record, sent]);
-      if (partition !== null) this.#offsets.set(JSON.stringify(partition), { partition, offset });
+      if (partition !== null) this.#offsets.set(jsonText(partition), { partition, offset });
       if (boundary.kind === 'connector' && endsTransaction !== undefined) await this.#end(endsTransaction);
     }
     if (boundary.kind === 'poll' || (boundary.kind === 'interval' && batch.at(-1)?.[0].flushesOffsets === true)) return this.#end('commit');

@@ -2,6 +2,7 @@
  * Which offsets of a source may be stored: the last one before the first record that is not written yet, for each partition of the source.
  * Records may be acknowledged in any order.
  */
+import { jsonText } from '@millrace/text';
 import type { SourcePosition } from '../connector.js';
 import type { SourceOffset } from '../store/source-offsets.js';
 
@@ -42,7 +43,7 @@ export class SubmittedOffsets {
         this.#pending--;
         notify();
       };
-    const key = JSON.stringify(partition);
+    const key = jsonText(partition);
     const queue = this.#queues.get(key) ?? { records: [], first: 0 };
     const submitted: Submitted = { partition, offset, notify: null };
     queue.records.push(submitted);
