@@ -4,6 +4,7 @@
  */
 import { compareNumber, isInteger, isNumber, isSafeNumber, parse } from 'lossless-json';
 import { lineAt, TextFileError } from './decode-text.js';
+import { parseLargeJson } from './large-json.js';
 
 /** An object is a Map, because a JavaScript object moves keys such as "7" to the front. */
 export type Json = null | boolean | string | JsonNumber | Json[] | Map<string, Json>;
@@ -51,6 +52,8 @@ const keyOfDigits = /"(?:\d|\\u003\d)+"\s*:/;
 const mayBeInexact = /\d(?:[\d.]{15}|[eE][+-]?\d{3})/;
 /** Deeper levels are not indented further, so that formatting cannot multiply the size of a text without limit. */
 const MAX_INDENTED_DEPTH = 40;
+/** The library can take 32 bytes of heap for each character of a text. */
+const MAX_LIBRARY_LENGTH = 1024 * 1024;
 
 /** Of two members with the same name the last counts, as with `JSON.parse`. @throws SyntaxError */
 export function readJson(text: string): Json {
@@ -90,7 +93,8 @@ export function parseJsonKeepingDigits(text: string): unknown {
 export function parseJsonFile(text: string, file: string): unknown {
   if (text.trim() === '') throw new TextFileError(file, 1, 'expected JSON, but the file is empty');
   try {
-    return withDepthError(() => parseWith(text, plainNumber));
+    // The errors of the library always have a position.
+    return withDepthError(() => parseWithLibrary(text, plainNumber));
   } catch (error) {
     const [, cause = (error as Error).message, position = '0'] = /^([^]*) at position (\d+)$/.exec((error as Error).message) ?? [];
     throw new TextFileError(file, lineAt(text, Number(position)), `not valid JSON: ${cause}`);
@@ -116,6 +120,10 @@ export function plainJson(json: Json, numberOf: (number: JsonNumber) => unknown 
 }
 
 function parseWith(text: string, parseNumber: (text: string) => unknown): unknown {
+  return text.length > MAX_LIBRARY_LENGTH ? parseLargeJson(text, parseNumber) : parseWithLibrary(text, parseNumber);
+}
+
+function parseWithLibrary(text: string, parseNumber: (text: string) => unknown): unknown {
   return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
 }
 

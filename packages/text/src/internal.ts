@@ -1,0 +1,2 @@
+/** For Millrace's own packages. */
+export { hasMoreJsonValues } from './json-values.js';

@@ -1,0 +1,20 @@
+/** A value can take two bytes of JSON and becomes an object, so a limit on the bytes alone does not protect the heap. */
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const COMMA = 0x2c;
+const OPENING_BRACKET = 0x5b;
+const OPENING_BRACE = 0x7b;
+
+/** Counts commas and opening brackets outside of strings, without parsing. */
+export function hasMoreJsonValues(json: Uint8Array, limit: number): boolean {
+  if (json.length <= limit) return false;
+  let count = 0;
+  let isInString = false;
+  for (let at = 0; at < json.length && count <= limit; at++) {
+    const byte = json[at];
+    if (byte === BACKSLASH) at++;
+    else if (byte === QUOTE) isInString = !isInString;
+    else if (!isInString && (byte === COMMA || byte === OPENING_BRACKET || byte === OPENING_BRACE)) count++;
+  }
+  return count > limit;
+}
