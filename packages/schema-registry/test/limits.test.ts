@@ -32,9 +32,11 @@ test('refuses the exporter after 100', async () => {
   expect((await create('more')).json).toMatchObject({ message: expect.stringContaining('100') });
 });
 
-test('refuses new keys while it has more than 20,000', () => {
-  const keys = new Map(Array.from({ length: 20_001 }, (_, index) => [`k${index}`, { deleted: false }]));
+test('refuses new keys while it has 20,000', () => {
+  const keys = new Map(Array.from({ length: 20_000 }, (_, index) => [`k${index}`, { deleted: false }]));
   const registry = { state: { keks: keys, deks: keys } } as never;
   expect(() => createKek(registry, { name: 'new', kmsType: 'local-kms', kmsKeyId: 'a' } as never, false)).toThrow('20000');
   expect(() => createDek(registry, { kekName: 'k0', subject: 'orders' } as never, false)).toThrow('20000');
+  keys.delete('k1');
+  expect(createKek(registry, { name: 'new', kmsType: 'local-kms', kmsKeyId: 'a' } as never, false).records).toHaveLength(1);
 });

@@ -39,7 +39,7 @@ export function createKek({ state }: Registry, requested: Kek, testsSharing: boo
   checkKeyName(requested.name);
   if (requested.kmsType === '') throw invalidKey('kmsType');
   if (requested.kmsKeyId === '') throw invalidKey('kmsKeyId');
-  if (state.keks.size > MAX_KEYS) throw tooManyKeys(MAX_KEYS);
+  if (state.keks.size >= MAX_KEYS) throw tooManyKeys(MAX_KEYS);
   const kek = { ...requested, kmsProps: requested.kmsProps ?? {}, kmsType: kmsTypeOf(requested.kmsType) };
   if (testsSharing && kek.shared) throw noKms('encrypted', TEST_SUBJECT, kek);
   const old = state.keks.get(kek.name);
@@ -85,7 +85,7 @@ export function createDek(registry: Registry, requested: RequestedDek, rewrap: b
   checkKeyName(kekName);
   checkKeySubject(subject);
   const kek = kekNamed(state, kekName, requested.deleted);
-  if (state.deks.size > MAX_KEYS) throw tooManyKeys(MAX_KEYS);
+  if (state.deks.size >= MAX_KEYS) throw tooManyKeys(MAX_KEYS);
   const old = state.deks.get(dekKeyText(requested));
   if (old !== undefined && !rewrap && (old.deleted === requested.deleted || old.encryptedKeyMaterial !== encryptedKeyMaterial))
     throw keyExists(subject);

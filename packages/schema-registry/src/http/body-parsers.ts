@@ -1,5 +1,6 @@
 /** Reads request bodies as JSON, whatever media type they have, and keeps their bytes for forwarding. */
 import type { Readable } from 'node:stream';
+import { hasMoreJsonValues } from '@millrace/text/internal';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { RegistryError } from '../core/registry-error.js';
 import type { RequestBody } from './call.js';
@@ -10,13 +11,8 @@ import { consumedTypes } from './headers.js';
 const MAX_HELD_BYTES = 64 * 1_048_576;
 /** The first bytes of a body are not counted, so that large requests cannot keep out the usual ones. */
 const UNCOUNTED_BYTES = 32 * 1024;
-/** A value can take two bytes and becomes an object. A schema is one value, because it is sent as a string. */
+/** A schema is one value, because it is sent as a string. */
 const MAX_VALUES = 100_000;
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const COMMA = 0x2c;
-const OPENING_BRACKET = 0x5b;
-const OPENING_BRACE = 0x7b;
 
 export function addParsers(server: FastifyInstance, maxBodyBytes: number): void {
   const bodies = new Bodies(maxBodyBytes);
@@ -92,22 +88,10 @@ class Bodies {
 
 function parsed(bytes: Buffer): RequestBody | undefined {
   if (bytes.length === 0) return undefined;
-  if (bytes.length > MAX_VALUES && valueCount(bytes) > MAX_VALUES) throw badBody(`The request body has more than ${MAX_VALUES} values`);
+  if (hasMoreJsonValues(bytes, MAX_VALUES)) throw badBody(`The request body has more than ${MAX_VALUES} values`);
   try {
     return { bytes, value: JSON.parse(bytes.toString('utf8')) as unknown };
   } catch (error) {
     throw badBody(`The request body is not valid JSON: ${(error as Error).message}`);
   }
-}
-
-function valueCount(json: Buffer): number {
-  let count = 0;
-  let isInString = false;
-  for (let at = 0; at < json.length; at++) {
-    const byte = json[at];
-    if (byte === BACKSLASH) at++;
-    else if (byte === QUOTE) isInString = !isInString;
-    else if (!isInString && (byte === COMMA || byte === OPENING_BRACKET || byte === OPENING_BRACE)) count++;
-  }
-  return count;
 }
