@@ -137,7 +137,7 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
       const server = await createServer(
         node,
         prepared.authenticator,
-        serverSettings(settings, prepared, listener, { clusterId, exporterSecrets }),
+        serverSettings(settings, prepared, listener, { clusterId, exporterSecrets, timers: platform.timers }),
         platform,
       );
       await listen(server, listener);
@@ -264,6 +264,7 @@ function electionOf(settings: Settings, client: ClientOptions & { platform: Plat
 interface Started {
   readonly clusterId: string;
   readonly exporterSecrets: ExporterSecrets;
+  readonly timers: Platform['timers'];
 }
 
 function serverSettings(settings: Settings, { tls }: Prepared, { scheme }: HttpListener, started: Started): ServerSettings {
@@ -282,7 +283,7 @@ function serverSettings(settings: Settings, { tls }: Prepared, { scheme }: HttpL
   };
 }
 
-function serviceSettings(settings: Settings, tls: Prepared['tls'], { clusterId, exporterSecrets }: Started): ServiceSettings {
+function serviceSettings(settings: Settings, tls: Prepared['tls'], { clusterId, exporterSecrets, timers }: Started): ServiceSettings {
   const paging = (what: string): { default: number; max: number } => ({
     default: settings.int(`${what}.search.default.limit`),
     max: settings.int(`${what}.search.max.limit`),
@@ -299,6 +300,7 @@ function serviceSettings(settings: Settings, tls: Prepared['tls'], { clusterId, 
     version: RELEASE,
     leaderTimeoutMs: ELECTION_TIMEOUT_MS,
     forwarding: {
+      timers,
       connectTimeoutMs: settings.int('leader.connect.timeout.ms'),
       readTimeoutMs: settings.int('leader.read.timeout.ms'),
       headers: settings.list('inter.instance.headers.whitelist').map((name) => name.toLowerCase()),

@@ -1,5 +1,6 @@
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { nodeTimers } from '@millrace/platform';
 import { expect, test } from 'vitest';
 import { openDestination } from '../src/exporters/destination.js';
 
@@ -16,7 +17,10 @@ test.each([
     response.end(JSON.stringify(++asked > mostAsked ? [] : pageAt(offset)));
   });
   await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
-  const destination = openDestination({ 'schema.registry.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  const destination = openDestination(
+    { 'schema.registry.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}` },
+    nodeTimers(),
+  );
   expect((await destination.list('.')).size).toBe(schemas.length);
   expect(asked).toBeLessThan(mostAsked);
   destination.close();

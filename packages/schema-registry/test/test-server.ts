@@ -66,7 +66,7 @@ export class TestServer {
           kafkaClusterId: 'cluster',
           version: '8.2.0',
           leaderTimeoutMs: 0,
-          forwarding: { connectTimeoutMs: 1_000, readTimeoutMs: 1_000, headers: [], tls: {} },
+          forwarding: { timers: platform.timers, connectTimeoutMs: 1_000, readTimeoutMs: 1_000, headers: [], tls: {} },
           exporterSecrets: new ExporterSecrets('secret'),
           ...options.service,
         },

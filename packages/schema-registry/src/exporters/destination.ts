@@ -2,12 +2,13 @@
 import http from 'node:http';
 import https from 'node:https';
 import { readFileSync } from 'node:fs';
+import type { Timers } from '@millrace/platform';
 import { decodeText } from '@millrace/text/decode-text';
 import { URL_PROPERTY } from '../core/exporter.js';
 import { contextOf, contextPrefix, DEFAULT_CONTEXT, normalizedSubject } from '../core/qualified-subject.js';
 import { invalidExporterConfig } from '../core/registry-error.js';
 import { JsonMembers } from '../records/json-members.js';
-import { readText } from '../http/read-text.js';
+import { type RequestTimeouts, sendRequest } from '../http/send-request.js';
 import { copyKey, type CopiedVersion, type CopyBody } from './export-steps.js';
 
 export interface Destination {
@@ -53,21 +54,23 @@ const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
 const TRUST_STORE = 'schema.registry.ssl.truststore.location';
 
 /** @throws RegistryError 40951 if the config is not valid */
-export function openDestination(config: Readonly<Record<string, string>>): Destination {
-  return new HttpDestination(config);
+export function openDestination(config: Readonly<Record<string, string>>, timers: Timers): Destination {
+  return new HttpDestination(config, timers);
 }
 
 /** @throws RegistryError 40951 if the config is not valid */
-export function checkDestination(config: Readonly<Record<string, string>>): void {
-  openDestination(config).close();
+export function checkDestination(config: Readonly<Record<string, string>>, timers: Timers): void {
+  openDestination(config, timers).close();
 }
 
 class HttpDestination implements Destination {
   readonly #urls: readonly URL[];
   readonly #headers: Readonly<Record<string, string>>;
   readonly #agents: { readonly http: http.Agent; readonly https: https.Agent };
+  readonly #timeouts: RequestTimeouts;
 
-  constructor(config: Readonly<Record<string, string>>) {
+  constructor(config: Readonly<Record<string, string>>, timers: Timers) {
+    this.#timeouts = { timers, connectTimeoutMs: REQUEST_TIMEOUT_MS, readTimeoutMs: REQUEST_TIMEOUT_MS };
     this.#urls = (config[URL_PROPERTY] ?? '').split(',').map((url) => urlOf(url.trim()));
     const authorization = authorizationOf(config);
     this.#headers = { accept: CONTENT_TYPE, ...(authorization === undefined ? {} : { authorization }) };
@@ -147,19 +150,13 @@ class HttpDestination implements Destination {
     throw new DestinationError(response.status, code, `${where}: ${code ?? response.status}${message === '' ? '' : `: ${message}`}`);
   }
 
-  #send(url: URL, method: string, path: string, body: Buffer | undefined): Promise<DestinationResponse> {
+  async #send(url: URL, method: string, path: string, body: Buffer | undefined): Promise<DestinationResponse> {
     const isSecure = url.protocol === 'https:';
     const headers = { ...this.#headers, ...(body === undefined ? {} : { 'content-type': CONTENT_TYPE, 'content-length': body.length }) };
-    return new Promise((resolve, reject) => {
-      const options = { method, headers, agent: isSecure ? this.#agents.https : this.#agents.http, timeout: REQUEST_TIMEOUT_MS };
-      const outgoing = (isSecure ? https : http).request(url.origin + url.pathname.replace(/\/$/, '') + path, options);
-      outgoing.once('timeout', () => outgoing.destroy(new Error(`no response within ${REQUEST_TIMEOUT_MS} ms`)));
-      outgoing.once('error', reject);
-      outgoing.once('response', (response) => {
-        readText(response).then((text) => resolve({ status: response.statusCode ?? 500, value: jsonOf(text) }), reject);
-      });
-      outgoing.end(body);
-    });
+    const options = { method, headers, agent: isSecure ? this.#agents.https : this.#agents.http };
+    const outgoing = (isSecure ? https : http).request(url.origin + url.pathname.replace(/\/$/, '') + path, options);
+    const { status, text } = await sendRequest(outgoing, body, this.#timeouts);
+    return { status, value: jsonOf(text) };
   }
 }
 

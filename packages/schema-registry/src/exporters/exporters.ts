@@ -1,5 +1,5 @@
 /** Runs all exporters that are not paused while this instance is the leader. */
-import type { Platform } from '@millrace/platform';
+import type { Platform, Timers } from '@millrace/platform';
 import { exporterStatus } from '../core/exporter.js';
 import type { LeaderTask, RegistryNode } from '../registry-node.js';
 import { openDestination, type Destination } from './destination.js';
@@ -11,7 +11,7 @@ export interface ExportersOptions {
   readonly platform: Pick<Platform, 'timers' | 'clock' | 'logger'>;
   readonly secrets: ExporterSecrets;
   /** Default: connects over HTTP. */
-  readonly open?: (config: Readonly<Record<string, string>>) => Destination;
+  readonly open?: (config: Readonly<Record<string, string>>, timers: Timers) => Destination;
 }
 
 export class Exporters implements LeaderTask {
@@ -54,7 +54,10 @@ export class Exporters implements LeaderTask {
     const { node, platform, secrets, open = openDestination } = this.#options;
     const exporter = node.registry.state.exporters.get(name);
     if (exporter === undefined) return;
-    this.#runs.set(name, new ExporterRun({ node, platform, name, exporter, open: () => open(secrets.open(exporter.config)) }));
+    this.#runs.set(
+      name,
+      new ExporterRun({ node, platform, name, exporter, open: () => open(secrets.open(exporter.config), platform.timers) }),
+    );
   }
 
   #end(name: string): void {

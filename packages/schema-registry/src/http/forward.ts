@@ -6,12 +6,10 @@ import type { FastifyRequest } from 'fastify';
 import { forwardingFailed } from '../core/registry-error.js';
 import type { Identity } from '../election/sr-protocol.js';
 import type { RequestBody } from './call.js';
-import { readText } from './read-text.js';
 import { StatusResponse, RawText } from './route.js';
+import { type RequestTimeouts, sendRequest } from './send-request.js';
 
-export interface ForwardOptions {
-  readonly connectTimeoutMs: number;
-  readonly readTimeoutMs: number;
+export interface ForwardOptions extends RequestTimeouts {
   /** `inter.instance.headers.whitelist`: forwarded in addition to the standard headers. */
   readonly headers: readonly string[];
   /** Trusted certificates and this instance's own certificate. */
@@ -40,25 +38,15 @@ export async function forwardToLeader(
   }
 }
 
-function send({ scheme, host, port }: Identity, request: FastifyRequest, options: ForwardOptions): Promise<StatusResponse> {
+async function send({ scheme, host, port }: Identity, request: FastifyRequest, options: ForwardOptions): Promise<StatusResponse> {
   const body = (request.body as RequestBody | undefined)?.bytes;
   const headers: http.OutgoingHttpHeaders = { 'x-forward': 'true', 'content-length': body?.length ?? 0 };
   for (const name of [...standardHeaders, ...options.headers])
     if (request.headers[name] !== undefined) headers[name] = request.headers[name];
   // Use the same request ID as this instance's response, so that the logs of both instances match.
   headers['x-request-id'] ??= request.id;
-  return new Promise((resolve, reject) => {
-    const target = { host, port, method: request.method, path: request.originalUrl, headers, lookup: sharedLookup };
-    const outgoing = scheme === 'https' ? https.request({ ...target, ...options.tls }) : http.request(target);
-    outgoing.setTimeout(options.connectTimeoutMs, () => outgoing.destroy(new Error(`${host}:${port} did not respond in time`)));
-    outgoing.once('socket', (socket) => {
-      if (socket.connecting) socket.once('connect', () => outgoing.setTimeout(options.readTimeoutMs));
-      else outgoing.setTimeout(options.readTimeoutMs);
-    });
-    outgoing.once('error', reject);
-    outgoing.once('response', (response) => {
-      readText(response).then((text) => resolve(new StatusResponse(response.statusCode ?? 500, new RawText(text))), reject);
-    });
-    outgoing.end(body);
-  });
+  const target = { host, port, method: request.method, path: request.originalUrl, headers, lookup: sharedLookup };
+  const outgoing = scheme === 'https' ? https.request({ ...target, ...options.tls }) : http.request(target);
+  const { status, text } = await sendRequest(outgoing, body, options);
+  return new StatusResponse(status, new RawText(text));
 }

@@ -175,8 +175,9 @@ function withContext(call: Call, exporter: Exporter): Exporter {
 }
 
 /** Encrypts secrets, and checks that the config names a valid destination. */
-function sealed({ settings: { exporterSecrets } }: Call, given: Exporter['config'], old?: Exporter['config']): Exporter['config'] {
+function sealed({ settings }: Call, given: Exporter['config'], old?: Exporter['config']): Exporter['config'] {
+  const { exporterSecrets, forwarding } = settings;
   const config = exporterSecrets.seal(given, old);
-  if (config['schema.registry.url'] !== undefined) checkDestination(exporterSecrets.open(config));
+  if (config['schema.registry.url'] !== undefined) checkDestination(exporterSecrets.open(config), forwarding.timers);
   return config;
 }
