@@ -4,7 +4,9 @@
  */
 import type { Part } from '@millrace/serde';
 import { parseJson } from '@millrace/text';
+import { hasMoreJsonValues } from '@millrace/text/internal';
 import { decoders, type Decoder } from './api.js';
+import { MAX_JSON_VALUES } from './json-bodies.js';
 import type { Decoded, DecodedRecord, RecordDecoder, ShownRecord, View } from './record-content.js';
 import { base64Bytes, codecs } from './values/encodings.js';
 
@@ -34,6 +36,8 @@ export function exportedLine({ record, key, value, headers }: DecodedRecord, vie
 
 /** @throws an error that says what is wrong with the line */
 export async function importedRecord(text: string, topic: string, decoder: RecordDecoder): Promise<ImportedRecord> {
+  if (text.length > MAX_JSON_VALUES && hasMoreJsonValues(Buffer.from(text), MAX_JSON_VALUES))
+    throw new RangeError(`the line has more than ${MAX_JSON_VALUES} values`);
   const line = parseJson(text) as Record<string, unknown> | null;
   if (typeof line !== 'object' || line === null || !('value' in line))
     throw new TypeError('expected an object with a member "value", as Export writes it');

@@ -12,6 +12,7 @@ import { ConnectWorker } from './connect-worker.js';
 import { addErrors } from './errors.js';
 import { GroupWatch } from './group-watch.js';
 import { addGuard } from './guard.js';
+import { addJsonParser } from './json-bodies.js';
 import { Logins } from './login.js';
 import { Masks } from './masks.js';
 import { MetricsWatch } from './metrics-watch.js';
@@ -170,6 +171,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     routerOptions: { maxParamLength: 2_000 },
   });
   addErrors(server, bootstrapServers);
+  addJsonParser(server);
   addGuard(server, { isReadOnly, allowedHosts, logins });
   if (options.onAudit !== undefined) addAudit(server, clock, options.onAudit);
   addLoginRoutes(server, logins, provider, certificate !== undefined);

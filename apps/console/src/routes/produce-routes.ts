@@ -14,6 +14,8 @@ const MAX_DRAFT_BYTES = 2 * 1024 * 1024;
 /** An import waits for this many records before it sends more, so that it ends soon after a failure. */
 const RECORDS_PER_STEP = 500;
 
+type LineReader = (line: string) => Promise<ImportedRecord>;
+
 export function addProduceRoutes(server: FastifyInstance, services: Services): void {
   const { admin, producer, decoder, writer, cluster, clock } = services;
 
@@ -57,13 +59,15 @@ export function addProduceRoutes(server: FastifyInstance, services: Services): v
   server.post<OfTopic>('/api/topics/:topic/import', async ({ params: { topic }, query, body }) => {
     if (!(body instanceof Uint8Array))
       throw new ConsoleError(415, 'WRONG_REQUEST', 'expected a file with the content type application/jsonl');
-    const records = await importedRecords(topic, decodeText(body, 'the file', 'text'), query);
-    let written = 0;
+    const text = decodeText(body, 'the file', 'text');
+    const recordOf = await importer(topic, query);
+    let [total, written] = [0, 0];
+    // The file is read twice, because its records can take many times its size.
+    for await (const step of steps(text, recordOf, () => 'Nothing was written.')) total += step.length;
     try {
-      for (let at = 0; at < records.length; at += RECORDS_PER_STEP) {
-        const results = await Promise.allSettled(
-          records.slice(at, at + RECORDS_PER_STEP).map(async (record) => producer.send({ topic, ...record })),
-        );
+      for await (const step of steps(text, recordOf, () => `${written} of ${total} records were written.`)) {
+        const at = written;
+        const results = await Promise.allSettled(step.map(async (record) => producer.send({ topic, ...record })));
         written += results.filter(({ status }) => status === 'fulfilled').length;
         const failed = results.findIndex(({ status }) => status === 'rejected');
         if (failed < 0) continue;
@@ -71,7 +75,7 @@ export function addProduceRoutes(server: FastifyInstance, services: Services): v
         throw new ConsoleError(
           400,
           'IMPORT_STOPPED',
-          `The import stopped at record ${at + failed + 1}, with ${written} of ${records.length} written: ${reason}`,
+          `The import stopped at record ${at + failed + 1}, with ${written} of ${total} written: ${reason}`,
         );
       }
     } finally {
@@ -80,7 +84,26 @@ export function addProduceRoutes(server: FastifyInstance, services: Services): v
     return { records: written };
   });
 
-  async function importedRecords(topic: string, text: string, query: OfTopic['Querystring']): Promise<ImportedRecord[]> {
+  /** Yields the records of a file in the steps in which they are sent. @param outcome begins the message about a wrong line */
+  async function* steps(text: string, recordOf: LineReader, outcome: () => string): AsyncGenerator<ImportedRecord[]> {
+    const takeTurn = turns(clock);
+    let step: ImportedRecord[] = [];
+    for (const { 0: line, index } of text.matchAll(/[^\r\n]+/g)) {
+      await takeTurn();
+      if (line.trim() === '') continue;
+      try {
+        step.push(await recordOf(line));
+      } catch (error) {
+        throw new ConsoleError(400, 'WRONG_RECORD', `${outcome()} Line ${lineNumberAt(text, index)}: ${(error as Error).message}`);
+      }
+      if (step.length < RECORDS_PER_STEP) continue;
+      yield step;
+      step = [];
+    }
+    yield step;
+  }
+
+  async function importer(topic: string, query: OfTopic['Querystring']): Promise<LineReader> {
     const [keepsPartitions, keepsTimes, allowsPlain] = [
       flag(query, 'partitions', true),
       flag(query, 'timestamps', true),
@@ -88,28 +111,19 @@ export function addProduceRoutes(server: FastifyInstance, services: Services): v
     ];
     const { partitions } = await describeTopic(admin, topic);
     const schemas = allowsPlain ? null : await schemasOf(topic);
-    const records: ImportedRecord[] = [];
-    const takeTurn = turns(clock);
-    for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
-      if (line.trim() === '') continue;
-      await takeTurn();
-      try {
-        const { partition, timestamp, ...record } = await importedRecord(line, topic, decoder);
-        if (keepsPartitions && (partition ?? 0) >= partitions.length)
-          throw new RangeError(`${topic} has no partition ${partition}. Add partitions, or do not keep them`);
-        for (const part of ['key', 'value'] as const)
-          if (schemas?.[part] && record[part] !== null && decoder.schemaIdOf(part, record[part], record.headers) === null)
-            throw new RangeError(`the ${part} has no schema, but consumers of ${topic} expect that of ${schemas[part].subject}`);
-        records.push({
-          ...record,
-          ...(keepsPartitions && partition !== undefined && { partition }),
-          ...(keepsTimes && timestamp !== undefined && { timestamp }),
-        });
-      } catch (error) {
-        throw new ConsoleError(400, 'WRONG_RECORD', `Nothing was written. Line ${index + 1}: ${(error as Error).message}`);
-      }
-    }
-    return records;
+    return async (line) => {
+      const { partition, timestamp, ...record } = await importedRecord(line, topic, decoder);
+      if (keepsPartitions && (partition ?? 0) >= partitions.length)
+        throw new RangeError(`${topic} has no partition ${partition}. Add partitions, or do not keep them`);
+      for (const part of ['key', 'value'] as const)
+        if (schemas?.[part] && record[part] !== null && decoder.schemaIdOf(part, record[part], record.headers) === null)
+          throw new RangeError(`the ${part} has no schema, but consumers of ${topic} expect that of ${schemas[part].subject}`);
+      return {
+        ...record,
+        ...(keepsPartitions && partition !== undefined && { partition }),
+        ...(keepsTimes && timestamp !== undefined && { timestamp }),
+      };
+    };
   }
 
   async function schemasOf(topic: string): Promise<TopicSchemas> {
@@ -124,6 +138,12 @@ export function addProduceRoutes(server: FastifyInstance, services: Services): v
     cluster.refresh();
     return { partition, offset };
   }
+}
+
+function lineNumberAt(text: string, index: number): number {
+  let number = 1;
+  for (let at = 0; at < index; at++) if (text[at] === '\n' || (text[at] === '\r' && text[at + 1] !== '\n')) number++;
+  return number;
 }
 
 function checkMembers(body: unknown, members: readonly string[]): void {
