@@ -7,12 +7,13 @@ export type Line = string | Uint8Array;
 
 /** Far more than a broker accepts in a record. Without it, input without line ends would fill the memory. */
 const MAX_LINE_BYTES = 256 * 1024 * 1024;
+/** Longer lines are collected outside of the heap, which can be smaller than a line. */
+const MAX_HEAP_BYTES = 1024 * 1024;
 const INPUT = 'standard input';
 
 /** `\n`, `\r` and `\r\n` end a line; the last line may lack its end. */
 export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Line> {
-  /** The current line, with one character per byte. */
-  let open = '';
+  const open = new OpenLine();
   let number = 1;
   let endedByReturn = false;
   for await (const chunk of withoutMark(input, () => number)) {
@@ -23,15 +24,40 @@ export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator
     endedByReturn = text.endsWith('\r');
     const parts = text.split(/\r\n|\r|\n/);
     for (const [index, part] of parts.entries()) {
-      open += part;
+      open.add(part);
       if (open.length > MAX_LINE_BYTES) throw new TextFileError(INPUT, number, `the line is longer than ${MAX_LINE_BYTES} bytes`);
       if (index === parts.length - 1) break;
-      yield lineOf(open);
-      open = '';
+      yield open.take();
       number++;
     }
   }
-  if (open !== '') yield lineOf(open);
+  if (open.length > 0) yield open.take();
+}
+
+class OpenLine {
+  length = 0;
+  readonly #start: Buffer[] = [];
+  /** Has one character per byte. */
+  #rest = '';
+
+  add(bytes: string): void {
+    this.length += bytes.length;
+    this.#rest += bytes;
+    if (this.#rest.length > MAX_HEAP_BYTES) this.#moveRest();
+  }
+
+  take(): Line {
+    if (this.#start.length > 0) this.#moveRest();
+    const bytes = this.#start.length > 0 ? Buffer.concat(this.#start.splice(0)).toString('latin1') : this.#rest;
+    this.length = 0;
+    this.#rest = '';
+    return lineOf(bytes);
+  }
+
+  #moveRest(): void {
+    this.#start.push(Buffer.from(this.#rest, 'latin1'));
+    this.#rest = '';
+  }
 }
 
 /** `bytes` has one character per byte. */
