@@ -45,8 +45,7 @@ export async function startJavaAgent(
 ): Promise<MetricsServer | null> {
   const agent = parseJavaAgent(environment['KAFKA_OPTS'] ?? '');
   if (agent === null) return null;
-  const source = new ConfigFile(agent.file, platform);
-  return listen('KAFKA_OPTS', { ...agent, metrics: () => metricsText(source.latest(), platform, source) });
+  return listen('KAFKA_OPTS', { ...agent, metrics: metricsReader(platform, agent.file) });
 }
 
 export interface MetricsOptions extends Pick<MetricsServerOptions, 'host' | 'port' | 'isReady' | 'checks'> {
@@ -56,11 +55,21 @@ export interface MetricsOptions extends Pick<MetricsServerOptions, 'host' | 'por
 
 /** Serves the metrics of this process under the names of docs/monitoring. @throws MetricsStartError for a port in use */
 export function serveMetrics(platform: Platform, { setting, ...options }: MetricsOptions): Promise<MetricsServer> {
-  const exporter = new JmxExporter(readExporterConfig(defaultRules));
-  return listen(setting, { ...options, metrics: () => metricsText(exporter, platform) });
+  return listen(setting, { ...options, metrics: metricsReader(platform, null) });
 }
 
-async function listen(setting: string, options: MetricsServerOptions): Promise<MetricsServer> {
+/** Returns the source of /metrics, by the rules in a file or by the default ones. @throws MetricsStartError for a wrong file */
+export function metricsReader(platform: Platform, rulesFile: string | null): () => Promise<string> {
+  if (rulesFile === null) {
+    const exporter = new JmxExporter(readExporterConfig(defaultRules));
+    return () => metricsText(exporter, platform);
+  }
+  const source = new ConfigFile(rulesFile, platform);
+  return () => metricsText(source.latest(), platform, source);
+}
+
+/** @throws MetricsStartError that names the setting */
+export async function listen(setting: string, options: MetricsServerOptions): Promise<MetricsServer> {
   try {
     return await startMetricsServer(options);
   } catch (error) {
