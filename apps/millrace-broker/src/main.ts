@@ -37,16 +37,28 @@ async function tuneV8(): Promise<void> {
   setFlagsFromString('--no-allocation-site-pretenuring');
 }
 
-const { broker, saveCache } = await loadBroker();
-broker.shareNameLookups();
-
-process.exitCode = await broker.runBroker(process.argv.slice(2), {
-  environment: process.env,
-  out: (line) => console.log(line),
-  err: (line) => console.error(line),
-  stopRequested,
-  onStarted() {
+async function run(args: readonly string[]): Promise<number> {
+  const own = {
+    environment: process.env,
+    out: (line: string) => console.log(line),
+    err: (line: string) => console.error(line),
+    stopRequested,
+  };
+  // The code for several processes is outside the script, so that a single node never reads it.
+  const isSupervised = args[0] === 'supervised' && process.send !== undefined;
+  if (!isSupervised && (process.env['MILLRACE_PROCESSES'] || args.some((argument) => argument.startsWith('--process')))) {
+    const { runSupervisor } = await import('./processes/run-supervisor.js');
+    return runSupervisor(args, own, fileURLToPath(import.meta.url));
+  }
+  const { broker, saveCache } = await loadBroker();
+  broker.shareNameLookups();
+  const onStarted = (): void => {
     saveCache?.();
     void tuneV8();
-  },
-});
+  };
+  if (!isSupervised) return broker.runBroker(args, { ...own, onStarted });
+  const { runSupervised } = await import('./processes/supervised-node.js');
+  return runSupervised(broker, { ...own, onStarted });
+}
+
+process.exitCode = await run(process.argv.slice(2));

@@ -1,61 +1,28 @@
 /** Runs a node. The exit code is 0 after a clean shutdown, and 1 if the node could not start or failed. */
-import { logOptions, StartCancelledError, startNode, type StartNodeOptions } from '@millrace/broker';
-import { problemText, type BrokerConfig } from '@millrace/config';
-import { MILLRACE_VERSION } from '@millrace/config/internal/version';
-import { nodePlatform, type Platform } from '@millrace/platform';
+import { directoriesOf, type RunningNode, startNode, type StartNodeOptions } from '@millrace/broker';
+import type { BrokerConfig } from '@millrace/config';
+import type { Platform } from '@millrace/platform';
 import { fetchAfterLookup } from '@millrace/platform/internal';
-import { parseArguments, usage, type BrokerArguments } from './arguments.js';
 import { formatNew } from './format-new.js';
-import { loadSettings } from './load-settings.js';
-import { thisMachine } from './machine.js';
+import { refuseFurtherProcesses } from './processes/processes-folder.js';
+import { type Command, type CommandProcess, runCommand } from './run-command.js';
 
 // The program must call the copy that is bundled with the broker.
 export { shareNameLookups } from '@millrace/platform/internal';
+export * from './processes/node-parts.js';
 
 /** What the node needs of its process. */
-export interface BrokerProcess {
-  environment: Readonly<Record<string, string | undefined>>;
-  out(line: string): void;
-  err(line: string): void;
-  /** Resolves on SIGINT, SIGTERM or SIGHUP. */
-  stopRequested: Promise<void>;
+export interface BrokerProcess extends CommandProcess {
   /** Called when the node serves. */
-  onStarted?(): void;
+  onStarted?(node: RunningNode): void;
 }
 
-const VERSION = `4.4.0 (Millrace ${MILLRACE_VERSION})`;
-
-export async function runBroker(args: readonly string[], process: BrokerProcess): Promise<number> {
-  const parsed = parseArguments(args);
-  if (parsed.kind === 'help') process.out(usage);
-  if (parsed.kind === 'version') process.out(VERSION);
-  if (parsed.kind === 'wrong') process.err(parsed.message);
-  if (parsed.kind !== 'run') return parsed.kind === 'wrong' ? 1 : 0;
-  try {
-    return await serve(parsed.arguments, process);
-  } catch (error) {
-    // A node that waits for its cluster stops like a running one.
-    if (error instanceof StartCancelledError) return 0;
-    process.err((error as Error).message.replaceAll(/\s*\n\s*/g, ' '));
-    return 1;
-  }
+export function runBroker(args: readonly string[], process: BrokerProcess): Promise<number> {
+  return runCommand(args, process, (command) => serve(command, process));
 }
 
-async function serve(args: BrokerArguments, process: BrokerProcess): Promise<number> {
-  const { file, overrides, formatIfNew, imageFile } = args;
-  const hasVariables = Object.keys(process.environment).some((name) => name.startsWith('KAFKA_'));
-  if (file === null && imageFile === undefined && !hasVariables && overrides.length === 0) {
-    process.err('Missing properties file. Run `millrace-broker --help` for its usage.');
-    return 1;
-  }
-  const machine = thisMachine(process.environment);
-  const { config, warnings, errors } = await loadSettings(args, machine);
-  if (errors.length > 0) {
-    for (const problem of errors) process.err(problemText(problem));
-    return 1;
-  }
-  const platform = nodePlatform({ log: logOptions(config) });
-  for (const warning of warnings) platform.logger.warn(warning);
+async function serve({ platform, config, machine, formatIfNew }: Command, process: BrokerProcess): Promise<number> {
+  refuseFurtherProcesses(platform.files, directoriesOf(config));
   const metrics = await serveMetrics(platform, process.environment);
   const stopping = new AbortController();
   void process.stopRequested.then(() => stopping.abort());
@@ -74,7 +41,7 @@ async function serveMetrics(platform: Platform, environment: BrokerProcess['envi
   return startJavaAgent(environment, platform);
 }
 
-async function runNode(
+export async function runNode(
   platform: Platform,
   config: BrokerConfig,
   options: Pick<StartNodeOptions, 'servesMetrics' | 'signal'>,
@@ -86,7 +53,7 @@ async function runNode(
     ...(await recordValidation(platform, config)),
   });
   platform.logger.info('started', { nodeId: node.nodeId, clusterId: node.clusterId });
-  process.onStarted?.();
+  process.onStarted?.(node);
   const failure = await Promise.race([process.stopRequested, node.failed]);
   if (failure !== undefined) {
     process.err(failure.message);
