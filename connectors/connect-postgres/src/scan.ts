@@ -1,7 +1,7 @@
 /** The result of one statement in parts of limited size. */
 import { inBatches, type Result, type Row } from '@millrace/connect-sql';
+import { Inbox } from '@millrace/connect-sql/internal';
 import type { Client, FieldDef, QueryArrayConfig } from 'pg';
-import { Inbox } from './capture/inbox.js';
 import { columnOf } from './columns.js';
 
 /** Only the default limit in bytes pauses the connection, because the time of a pause counts for `statement_timeout`. */

@@ -3,19 +3,16 @@
  * later changes. So a snapshot never needs a new slot, and no change that waits in the slot is lost.
  */
 import type { SourcePosition } from '@millrace/connect';
-import { backoffMs } from '@millrace/platform/internal/waiting';
+import { reconnecting } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { follow } from './follow.js';
 import type { Format } from './options.js';
 import { positionOf, Progress } from './progress.js';
 import { adoptTables, planSnapshot, publishTables, trackTables } from './publication.js';
-import { Session, StartAgain, type Batches, type Task } from './session.js';
+import { Session, type Batches, type Task } from './session.js';
 import { createSlot, findSlot, gapOf, identifyLog, type Slot, type Snapshot } from './slot.js';
 import { readSnapshot } from './snapshot.js';
 import { warnOfUnusedPatterns } from './unused-patterns.js';
-
-const FIRST_RETRY_MS = 500;
-const LAST_RETRY_MS = 30_000;
 
 export class Capture {
   readonly #task: Task;
@@ -28,27 +25,12 @@ export class Capture {
     this.#task = task;
   }
 
-  /** Goes on after each interruption of the connection. */
   async *read(): Batches {
-    const { signal, sleep, logger, platform } = this.#task.context;
-    for (let failures = 0; !signal.aborted;) {
-      const [session, startMs] = [new Session(this.#task), platform.clock.monotonic()];
-      try {
-        for await (const records of this.#run(session)) {
-          this.#offset = records.at(-1)!.sourceOffset;
-          if (records[0]!.isOffsetOnly !== true || platform.clock.monotonic() - startMs > LAST_RETRY_MS) failures = 0;
-          yield records;
-        }
-        return;
-      } catch (error) {
-        if (signal.aborted) return;
-        if (!(error instanceof StartAgain) && (!isTemporary(error) || failures++ === this.#task.setup.options['errors.max.retries']))
-          throw error;
-        logger.warn('the capture was interrupted, connecting again', { error: (error as Error).message });
-      } finally {
-        session.close();
-      }
-      await sleep(backoffMs(failures, FIRST_RETRY_MS, LAST_RETRY_MS));
+    const { context, setup } = this.#task;
+    const open = (): Session => new Session(this.#task);
+    for await (const records of reconnecting(context, setup.options, isTemporary, open, (session) => this.#run(session))) {
+      this.#offset = records.at(-1)!.sourceOffset;
+      yield records;
     }
   }
 

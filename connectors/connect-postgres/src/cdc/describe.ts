@@ -1,8 +1,7 @@
 /** Builds the schemas and keys of a table, from the catalog or from its description in the log. */
 import type { TableName } from '@millrace/connect-sql';
+import { CapturedTable, fullName } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
-import { CapturedTable } from '../capture/captured-table.js';
-import { fullName } from '../capture/filters.js';
 import { capturedColumn } from '../types/column.js';
 import { findAttributes, findKeys, findTypes, type Attribute, type Keys, type Table } from './catalog.js';
 import type { Moment } from './envelope.js';

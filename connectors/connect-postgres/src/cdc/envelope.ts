@@ -1,14 +1,22 @@
 /** What surrounds the rows in a record: `{ before, after, source, op, ts_ms }`, and more under Debezium's class name. */
 import { schemaOf, structOf, type ConnectHeader, type Data, type DataObject, type Schema } from '@millrace/connect';
 import type { TableName } from '@millrace/connect-sql';
+import {
+  binaryType,
+  contextHeaders,
+  envelopeSchema,
+  fullName,
+  sourceHead,
+  topicName,
+  transactionBlock,
+  type Change,
+  type Envelope,
+  type Operation,
+  type SnapshotMark,
+  type TransactionCounts,
+} from '@millrace/connect-sql/internal';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import type { Platform } from '@millrace/platform';
-import type { Change, Envelope, Operation } from '../capture/captured-table.js';
-import { fullName } from '../capture/filters.js';
-import { transactionBlock, type TransactionCounts } from '../capture/metadata-records.js';
-import { topicName } from '../capture/names.js';
-import { uuidText } from '../capture/placeholders.js';
-import { binaryType } from '../types/mapping.js';
 import type { CdcOptions } from './options.js';
 import { long } from './progress.js';
 
@@ -18,7 +26,7 @@ export interface Moment {
   readonly xid: number | null;
   /** When the transaction was committed, or the snapshot was taken. */
   readonly committedMicros: number;
-  readonly snapshot: 'true' | 'first' | 'first_in_data_collection' | 'last_in_data_collection' | 'last' | 'false' | 'incremental';
+  readonly snapshot: SnapshotMark;
   readonly origin: { readonly name: string; readonly lsn: bigint } | null;
   readonly counts: TransactionCounts | null;
 }
@@ -30,20 +38,9 @@ const named = (name: string): Partial<Schema> => ({ name: `io.debezium.connector
 const head = { version: text, connector: text, name: text, ts_ms: schemaOf('int64'), snapshot: optionalText, db: text };
 const tail = { schema: text, table: text, txId: optionalLong, lsn: optionalLong };
 const ownSource = structOf({ ...head, ...tail }, { ...named('Source'), version: null });
-const SNAPSHOT_STAGES = 'true,first,first_in_data_collection,last_in_data_collection,last,false,incremental';
 const debeziumSource = structOf(
   {
-    ...head,
-    snapshot: {
-      ...optionalText,
-      name: 'io.debezium.data.Enum',
-      version: 1,
-      parameters: { allowed: SNAPSHOT_STAGES },
-      defaultValue: 'false',
-    },
-    sequence: optionalText,
-    ts_us: optionalLong,
-    ts_ns: optionalLong,
+    ...sourceHead,
     ...tail,
     xmin: optionalLong,
     origin: optionalText,
@@ -64,29 +61,20 @@ export class PostgresEnvelope implements Envelope<Moment> {
     this.#options = options;
     this.#isDebezium = isDebezium;
     this.#platform = platform;
-    const context = {
-      connectorLogicalName: options['topic.prefix'],
-      taskId: '0',
-      connectorName: 'postgresql',
-      runId: uuidText(platform.random.bytes(16)),
-    };
-    this.headers = options['extended.headers.enabled']
-      ? Object.entries(context).map(([name, value]) => ({ key: `__debezium.context.${name}`, schema: text, value }))
-      : [];
+    this.headers = options['extended.headers.enabled'] ? contextHeaders(options, 'postgresql', platform) : [];
   }
 
   schemaOf(name: string, row: Schema): Schema {
-    const [rows, rest] = [
-      { before: row, after: row },
-      { op: text, ts_ms: optionalLong },
-    ];
-    if (this.#isDebezium)
-      return structOf(
-        { ...rows, source: debeziumSource, transaction: transactionBlock, ...rest, ts_us: optionalLong, ts_ns: optionalLong },
-        { name, version: 2 },
-      );
+    if (this.#isDebezium) return envelopeSchema(name, row, debeziumSource);
     return structOf(
-      { ...rows, source: ownSource, ...rest, ...(this.#options['provide.transaction.metadata'] && { transaction: transactionBlock }) },
+      {
+        before: row,
+        after: row,
+        source: ownSource,
+        op: text,
+        ts_ms: optionalLong,
+        ...(this.#options['provide.transaction.metadata'] && { transaction: transactionBlock }),
+      },
       { name, version: 1 },
     );
   }

@@ -1,7 +1,6 @@
 /** Follows the slot, and does the periodic work between transactions: heartbeats, new tables and the chunks of incremental snapshots. */
 import type { SourceRecord } from '@millrace/connect';
-import { maxBytesOf } from '../capture/inbox.js';
-import { heartbeat } from '../capture/metadata-records.js';
+import { heartbeat, maxBytesOf } from '@millrace/connect-sql/internal';
 import { later } from './progress.js';
 import { publishTables, trackTables } from './publication.js';
 import { ReplicationStream, type Received } from './replication-stream.js';

@@ -1,7 +1,6 @@
 /** Reads values from the table that the log lacks. They may be newer than the change, and then a later change has them too. */
 import { quoted } from '@millrace/connect-sql';
-import { completed, type Row } from '../capture/columns.js';
-import { fullName } from '../capture/filters.js';
+import { completed, fullName, type Row } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import type { Described } from './describe.js';
 import type { Relation } from './pgoutput.js';

@@ -1,6 +1,6 @@
 /** The options of change data capture. Debezium's class name and ours take the same ones, with different defaults. */
 import type { OptionRow, OptionsOf, OptionTable } from '@millrace/connect';
-import { captureOptions, type CaptureOptions } from '../capture/options.js';
+import { captureOptions, inAnyCase, withSmallChoices } from '@millrace/connect-sql/internal';
 import { connectionOptions, type ConnectionOptions } from '../connection.js';
 
 /** The form of records: Debezium's, or a value of `record.format.version`. */
@@ -138,7 +138,7 @@ const postgresOptions = {
 } as const;
 
 export type CdcOptions = ConnectionOptions &
-  CaptureOptions &
+  OptionsOf<typeof captureOptions> &
   OptionsOf<typeof postgresOptions> & { readonly 'record.format.version'?: number | null };
 
 const shared: OptionTable = { ...connectionOptions, ...captureOptions, ...postgresOptions };
@@ -177,26 +177,5 @@ export const debeziumOptions: OptionTable = Object.fromEntries(
 
 /** Gives the parsed options of either table their types, and writes choices in small letters. */
 export function normalized(options: OptionsOf<OptionTable>): CdcOptions {
-  const entries = Object.entries(options).map(([name, value]) => [
-    name,
-    choicesOf(shared[name]) === null ? value : String(value).toLowerCase(),
-  ]);
-  return Object.fromEntries(entries) as CdcOptions;
-}
-
-function choicesOf(row: OptionRow | undefined): string[] | null {
-  return row?.type === 'STRING' && row.check?.startsWith('[') === true ? row.check.slice(1, -1).split(', ') : null;
-}
-
-/** Debezium takes `INITIAL` for `initial`. */
-function inAnyCase(row: OptionRow): OptionRow {
-  const [choices, { check: _check, ...rest }] = [choicesOf(row), row];
-  if (choices === null) return row;
-  const list = choices.join(', ');
-  return {
-    ...rest,
-    doc: `${row.doc} One of: ${list}.`,
-    recommended: choices,
-    validate: (value) => (choices.includes(String(value).toLowerCase()) ? null : `expected one of: ${list}`),
-  };
+  return withSmallChoices(shared, options) as CdcOptions;
 }

@@ -3,7 +3,7 @@
  * has a gap. Offsets of Debezium's class have the members that Debezium reads, so that each can take over from the other.
  */
 import type { SourcePosition } from '@millrace/connect';
-import { IncrementalSnapshot } from '../capture/incremental-snapshot.js';
+import { IncrementalSnapshot } from '@millrace/connect-sql/internal';
 import type { Format } from './options.js';
 import { TableStates } from './table-states.js';
 

@@ -1,6 +1,6 @@
 /** Keeps the publication and the states of tables in step with the catalog. */
 import { quoted } from '@millrace/connect-sql';
-import { fullName } from '../capture/filters.js';
+import { fullName } from '@millrace/connect-sql/internal';
 import type { Table } from './catalog.js';
 import { Selection } from './selection.js';
 import type { Session } from './session.js';

@@ -1,8 +1,8 @@
 /** Reads a logical replication slot, and confirms to the server only what the caller has stored. */
 import { quoted } from '@millrace/connect-sql';
+import { Inbox } from '@millrace/connect-sql/internal';
 import type { Platform, Timer } from '@millrace/platform';
 import type { Client, Connection } from 'pg';
-import { Inbox } from '../capture/inbox.js';
 import { literal } from '../connection.js';
 import type { CdcOptions } from './options.js';
 import { MS_FROM_1970_TO_2000, parseMessage, type Message } from './pgoutput.js';

@@ -1,11 +1,10 @@
 /** Queries for the rows of a table, and their results in batches of limited size. */
 import { quoted } from '@millrace/connect-sql';
+import { emptyRow, Inbox, sizeOf, type Row } from '@millrace/connect-sql/internal';
 import type { Client, QueryArrayConfig } from 'pg';
-import { emptyRow, type Row } from '../capture/columns.js';
-import { Inbox } from '../capture/inbox.js';
-import type { CaptureOptions } from '../capture/options.js';
 import { isTemporary } from '../connection.js';
 import type { Table } from './catalog.js';
+import type { CdcOptions } from './options.js';
 
 const READ_ONLY = '25006';
 
@@ -46,7 +45,7 @@ export function selectRows(
 }
 
 /** If the caller ends early, the remaining rows are read and dropped. */
-export async function* readRows(client: Client, options: CaptureOptions, { text, values }: Statement): AsyncGenerator<Row[], void> {
+export async function* readRows(client: Client, options: CdcOptions, { text, values }: Statement): AsyncGenerator<Row[], void> {
   const { default: pg } = await import('pg');
   const inbox = new Inbox<Row>(options, client.connection.stream);
   // The extended protocol runs only one statement, so the text of a user cannot end the read-only transaction.
@@ -64,12 +63,6 @@ export async function* readRows(client: Client, options: CaptureOptions, { text,
   } finally {
     inbox.end();
   }
-}
-
-export function sizeOf(row: Row): number {
-  let bytes = 0;
-  for (const name in row) bytes += 4 + Buffer.byteLength(row[name] ?? '');
-  return bytes;
 }
 
 /** The query of a signal that tries to write gets the same code as a write to a standby, but it never succeeds. */

@@ -1,7 +1,7 @@
 /** Which tables are captured and published at one moment, and to which topics the changes of partitions go. */
 import type { TableName } from '@millrace/connect-sql';
+import { fullName } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
-import { fullName } from '../capture/filters.js';
 import { findTables, select, type Table } from './catalog.js';
 import type { Setup } from './setup.js';
 

@@ -1,7 +1,7 @@
 /** The connections of a task, and what it knows while they last. After an error, a new session starts at the last offset that the worker got. */
 import type { OptionTable, SourceContext, SourcePosition, SourceRecord } from '@millrace/connect';
+import { withOffsets, type Change } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
-import type { Change } from '../capture/captured-table.js';
 import { connect } from '../connection.js';
 import { select } from './catalog.js';
 import type { PostgresEnvelope } from './envelope.js';
@@ -9,7 +9,7 @@ import type { Progress } from './progress.js';
 import { Selection } from './selection.js';
 import type { Setup } from './setup.js';
 
-export type Batches = AsyncGenerator<readonly SourceRecord[], void>;
+export { StartAgain, type Batches } from '@millrace/connect-sql/internal';
 
 export interface Task {
   readonly context: SourceContext<OptionTable>;
@@ -17,9 +17,6 @@ export interface Task {
   readonly envelope: PostgresEnvelope;
   readonly partition: SourcePosition;
 }
-
-/** Ends a session without being a failure. */
-export class StartAgain extends Error {}
 
 export class Session {
   readonly context: Task['context'];
@@ -87,18 +84,7 @@ export class Session {
    * @param advance notes in the progress that they are
    */
   records(changes: readonly Change[], advance: () => void = () => {}): SourceRecord[] {
-    const before = changes.length > 1 ? this.progress.offset() : null;
-    advance();
-    return changes.map(({ topic, keySchema = null, key = null, valueSchema = null, value = null, headers = [] }, index) => ({
-      topic,
-      keySchema,
-      key,
-      valueSchema,
-      value,
-      headers,
-      sourcePartition: this.partition,
-      sourceOffset: index < changes.length - 1 ? before : this.progress.offset(),
-    }));
+    return withOffsets(changes, this.partition, () => this.progress.offset(), advance);
   }
 
   /** Stores the progress without a record in a topic. */

@@ -1,15 +1,20 @@
 /** Obeys signals, and reads the chunks of incremental snapshots. The end of the log is the watermark, so nothing is written to the database. */
 import type { SourceRecord } from '@millrace/connect';
-import type { Row } from '../capture/columns.js';
-import { fullName } from '../capture/filters.js';
-import { maxBytesOf } from '../capture/inbox.js';
-import type { Chunk, SnapshotJob } from '../capture/incremental-snapshot.js';
-import { parseSignal, type Signal } from '../capture/signals.js';
+import {
+  chunkOrder,
+  ChunkReader,
+  fullName,
+  parseSignal,
+  type Chunk,
+  type Row,
+  type Signal,
+  type SnapshotJob,
+} from '@millrace/connect-sql/internal';
 import { select, type Table } from './catalog.js';
 import { describeTable, type Described } from './describe.js';
 import type { Tuple } from './pgoutput.js';
 import { parseLsn } from './progress.js';
-import { isOutage, readRows, selectRows, sizeOf, sourceOf } from './rows.js';
+import { isOutage, readRows, selectRows, sourceOf } from './rows.js';
 import { Selection } from './selection.js';
 import type { Session } from './session.js';
 import { areVisible } from './visibility.js';
@@ -23,11 +28,11 @@ export class SignalledSnapshots {
   /** Transactions whose changes are passed on, and which queries may not see yet. */
   #recent: number[] = [];
   #open: { readonly table: Described['table']; readonly watermark: bigint } | null = null;
-  #limit: number;
+  readonly #chunks: ChunkReader;
 
   constructor(session: Session) {
     this.#session = session;
-    this.#limit = session.setup.options['incremental.snapshot.chunk.size'];
+    this.#chunks = new ChunkReader(session.setup.options);
     session.progress.incremental.discard();
   }
 
@@ -120,30 +125,15 @@ export class SignalledSnapshots {
       selection,
       setup: { options },
     } = this.#session;
-    const surrogate = job.surrogateKey === null ? [] : [job.surrogateKey];
-    const identity = [keys.identity, keys.primary, surrogate, key].find((columns) => columns.length > 0);
-    if (identity === undefined) throw new Error('the table has no key: name a unique column as surrogate-key, or take a blocking snapshot');
-    // The identity breaks ties, or a chunk could end between rows with the same surrogate key.
-    const order = [...new Set([...surrogate, ...identity])];
-    const keyOf = (row: Row): string[] => {
-      if (order.some((name) => row[name] === null))
-        throw new Error(`the key ${order.join(', ')} has NULL values: take a blocking snapshot`);
-      return order.map((name) => row[name]!);
-    };
+    const { identity, order, keyOf } = chunkOrder(job, [keys.identity, keys.primary], key);
     const range = { conditions: [selection.limitsOf(source).condition, job.filter], order };
     let { upTo } = job;
     if (upTo === null)
       for await (const [last] of readRows(client, options, selectRows(source, [], { ...range, isDescending: true, limit: 1 })))
         upTo = keyOf(last!);
-    const [rows, limit]: [Row[], number] = [[], this.#limit];
-    let room = maxBytesOf(options);
-    for await (const batch of readRows(client, options, selectRows(source, table.columns, { ...range, after: job.after, upTo, limit })))
-      for (const row of batch) {
-        if (room <= 0) break;
-        rows.push(row);
-        room -= sizeOf(row);
-      }
-    this.#limit = room <= 0 ? rows.length : Math.min(limit * 2, options['incremental.snapshot.chunk.size']);
-    return { rows, identity, rest: room > 0 && rows.length < limit ? null : { ...job, upTo, after: keyOf(rows.at(-1)!) } };
+    const read = (limit: number): AsyncIterable<Row[]> =>
+      readRows(client, options, selectRows(source, table.columns, { ...range, after: job.after, upTo, limit }));
+    const { rows, isLast } = await this.#chunks.read(read);
+    return { rows, identity, rest: isLast ? null : { ...job, upTo, after: keyOf(rows.at(-1)!) } };
   }
 }

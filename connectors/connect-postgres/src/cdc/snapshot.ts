@@ -1,8 +1,6 @@
 /** Reads the tables that wait for a snapshot. Rows come in the order of their primary keys, so that an interrupted snapshot can continue. */
+import { completed, fullName, snapshotMark, type Change, type Row } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
-import type { Change } from '../capture/captured-table.js';
-import { completed, type Row } from '../capture/columns.js';
-import { fullName } from '../capture/filters.js';
 import { select, type Table } from './catalog.js';
 import { describeTable, type Described } from './describe.js';
 import type { Moment } from './envelope.js';
@@ -45,7 +43,7 @@ export async function* readSnapshot(session: Session, { client, lsn }: Snapshot,
   let written: Read | null = null;
   const finished: Table[] = [];
   const replaceHeld = (read: Read | null): Change[] => {
-    if (held !== null) moment.snapshot = markOf(written, held, read);
+    if (held !== null) moment.snapshot = snapshotMark(written?.oid, held.oid, read?.oid);
     const changes = held?.table.changes('r', null, held.row, moment) ?? [];
     [written, held] = [held, read];
     return changes;
@@ -72,13 +70,6 @@ export async function* readSnapshot(session: Session, { client, lsn }: Snapshot,
   await client.end();
   yield [...session.records(replaceHeld(null), advance), session.checkpoint()];
   context.logger.info('all rows are read');
-}
-
-function markOf(previous: Read | null, { oid }: Read, next: Read | null): Moment['snapshot'] {
-  if (next === null) return 'last';
-  if (previous === null) return 'first';
-  if (next.oid !== oid) return 'last_in_data_collection';
-  return previous.oid === oid ? 'true' : 'first_in_data_collection';
 }
 
 async function* readTable(session: Session, client: Client, source: Table): AsyncGenerator<Read[], void> {

@@ -1,16 +1,12 @@
 /** Turns the messages of a slot into records, and leaves out those that the progress has passed already. */
 import type { SourceRecord } from '@millrace/connect';
-import type { Change } from '../capture/captured-table.js';
-import { completed, emptyRow, type Row } from '../capture/columns.js';
-import { fullName } from '../capture/filters.js';
-import { TransactionCounts } from '../capture/metadata-records.js';
+import { completed, emptyRow, fullName, TransactionCounts, type Change, type Row, sizeOf } from '@millrace/connect-sql/internal';
 import { describeRelation, type Described } from './describe.js';
 import { transactionId, type Moment } from './envelope.js';
 import { columnsToRead, withValues } from './large-values.js';
 import type { Relation, RowMessage, Tuple } from './pgoutput.js';
 import { isAfter, type Place, type Position } from './progress.js';
 import type { Received } from './replication-stream.js';
-import { sizeOf } from './rows.js';
 import { Selection } from './selection.js';
 import type { Session } from './session.js';
 import type { SignalledSnapshots } from './signalled-snapshots.js';

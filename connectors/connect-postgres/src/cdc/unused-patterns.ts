@@ -1,24 +1,12 @@
-/** A misspelt pattern protects nothing. It gets only a warning, because its table or column may be created later. */
-import { fullName, matcherOf, patternsOf } from '../capture/filters.js';
+/** The names with which the patterns of filters and masks are checked. */
+import { fullName, unusedPatterns } from '@millrace/connect-sql/internal';
 import { select } from './catalog.js';
 import type { Session } from './session.js';
 
 export async function warnOfUnusedPatterns(session: Session): Promise<void> {
   const { context, selection, setup } = session;
-  const tables = [...selection.tables.values()];
-  let columns: readonly string[] | undefined;
-  for (const [option, list] of Object.entries(context.config)) {
-    const kind = /^(schema|table|column)\.(?:(?:include\.|exclude\.|white|black)list$|mask\.|truncate\.)/.exec(option)?.[1];
-    const check = (names: readonly string[], what: string): void => {
-      for (const pattern of patternsOf(list))
-        if (!names.some(matcherOf(option, pattern)!))
-          setup.warn(`${option.replace(/\.salt\..*/, '.salt.…')}: the pattern ${pattern} matches no ${what}`);
-    };
-    if (kind === 'schema') check([...new Set(tables.map(({ schema }) => schema))], 'schema with tables.');
-    if (kind === 'table') check(tables.map(fullName), 'table. It must match all of schema.table.');
-    if (kind === 'column')
-      check((columns ??= await columnNames(session)), 'column of a captured table. It must match all of schema.table.column.');
-  }
+  const unused = await unusedPatterns(context.config, 'schema', [...selection.tables.values()], () => columnNames(session));
+  for (const message of unused) setup.warn(message);
 }
 
 /** A column of a partition also goes by the names of the tables above it. */

@@ -1,9 +1,9 @@
 /** A column of PostgreSQL with its schema: type, default value and size. */
 import type { Data } from '@millrace/connect';
 import type { ValueType } from '@millrace/connect-sql';
-import type { CapturedColumn } from '../capture/columns.js';
+import { rescaled, type CapturedColumn } from '@millrace/connect-sql/internal';
 import { valueTypeOf, type Mapping } from './mapping.js';
-import { digitsOf, rescaled, UNLIMITED } from './numbers.js';
+import { digitsOf, UNLIMITED } from './numbers.js';
 import type { Type } from './type.js';
 
 export interface ColumnFacts {

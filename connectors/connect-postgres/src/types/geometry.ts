@@ -1,18 +1,13 @@
 /** The geometric types of PostgreSQL and PostGIS, with shapes in the format "well-known binary", and the vectors of pgvector. */
-import { schemaOf, structOf, type DataObject, type Schema } from '@millrace/connect';
+import { schemaOf, type DataObject, type Schema } from '@millrace/connect';
 import type { ValueType } from '@millrace/connect-sql';
+import { dataStruct as struct, geometrySchema as geometry, pointSchema as point } from '@millrace/connect-sql/internal';
 
 const POINT = 1;
 const LINE_STRING = 2;
 const POLYGON = 3;
 const HAS_SRID = 0x2000_0000;
-const [double, string, bytes, srid] = [schemaOf('float64'), schemaOf('string'), schemaOf('bytes'), schemaOf('int32', { isOptional: true })];
-
-const struct = (name: string, doc: string, fields: Record<string, Schema>, version: number = 1): Schema =>
-  structOf(fields, { name: `io.debezium.data.${name}`, version, doc });
-const point = struct('geometry.Point', 'Geometry (POINT)', { x: double, y: double, wkb: { ...bytes, isOptional: true }, srid });
-const extensions = schemaOf('map', { isOptional: true, keySchema: string, valueSchema: string });
-const geometry = struct('geometry.Geometry', 'Geometry', { wkb: bytes, srid, extensions }, 2);
+const [double, bytes, srid] = [schemaOf('float64'), schemaOf('bytes'), schemaOf('int32', { isOptional: true })];
 
 export const geometricTypes: ReadonlyMap<string, ValueType> = new Map(
   Object.entries<ValueType>({

@@ -1,12 +1,13 @@
 /** Chooses the schema of each type: Debezium's, or that of PostgresCdcSource, which has text for most types that Connect lacks. */
 import { logicalNames, schemaOf } from '@millrace/connect';
 import { wholeNumber, type ValueType } from '@millrace/connect-sql';
+import { binaryType, dateType, named, plain, timestampType, timeType, zonedTimestampType } from '@millrace/connect-sql/internal';
 import type { CdcOptions, Format } from '../cdc/options.js';
 import { typeOf } from '../column-types.js';
 import { geometricTypes } from './geometry.js';
 import { bitsType, finite, moneyType, numericType } from './numbers.js';
-import { dateType, intervalType, timestampType, timeType, zonedTimestampType, zonedTimeType } from './times.js';
-import { arrayOf, named, plain, type Type } from './type.js';
+import { intervalType, zonedTimeType } from './intervals.js';
+import { arrayOf, type Type } from './type.js';
 
 export interface Mapping {
   readonly format: Format;
@@ -107,12 +108,6 @@ function ownType(type: Type, mapping: Mapping): ValueType {
   const chosen = debeziumType(type, mapping)!;
   // The two formats have the same times, except for their ends.
   return hasMode ? chosen : { schema: chosen.schema, read: (value) => (value.endsWith('infinity') ? basic : chosen).read(value) };
-}
-
-export function binaryType(mode: string, bytesOf: (value: string) => Buffer): ValueType {
-  if (mode === 'bytes') return plain('bytes', bytesOf);
-  if (mode === 'hex' || mode === 'base64') return plain('string', (value) => bytesOf(value).toString(mode));
-  return plain('string', (value) => bytesOf(value).toString('base64').replaceAll('+', '-').replaceAll('/', '_'));
 }
 
 function hstoreType(mode: string): ValueType {

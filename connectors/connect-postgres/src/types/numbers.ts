@@ -1,8 +1,7 @@
 /** Decimals, money and bits. */
 import { decimalSchema, primitiveOf, schemaOf, structOf } from '@millrace/connect';
 import type { ValueType } from '@millrace/connect-sql';
-import { UnfitValue, withParameters } from '../capture/columns.js';
-import { named, plain } from './type.js';
+import { named, plain, rescaled, UnfitValue, withParameters } from '@millrace/connect-sql/internal';
 
 export const UNLIMITED = 2_147_483_647;
 const MOD_HEADER = 4;
@@ -46,13 +45,6 @@ export function moneyType(stored: number, scale: number, mode: string): ValueTyp
   const read = (text: string): string => rescaled(BigInt(text.replaceAll(/\D/g, '')), /[-(]/.test(text), stored, scale);
   if (mode === 'double') return plain('float64', (text) => Number(read(text)));
   return mode === 'string' ? plain('string', read) : { schema: decimalSchema(scale), read };
-}
-
-/** Rounds half away from zero, as PostgreSQL does. */
-export function rescaled(magnitude: bigint, isNegative: boolean, from: number, to: number): string {
-  const unit = 10n ** BigInt(from);
-  const digits = String((magnitude * 10n ** BigInt(to) + unit / 2n) / unit).padStart(to + 1, '0');
-  return (isNegative ? '-' : '') + (to === 0 ? digits : `${digits.slice(0, -to)}.${digits.slice(-to)}`);
 }
 
 /** The lowest byte comes first, and high bytes without a set bit are left out. */

@@ -1,8 +1,8 @@
 /** A type of PostgreSQL, and the parts from which its mapping to Connect's data is made. */
-import { schemaOf, type Data, type SchemaType } from '@millrace/connect';
+import { schemaOf, type Data } from '@millrace/connect';
 import type { ValueType } from '@millrace/connect-sql';
+import { UnfitValue } from '@millrace/connect-sql/internal';
 import { parse } from 'postgres-array';
-import { UnfitValue } from '../capture/columns.js';
 
 /** A domain is described by its base type. */
 export interface Type {
@@ -16,19 +16,6 @@ export interface Type {
   readonly isDomain: boolean;
   readonly labels: readonly string[] | null;
   readonly element: Type | null;
-}
-
-export function plain(type: SchemaType, read: ValueType['read']): ValueType {
-  return { schema: schemaOf(type), read };
-}
-
-export function named(
-  name: string,
-  type: SchemaType,
-  read: ValueType['read'],
-  parameters: Record<string, string> | null = null,
-): ValueType {
-  return { schema: schemaOf(type, { name: `io.debezium.${name}`, version: 1, parameters }), read };
 }
 
 /** @param hasNulls whether the schema lets elements be null */

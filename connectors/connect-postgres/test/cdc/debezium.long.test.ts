@@ -4,8 +4,8 @@ import { unclassifiedOptions } from '@millrace/connect/testing';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { javaDebezium, titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
-import { differences } from './compare-records.js';
-import { Debezium } from './debezium.js';
+import { differences } from '@millrace/tests/connect/debezium/compare-records.js';
+import { Debezium } from '@millrace/tests/connect/debezium/debezium.js';
 import { randomTables } from './random-tables.js';
 import { newDatabase, RunningCapture } from './running-capture.js';
 
@@ -76,7 +76,7 @@ describe.skipIf(missing !== null)(titled('Debezium', missing), () => {
   let debezium: Debezium;
 
   beforeAll(async () => {
-    debezium = new Debezium(jars.classPath);
+    debezium = new Debezium(jars.classPath, debeziumPostgresSource.name);
     [server] = await Promise.all([PostgresServer.start(), debezium.until(() => debezium.options)]);
   });
   afterEach(() => debezium.stop());

@@ -1,84 +1,8 @@
-/** Runs a source of changes without a worker. Each batch counts as written, and its last offset as stored. */
-import { setTimeout as wait } from 'node:timers/promises';
-import { readOptions, type SourceConnector, type SourcePosition, type SourceRecord } from '@millrace/connect';
-import { nodePlatform } from '@millrace/platform';
+/** Databases for the tests of change data capture. */
 import { onTestFinished } from 'vitest';
 import type { PostgresServer } from '@millrace/tests/connect/postgres-server.js';
 
-export class RunningCapture {
-  readonly records: SourceRecord[] = [];
-  readonly warnings: string[] = [];
-  readonly config: Record<string, string>;
-  offset: SourcePosition | null = null;
-  /** Called with the records of each batch that has some. The source waits for it. */
-  onBatch: (records: SourceRecord[]) => unknown = () => {};
-  readonly #connector: SourceConnector;
-  #stopping = new AbortController();
-  #ended: Promise<unknown> = Promise.resolve();
-  #error: unknown = null;
-
-  constructor(connector: SourceConnector, config: Record<string, string>) {
-    this.#connector = connector;
-    this.config = { 'status.update.interval.ms': '100', ...config };
-    onTestFinished(() => this.stop());
-  }
-
-  /** Starts at the stored offset, and ends after `maxBatches` with records. */
-  start(more: Record<string, string> = {}, maxBatches = Infinity): Promise<unknown> {
-    const config = Object.assign(this.config, more);
-    const { signal } = (this.#stopping = new AbortController());
-    const warn = (message: string, fields = {}) => this.warnings.push([message, ...Object.values(fields)].join(' '));
-    const batches = this.#connector.read({
-      options: readOptions(this.#connector.options, config),
-      config,
-      signal,
-      platform: nodePlatform(),
-      logger: { info() {}, warn, error: warn } as never,
-      sleep: (ms) => wait(Math.min(ms, 20)),
-      offsetOf: () => this.offset,
-      onWritten() {},
-    });
-    const run = async () => {
-      for await (const batch of batches) {
-        const records = batch.filter(({ isOffsetOnly }) => !isOffsetOnly);
-        this.records.push(...records);
-        this.offset = JSON.parse(JSON.stringify(batch.at(-1)!.sourceOffset));
-        if (records.length === 0) continue;
-        await this.onBatch(records);
-        if (--maxBatches === 0) break;
-      }
-    };
-    this.#error = null;
-    return (this.#ended = run().catch((error) => (this.#error = error)));
-  }
-
-  async until(isDone: () => unknown): Promise<void> {
-    while (!(await isDone())) {
-      if (this.#error !== null) throw this.#error;
-      await wait(10);
-    }
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#ended;
-  }
-
-  /** The values without tombstones. */
-  get values() {
-    return this.records.flatMap(({ value }) => value ?? []);
-  }
-
-  /** Each change as table, operation and ID: `orders c1`. */
-  get events(): string[] {
-    return this.values.map(({ source, op, before, after }) => `${source.table} ${op}${(after ?? before)?.id ?? ''}`);
-  }
-
-  async untilEvent(event: string): Promise<string[]> {
-    await this.until(() => this.events.includes(event));
-    return this.events;
-  }
-}
+export { RunningCapture } from '@millrace/tests/connect/debezium/running-capture.js';
 
 let databases = 0;
 

@@ -1,9 +1,9 @@
-/** Debezium's connector for PostgreSQL in a JVM, one task at a time. */
+/** One of Debezium's connectors in a JVM, one task at a time. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
-import { quickJvm } from '@millrace/tests/compatibility/foreign-programs.js';
+import { quickJvm } from '../../compatibility/foreign-programs.js';
 
 /** Key, value and headers are the output of JsonConverter. */
 export interface TextRecord {
@@ -19,12 +19,14 @@ export class Debezium {
   options: Record<string, string | null> | null = null;
   records: TextRecord[] = [];
   readonly #process: ChildProcess;
+  readonly #className: string;
   #error: string | null = null;
   #isRunning = false;
 
-  constructor(classPath: string) {
+  constructor(classPath: string, className: string) {
+    this.#className = className;
     const flags = ['-Xmx512m', '-Duser.timezone=UTC', '-Dfile.encoding=UTF-8', ...quickJvm];
-    this.#process = spawn('java', [...flags, '-cp', classPath, join(import.meta.dirname, 'RunDebezium.java')]);
+    this.#process = spawn('java', [...flags, '-cp', classPath, join(import.meta.dirname, 'RunDebezium.java'), className]);
     let log = '';
     this.#process.stderr!.on('data', (text) => (log = (log + text).slice(-4_000)));
     this.#process.on('exit', () => (this.#error = `Debezium has ended: ${log}`));
@@ -41,7 +43,7 @@ export class Debezium {
     this.records = [];
     this.#isRunning = true;
     this.#process.stdin!.write(
-      `${JSON.stringify({ config: { 'connector.class': 'io.debezium.connector.postgresql.PostgresConnector', 'poll.interval.ms': '20', ...config }, offset })}\n`,
+      `${JSON.stringify({ config: { 'connector.class': this.#className, 'poll.interval.ms': '20', ...config }, offset })}\n`,
     );
   }
 

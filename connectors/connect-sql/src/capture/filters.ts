@@ -1,7 +1,7 @@
 /** Selects schemas, tables, columns and keys by patterns. A pattern matches a whole name, in any case, in linear time. */
 import { patternSizeProblem, translateJavaPattern } from '@millrace/config/internal';
 import { ConfigError, type Config } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
+import type { TableName } from '../table-filter.js';
 import { RE2JS } from 're2js';
 
 export type Matcher = (name: string) => boolean;
@@ -61,9 +61,9 @@ export class Filters {
   readonly #tables: NameFilter;
   readonly #keys: readonly { readonly table: Matcher; readonly column: Matcher }[];
 
-  /** @throws ConfigError */
-  constructor(config: Config) {
-    this.#schemas = new NameFilter(config, 'schema');
+  /** @param level what the database calls the first part of the name of a table @throws ConfigError */
+  constructor(config: Config, level: 'schema' | 'database') {
+    this.#schemas = new NameFilter(config, level);
     this.#tables = new NameFilter(config, 'table');
     this.columns = new NameFilter(config, 'column');
     const option = 'message.key.columns';
@@ -75,6 +75,10 @@ export class Filters {
         throw new ConfigError(`${option}: expected schema.table:column,column but found ${entry}`);
       return patternsOf(columns).map((column) => ({ table, column: matcherOf(option, column)! }));
     });
+  }
+
+  hasSchema(name: string): boolean {
+    return this.#schemas.has(name);
   }
 
   hasTable(name: TableName): boolean {

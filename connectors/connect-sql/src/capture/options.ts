@@ -1,4 +1,4 @@
-/** Debezium's options that mean the same for every database. Nothing in this folder knows PostgreSQL. */
+/** Debezium's options that mean the same for every database. Nothing in this folder depends on one database. */
 import type { OptionsOf } from '@millrace/connect';
 
 export const captureOptions = {
@@ -123,4 +123,4 @@ export const captureOptions = {
   },
 } as const;
 
-export type CaptureOptions = OptionsOf<typeof captureOptions>;
+export type CaptureOptions = Omit<OptionsOf<typeof captureOptions>, `schema.${string}.list` | 'snapshot.added.tables' | 'max.queue.size'>;

@@ -46,3 +46,9 @@ export function completed(row: Row, other: Row): Row {
 export function withParameters(schema: Schema, parameters: Readonly<Record<string, string>>): Schema {
   return { ...schema, parameters: { ...schema.parameters, ...parameters } };
 }
+
+export function sizeOf(row: Row): number {
+  let bytes = 0;
+  for (const name in row) bytes += 4 + Buffer.byteLength(row[name] ?? '');
+  return bytes;
+}

@@ -1,14 +1,13 @@
-/** Dates, times and intervals in each of Debezium's modes. The text is that of a session in UTC with ISO styles. */
+/** Dates and times in each of Debezium's modes. The text is that of a session in UTC with ISO styles. */
 import { dateSchema, timeSchema, timestampSchema } from '@millrace/connect';
-import { wholeNumber, type ValueType } from '@millrace/connect-sql';
-import { UnfitValue } from '../capture/columns.js';
-import { named } from './type.js';
+import { wholeNumber } from '../cells.js';
+import type { ValueType } from '../times.js';
+import { UnfitValue } from './columns.js';
+import { named } from './value-types.js';
 
 const MS_PER_DAY = 86_400_000;
 const MICROS_PER_DAY = 86_400_000_000;
 const DAYS_PER_400_YEARS = 146_097;
-/** A twelfth of 365.25 days. */
-const SECONDS_PER_MONTH = 2_629_800n;
 const MAX_LONG = 2n ** 63n - 1n;
 /** What Debezium writes for `infinity` and `-infinity`. */
 const endlessDays = new Map([
@@ -27,7 +26,7 @@ const endlessTexts = new Map([
   ['infinity', '+292278994-08-16T23:00:00Z'],
   ['-infinity', '-292275055-05-16T23:00:00Z'],
 ]);
-const endlessLong = new Map([
+export const endlessLong: ReadonlyMap<string, bigint> = new Map([
   ['infinity', MAX_LONG],
   ['-infinity', -MAX_LONG - 1n],
 ]);
@@ -50,12 +49,18 @@ export function timestampType(mode: string, precision: number): ValueType {
   const clock = (text: string): string => text.split(' ')[1]!;
   const micros = (text: string): bigint => BigInt(daysOf(text)) * BigInt(MICROS_PER_DAY) + BigInt(microsOfDay(clock(text)));
   const ms = (text: string): bigint => BigInt(daysOf(text)) * BigInt(MS_PER_DAY) + BigInt(microsOfDay(clock(text))) / 1_000n;
+  // Most times fit into a double, which is much faster.
+  const counted = (text: string, unit: number, exact: (text: string) => bigint): number | bigint => {
+    const days = daysOf(text) * (MICROS_PER_DAY / unit);
+    return Math.abs(days) < 9e15 ? days + Math.floor(microsOfDay(clock(text)) / unit) : long(exact(text));
+  };
   if (mode === 'connect') return { schema: timestampSchema(), read: (text) => dateOf(text, () => Number(ms(text))) };
   if (mode === 'isostring')
     return named('time.IsoTimestamp', 'string', (text) => endlessTexts.get(text) ?? `${isoDate(text)}T${clock(text)}Z`);
   if (mode === 'nanoseconds') return named('time.NanoTimestamp', 'int64', (text) => endlessLong.get(text) ?? long(micros(text) * 1_000n));
-  if (mode !== 'microseconds' && precision <= 3) return named('time.Timestamp', 'int64', (text) => endlessMs.get(text) ?? long(ms(text)));
-  return named('time.MicroTimestamp', 'int64', (text) => endlessLong.get(text) ?? long(micros(text)));
+  if (mode !== 'microseconds' && precision <= 3)
+    return named('time.Timestamp', 'int64', (text) => endlessMs.get(text) ?? counted(text, 1_000, ms));
+  return named('time.MicroTimestamp', 'int64', (text) => endlessLong.get(text) ?? counted(text, 1, micros));
 }
 
 export function zonedTimestampType(precision: number): ValueType {
@@ -63,34 +68,6 @@ export function zonedTimestampType(precision: number): ValueType {
     if (endlessMs.has(text)) return text;
     const [, clock, fraction = ''] = / ([\d:]+)(?:\.(\d+))?/.exec(text)!;
     return `${isoDate(text)}T${clock}${precision === 0 ? '' : `.${fraction.padEnd(precision, '0').slice(0, precision)}`}Z`;
-  });
-}
-
-export const zonedTimeType: ValueType = named('time.ZonedTime', 'string', (text) => {
-  const [, clock = '', fraction = '', sign, zone = ''] = /^([\d:]+)(\.\d+)?([+-])(.+)$/.exec(text)!;
-  const utc = microsOfDay(clock) + (sign === '+' ? -1 : 1) * microsOfDay(zone);
-  return `${new Date(utc / 1_000).toISOString().slice(11, 19)}${fraction}Z`;
-});
-
-export function intervalType(mode: string): ValueType {
-  const partsOf = (text: string): string[] => {
-    const parts = /^P(?:(-?\d+)Y)?(?:(-?\d+)M)?(?:(-?\d+)D)?(?:T(?:(-?\d+)H)?(?:(-?\d+)M)?(?:([-\d.]+)S)?)?$/.exec(text)!;
-    return parts.slice(1).map((part: string | undefined) => part ?? '0');
-  };
-  if (mode === 'string')
-    return named('time.Interval', 'string', (text) => {
-      if (endlessLong.has(text)) return text;
-      const [years, months, days, hours, minutes, seconds] = partsOf(text);
-      return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`;
-    });
-  return named('time.MicroDuration', 'int64', (text) => {
-    if (endlessLong.has(text)) return endlessLong.get(text)!;
-    const parts = partsOf(text);
-    const seconds = [12n * SECONDS_PER_MONTH, SECONDS_PER_MONTH, 86_400n, 3_600n, 60n].reduce(
-      (sum, unit, index) => sum + unit * BigInt(parts[index]!),
-      0n,
-    );
-    return long(seconds * 1_000_000n + BigInt(Math.round(Number(parts[5]) * 1_000_000)), 'interval.handling.mode=string');
   });
 }
 
@@ -113,12 +90,12 @@ function isoDate(text: string): string {
   return `${year < 0 ? '-' : year > 9999 ? '+' : ''}${String(Math.abs(year)).padStart(4, '0')}${text.slice(at, at + 6)}`;
 }
 
-function microsOfDay(text: string): number {
+export function microsOfDay(text: string): number {
   const [hours = 0, minutes = 0, seconds = 0] = text.split(':').map(Number);
   return (hours * 3_600 + minutes * 60) * 1_000_000 + Math.round(seconds * 1_000_000);
 }
 
-function long(value: bigint, remedy: string = 'time.precision.mode=isostring'): number | bigint {
+export function long(value: bigint, remedy: string = 'time.precision.mode=isostring'): number | bigint {
   if (BigInt.asIntN(64, value) !== value) throw new UnfitValue(`a time does not fit into 64 bits. Set ${remedy} to keep it.`);
   return wholeNumber(String(value));
 }

@@ -4,8 +4,8 @@ import type { TextRecord } from './debezium.js';
 
 const data = new JsonData({ isNumeric: false, usesDefaults: false });
 
-/** Returns the first difference at each path. */
-export function differences(ours: readonly SourceRecord[], theirs: readonly TextRecord[]): string[] {
+/** Returns the first difference at each path. `adjust` removes known differences from a record of either side. */
+export function differences(ours: readonly SourceRecord[], theirs: readonly TextRecord[], adjust = (_record): void => {}): string[] {
   const found = new Map<string, string>();
   const compare = (path: string, left, right): void => {
     if (left === right) return;
@@ -20,11 +20,12 @@ export function differences(ours: readonly SourceRecord[], theirs: readonly Text
     if (one?.topic !== other.topic)
       return [...found.values(), `record ${index}: ours ${one?.topic}, Debezium ${other.topic} ${other.key.slice(-60)}`];
     const headers = (one.headers ?? []).map(({ key, schema, value }) => [key, textOf(schema, value)]);
-    compare(
-      '',
+    const pair = [
       comparable(textOf(one.keySchema, one.key), textOf(one.valueSchema, one.value), headers),
       comparable(other.key, other.value, other.headers),
-    );
+    ];
+    pair.forEach(adjust);
+    compare('', pair[0], pair[1]);
   }
   compare('records', ours.length, theirs.length);
   return [...found.values()];

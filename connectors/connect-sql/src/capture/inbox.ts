@@ -3,14 +3,14 @@ import type { CaptureOptions } from './options.js';
 
 const DEFAULT_MAX_BYTES = 16 << 20;
 
-type Limits = Pick<CaptureOptions, 'max.batch.size' | 'max.queue.size' | 'max.queue.size.in.bytes'>;
+type Limits = Pick<CaptureOptions, 'max.batch.size' | 'max.queue.size.in.bytes'> & { readonly 'max.queue.size': number };
 
 interface Valve {
   pause(): void;
   resume(): void;
 }
 
-export function maxBytesOf(options: Limits): number {
+export function maxBytesOf(options: Pick<Limits, 'max.queue.size.in.bytes'>): number {
   return options['max.queue.size.in.bytes'] || DEFAULT_MAX_BYTES;
 }
 

@@ -10,7 +10,7 @@ import {
   type Schema,
   type SourceRecord,
 } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
+import type { TableName } from '../table-filter.js';
 import { UnfitValue, type CapturedColumn, type Row } from './columns.js';
 import { fullName, type Filters } from './filters.js';
 import type { Masks } from './masks.js';
@@ -134,8 +134,8 @@ export class CapturedTable<Moment> {
 
   #change(op: Operation, oldRow: Row | null, newRow: Row | null, moment: Moment, header: ConnectHeader | null): Change {
     const { envelope } = this.#rules;
-    const before = oldRow && this.#read(oldRow, this.members, 'forUnlogged');
-    const after = newRow && this.#read(newRow, this.members, 'placeholder');
+    const before = oldRow && this.#read(oldRow, this.#row, 'forUnlogged');
+    const after = newRow && this.#read(newRow, this.#row, 'placeholder');
     const row = this.#row.schemaFor(before, after);
     let valueSchema = this.#envelopes.get(row);
     if (valueSchema === undefined) this.#envelopes.set(row, (valueSchema = envelope.schemaOf(this.#named('Envelope'), row)));
@@ -147,7 +147,7 @@ export class CapturedTable<Moment> {
   #keyOf(row: Row | null): { readonly keySchema: Schema | null; readonly key: Data } {
     if (row === null || this.#key.members.length === 0) return { keySchema: null, key: null };
     const struct = this.#key.members.every(({ name }) => name in row) ? this.#key : this.#loggedKeyOf(row);
-    const key = this.#read(row, struct.members, 'placeholder');
+    const key = this.#read(row, struct, 'placeholder');
     return { keySchema: struct.schemaFor(key, null), key };
   }
 
@@ -163,13 +163,13 @@ export class CapturedTable<Moment> {
     ));
   }
 
-  #read(row: Row, members: readonly Member[], missing: 'placeholder' | 'forUnlogged'): DataObject {
-    return Object.fromEntries(
-      members.map((member): [string, Data] => {
-        const text = row[member.name];
-        return [member.field, text === undefined ? member[missing] : text === null ? (member.forNull ?? null) : this.#value(member, text)];
-      }),
-    );
+  #read(row: Row, { members, blank }: Struct, missing: 'placeholder' | 'forUnlogged'): DataObject {
+    const values: Record<string, Data> = { ...blank };
+    for (const member of members) {
+      const text = row[member.name];
+      values[member.field] = text === undefined ? member[missing] : text === null ? (member.forNull ?? null) : this.#value(member, text);
+    }
+    return values;
   }
 
   #value(member: Member, text: string): Data {
@@ -191,6 +191,8 @@ export class CapturedTable<Moment> {
 
 class Struct {
   readonly members: readonly Member[];
+  /** A copy of it has every field as its own property, so that even `__proto__` can be assigned. */
+  readonly blank: DataObject;
   readonly #required: readonly string[];
   readonly #strict: Schema;
   readonly #lenient: Schema;
@@ -198,6 +200,7 @@ class Struct {
   constructor(members: readonly Member[], name: string, isOptional: boolean) {
     const fields = members.map(({ field, schema }): Field => ({ name: field, schema }));
     this.members = members;
+    this.blank = Object.fromEntries(fields.map((field) => [field.name, null]));
     this.#required = fields.flatMap((field) => (field.schema.isOptional ? [] : [field.name]));
     this.#strict = schemaOf('struct', { name, isOptional, fields });
     this.#lenient = {

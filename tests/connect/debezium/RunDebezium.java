@@ -1,7 +1,4 @@
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.debezium.connector.postgresql.PostgresConnector;
-import io.debezium.connector.postgresql.PostgresConnectorConfig;
-import io.debezium.connector.postgresql.PostgresConnectorTask;
 import java.io.*;
 import java.nio.charset.StandardCharsets;
 import java.util.*;
@@ -12,7 +9,7 @@ import org.apache.kafka.connect.source.*;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
- * Runs Debezium's task without a worker. It first prints Debezium's options. Then an input line { config, offset } starts a task, and the
+ * Runs the task of the connector class in the argument without a worker. It first prints Debezium's options. Then an input line { config, offset } starts a task, and the
  * next line stops it. Each output line is JSON.
  */
 public class RunDebezium {
@@ -25,8 +22,10 @@ public class RunDebezium {
     System.setOut(System.err);
     converter.configure(Map.of("replace.null.with.default", "false"), false);
     Map<String, String> options = new TreeMap<>();
-    new PostgresConnector().config().configKeys().forEach((name, key) -> options.put(name, Objects.toString(key.defaultValue, null)));
-    PostgresConnectorConfig.ALL_FIELDS.forEach(field -> options.put(field.name(), field.defaultValueAsString()));
+    SourceConnector connector = (SourceConnector) Class.forName(arguments[0]).getConstructor().newInstance();
+    connector.config().configKeys().forEach((name, key) -> options.put(name, Objects.toString(key.defaultValue, null)));
+    ((io.debezium.config.Field.Set) Class.forName(arguments[0] + "Config").getField("ALL_FIELDS").get(null))
+        .forEach(field -> options.put(field.name(), field.defaultValueAsString()));
     print(Map.of("options", options));
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line; (line = in.readLine()) != null; ) {
@@ -35,7 +34,7 @@ public class RunDebezium {
       Map<String, Object> offset = (Map<String, Object>) request.get("offset");
       if (offset != null) offset.replaceAll((name, value) -> value instanceof Integer small ? (Object) small.longValue() : value);
       Map<String, Object>[] stored = new Map[] {offset};
-      SourceTask task = new PostgresConnectorTask();
+      SourceTask task = (SourceTask) connector.taskClass().getConstructor().newInstance();
       try {
         task.initialize(contextOf(config, stored));
         task.start(config);

@@ -1,0 +1,55 @@
+/** The settings of a task in the form in which it uses them. Validation builds them too, so that a wrong one is refused at once. */
+import { ConfigError, type Config } from '@millrace/connect';
+import type { Logger } from '@millrace/platform';
+import { Filters, matcherOf, type Matcher } from './filters.js';
+import { Masks } from './masks.js';
+import type { CaptureOptions } from './options.js';
+
+const MAX_REMEMBERED_WARNINGS = 10_000;
+
+export class CaptureSetup<Options extends CaptureOptions> {
+  readonly options: Options;
+  readonly filters: Filters;
+  readonly masks: Masks;
+  readonly takesSnapshots: boolean;
+  readonly isInSnapshots: Matcher;
+  /** The queries of `snapshot.select.statement.overrides`, by table. */
+  readonly queries: ReadonlyMap<string, string>;
+  readonly #logger: Logger | null;
+  readonly #warnings = new Set<string>();
+
+  /** @throws ConfigError */
+  constructor(options: Options, config: Config, level: 'schema' | 'database', logger: Logger | null) {
+    this.options = options;
+    this.#logger = logger;
+    this.filters = new Filters(config, level);
+    this.masks = new Masks(config);
+    this.takesSnapshots = !['no_data', 'never', 'schema_only'].includes(options['snapshot.mode']);
+    this.isInSnapshots = matcherOf('snapshot.include.collection.list', config['snapshot.include.collection.list']) ?? (() => true);
+    this.queries = new Map(
+      options['snapshot.select.statement.overrides'].map((table) => [table.replaceAll('"', ''), queryOf(table, config)]),
+    );
+    const demand = (option: keyof CaptureOptions, pattern: RegExp, expected: string): void => {
+      const text = String(options[option] ?? '');
+      if (!pattern.test(text)) throw new ConfigError(`${option}=${text}: expected ${expected}`);
+    };
+    demand('skipped.operations', /^(?:none|[cudt](?:,[cudt])*|)$/, 'none, or some of c, u, d and t');
+    demand('unavailable.value.placeholder', /^(?!hex:)|^hex:(?:[\da-fA-F]{2})+$/, 'pairs of hexadecimal digits after hex:');
+    demand('signal.data.collection', /^$|.\../, `${level}.table`);
+  }
+
+  /** Logs each message once. */
+  warn(message: string): void {
+    if (this.#warnings.has(message)) return;
+    if (this.#warnings.size === MAX_REMEMBERED_WARNINGS) this.#warnings.clear();
+    this.#warnings.add(message);
+    this.#logger?.warn(message);
+  }
+}
+
+function queryOf(table: string, config: Config): string {
+  const option = `snapshot.select.statement.overrides.${table}`;
+  const query = config[option] ?? config[option.replaceAll('"', '')];
+  if (!query) throw new ConfigError(`${option} is missing: expected the query for the snapshot of this table`);
+  return query;
+}
