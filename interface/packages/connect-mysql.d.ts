@@ -1,9 +1,13 @@
 import { Dialect } from '@millrace/connect-sql';
 import { SinkConnector } from '@millrace/connect';
 import { SourceConnector } from '@millrace/connect';
+declare const debeziumMariadbSource: SourceConnector;
+declare const debeziumMysqlSource: SourceConnector;
 declare const mysqlDialect: Dialect;
 declare const mysqlSink: SinkConnector;
 declare const mysqlSource: SourceConnector;
+export { debeziumMariadbSource };
+export { debeziumMysqlSource };
 export { mysqlDialect };
 export { mysqlSink };
 export { mysqlSource };

@@ -72,6 +72,12 @@ export function javaDebezium(): { classPath: string; missing: string | null } {
   return { classPath: `${connect.classPath}:${debezium.classPath}`, missing: connect.missing ?? debezium.missing };
 }
 
+/** The same with Debezium's connectors for MySQL and MariaDB. */
+export function javaDebeziumMysql(): { classPath: string; missing: string | null } {
+  const [connect, debezium] = [javaConnect(), jars('debezium-mysql', /^debezium-connector-mysql-.*\.jar$/, 'MILLRACE_DEBEZIUM_MYSQL_JARS')];
+  return { classPath: `${connect.classPath}:${debezium.classPath}`, missing: connect.missing ?? debezium.missing };
+}
+
 /** The class path of Apache Connect with MongoDB's connectors, and null or what is missing. */
 export function javaMongoConnector(): { classPath: string; missing: string | null } {
   const [connect, mongo] = [javaConnect(), jars('mongodb-connector', /^mongo-kafka-connect-.*\.jar$/, 'MILLRACE_MONGODB_JARS')];

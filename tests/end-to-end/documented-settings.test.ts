@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { adminTable, loadBrokerConfig, propertiesRecord, readSettings, schemaRegistryTable, type SettingsTable } from '@millrace/config';
 import { readOptions, type Config } from '@millrace/connect';
-import { mysqlSink, mysqlSource } from '@millrace/connect-mysql';
+import { debeziumMysqlSource, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
 import { postgresCdcSource, postgresSink, postgresSource } from '@millrace/connect-postgres';
 import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
 import { readmeConfigs } from '../connect/opened-sink.js';
@@ -49,7 +49,16 @@ test('the nodes of deploy/compose.yaml', () => {
 });
 
 test('the connectors for SQL databases in their READMEs', () => {
-  const connectors = [mysqlSink, mysqlSource, postgresCdcSource, postgresSink, postgresSource, sqliteSink, sqliteSource];
+  const connectors = [
+    debeziumMysqlSource,
+    mysqlSink,
+    mysqlSource,
+    postgresCdcSource,
+    postgresSink,
+    postgresSource,
+    sqliteSink,
+    sqliteSource,
+  ];
   const configs = [
     ...['connect-mysql', 'connect-postgres', 'connect-sqlite'].flatMap(readmeConfigs),
     ...blocksOf('connectors/connect-sql/README.md'),
@@ -57,7 +66,9 @@ test('the connectors for SQL databases in their READMEs', () => {
   expect(configs.length).toBeGreaterThanOrEqual(8);
   const ofWorker = ['name', 'connector.class', 'topics', 'topics.regex'];
   for (const config of configs) {
-    const { options } = connectors.find(({ name }) => name.endsWith(`.${config['connector.class']}Connector`))!;
+    const { options } = connectors.find(
+      ({ name }) => name === config['connector.class'] || name.endsWith(`.${config['connector.class']}Connector`),
+    )!;
     expect(Object.keys(config).filter((name) => !(name in options) && !ofWorker.includes(name))).toEqual([]);
     expect(() => readOptions(options, config)).not.toThrow();
   }

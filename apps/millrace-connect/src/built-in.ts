@@ -5,7 +5,7 @@ import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsear
 import { httpSink, httpSource, webhookSource } from '@millrace/connect-http';
 import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
 import { mongoSink, mongoSource } from '@millrace/connect-mongodb';
-import { mysqlDialect, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
+import { debeziumMariadbSource, debeziumMysqlSource, mysqlDialect, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
 import { debeziumPostgresSource, postgresCdcSource, postgresDialect, postgresSink, postgresSource } from '@millrace/connect-postgres';
 import { redisSink, redisStreamSource } from '@millrace/connect-redis';
 import { s3Sink } from '@millrace/connect-s3';
@@ -26,6 +26,8 @@ export const builtInConnectors: readonly Connector[] = [
   debeziumPostgresSource,
   postgresSink,
   postgresSource,
+  debeziumMysqlSource,
+  debeziumMariadbSource,
   mysqlSink,
   mysqlSource,
   sqliteSink,

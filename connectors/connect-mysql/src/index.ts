@@ -5,6 +5,8 @@ import { columnType, literal } from './columns.js';
 import { connect, FAILURE, isSystemFailure, isTemporary } from './connection.js';
 import { serverOf } from './jdbc-url.js';
 
+export { debeziumMariadbSource, debeziumMysqlSource } from './cdc-source.js';
+
 const TABLES = 'SELECT table_schema, table_name, table_type FROM information_schema.tables';
 const OF_USERS = "table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')";
 

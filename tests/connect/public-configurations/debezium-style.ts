@@ -1,22 +1,8 @@
 /** Change data capture, and the sinks that people put behind it. */
 import { Admin } from '@millrace/admin';
-import { expect, test } from 'vitest';
-import {
-  avro,
-  broker,
-  consume,
-  documents,
-  kafkas,
-  pairs,
-  plainJson,
-  post,
-  postgres,
-  run,
-  search,
-  textKeys,
-  TIME,
-  transforms,
-} from './stack.js';
+import { expect, onTestFinished, test } from 'vitest';
+import { BinlogServer } from '../binlog-server.js';
+import { avro, broker, consume, documents, kafkas, pairs, plainJson, postgres, run, search, textKeys, TIME, transforms } from './stack.js';
 
 const UNWRAP = 'io.debezium.transforms.ExtractNewRecordState';
 const LIBRARY = `
@@ -83,16 +69,28 @@ export function debeziumStyle() {
     expect(await events('city-library.library.readers', 5)).toEqual(history);
   });
 
-  test('the tutorial for MySQL is refused with advice', async () => {
-    const config = {
+  test('the tutorial for MySQL captures one database', async () => {
+    const server = await BinlogServer.start('mariadb');
+    onTestFinished(() => server.remove());
+    await server.sql(`CREATE DATABASE inventory; USE inventory; CREATE TABLE readers (id int PRIMARY KEY, name text NOT NULL, card text);
+      INSERT INTO readers VALUES (1, 'Ann', '4111'), (2, 'Bob', NULL)`);
+    await run({
       'connector.class': 'io.debezium.connector.mysql.MySqlConnector',
+      'tasks.max': '1',
       'database.hostname': '127.0.0.1',
-      'database.server.id': 7,
-      'topic.prefix': 'my',
-    };
-    const { error_code: status, message } = await post(config);
-    expect(status).toBe(400);
-    expect(message).toMatch(/poll/i);
+      'database.port': server.port,
+      'database.user': 'cdc',
+      'database.password': 'made-up',
+      'database.server.id': '184054',
+      'topic.prefix': 'dbserver1',
+      'database.include.list': 'inventory',
+      'schema.history.internal.kafka.bootstrap.servers': (await broker()).bootstrapServers,
+      'schema.history.internal.kafka.topic': 'schema-changes.inventory',
+    });
+    await consume('dbserver1.inventory.readers', 2);
+    await server.sql(CHANGES.replaceAll('library.', ''));
+    expect(await events('dbserver1.inventory.readers', 5)).toEqual(history);
+    expect((await consume('dbserver1', 6)).at(-1).value.ddl).toMatch(/^CREATE TABLE `readers`/);
   });
 
   test('topics are created by groups', async () => {

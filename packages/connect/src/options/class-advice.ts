@@ -5,7 +5,7 @@ const IN_APACHE = 'Java plugins cannot be loaded, but an Apache worker with anot
 
 /** The first row counts that matches the class, and whose replacement is installed. */
 const replacements: readonly (readonly [foreign: RegExp, own: RegExp, remark?: string])[] = [
-  [/debezium.connector.(?:mysql|mariadb)/i, /MySqlSource/i, 'It polls tables, and does not read the binary log.'],
+  [/debezium.connector.(?:mysql|mariadb)/i, /debezium.connector.mysql/],
   [/debezium.connector.postgres/i, /PostgresCdcSource/],
   [/debezium.connector.mongodb/i, /MongoSource/, "It has the options and records of MongoDB's own connector."],
   [/jdbc\w{0,20}sink/i, /JdbcSink/],

@@ -1,0 +1,31 @@
+/** Change data capture: the rows of tables, and then every insert, update and delete in the order of the binary log. */
+import { defineSource, type SourceConnector } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { Capture } from './cdc/capture.js';
+import { MysqlEnvelope } from './cdc/envelope.js';
+import { cdcOptions, normalized } from './cdc/options.js';
+import { otherOptions } from './cdc/other-options.js';
+import { Progress } from './cdc/progress.js';
+import { Setup, type Flavor } from './cdc/setup.js';
+
+/** The source with the class name, records, offsets and history of Debezium's connector for MySQL. */
+export const debeziumMysqlSource: SourceConnector = defineCapture('io.debezium.connector.mysql.MySqlConnector', 'mysql');
+/** The same for MariaDB. */
+export const debeziumMariadbSource: SourceConnector = defineCapture('io.debezium.connector.mariadb.MariaDbConnector', 'mariadb');
+
+function defineCapture(name: string, flavor: Flavor): SourceConnector {
+  return defineSource({
+    name,
+    version: MILLRACE_VERSION,
+    options: cdcOptions(flavor === 'mariadb'),
+    unsupported: otherOptions,
+    isExactlyOnce: (config) => config['snapshot.mode']?.trim().toLowerCase() !== 'always',
+    check: (options, config) => void new Setup(normalized(options), config, flavor, null),
+    read(context) {
+      const setup = new Setup(normalized(context.options), context.config, flavor, context.logger);
+      const envelope = new MysqlEnvelope(setup, context.platform);
+      return new Capture({ context, setup, envelope, partition: { server: setup.options['topic.prefix'] } }).read();
+    },
+    checkOffset: (_options, _partition, offset) => void (offset !== null && new Progress(offset)),
+  });
+}

@@ -1,0 +1,131 @@
+/**
+ * The life of a task. Snapshots and changes take turns: the log is read exactly up to the place of a snapshot, then come its rows, and then
+ * later changes. So a snapshot that starts again after a crash misses no delete of a row that its first attempt has written.
+ */
+import { KafkaError } from '@millrace/admin';
+import type { SourcePosition } from '@millrace/connect';
+import { fullName, reconnecting, StartAgain, unusedPatterns, type Batches } from '@millrace/connect-sql/internal';
+import { isTemporary } from '../connection.js';
+import { Catalog } from '../ddl/catalog.js';
+import { RECOVER } from '../ddl/table.js';
+import { baselineOf, readDefinitions, type Definitions } from './definitions.js';
+import { snapshotMoment } from './envelope.js';
+import { follow } from './follow.js';
+import { readHistory, writeHistory, type Entry } from './history.js';
+import { Gap, isUnfinished, positionOf, Progress } from './progress.js';
+import { checkPlace } from './server.js';
+import { Session, type Task } from './session.js';
+import { beginSnapshot, readSnapshot } from './snapshot.js';
+
+export class Capture {
+  readonly #task: Task;
+  /** The last offset that the worker has got. Null after a gap, and undefined before the first record. */
+  #offset: SourcePosition | null | undefined;
+
+  constructor(task: Task) {
+    this.#task = task;
+  }
+
+  async *read(): Batches {
+    const { context, setup } = this.#task;
+    const isOutage = (error: unknown): boolean => isTemporary(error) || (error instanceof KafkaError && error.retriable);
+    for await (const records of reconnecting(
+      context,
+      setup.options,
+      isOutage,
+      () => new Session(this.#task),
+      (session) => this.#run(session),
+    )) {
+      this.#offset = records.at(-1)!.sourceOffset;
+      yield records;
+    }
+  }
+
+  async *#run(session: Session): Batches {
+    const { setup, context } = session;
+    const mode = setup.options['snapshot.mode'];
+    const isStart = this.#offset === undefined;
+    const offset = this.#offset === undefined ? context.offsetOf(session.partition) : this.#offset;
+    const isNew = offset === null || isUnfinished(offset) || (mode === 'initial_only' && new Progress(offset).needsSnapshot);
+    if (mode === 'initial_only' && !isNew) return;
+    await session.open();
+    await session.history.prepare();
+    try {
+      if (isNew) yield* this.#begin(session);
+      else await this.#resume(session, offset, isStart);
+      while (mode !== 'initial_only') {
+        yield* follow(session, null);
+        await context.sleep(setup.options['snapshot.delay.ms']);
+        const snapshot = await beginSnapshot(session);
+        yield* follow(session, snapshot.place);
+        yield* readSnapshot(session, snapshot);
+        await context.sleep(setup.options['streaming.delay.ms']);
+      }
+    } catch (error) {
+      if (!(error instanceof Gap)) throw error;
+      if (mode !== 'when_needed' && mode !== 'always')
+        throw new Error(
+          `${error.message}, so changes may have been missed. Stop the connector and delete its offsets to begin with a new snapshot, or set snapshot.mode=when_needed.`,
+          { cause: error },
+        );
+      this.#offset = null;
+      throw new StartAgain(`${error.message}. A new snapshot begins, which does not show the rows that were deleted meanwhile.`);
+    }
+  }
+
+  async *#begin(session: Session): Batches {
+    const { setup, context, envelope } = session;
+    const { options } = setup;
+    if (options['snapshot.mode'].endsWith('recovery'))
+      throw new Error(
+        `snapshot.mode=${options['snapshot.mode']} needs a stored offset, and this connector has none. Use initial or no_data.`,
+      );
+    await context.sleep(options['snapshot.delay.ms']);
+    const snapshot = await beginSnapshot(session);
+    session.progress = new Progress(positionOf(snapshot.place));
+    session.progress.setWork({ all: setup.takesSnapshots });
+    const entries = await storeBaseline(session, snapshot.definitions);
+    await warnOfUnusedPatterns(session);
+    const moment = snapshotMoment(snapshot.place, session.nowMicros, 'true');
+    // The offset is stored before the first row, so that the next attempt follows the log from here.
+    yield [
+      ...session.records(entries.flatMap((entry) => envelope.schemaChanges(entry, moment))),
+      { ...session.checkpoint(), flushesOffsets: true },
+    ];
+    yield* readSnapshot(session, snapshot);
+    await context.sleep(options['streaming.delay.ms']);
+  }
+
+  /** @throws Gap */
+  async #resume(session: Session, offset: SourcePosition, isStart: boolean): Promise<void> {
+    const { client, server, setup, history } = session;
+    const mode = setup.options['snapshot.mode'];
+    const progress = (session.progress = new Progress(offset));
+    const place = await checkPlace(client, server, progress.place);
+    const catalog = await readHistory(session);
+    progress.place = place;
+    if (catalog !== null) session.catalog = catalog;
+    else if (mode.endsWith('recovery')) await storeBaseline(session, await readDefinitions(session, client));
+    else throw new Error(`the topic ${history.name} lacks the definitions of the tables at the stored offset. ${RECOVER}`);
+    if (!isStart) return;
+    if (mode === 'always') progress.setWork({ all: true });
+    if (offset['incremental_snapshot_collections']) setup.warn("Debezium's incremental snapshot is not continued. Send its signal again.");
+    await warnOfUnusedPatterns(session);
+  }
+}
+
+async function storeBaseline(session: Session, definitions: Definitions): Promise<Entry[]> {
+  session.catalog = new Catalog(session.server.foldsNames);
+  const entries = baselineOf(session, definitions, session.catalog);
+  await writeHistory(session, entries, positionOf(session.progress.place), true);
+  return entries;
+}
+
+async function warnOfUnusedPatterns({ catalog, setup, context }: Session): Promise<void> {
+  const { names } = catalog;
+  const columns = async (): Promise<string[]> =>
+    names.flatMap((name) =>
+      setup.captures(name) ? catalog.tableOf(name)!.columns.map((column) => `${fullName(name)}.${column.name}`) : [],
+    );
+  for (const message of await unusedPatterns(context.config, 'database', names, columns)) setup.warn(message);
+}

@@ -1,0 +1,104 @@
+/** Follows the binary log, and does the periodic work between transactions: heartbeats and the chunks of incremental snapshots. */
+import type { SourceRecord } from '@millrace/connect';
+import { heartbeat, maxBytesOf, type Batches } from '@millrace/connect-sql/internal';
+import { eventsIn, eventTypes, type Event } from '../binlog/events.js';
+import { GtidSet } from '../binlog/gtids.js';
+import { LogStream } from '../binlog/log-stream.js';
+import { ServerError } from '../wire/packets.js';
+import { Gap, type Place } from './progress.js';
+import type { Session } from './session.js';
+import { SignalledSnapshots } from './signalled-snapshots.js';
+import { Transactions } from './transactions.js';
+
+const CANNOT_READ_LOG = 1236;
+const SAME_ID = 4052;
+/** The heartbeats of the server wake the task. */
+const MAX_HEARTBEAT_MS = 1_000;
+
+/** @param until the place of a snapshot, to end exactly there. Null: ends when a table needs a snapshot. */
+export async function* follow(session: Session, until: Place | null): Batches {
+  const { progress, server } = session;
+  const { options } = session.setup;
+  const isDone = (): boolean => (until === null ? progress.needsSnapshot : progress.hasReached(until));
+  if (isDone()) return;
+  const silenceMs = Number(options['connect.keep.alive.interval.ms']);
+  const client = await session.connect(silenceMs);
+  const snapshots = new SignalledSnapshots(session);
+  const transactions = new Transactions(session, snapshots);
+  const chores = new Chores(session);
+  const { records } = transactions;
+  let bytes = 0;
+  const take = (): SourceRecord[] => ((bytes = 0), records.splice(0, options['max.batch.size']));
+  try {
+    const stream = await LogStream.open(client, {
+      isMariadb: server.isMariadb,
+      serverId: Number(options['database.server.id']),
+      from: progress.place.server === null ? new GtidSet(progress.place.gtids!) : progress.place,
+      heartbeatMs: Math.ceil(Math.min(MAX_HEARTBEAT_MS, silenceMs / 3, options['heartbeat.interval.ms'] || Infinity)),
+      hasStatements: options['include.query'],
+    });
+    for (let isEnding = false; !isEnding;) {
+      for (let event: Event | null = await stream.next(); event !== null; event = isEnding ? null : stream.poll()) {
+        for (const one of event.type === eventTypes.payload ? eventsIn(event) : [event]) {
+          await transactions.read(one);
+          bytes += one.body.bytes.length;
+          while (records.length >= options['max.batch.size'] || (bytes >= maxBytesOf(options) && records.length > 0)) yield take();
+        }
+        if (transactions.isOpen) continue;
+        if (until === null) for (const record of snapshots.closeChunk()) records.push(record);
+        isEnding = isDone();
+      }
+      if (!transactions.isOpen) records.push(...(await chores.run()));
+      while (records.length > 0) yield take();
+      while (until === null && !isEnding && !transactions.isOpen && progress.incremental.due !== null) {
+        await snapshots.openChunk(progress.incremental.due);
+        for (const record of snapshots.closeChunk()) records.push(record);
+        while (records.length > 0) yield take();
+      }
+    }
+  } catch (error) {
+    // What came before the failure is complete, and a recovery must start right in front of it.
+    while (records.length > 0) yield take();
+    yield [session.checkpoint()];
+    throw explained(error, session);
+  } finally {
+    session.disconnect(client);
+  }
+}
+
+function explained(error: unknown, { setup }: Session): unknown {
+  if (!(error instanceof ServerError) || (error.errno !== CANNOT_READ_LOG && error.errno !== SAME_ID)) return error;
+  if (/same server_/.test(error.message))
+    return new Error(
+      `database.server.id=${setup.options['database.server.id']}: another reader of the log has the same ID. Give each its own.`,
+    );
+  return new Gap(`the server cannot send the log from the stored offset (${error.message})`);
+}
+
+class Chores {
+  readonly #session: Session;
+  #heartbeatAt: number;
+  #lastOffset = '';
+
+  constructor(session: Session) {
+    this.#session = session;
+    this.#heartbeatAt = session.setup.options['heartbeat.interval.ms'] === 0 ? Infinity : 0;
+  }
+
+  /** Returns a heartbeat if one is due. Otherwise it lets the offset advance past changes without records, before the server purges them. */
+  async run(): Promise<SourceRecord[]> {
+    const session = this.#session;
+    const [{ options }, { clock }] = [session.setup, session.context.platform];
+    if (clock.monotonic() >= this.#heartbeatAt) {
+      if (options['heartbeat.action.query']) await session.client.query(options['heartbeat.action.query']);
+      // The heartbeats of the server come at this interval too, and one may be a little early.
+      this.#heartbeatAt = clock.monotonic() + 0.9 * options['heartbeat.interval.ms'];
+      return session.records([heartbeat(options, Math.floor(clock.now()))]);
+    }
+    const record = session.checkpoint();
+    const text = Object.values(record.sourceOffset!).join();
+    if (text === this.#lastOffset) return [];
+    this.#lastOffset = text;
+    return [record];
+  }
+}

@@ -1,0 +1,180 @@
+/** The options of change data capture, with Debezium's names and defaults. */
+import type { OptionRow, OptionsOf, OptionTable } from '@millrace/connect';
+import { captureOptions, inAnyCase, withSmallChoices, type CaptureOptions } from '@millrace/connect-sql/internal';
+
+const connectionOptions = {
+  'database.hostname': { type: 'STRING', check: 'non-empty string', importance: 'HIGH', doc: 'The host of the server.' },
+  'database.port': { type: 'INT', default: 3306, check: '[1,...,65535]', importance: 'HIGH', doc: 'Its port.' },
+  'database.user': {
+    type: 'STRING',
+    check: 'non-empty string',
+    importance: 'HIGH',
+    doc: 'The user. It needs SELECT, REPLICATION SLAVE and REPLICATION CLIENT, and with MySQL also RELOAD or LOCK TABLES.',
+  },
+  'database.password': { type: 'PASSWORD', default: null, importance: 'HIGH', doc: 'Its password.' },
+  'database.server.id': {
+    type: 'LONG',
+    check: '[1,...,4294967295]',
+    importance: 'HIGH',
+    doc: 'The ID under which the connector reads the log. No server, replica or other connector may have it.',
+  },
+  'database.ssl.mode': {
+    type: 'STRING',
+    default: 'preferred',
+    check: '[disabled, preferred, required, verify_ca, verify_identity, disable, trust, verify-ca, verify-full]',
+    doc: 'Whether connections use TLS, and what they check. The last four are the names that MariaDB uses.',
+  },
+  'database.ssl.truststore': { type: 'STRING', default: null, doc: 'A JKS, PKCS12 or PEM file with the trusted certificates.' },
+  'database.ssl.truststore.password': { type: 'PASSWORD', default: null, doc: 'Its password.' },
+  'database.ssl.keystore': { type: 'STRING', default: null, doc: 'A JKS, PKCS12 or PEM file with the key of the client.' },
+  'database.ssl.keystore.password': { type: 'PASSWORD', default: null, doc: 'Its password.' },
+  'database.initial.statements': {
+    type: 'STRING',
+    default: null,
+    doc: 'Statements for each new connection, with `;` between them. `;;` is a semicolon.',
+  },
+  'database.query.timeout.ms': {
+    type: 'INT',
+    default: 600_000,
+    check: '[0,...]',
+    doc: 'How long the server may be silent in a query outside snapshots. 0: no limit.',
+  },
+  'connect.timeout.ms': { type: 'INT', default: 30_000, check: '[0,...]', doc: 'How long the server may be silent during a login.' },
+  'connect.keep.alive.interval.ms': {
+    type: 'LONG',
+    default: 60_000,
+    check: '[100,...,2147483647]',
+    doc: 'The task connects again if the log has brought neither an event nor a heartbeat for this time.',
+  },
+} as const;
+
+const mysqlOptions = {
+  'database.include.list': { type: 'LIST', default: '', importance: 'HIGH', doc: 'Patterns for the databases to capture. Default: all.' },
+  'database.exclude.list': { type: 'LIST', default: '', doc: 'Patterns for databases to leave out.' },
+  'table.ignore.builtin': { type: 'BOOLEAN', default: true, doc: 'Leaves out the databases `mysql` and `sys`.' },
+  'schema.history.internal.kafka.bootstrap.servers': {
+    type: 'STRING',
+    check: 'non-empty string',
+    importance: 'HIGH',
+    doc: 'The brokers that keep the history of the definitions of tables.',
+  },
+  'schema.history.internal.kafka.topic': {
+    type: 'STRING',
+    check: 'non-empty string',
+    importance: 'HIGH',
+    doc: 'The topic of the history, created if it is missing. Each connector needs its own, with one partition and no limit of retention.',
+  },
+  'schema.history.internal.store.only.captured.tables.ddl': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Keeps other tables out of the history and the records of schema changes.',
+  },
+  'schema.history.internal.store.only.captured.databases.ddl': { type: 'BOOLEAN', default: false, doc: 'The same for other databases.' },
+  'schema.history.internal.skip.unparseable.ddl': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Goes on after a statement about a captured table that cannot be followed. The definition of that table is then unknown.',
+  },
+  'include.schema.changes': {
+    type: 'BOOLEAN',
+    default: true,
+    doc: 'Writes changes of tables and databases to the topic `<topic.prefix>`.',
+  },
+  'include.query': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Puts the statement of a change into `source.query`, if the server logs it. It can show columns that are masked or excluded.',
+  },
+  'inconsistent.schema.handling.mode': {
+    type: 'STRING',
+    default: 'fail',
+    check: '[fail, warn, skip, ignore]',
+    doc: 'For rows of a table whose definition is unknown or does not fit the log.',
+  },
+  'event.processing.failure.handling.mode': {
+    type: 'STRING',
+    default: 'fail',
+    check: '[fail, warn, skip, ignore]',
+    doc: 'For changes that the log does not show as whole rows, or that it takes back after their records were written.',
+  },
+  'snapshot.mode': {
+    type: 'STRING',
+    default: 'initial',
+    check: '[initial, no_data, schema_only, always, initial_only, when_needed, recovery, schema_only_recovery]',
+    doc: 'When all rows are read. `initial`: at the first start. `no_data`: never. `always`: at each start. `initial_only`: once, and no changes follow. `when_needed`: also after a gap in the log. `recovery`: never, and a lost history is rebuilt from the tables of today.',
+  },
+  'snapshot.locking.mode': {
+    type: 'STRING',
+    default: 'minimal',
+    check: '[minimal, minimal_percona, minimal_percona_no_table_locks, none]',
+    doc: '`none`: MySQL does not pause writers while a snapshot notes its position, and some changes may follow rows that already show them. MariaDB needs no lock.',
+  },
+  'snapshot.lock.timeout.ms': {
+    type: 'LONG',
+    default: 10_000,
+    check: '[0,...]',
+    doc: 'How long the task waits for a lock before it connects again.',
+  },
+  'decimal.handling.mode': {
+    type: 'STRING',
+    default: 'precise',
+    check: '[precise, double, string]',
+    doc: 'The form of `DECIMAL`: Connect decimals, floating-point numbers or text.',
+  },
+  'bigint.unsigned.handling.mode': {
+    type: 'STRING',
+    default: 'long',
+    check: '[long, precise]',
+    doc: 'The form of `BIGINT UNSIGNED`. With `long`, values from 2^63 become negative, with a warning. `precise` gives decimals.',
+  },
+  'time.precision.mode': {
+    type: 'STRING',
+    default: 'adaptive_time_microseconds',
+    check: '[adaptive_time_microseconds, connect, isostring, microseconds, nanoseconds]',
+    doc: "The form of `DATE`, `TIME` and `DATETIME`. `connect`: Kafka's types, in milliseconds.",
+  },
+  'enable.time.adjuster': { type: 'BOOLEAN', default: true, doc: 'Moves dates in the years 0 to 99 to the years 1970 to 2069.' },
+  'binary.handling.mode': {
+    type: 'STRING',
+    default: 'bytes',
+    check: '[bytes, base64, base64-url-safe, hex]',
+    doc: 'The form of binary columns.',
+  },
+  'extended.headers.enabled': { type: 'BOOLEAN', default: true, doc: 'Adds the headers `__debezium.context.*`, which name the connector.' },
+} as const;
+
+export type CdcOptions = CaptureOptions & OptionsOf<typeof connectionOptions> & OptionsOf<typeof mysqlOptions>;
+
+const {
+  'schema.include.list': _in,
+  'schema.exclude.list': _out,
+  'snapshot.added.tables': _added,
+  'max.queue.size': _size,
+  ...common
+} = captureOptions;
+const table: OptionTable = {
+  ...connectionOptions,
+  ...Object.fromEntries(Object.entries<OptionRow>(common).map(([name, row]) => [name, { ...row, doc: inTermsOfMysql(row.doc) }])),
+  ...mysqlOptions,
+  'max.queue.size.in.bytes': {
+    ...common['max.queue.size.in.bytes'],
+    doc: 'The most bytes in a batch of changes or in a chunk. 0: 16 MiB.',
+  },
+  'event.converting.failure.handling.mode': {
+    ...common['event.converting.failure.handling.mode'],
+    doc: 'For a value that its schema cannot hold, such as the date 0000-00-00: fail, or write a substitute with or without a warning.',
+  },
+};
+
+export function cdcOptions(isMariadb: boolean): OptionTable {
+  const own = { ...table, ...(isMariadb && { 'database.ssl.mode': { ...connectionOptions['database.ssl.mode'], default: 'disable' } }) };
+  return Object.fromEntries(Object.entries<OptionRow>(own).map(([name, row]) => [name, inAnyCase(row)]));
+}
+
+export function normalized(options: OptionsOf<OptionTable>): CdcOptions {
+  return withSmallChoices(table, options) as CdcOptions;
+}
+
+function inTermsOfMysql(doc: string): string {
+  return doc.replaceAll('schema.table', 'database.table').replace('<schema>', '<database>').replaceAll('public.', 'shop.');
+}

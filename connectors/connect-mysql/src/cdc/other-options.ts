@@ -1,0 +1,78 @@
+/** The options of Debezium that the table of options lacks. A test compares both with Debezium's own list. */
+import type { UnsupportedOption } from '@millrace/connect';
+import { NO_JAVA, otherCaptureOptions } from '@millrace/connect-sql/internal';
+
+const drivers = (...names: string[]): string[] => names.flatMap((name) => [`database.${name}`, `driver.${name}`]);
+
+export const otherOptions: readonly UnsupportedOption[] = [
+  {
+    names: ['schema.history.internal.producer.*', 'schema.history.internal.consumer.*'],
+    works: 'Properties of the clients for the history, such as their login. They do not inherit those of the worker.',
+  },
+  { names: ['database.whitelist', 'database.blacklist'], works: 'The names of the lists of databases in Debezium 1.' },
+  { names: ['schema.include*', 'schema.exclude*', 'schema.*list'], refused: 'Use database.include.list or database.exclude.list.' },
+  {
+    names: ['schema.history.internal'],
+    refused: 'The history is kept in Kafka. Set schema.history.internal.kafka.topic.',
+    accepted: ['io.debezium.storage.kafka.history.KafkaSchemaHistory'],
+  },
+  {
+    names: ['schema.history.internal.kafka.*.ms', 'schema.history.internal.kafka.recovery.*', 'schema.history.internal.kafka.buffer.*'],
+    noEffect: 'The task reads the history to its end, and tries again after an outage.',
+  },
+  {
+    names: ['schema.history.*', 'database.history*'],
+    refused: 'The history is kept in Kafka. Use the options schema.history.internal.kafka.*.',
+  },
+  {
+    names: ['sourceinfo.struct.maker'],
+    refused: NO_JAVA,
+    accepted: ['io.debezium.connector.mysql.MySqlSourceInfoStructMaker', 'io.debezium.connector.mariadb.MariaDbSourceInfoStructMaker'],
+  },
+  {
+    names: ['topic.naming.strategy'],
+    refused: 'Use topic.delimiter, RegexRouter or ByLogicalTableRouter.',
+    accepted: ['io.debezium.schema.DefaultTopicNamingStrategy'],
+  },
+  {
+    names: ['post.processors', 'post.processors.*'],
+    refused: 'Set binlog_row_image=FULL, so that the log has all values.',
+    accepted: [''],
+  },
+  {
+    names: ['gtid.source.includes', 'gtid.source.excludes'],
+    refused: 'The changes of all sources are captured. Filter records by source.gtid.',
+    accepted: [''],
+  },
+  { names: ['gtid.ignore.on.recovery'], refused: 'Remove gtids from the stored offset instead.', accepted: ['false'] },
+  { names: ['gtid.source.filter.dml.events'], noEffect: 'No source is filtered.' },
+  {
+    names: ['event.deserialization.failure.handling.mode'],
+    refused: 'Use event.processing.failure.handling.mode and inconsistent.schema.handling.mode.',
+    accepted: ['fail'],
+  },
+  { names: ['binlog.buffer.size'], refused: 'Transactions are not held back. A rollback in the log fails the task.', accepted: ['0'] },
+  { names: ['snapshot.added.tables'], refused: 'Send the signal execute-snapshot for tables that join the capture.', accepted: ['false'] },
+  { names: ['resolve.create.table.like.schema'], noEffect: 'A table that the history has left out is always looked up when it is needed.' },
+  {
+    names: ['database.protocol', 'database.jdbc.driver', 'connector.adapter'],
+    noEffect: 'The connector has no JDBC driver, and recognizes MySQL and MariaDB itself.',
+  },
+  { names: drivers('connectionTimeZone', 'serverTimezone'), noEffect: '`TIMESTAMP` is read in UTC, and `DATETIME` as it is stored.' },
+  { names: drivers('allowPublicKeyRetrieval'), noEffect: 'A login without TLS fetches the key of the server if it needs it.' },
+  {
+    names: [
+      'connect.keep.alive',
+      'connect.keep.alive.max.reconnect.attempts',
+      'use.nongraceful.disconnect',
+      'binlog.net.*.timeout',
+      'database.server.id.offset',
+    ],
+    noEffect: 'The task reads the log through one connection, which it replaces when it is lost or silent.',
+  },
+  {
+    names: ['max.queue.size', 'min.row.count.to.stream.results', 'snapshot.max.threads*', 'legacy.snapshot.max.threads', '*.fetch.size'],
+    noEffect: 'Rows and changes stream through one connection, which is read only as fast as the worker takes them.',
+  },
+  ...otherCaptureOptions,
+];

@@ -1,0 +1,126 @@
+/** The connections of a task, and what it knows while they last. */
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
+import type { OptionTable, SourceContext, SourcePosition, SourceRecord } from '@millrace/connect';
+import { withOffsets, type Change } from '@millrace/connect-sql/internal';
+import { readTls } from '@millrace/key-stores';
+import { Charsets } from '../binlog/charsets.js';
+import type { Catalog } from '../ddl/catalog.js';
+import { Client } from '../wire/client.js';
+import type { MysqlEnvelope } from './envelope.js';
+import { HistoryTopic } from './history-topic.js';
+import type { CdcOptions } from './options.js';
+import type { Progress } from './progress.js';
+import { describeServer, type Server } from './server.js';
+import type { Setup } from './setup.js';
+
+export interface Task {
+  readonly context: SourceContext<OptionTable>;
+  readonly setup: Setup;
+  readonly envelope: MysqlEnvelope;
+  readonly partition: SourcePosition;
+}
+
+/** The server must wait while Kafka is slow, and while the log is quiet. This is the most that all systems allow. */
+const PATIENCE_SECONDS = 2_147_483;
+
+export class Session {
+  readonly context: Task['context'];
+  readonly setup: Setup;
+  readonly envelope: MysqlEnvelope;
+  readonly partition: SourcePosition;
+  readonly history: HistoryTopic;
+  /** `open` sets the next three. The other two come from the offset and the history, or from a snapshot. */
+  client!: Client;
+  server!: Server;
+  charsets!: Charsets;
+  progress!: Progress;
+  catalog!: Catalog;
+  readonly #clients = new Set<Client>();
+
+  constructor({ context, setup, envelope, partition }: Task) {
+    this.context = context;
+    this.setup = setup;
+    this.envelope = envelope;
+    this.partition = partition;
+    this.history = new HistoryTopic(setup.options['schema.history.internal.kafka.topic'], setup.historyClients, context);
+  }
+
+  get nowMicros(): number {
+    return Math.floor(this.context.platform.clock.now()) * 1_000;
+  }
+
+  async open(): Promise<void> {
+    const { options } = this.setup;
+    this.context.signal.addEventListener('abort', this.close);
+    this.client = await this.connect(options['database.query.timeout.ms']);
+    this.server = await describeServer(this.client, Number(options['database.server.id']));
+    this.charsets = new Charsets(this.client);
+  }
+
+  /** The connection ends with the session at the latest. @param timeoutMs how long the server may be silent */
+  async connect(timeoutMs: number): Promise<Client> {
+    const [{ options }, { signal, platform }] = [this.setup, this.context];
+    signal.throwIfAborted();
+    const tls = tlsOf(options, platform.clock.now());
+    const client = new Client(options['database.hostname'], options['database.port']);
+    this.#clients.add(client);
+    client.packets.timeoutMs = options['connect.timeout.ms'];
+    const needsTls = tls !== null && options['database.ssl.mode'] !== 'preferred';
+    await client.logIn({ user: options['database.user'], password: options['database.password'] ?? '', tls, needsTls });
+    for (const statement of options['database.initial.statements']?.match(/(?:[^;]|;;)+/g) ?? [])
+      if (statement.trim() !== '') await client.query(statement.replaceAll(';;', ';'));
+    const lockSeconds = Math.ceil(Number(options['snapshot.lock.timeout.ms']) / 1_000) || 1;
+    await client.query(
+      `SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', autocommit = 1, sql_quote_show_create = 1, sql_select_limit = 18446744073709551615,
+       sql_big_selects = 1, wait_timeout = ${PATIENCE_SECONDS}, net_write_timeout = ${PATIENCE_SECONDS}, lock_wait_timeout = ${lockSeconds},
+       innodb_lock_wait_timeout = ${lockSeconds}`,
+    );
+    await client.query('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ');
+    client.packets.timeoutMs = timeoutMs;
+    return client;
+  }
+
+  disconnect(client: Client): void {
+    client.close();
+    this.#clients.delete(client);
+  }
+
+  readonly close = (): void => {
+    this.context.signal.removeEventListener('abort', this.close);
+    for (const client of this.#clients) this.disconnect(client);
+    this.history.close();
+  };
+
+  /** @param advance notes in the progress that the changes are done */
+  records(changes: readonly Change[], advance: () => void = () => {}): SourceRecord[] {
+    return withOffsets(changes, this.partition, this.progress.offset, advance);
+  }
+
+  /** Stores the progress without a record in a topic. */
+  checkpoint(): SourceRecord {
+    return { topic: '', isOffsetOnly: true, sourcePartition: this.partition, sourceOffset: this.progress.offset() };
+  }
+}
+
+function tlsOf(options: CdcOptions, nowMs: number): ConnectionOptions | null {
+  const [mode, host] = [options['database.ssl.mode'], options['database.hostname']];
+  if (mode.startsWith('disable')) return null;
+  const settings = new Map<string, string | null>();
+  for (const store of ['keystore', 'truststore'] as const) {
+    const location = options[`database.ssl.${store}`];
+    settings.set(`ssl.${store}.location`, location).set(`ssl.${store}.password`, options[`database.ssl.${store}.password`]);
+    if (/\.(?:pem|crt)$/i.test(location ?? '')) settings.set(`ssl.${store}.type`, 'PEM');
+  }
+  const { key, cert, ca } = readTls((name) => settings.get(name) ?? null, readFileSync, nowMs);
+  return {
+    host,
+    key,
+    cert,
+    ca: ca && [...ca],
+    rejectUnauthorized: mode.startsWith('verify'),
+    ...(isIP(host) === 0 && { servername: host }),
+    ...(mode.endsWith('ca') && { checkServerIdentity: () => undefined }),
+  };
+}

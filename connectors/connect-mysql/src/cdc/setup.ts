@@ -1,0 +1,60 @@
+/** What MySQL adds to the settings of a task. */
+import type { Config } from '@millrace/connect';
+import type { TableName } from '@millrace/connect-sql';
+import { CaptureSetup, fullName } from '@millrace/connect-sql/internal';
+import type { Logger } from '@millrace/platform';
+import { historyClientOptions, type HistoryClientOptions } from './history-topic.js';
+import type { CdcOptions } from './options.js';
+
+/** The name in records. Either class reads either kind of server. */
+export type Flavor = 'mysql' | 'mariadb';
+
+export class Setup extends CaptureSetup<CdcOptions> {
+  readonly flavor: Flavor;
+  readonly historyClients: HistoryClientOptions;
+
+  /** @throws ConfigError */
+  constructor(options: CdcOptions, config: Config, flavor: Flavor, logger: Logger | null) {
+    super(options, config, 'database', logger);
+    this.flavor = flavor;
+    this.historyClients = historyClientOptions(config);
+  }
+
+  captures(name: TableName): boolean {
+    return !this.#isBuiltIn(name.schema) && this.filters.hasTable(name);
+  }
+
+  hasSignals(name: TableName): boolean {
+    return fullName(name) === this.options['signal.data.collection'];
+  }
+
+  /** Whether the history has the definition of a table. */
+  stores(name: TableName): boolean {
+    if (this.hasSignals(name)) return true;
+    return this.options['schema.history.internal.store.only.captured.tables.ddl'] ? this.captures(name) : this.storesDatabase(name.schema);
+  }
+
+  storesDatabase(name: string): boolean {
+    return !this.#isBuiltIn(name) && (!this.storesOnlyCaptured || this.filters.hasSchema(name));
+  }
+
+  get storesOnlyCaptured(): boolean {
+    const { options } = this;
+    return (
+      options['schema.history.internal.store.only.captured.tables.ddl'] ||
+      options['schema.history.internal.store.only.captured.databases.ddl']
+    );
+  }
+
+  /** Fails, warns or goes on, as the option says. @throws Error */
+  handle(option: 'inconsistent.schema.handling.mode' | 'event.processing.failure.handling.mode', problem: string): void {
+    if (this.options[option] === 'fail') throw new Error(`${problem} To go on regardless, set ${option}=warn.`);
+    if (this.options[option] === 'warn') this.warn(problem);
+  }
+
+  #isBuiltIn(database: string): boolean {
+    return (
+      /^(?:information|performance)_schema$/i.test(database) || (this.options['table.ignore.builtin'] && /^(?:mysql|sys)$/.test(database))
+    );
+  }
+}
