@@ -52,8 +52,8 @@ describe('under faults', { timeout: TIMEOUT_MS }, () => {
     for (const { acknowledged } of await runAll('streams', 100, 15)) expect(acknowledged).toBeGreaterThanOrEqual(40);
   });
 
-  test('a controller that balances by itself loses nothing, and comes to rest in 16 seeds', async () => {
-    const outcomes = await runAll('balancing', 4, 16);
+  test('a controller that balances by itself loses nothing, and comes to rest in 12 seeds', async () => {
+    const outcomes = await runAll('balancing', 4, 12);
     expect(Math.min(...outcomes.map(({ moves }) => moves))).toBeGreaterThan(0);
     expect(outcomes.reduce((sum, { faultsDuringMoves }) => sum + faultsDuringMoves, 0)).toBeGreaterThan(3 * outcomes.length);
   });

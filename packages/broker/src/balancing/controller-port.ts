@@ -15,7 +15,7 @@ import { type Controller, type Decision, isActive } from '@millrace/controller';
 import { type BrokerRegistration, ConfigResourceType, type MetadataImage, NO_LEADER, type TopicImage } from '@millrace/metadata';
 import { byTopic, type TopicPartition } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, errorName, KafkaError } from '@millrace/protocol';
 import { alterReplicaLogDirsApi } from '@millrace/protocol/messages/alter-replica-log-dirs';
 import { describeLogDirsApi } from '@millrace/protocol/messages/describe-log-dirs';
 import type { ActiveController } from '../metadata/active-controller.js';
@@ -195,5 +195,6 @@ function indexesByTopic(partitions: readonly TopicPartition[]): { topic: string;
 
 function refusalOf(topic: string, partition: number, result: { errorCode: number; errorMessage?: string | null | undefined }): Refusal[] {
   const { errorCode, errorMessage } = result;
-  return errorCode === ErrorCode.NONE ? [] : [{ topic, partition, error: new KafkaError(errorCode, errorMessage ?? undefined) }];
+  if (errorCode === ErrorCode.NONE) return [];
+  return [{ topic, partition, error: new KafkaError(errorCode, `${topic}-${partition}: ${errorMessage ?? errorName(errorCode)}`) }];
 }
