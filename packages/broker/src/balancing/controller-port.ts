@@ -31,7 +31,7 @@ export interface BalancingParts {
 }
 
 const PREFERRED_ELECTION = 0;
-const ConfigOperation = { SET: 0, DELETE: 1 } as const;
+const configOperations = { SET: 0, DELETE: 1 } as const;
 
 export class ControllerPort implements ClusterPort {
   readonly #parts: BalancingParts;
@@ -111,7 +111,7 @@ export class ControllerPort implements ClusterPort {
       configs: changes.map(({ name, value }) => ({
         name,
         value,
-        configOperation: value === null ? ConfigOperation.DELETE : ConfigOperation.SET,
+        configOperation: value === null ? configOperations.DELETE : configOperations.SET,
       })),
     }));
     const { responses } = await this.#decide((controller) => controller.incrementalAlterConfigs({ resources, validateOnly: false }));

@@ -11,7 +11,7 @@ import type { SharedParts } from './shared-parts.js';
 /** A broker that has just died is not fenced yet, and must not hold up a look at the others for long. */
 const MAX_REQUEST_MS = 15_000;
 /** The entries with which a controller marks its throttles: see `throttles.ts` in @millrace/balancer. */
-const CONTROLLER_MARK = /:214748364[0-7]\b/;
+const controllerMark = /:214748364[0-7]\b/;
 
 let loaded: typeof Balancing | undefined;
 
@@ -79,7 +79,7 @@ function hasControllerThrottles({ configs }: MetadataImage): boolean {
   for (const { type, values } of configs.values()) {
     if (type !== ConfigResourceType.TOPIC) continue;
     for (const side of ['leader', 'follower'])
-      if (CONTROLLER_MARK.test(values.get(`${side}.replication.throttled.replicas`) ?? '')) return true;
+      if (controllerMark.test(values.get(`${side}.replication.throttled.replicas`) ?? '')) return true;
   }
   return false;
 }
