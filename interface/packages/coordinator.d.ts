@@ -367,6 +367,7 @@ interface ForeignRecord {
   readonly keyBytes: Uint8Array;
   readonly valueBytes: Uint8Array | null;
 }
+type Getter<Known extends string, Value> = <Name extends string>(name: Possible<Name, Known>) => Value;
 interface GroupConfig {
   readonly initialRebalanceDelayMs: number;
   readonly minSessionTimeoutMs: number;
@@ -438,7 +439,7 @@ declare class GroupCoordinator implements CoordinatorCore<CoordinatorRecord, Gro
 }
 interface GroupEnvironment extends GroupConfig {
   readonly topics: () => GroupTopics;
-  readonly settingsOf: (groupId: string) => Settings;
+  readonly settingsOf: (groupId: string) => GroupSettings;
 }
 type GroupEvent = {
   readonly type: 'classic-group-changed';
@@ -495,6 +496,12 @@ interface GroupMetadataValueMemberMetadata {
   subscription: Uint8Array;
   assignment: Uint8Array;
   unknownTags?: UnknownTag[] | undefined;
+}
+interface GroupNames {
+  boolean: 'consumer.assignor.offload.enable' | 'errors.deadletterqueue.copy.record.enable' | 'share.assignor.offload.enable' | 'share.renew.acknowledge.enable' | 'streams.assignor.offload.enable';
+  number: 'consumer.assignment.interval.ms' | 'consumer.heartbeat.interval.ms' | 'consumer.session.timeout.ms' | 'share.assignment.interval.ms' | 'share.delivery.count.limit' | 'share.heartbeat.interval.ms' | 'share.partition.max.record.locks' | 'share.record.lock.duration.ms' | 'share.session.timeout.ms' | 'streams.acceptable.recovery.lag' | 'streams.assignment.interval.ms' | 'streams.heartbeat.interval.ms' | 'streams.initial.rebalance.delay.ms' | 'streams.num.standby.replicas' | 'streams.num.warmup.replicas' | 'streams.session.timeout.ms' | 'streams.task.offset.interval.ms';
+  string: 'errors.deadletterqueue.topic.name' | 'share.auto.offset.reset' | 'share.isolation.level' | 'streams.assignor.name';
+  list: 'streams.rack.aware.assignment.tags';
 }
 type GroupOffsets = Map<string, Map<number, CommittedOffset>>;
 type GroupRecord = {
@@ -583,6 +590,7 @@ interface GroupRecordTypes {
     generated.StreamsGroupTopologyValue
   ];
 }
+type GroupSettings = TypedSettings<GroupNames>;
 interface GroupTopic {
   readonly id: string;
   readonly name: string;
@@ -663,6 +671,7 @@ interface NamedPartitions {
   readonly name: string;
   readonly partitions: ReadonlySet<number>;
 }
+type Names = Record<'boolean' | 'number' | 'string' | 'list', string>;
 interface OffsetCommitRecord {
   readonly type: 'offset-commit';
   readonly key: {
@@ -702,6 +711,11 @@ declare class OffsetStore {
 }
 type OwnedPartitions = ReadonlyMap<string, ReadonlyMap<number, number>>;
 type OwnedTasks = Readonly<Record<TaskRole, ReadonlyMap<TaskId, number>>>;
+type Possible<Name, Known> = Name extends unknown ? ([
+  Name & Known
+] extends [
+  never
+] ? Known : Name) : never;
 type ReadRequest = Decoded<ReadShareGroupStateRequest>['topics'][number]['partitions'][number];
 type ReadShareStateResult = ReadShareGroupStateResponse['results'][number]['partitions'][number];
 declare const RecordType: {
@@ -1269,6 +1283,20 @@ interface TransactionStateRecord {
   readonly valueVersion: number;
 }
 type TypeName = keyof GroupRecordTypes;
+interface TypedSettings<Of extends Names> extends Settings {
+  isGiven: Getter<Of[keyof Names], boolean>;
+  boolean: Getter<Of['boolean'], boolean>;
+  int: Getter<Of['number'], number>;
+  intOrNull: Getter<Of['number'], number | null>;
+  long: Getter<Of['number'], number>;
+  longOrNull: Getter<Of['number'], number | null>;
+  double: Getter<Of['number'], number>;
+  string: Getter<Of['string'], string>;
+  stringOrNull: Getter<Of['string'], string | null>;
+  list: Getter<Of['list'], readonly string[]>;
+  listOrNull: Getter<Of['list'], readonly string[] | null>;
+  text: Getter<Of[keyof Names], string | null>;
+}
 interface UnknownShareStateRecord {
   readonly type: 'unknown';
   readonly keyBytes: Uint8Array;

@@ -133,6 +133,7 @@ interface ForgottenVersion {
   readonly version: number;
   readonly id: number;
 }
+type Getter<Known extends string, Value> = <Name extends string>(name: Possible<Name, Known>) => Value;
 interface Identity {
   readonly host: string;
   readonly port: number;
@@ -174,7 +175,7 @@ type Leadership = {
 };
 type Lifecycle = 'STRONG' | 'WEAK';
 interface LoadedSettings {
-  readonly settings: Settings;
+  readonly settings: SchemaRegistrySettings;
   readonly topicConfigs: Readonly<Record<string, string>>;
   readonly warnings: readonly string[];
   readonly errors: readonly ConfigProblem[];
@@ -197,6 +198,7 @@ interface ModeRecord {
   readonly subject: string;
   readonly value: Mode | null;
 }
+type Names = Record<'boolean' | 'number' | 'string' | 'list', string>;
 interface NoopRecord {
   readonly keytype: 'NOOP';
 }
@@ -217,6 +219,11 @@ declare class ParsedSchemas {
   ofDraft(draft: SchemaDraft, options: ParseOptions): AnySchema;
   ofStored({ subject, content }: StoredVersion): AnySchema;
 }
+type Possible<Name, Known> = Name extends unknown ? ([
+  Name & Known
+] extends [
+  never
+] ? Known : Name) : never;
 interface Registry {
   readonly state: RegistryState;
   readonly parsed: ParsedSchemas;
@@ -329,6 +336,13 @@ interface SchemaRecord {
   readonly version: number;
   readonly value: SchemaValue | null;
 }
+interface SchemaRegistryNames {
+  boolean: 'associations.enable' | 'compression.enable' | 'kafkastore.enable.metrics.push' | 'kafkastore.sasl.oauthbearer.assertion.claim.jti.include' | 'kafkastore.sasl.oauthbearer.header.urlencode' | 'kafkastore.topic.skip.validation' | 'leader.election.sticky' | 'leader.eligibility' | 'millrace.legacy.responses' | 'mode.mutability' | 'schema.reject.empty.subject' | 'schema.validate.fields' | 'schema.validate.new.schemas' | 'size.limit.filter.enabled' | 'ssl.client.auth';
+  number: 'context.search.default.limit' | 'context.search.max.limit' | 'host.port' | 'kafkagroup.heartbeat.interval.ms' | 'kafkagroup.rebalance.timeout.ms' | 'kafkagroup.session.timeout.ms' | 'kafkastore.connections.max.idle.ms' | 'kafkastore.init.timeout.ms' | 'kafkastore.max.request.size' | 'kafkastore.metadata.max.age.ms' | 'kafkastore.reconnect.backoff.max.ms' | 'kafkastore.reconnect.backoff.ms' | 'kafkastore.request.timeout.ms' | 'kafkastore.retry.backoff.max.ms' | 'kafkastore.retry.backoff.ms' | 'kafkastore.sasl.login.connect.timeout.ms' | 'kafkastore.sasl.login.read.timeout.ms' | 'kafkastore.sasl.login.retry.backoff.max.ms' | 'kafkastore.sasl.login.retry.backoff.ms' | 'kafkastore.sasl.oauthbearer.assertion.claim.exp.seconds' | 'kafkastore.sasl.oauthbearer.assertion.claim.nbf.seconds' | 'kafkastore.socket.connection.setup.timeout.max.ms' | 'kafkastore.socket.connection.setup.timeout.ms' | 'kafkastore.timeout.ms' | 'kafkastore.topic.replication.factor' | 'leader.connect.timeout.ms' | 'leader.read.timeout.ms' | 'max.request.body.size' | 'request.timeout.ms' | 'schema.cache.size' | 'schema.search.default.limit' | 'schema.search.max.limit' | 'subject.search.default.limit' | 'subject.search.max.limit' | 'subject.version.search.default.limit' | 'subject.version.search.max.limit';
+  string: 'access.control.allow.methods' | 'access.control.allow.origin' | 'authentication.method' | 'authentication.realm' | 'host.name' | 'inter.instance.protocol' | 'kafkastore.client.id' | 'kafkastore.sasl.jaas.config' | 'kafkastore.sasl.login.callback.handler.class' | 'kafkastore.sasl.mechanism' | 'kafkastore.sasl.oauthbearer.assertion.algorithm' | 'kafkastore.sasl.oauthbearer.assertion.claim.aud' | 'kafkastore.sasl.oauthbearer.assertion.claim.iss' | 'kafkastore.sasl.oauthbearer.assertion.claim.sub' | 'kafkastore.sasl.oauthbearer.assertion.file' | 'kafkastore.sasl.oauthbearer.assertion.private.key.file' | 'kafkastore.sasl.oauthbearer.assertion.private.key.passphrase' | 'kafkastore.sasl.oauthbearer.assertion.template.file' | 'kafkastore.sasl.oauthbearer.client.credentials.client.id' | 'kafkastore.sasl.oauthbearer.client.credentials.client.secret' | 'kafkastore.sasl.oauthbearer.jwt.retriever.class' | 'kafkastore.sasl.oauthbearer.scope' | 'kafkastore.sasl.oauthbearer.token.endpoint.url' | 'kafkastore.security.protocol' | 'kafkastore.ssl.endpoint.identification.algorithm' | 'kafkastore.ssl.key.password' | 'kafkastore.ssl.keystore.certificate.chain' | 'kafkastore.ssl.keystore.key' | 'kafkastore.ssl.keystore.location' | 'kafkastore.ssl.keystore.password' | 'kafkastore.ssl.keystore.type' | 'kafkastore.ssl.truststore.certificates' | 'kafkastore.ssl.truststore.location' | 'kafkastore.ssl.truststore.password' | 'kafkastore.ssl.truststore.type' | 'kafkastore.topic' | 'millrace.authentication.users.file' | 'millrace.incompatible.error.code' | 'millrace.log.level' | 'password.encoder.secret' | 'schema.compatibility.level' | 'schema.registry.group.id' | 'ssl.client.authentication' | 'ssl.endpoint.identification.algorithm' | 'ssl.key.password' | 'ssl.keystore.location' | 'ssl.keystore.password' | 'ssl.keystore.type' | 'ssl.truststore.location' | 'ssl.truststore.password' | 'ssl.truststore.type';
+  list: 'authentication.roles' | 'inter.instance.headers.whitelist' | 'kafkastore.bootstrap.servers' | 'kafkastore.ssl.cipher.suites' | 'kafkastore.ssl.enabled.protocols' | 'listeners' | 'millrace.authorization.grants' | 'ssl.cipher.suites' | 'ssl.enabled.protocols';
+}
+type SchemaRegistrySettings = TypedSettings<SchemaRegistryNames>;
 interface SchemaValue {
   readonly subject: string;
   readonly version: number;
@@ -378,6 +392,20 @@ interface SubjectConfig {
   readonly overrideMetadata?: Metadata;
   readonly defaultRuleSet?: RuleSet;
   readonly overrideRuleSet?: RuleSet;
+}
+interface TypedSettings<Of extends Names> extends Settings {
+  isGiven: Getter<Of[keyof Names], boolean>;
+  boolean: Getter<Of['boolean'], boolean>;
+  int: Getter<Of['number'], number>;
+  intOrNull: Getter<Of['number'], number | null>;
+  long: Getter<Of['number'], number>;
+  longOrNull: Getter<Of['number'], number | null>;
+  double: Getter<Of['number'], number>;
+  string: Getter<Of['string'], string>;
+  stringOrNull: Getter<Of['string'], string | null>;
+  list: Getter<Of['list'], readonly string[]>;
+  listOrNull: Getter<Of['list'], readonly string[] | null>;
+  text: Getter<Of[keyof Names], string | null>;
 }
 declare class Users {
   private constructor();

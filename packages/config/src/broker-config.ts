@@ -2,6 +2,7 @@
 import { parseAddress, parseVoter, type Address, type Endpoint, type Voter } from './listeners.js';
 import type { ConfigProblem } from './problem.js';
 import { readSettings, type Given, type Settings } from './settings.js';
+import type { BrokerSettingName, BrokerSettings } from './typed-settings.js';
 import { brokerTable } from './tables/broker.js';
 import { listenersOf, type NodeListeners } from './node-listeners.js';
 
@@ -15,7 +16,7 @@ export interface BrokerLayers {
   static: ReadonlyMap<string, Given>;
 }
 
-export interface BrokerConfig extends Settings, NodeListeners {
+export interface BrokerConfig extends BrokerSettings, NodeListeners {
   readonly layers: BrokerLayers;
   readonly nodeId: number;
   readonly isBroker: boolean;
@@ -38,7 +39,8 @@ export interface ReadBrokerConfig {
 }
 
 export function brokerConfig(layers: BrokerLayers): ReadBrokerConfig {
-  const { settings, problems, unknown } = readSettings(brokerTable, merged(layers));
+  const { problems, unknown, ...read } = readSettings(brokerTable, merged(layers));
+  const settings: BrokerSettings = read.settings;
   const collect = new ProblemCollector(problems, layers.static);
   const roles = settings.listOrNull('process.roles') ?? [];
   const logDirs = [...new Set(settings.listOrNull('log.dirs') ?? settings.list('log.dir'))];
@@ -79,11 +81,11 @@ export class ProblemCollector {
     this.problems.push({ name, value: given?.text ?? null, reason, allowed: null, origin: given?.origin ?? null });
   }
 
-  each<T>(settings: Settings, name: string, parse: (entry: string) => T): T[] {
+  each<T>(settings: Settings, name: BrokerSettingName, parse: (entry: string) => T): T[] {
     return this.attempt(name, () => settings.list(name).map(parse), []);
   }
 
-  attempt<T>(name: string, parse: () => T, otherwise: T): T {
+  attempt<T>(name: BrokerSettingName, parse: () => T, otherwise: T): T {
     try {
       return parse();
     } catch (error) {

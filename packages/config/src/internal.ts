@@ -3,3 +3,4 @@ export * from './internal-patterns.js';
 export { isOfBitnami } from './environment.js';
 export { parseInitialVoters, type InitialVoter } from './initial-voters.js';
 export { jaasText, parseJaasFile } from './jaas.js';
+export type * from './typed-settings.js';

@@ -120,7 +120,7 @@ const ofAuthorizer: ReadonlySet<string> = new Set(['super.users', 'allow.everyon
 
 /** Tiered storage checks the settings of its store and of its metadata itself. */
 function isOfTieredStorage(name: string, config: BrokerConfig): boolean {
-  const prefixes = ['remote.log.storage.manager.impl.prefix', 'remote.log.metadata.manager.impl.prefix'];
+  const prefixes = ['remote.log.storage.manager.impl.prefix', 'remote.log.metadata.manager.impl.prefix'] as const;
   return config.boolean('remote.log.storage.system.enable') && prefixes.some((prefix) => name.startsWith(config.string(prefix)));
 }
 

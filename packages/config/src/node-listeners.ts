@@ -1,7 +1,7 @@
 /** The listeners of a node, separated by role. */
 import type { BrokerConfig, ProblemCollector } from './broker-config.js';
 import { listenerNameOf, parseListeners, parseProtocolMap, securityProtocols, type Endpoint } from './listeners.js';
-import type { Settings } from './settings.js';
+import type { BrokerSettings } from './typed-settings.js';
 
 export interface NodeListeners {
   /** The security protocol by listener name, including the automatic entry for controllers. */
@@ -19,7 +19,7 @@ export interface NodeListeners {
   readonly interBrokerListenerName: string;
 }
 
-export function listenersOf(settings: Settings, isController: boolean, collect: ProblemCollector): NodeListeners {
+export function listenersOf(settings: BrokerSettings, isController: boolean, collect: ProblemCollector): NodeListeners {
   const controllerListenerNames = (settings.listOrNull('controller.listener.names') ?? []).map((name) => name.toUpperCase());
   const isOfController = (endpoint: Endpoint): boolean => controllerListenerNames.includes(endpoint.listenerName);
   const listenerProtocols = collect.attempt(
@@ -27,7 +27,7 @@ export function listenersOf(settings: Settings, isController: boolean, collect: 
     () => protocolsOf(settings, controllerListenerNames),
     new Map<string, string>(),
   );
-  const parse = (name: string, distinctPorts: boolean): Endpoint[] =>
+  const parse = (name: 'listeners' | 'advertised.listeners', distinctPorts: boolean): Endpoint[] =>
     collect.attempt(name, () => parseListeners(settings.listOrNull(name) ?? [], listenerProtocols, { distinctPorts }), []);
   const listeners = parse('listeners', true);
   const isAdvertised = settings.listOrNull('advertised.listeners') !== null;
@@ -54,7 +54,7 @@ export function listenersOf(settings: Settings, isController: boolean, collect: 
 }
 
 /** Empty without static voters. */
-function ownVoterHost(settings: Settings): string {
+function ownVoterHost(settings: BrokerSettings): string {
   const own = settings.list('controller.quorum.voters').find((voter) => voter.startsWith(`${settings.intOrNull('node.id')}@`));
   return /@\[?([^\]]*)\]?:\d+$/.exec(own ?? '')?.[1] ?? '';
 }
@@ -77,7 +77,7 @@ export function listenerLimit(
 }
 
 /** Without a map, controller listeners use PLAINTEXT, unless a listener is named after another protocol. */
-function protocolsOf(settings: Settings, controllerListenerNames: readonly string[]): Map<string, string> {
+function protocolsOf(settings: BrokerSettings, controllerListenerNames: readonly string[]): Map<string, string> {
   const protocols = parseProtocolMap(settings.string('listener.security.protocol.map'));
   if (settings.isGiven('listener.security.protocol.map')) return protocols;
   const used = [...controllerListenerNames, ...settings.list('listeners').map(listenerNameOf)];

@@ -10,17 +10,18 @@ import { clientMetricsSettings } from './tables/run-time.js';
 import { groupSettings } from './tables/group.js';
 import { topicSettings } from './tables/topic.js';
 import { tieringProblem } from './tiering.js';
+import type { GroupSettings, TopicSettings } from './typed-settings.js';
 
 export const topicTable: SettingsTable = settingsTable(topicSettings);
 export const groupTable: SettingsTable = settingsTable(groupSettings);
 export const clientMetricsTable: SettingsTable = settingsTable(clientMetricsSettings);
 
 /** The effective settings of a topic. Ignores bad values, which `checkTopicOverrides` reports. */
-export function topicConfig(overrides: Readonly<Record<string, string>>, broker: BrokerConfig): Settings {
+export function topicConfig(overrides: Readonly<Record<string, string>>, broker: BrokerConfig): TopicSettings {
   return effective(topicTable, overrides, broker);
 }
 
-export function groupConfig(overrides: Readonly<Record<string, string>>, broker: BrokerConfig): Settings {
+export function groupConfig(overrides: Readonly<Record<string, string>>, broker: BrokerConfig): GroupSettings {
   return effective(groupTable, overrides, broker);
 }
 

@@ -1,6 +1,6 @@
 /** Rules between the settings of a tiered topic (KIP-405, KIP-950, KIP-1241), with the messages that Kafka puts into responses. */
 import type { ConfigProblem } from './problem.js';
-import type { Settings } from './settings.js';
+import type { BrokerSettings, TopicSettings } from './typed-settings.js';
 
 type Unit = 'ms' | 'bytes';
 
@@ -9,13 +9,17 @@ const NO_LIMIT = -1;
 const units: readonly Unit[] = ['bytes', 'ms'];
 
 /** The effective `local.retention.ms` or `local.retention.bytes` of a topic; -1 means no limit. */
-export function localRetention(topic: Settings, unit: Unit): number {
+export function localRetention(topic: TopicSettings, unit: Unit): number {
   const local = topic.long(`local.retention.${unit}`);
   return local === SAME_AS_RETENTION ? Math.max(NO_LIMIT, topic.long(`retention.${unit}`)) : local;
 }
 
 /** @param before the settings of the topic before the change */
-export function tieringProblem(topic: Settings, broker: Settings, before: Readonly<Record<string, string>>): ConfigProblem | null {
+export function tieringProblem(
+  topic: TopicSettings,
+  broker: BrokerSettings,
+  before: Readonly<Record<string, string>>,
+): ConfigProblem | null {
   if (!topic.boolean('remote.storage.enable')) {
     const wasEnabled = before['remote.storage.enable']?.trim().toLowerCase() === 'true';
     if (!wasEnabled || topic.boolean('remote.log.delete.on.disable')) return null;
@@ -35,22 +39,22 @@ export function tieringProblem(topic: Settings, broker: Settings, before: Readon
   return problems[0] ?? null;
 }
 
-function retentionProblem(topic: Settings, unit: Unit): ConfigProblem | null {
-  const [name, total] = [`local.retention.${unit}`, `retention.${unit}`];
+function retentionProblem(topic: TopicSettings, unit: Unit): ConfigProblem | null {
+  const [name, total] = [`local.retention.${unit}`, `retention.${unit}`] as const;
   if (topic.long(total) < 0) return null;
   if (topic.long(name) === NO_LIMIT) return invalid(topic, name, `Value must not be -1 as ${total} value is set as ${topic.text(total)}.`);
   if (topic.long(name) <= topic.long(total)) return null;
   return invalid(topic, name, `Value must not be more than ${total} property value: ${topic.text(total)}`);
 }
 
-function copyLagProblem(topic: Settings, unit: Unit): ConfigProblem | null {
-  const name = `remote.copy.lag.${unit}`;
+function copyLagProblem(topic: TopicSettings, unit: Unit): ConfigProblem | null {
+  const name = `remote.copy.lag.${unit}` as const;
   const local = localRetention(topic, unit);
   if (local === NO_LIMIT || topic.long(name) <= local) return null;
   return invalid(topic, name, `Value must not exceed local.retention.${unit} (effective value: ${local})`);
 }
 
-function readOnlyProblem(topic: Settings, unit: Unit): ConfigProblem | null {
+function readOnlyProblem(topic: TopicSettings, unit: Unit): ConfigProblem | null {
   const local = topic.long(`local.retention.${unit}`);
   if (!topic.boolean('remote.log.copy.disable') || local === SAME_AS_RETENTION || local === topic.long(`retention.${unit}`)) return null;
   return problem(
@@ -63,6 +67,6 @@ function problem(reason: string): ConfigProblem {
   return { name: 'remote.storage.enable', value: null, reason, allowed: null, origin: null };
 }
 
-function invalid(topic: Settings, name: string, reason: string): ConfigProblem {
+function invalid(topic: TopicSettings, name: string, reason: string): ConfigProblem {
   return { name, value: topic.text(name), reason, allowed: null, origin: null };
 }

@@ -3,7 +3,8 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { Admin } from '@millrace/admin';
-import { problemText, type Settings } from '@millrace/config';
+import { problemText } from '@millrace/config';
+import type { SchemaRegistrySettings } from '@millrace/config/internal';
 import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
 import type { ClientOptions } from '@millrace/network-client';
 import { securityOptions } from '@millrace/network-client/internal/properties';
@@ -171,7 +172,7 @@ interface Prepared {
 }
 
 /** Checks settings and files before anything is opened. */
-async function prepare(settings: Settings, nowMs: number): Promise<Prepared> {
+async function prepare(settings: SchemaRegistrySettings, nowMs: number): Promise<Prepared> {
   try {
     const listeners = settings.list('listeners').map(parseListener);
     if (listeners.length === 0) throw new TypeError('listeners is empty: set it to http://host:port');
@@ -203,7 +204,7 @@ function usersOf(file: string): Users {
 /** Creates or checks the topic and returns the cluster ID. */
 async function openTopic(
   client: ClientOptions & { platform: Platform },
-  settings: Settings,
+  settings: SchemaRegistrySettings,
   configs: Readonly<Record<string, string>>,
   signal?: AbortSignal,
 ): Promise<string> {
@@ -232,7 +233,7 @@ async function openTopic(
   }
 }
 
-function rulesOf(settings: Settings): RegistryRules {
+function rulesOf(settings: SchemaRegistrySettings): RegistryRules {
   return {
     compatibilityLevel: compatibilityLevel(settings.string('schema.compatibility.level')) ?? 'BACKWARD',
     validateFields: settings.boolean('schema.validate.fields'),
@@ -243,7 +244,12 @@ function rulesOf(settings: Settings): RegistryRules {
   };
 }
 
-function electionOf(settings: Settings, client: ClientOptions & { platform: Platform }, first: HttpListener, port: number): GroupElection {
+function electionOf(
+  settings: SchemaRegistrySettings,
+  client: ClientOptions & { platform: Platform },
+  first: HttpListener,
+  port: number,
+): GroupElection {
   return new GroupElection({
     client,
     groupId: settings.string('schema.registry.group.id'),
@@ -267,7 +273,7 @@ interface Started {
   readonly timers: Platform['timers'];
 }
 
-function serverSettings(settings: Settings, { tls }: Prepared, { scheme }: HttpListener, started: Started): ServerSettings {
+function serverSettings(settings: SchemaRegistrySettings, { tls }: Prepared, { scheme }: HttpListener, started: Started): ServerSettings {
   const origin = settings.string('access.control.allow.origin');
   return {
     service: serviceSettings(settings, tls, started),
@@ -283,8 +289,12 @@ function serverSettings(settings: Settings, { tls }: Prepared, { scheme }: HttpL
   };
 }
 
-function serviceSettings(settings: Settings, tls: Prepared['tls'], { clusterId, exporterSecrets, timers }: Started): ServiceSettings {
-  const paging = (what: string): { default: number; max: number } => ({
+function serviceSettings(
+  settings: SchemaRegistrySettings,
+  tls: Prepared['tls'],
+  { clusterId, exporterSecrets, timers }: Started,
+): ServiceSettings {
+  const paging = (what: 'schema' | 'subject' | 'subject.version' | 'context'): { default: number; max: number } => ({
     default: settings.int(`${what}.search.default.limit`),
     max: settings.int(`${what}.search.max.limit`),
   });

@@ -1,5 +1,6 @@
 /** Translates Kafka's client properties into the options of our clients. */
 import { givenRecord, problemText, readSettings, type Settings, type SettingsTable } from '@millrace/config';
+import type { ClientSettings } from '@millrace/config/internal';
 import type { OptionRow } from '@millrace/config/internal/options';
 import { type ClientOptions, clientOptionTable } from '@millrace/network-client';
 import { scalarOptions, securityOptions } from '@millrace/network-client/internal/properties';
@@ -29,7 +30,7 @@ const dependent = [
 ];
 
 /** The options that all clients share, and the numbers and switches in the table of one client. */
-export function clientOptions(settings: Settings, table: Readonly<Record<string, OptionRow>> = clientOptionTable): ClientOptions {
+export function clientOptions(settings: ClientSettings, table: Readonly<Record<string, OptionRow>> = clientOptionTable): ClientOptions {
   return {
     ...scalarOptions(table, (name, row) => {
       if (!['number', 'boolean'].includes(typeof row.default) || dependent.includes(name)) return null;

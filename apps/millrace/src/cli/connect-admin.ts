@@ -1,12 +1,13 @@
 /** Makes the admin client from Kafka's properties. `withAdmin` loads this file on first use. */
 import { Admin, adminOptionTable } from '@millrace/admin';
 import { adminTable } from '@millrace/config';
+import type { AdminSettings } from '@millrace/config/internal';
 import type { Platform } from '@millrace/platform';
 import { clientOptions, clientSettings } from './client-settings.js';
 export { watchConnections } from './connection-watch.js';
 
 export function connectAdmin(properties: Readonly<Record<string, string>>, platform: Platform): Admin {
-  const settings = clientSettings(adminTable, properties);
+  const settings: AdminSettings = clientSettings(adminTable, properties);
   const bootstrapControllers = settings.list('bootstrap.controllers');
   const { bootstrapServers = [], ...options } = clientOptions(settings, adminOptionTable);
   return new Admin({ ...options, ...(bootstrapControllers.length === 0 ? { bootstrapServers } : { bootstrapControllers }), platform });

@@ -2,7 +2,8 @@
  * The login to Amazon MSK with IAM, from the properties that AWS documents for Java. MSK takes IAM by OAUTHBEARER on the same port, so
  * both forms of them become that. AWS's signer makes the tokens. Users install it themselves, because it brings much of AWS's SDK.
  */
-import { parseJaasConfig, type Settings } from '@millrace/config';
+import { parseJaasConfig } from '@millrace/config';
+import type { ClientSettings } from '@millrace/config/internal';
 import type { ClientOptions } from '@millrace/network-client';
 import { ToolError } from './tool.js';
 
@@ -18,7 +19,7 @@ type Signer = Record<
 
 /** Returns undefined if the settings name another login, or none. @throws ToolError */
 export function mskLogin(
-  settings: Settings,
+  settings: ClientSettings,
   environment: Readonly<Record<string, string | undefined>>,
   load: (name: string) => Promise<Signer> = (name) => import(name),
 ): ClientOptions['sasl'] {
@@ -48,7 +49,7 @@ export function mskLogin(
 }
 
 /** The options of the login module. Ignoring one could log in as somebody else, so those that the signer lacks are refused. */
-function identityOf(settings: Settings, region: string): Record<string, string> {
+function identityOf(settings: ClientSettings, region: string): Record<string, string> {
   const identity: Record<string, string> = {};
   const alwaysSo = new Map([
     ['awsStsRegion', region],
@@ -69,7 +70,7 @@ function identityOf(settings: Settings, region: string): Record<string, string> 
   return identity;
 }
 
-function moduleOptions(settings: Settings): ReadonlyMap<string, string> {
+function moduleOptions(settings: ClientSettings): ReadonlyMap<string, string> {
   const text = settings.stringOrNull(JAAS);
   try {
     return text === null ? new Map() : parseJaasConfig(text).options;

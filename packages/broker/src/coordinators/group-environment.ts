@@ -1,5 +1,6 @@
 /** What group coordinators see of the cluster: topics with the racks of their replicas, and the settings of groups. */
-import { type BrokerConfig, groupConfig, type Settings } from '@millrace/config';
+import { type BrokerConfig, groupConfig } from '@millrace/config';
+import type { GroupSettings as SettingsOfGroup } from '@millrace/config/internal';
 import type { GroupTopic, GroupTopics } from '@millrace/coordinator';
 import { ConfigResourceType, type MetadataImage, type TopicImage } from '@millrace/metadata';
 
@@ -49,14 +50,14 @@ function groupTopic(topic: TopicImage, { brokers }: MetadataImage): GroupTopic {
 export class GroupSettings {
   readonly #image: () => MetadataImage;
   readonly #broker: () => BrokerConfig;
-  #current: { readonly broker: BrokerConfig; readonly byOverrides: WeakMap<ReadonlyMap<string, string>, Settings> } | null = null;
+  #current: { readonly broker: BrokerConfig; readonly byOverrides: WeakMap<ReadonlyMap<string, string>, SettingsOfGroup> } | null = null;
 
   constructor(image: () => MetadataImage, broker: () => BrokerConfig) {
     this.#image = image;
     this.#broker = broker;
   }
 
-  of(groupId: string): Settings {
+  of(groupId: string): SettingsOfGroup {
     const broker = this.#broker();
     if (this.#current?.broker !== broker) this.#current = { broker, byOverrides: new WeakMap() };
     const overrides = this.#image().configValues(ConfigResourceType.GROUP, groupId);

@@ -1,8 +1,9 @@
 /** Converts settings to those of the logs and of the log cleaner. */
-import { type BrokerConfig, localRetention, type Settings, topicConfig } from '@millrace/config';
+import { type BrokerConfig, localRetention, topicConfig } from '@millrace/config';
+import type { TopicSettings } from '@millrace/config/internal';
 import type { LogCleanerSettings, LogConfig, TieringConfig } from '@millrace/storage';
 
-export function logConfig(topic: Settings, broker: BrokerConfig): LogConfig {
+export function logConfig(topic: TopicSettings, broker: BrokerConfig): LogConfig {
   const policy = topic.list('cleanup.policy');
   return {
     segmentBytes: topic.intOrNull('internal.segment.bytes') ?? topic.int('segment.bytes'),
@@ -44,7 +45,7 @@ export function loadedLogConfig(broker: BrokerConfig): LogConfig {
   return { ...config, tiering: { localRetentionMs: -1, localRetentionBytes: -1, isCopyDisabled: true, copyLagMs: 0, copyLagBytes: 0 } };
 }
 
-function tieringConfig(topic: Settings): TieringConfig {
+function tieringConfig(topic: TopicSettings): TieringConfig {
   const lag = (unit: 'ms' | 'bytes'): number => {
     const given = topic.long(`remote.copy.lag.${unit}`);
     return given === -1 ? localRetention(topic, unit) : given;
@@ -72,7 +73,7 @@ export function logCleanerSettings(config: BrokerConfig): LogCleanerSettings {
 
 const compressionTypes = ['producer', 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
-function compressionLevel(topic: Settings): number | null {
+function compressionLevel(topic: TopicSettings): number | null {
   const codec = topic.string('compression.type');
   return ['gzip', 'lz4', 'zstd'].includes(codec) ? topic.int(`compression.${codec}.level`) : null;
 }

@@ -131,7 +131,10 @@ function quorumListener({ authorizer, health, stops }: NodeBase, subscribers: Sh
 /** @param local the controller of this node; null on a node that is only a broker */
 export function nodeServices(shared: SharedParts, local: ActiveController | null, servesMetrics: boolean): NodeServices {
   const { platform, config, clusterId, logs, quorum, quorumPeers, toControllers, dynamicConfig, logLevels, changes, authorizer } = shared;
-  const windows = (prefix: string) => ({ count: config.int(`${prefix}.num`), ms: config.int(`${prefix}.size.seconds`) * 1000 });
+  const windows = (prefix: 'quota.window' | 'controller.quota.window') => ({
+    count: config.int(`${prefix}.num`),
+    ms: config.int(`${prefix}.size.seconds`) * 1000,
+  });
   const quotaOptions = { windows: windows('quota.window'), mutationWindows: windows('controller.quota.window') };
   const clientQuotas = new ClientQuotas(platform, quotaOptions, () => quorum.image);
   const controller = new ControllerChannel(toControllers, quorum, quorumPeers, local, dynamicConfig, clientQuotas, {

@@ -201,7 +201,7 @@ async function openMetricsPort(
 }
 
 function compressesWithZstd(config: BrokerConfig): boolean {
-  const codecs = ['offsets.topic.compression.codec', 'share.coordinator.state.topic.compression.codec'];
+  const codecs = ['offsets.topic.compression.codec', 'share.coordinator.state.topic.compression.codec'] as const;
   return config.string('compression.type') === 'zstd' || codecs.some((name) => config.int(name) === ZSTD);
 }
 

@@ -33,9 +33,11 @@ export interface ReplicationThrottles {
   readonly alterLogDirs: ReplicationQuota;
 }
 
+type Prefix = '' | 'alter.log.dirs.';
+
 /** The rates are only in the metadata, for this broker or for all. They are read for each check, because they change during a reassignment. */
 export function replicationThrottles(config: BrokerConfig, image: () => MetadataImage): ReplicationThrottles {
-  const windowsOf = (prefix: string): QuotaWindows => ({
+  const windowsOf = (prefix: Prefix): QuotaWindows => ({
     count: config.int(`${prefix}replication.quota.window.num`),
     ms: config.int(`${prefix}replication.quota.window.size.seconds`) * 1000,
   });
@@ -43,7 +45,7 @@ export function replicationThrottles(config: BrokerConfig, image: () => Metadata
     const own = image().configValues(ConfigResourceType.BROKER, String(config.nodeId)).get(name);
     return Number(own ?? image().configValues(ConfigResourceType.BROKER, '').get(name) ?? Infinity);
   };
-  const quota = (name: string, prefix = ''): ReplicationQuota => new ReplicationQuota(windowsOf(prefix), () => rateOf(name));
+  const quota = (name: string, prefix: Prefix = ''): ReplicationQuota => new ReplicationQuota(windowsOf(prefix), () => rateOf(name));
   return {
     leader: quota('leader.replication.throttled.rate'),
     follower: quota('follower.replication.throttled.rate'),

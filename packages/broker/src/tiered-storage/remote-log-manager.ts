@@ -256,7 +256,7 @@ export class RemoteLogManager {
   }
 
   #quota(kind: 'copy' | 'fetch'): ReplicationQuota {
-    const prefix = `remote.log.manager.${kind}`;
+    const prefix = `remote.log.manager.${kind}` as const;
     const windows = {
       count: this.#config.int(`${prefix}.quota.window.num`),
       ms: this.#config.int(`${prefix}.quota.window.size.seconds`) * 1000,

@@ -1,4 +1,4 @@
-import type { Settings } from '@millrace/config';
+import type { GroupSettings } from '@millrace/config/internal';
 import type { GroupConfig } from './group-config.js';
 
 /** A topic as the coordinator sees it. The object stays the same until the topic or a rack of its replicas changes. */
@@ -23,7 +23,7 @@ export interface GroupTopics {
 export interface GroupEnvironment extends GroupConfig {
   readonly topics: () => GroupTopics;
   /** The effective settings of a group, such as `consumer.session.timeout.ms`. */
-  readonly settingsOf: (groupId: string) => Settings;
+  readonly settingsOf: (groupId: string) => GroupSettings;
 }
 
 /** A cluster without topics. */

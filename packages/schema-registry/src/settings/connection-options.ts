@@ -1,11 +1,11 @@
 /** The options for connections to brokers, which all clients of the registry share. */
-import type { Settings } from '@millrace/config';
+import type { SchemaRegistrySettings } from '@millrace/config/internal';
 import type { ClientOptions } from '@millrace/network-client';
 
 /** The longest delay of a timer. Java's clients also take Long.MAX_VALUE for "never". */
 const MAX_MS = 0x7fff_ffff;
 
-export function connectionOptions(settings: Settings): Partial<ClientOptions> {
+export function connectionOptions(settings: SchemaRegistrySettings): Partial<ClientOptions> {
   const ms = (name: string, least: number): number => Math.min(Math.max(settings.long(`kafkastore.${name}`), least), MAX_MS);
   return {
     connectionsMaxIdleMs: settings.long('kafkastore.connections.max.idle.ms') < 0 ? -1 : ms('connections.max.idle.ms', 1),

@@ -8,9 +8,9 @@ import {
   settingTexts,
   type ConfigProblem,
   type Given,
-  type Settings,
   type SettingValues,
 } from '@millrace/config';
+import type { SchemaRegistrySettings } from '@millrace/config/internal';
 import { nodeFiles, type Files } from '@millrace/platform';
 import { decodeText, type TextKind } from '@millrace/text/decode-text';
 
@@ -28,7 +28,7 @@ export interface SettingsSources {
 }
 
 export interface LoadedSettings {
-  readonly settings: Settings;
+  readonly settings: SchemaRegistrySettings;
   /** `kafkastore.topic.config.*` */
   readonly topicConfigs: Readonly<Record<string, string>>;
   /** Logged once at start. */
@@ -105,7 +105,7 @@ const protectionSettings = /^confluent\.schema\.registry\.auth|^ssl\.spire\.|^ka
 const extensionClass = /^(?:schema\.registry\.)?resource\.extension\.class$/;
 
 /** A registry must never start without protection if the settings ask for it. */
-function unprotected(settings: Settings, given: ReadonlyMap<string, Given>, unknown: readonly string[]): ConfigProblem[] {
+function unprotected(settings: SchemaRegistrySettings, given: ReadonlyMap<string, Given>, unknown: readonly string[]): ConfigProblem[] {
   const problem = (name: string, reason: string): ConfigProblem => ({
     name,
     value: settings.text(name),

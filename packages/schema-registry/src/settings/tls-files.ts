@@ -1,7 +1,7 @@
 /** The keys and certificates of the registry, for its https listeners and for requests to other instances. */
 import { readFileSync } from 'node:fs';
 import { checkServerIdentity, type ConnectionOptions, type SecureContextOptions } from 'node:tls';
-import type { Settings } from '@millrace/config';
+import type { SchemaRegistrySettings } from '@millrace/config/internal';
 
 /** For a server. */
 export interface TlsFiles extends SecureContextOptions {
@@ -21,13 +21,13 @@ export interface RegistryTls {
 export type ClientAuthentication = 'NONE' | 'REQUESTED' | 'REQUIRED';
 
 /** `ssl.client.auth` is the older setting. */
-export function clientAuthentication(settings: Settings): ClientAuthentication {
+export function clientAuthentication(settings: SchemaRegistrySettings): ClientAuthentication {
   if (!settings.isGiven('ssl.client.authentication') && settings.boolean('ssl.client.auth')) return 'REQUIRED';
   return settings.string('ssl.client.authentication') as ClientAuthentication;
 }
 
 /** @throws KeyStoreError naming the setting and what is wrong with its file */
-export async function registryTls(settings: Settings, nowMs: number): Promise<RegistryTls> {
+export async function registryTls(settings: SchemaRegistrySettings, nowMs: number): Promise<RegistryTls> {
   const stores = await readStores(settings, nowMs);
   const clients = clientAuthentication(settings);
   const checksNames = settings.string('ssl.endpoint.identification.algorithm') !== '';
@@ -37,7 +37,7 @@ export async function registryTls(settings: Settings, nowMs: number): Promise<Re
   };
 }
 
-async function readStores(settings: Settings, nowMs: number): Promise<SecureContextOptions> {
+async function readStores(settings: SchemaRegistrySettings, nowMs: number): Promise<SecureContextOptions> {
   const isNeeded = ['ssl.keystore.location', 'ssl.truststore.location', 'ssl.enabled.protocols', 'ssl.cipher.suites'].some(
     settings.isGiven,
   );

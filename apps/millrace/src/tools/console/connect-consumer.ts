@@ -1,5 +1,6 @@
 /** A consumer with the settings of Kafka's properties. */
-import { consumerTable, type Settings } from '@millrace/config';
+import { consumerTable } from '@millrace/config';
+import type { ConsumerSettings } from '@millrace/config/internal';
 import {
   Consumer,
   ShareConsumer,
@@ -73,7 +74,7 @@ async function assign(consumer: Consumer, topic: string, partition: number | nul
   else for (const one of partitions) consumer.seek(one, from);
 }
 
-export function consumerOptions(settings: Settings): ConsumerOptions {
+export function consumerOptions(settings: ConsumerSettings): ConsumerOptions {
   const groupId = settings.stringOrNull('group.id');
   const groupInstanceId = settings.stringOrNull('group.instance.id');
   const isClassic = settings.string('group.protocol').toLowerCase() === 'classic';
@@ -126,7 +127,7 @@ const notForShareGroups = [
   'group.remote.assignor',
 ];
 
-export function shareConsumerOptions(settings: Settings): ShareConsumerOptions {
+export function shareConsumerOptions(settings: ConsumerSettings): ShareConsumerOptions {
   for (const name of notForShareGroups) if (settings.isGiven(name)) throw new ToolError(`${name} cannot be set when using a share group.`);
   return {
     ...clientOptions(settings, shareConsumerOptionTable),

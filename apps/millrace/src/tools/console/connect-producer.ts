@@ -1,5 +1,6 @@
 /** A producer with the settings of Kafka's properties. */
-import { producerTable, type Settings } from '@millrace/config';
+import { producerTable } from '@millrace/config';
+import type { ProducerSettings } from '@millrace/config/internal';
 import type { Platform } from '@millrace/platform';
 import { Producer, type ProducerOptions, producerOptionTable } from '@millrace/producer';
 import { clientOptions, clientSettings, timerMs } from '../../cli/client-settings.js';
@@ -17,10 +18,10 @@ export function connectProducer(properties: Readonly<Record<string, string>>, pl
 }
 
 /** Sets `enableIdempotence` only if it was given: by default, it depends on `acks`, as in Kafka. */
-export function producerOptions(settings: Settings): ProducerOptions {
+export function producerOptions(settings: ProducerSettings): ProducerOptions {
   const acks = { '0': 0, '1': 1, '-1': 'all', all: 'all' } as const;
   const codec = settings.string('compression.type') as NonNullable<ProducerOptions['compression']>;
-  const level = codec === 'none' || codec === 'snappy' ? null : settings.int(`compression.${codec}.level`);
+  const level = codec === 'none' || codec === 'snappy' ? null : (`compression.${codec}.level` as const);
   const lingerMs = settings.long('linger.ms');
   const requestTimeoutMs = settings.int('request.timeout.ms');
   const deliveryTimeoutMs = settings.int('delivery.timeout.ms');
@@ -34,7 +35,7 @@ export function producerOptions(settings: Settings): ProducerOptions {
     acks: acks[settings.string('acks') as keyof typeof acks],
     ...(settings.isGiven('enable.idempotence') && { enableIdempotence: settings.boolean('enable.idempotence') }),
     compression: codec,
-    ...(level !== null && settings.isGiven(`compression.${codec}.level`) && { compressionLevel: level }),
+    ...(level !== null && settings.isGiven(level) && { compressionLevel: settings.int(level) }),
     deliveryTimeoutMs: Math.max(deliveryTimeoutMs, lingerMs + requestTimeoutMs),
     metadataMaxIdleMs: timerMs(settings, 'metadata.max.idle.ms'),
     partitionerAvailabilityTimeoutMs: timerMs(settings, 'partitioner.availability.timeout.ms'),
@@ -43,7 +44,7 @@ export function producerOptions(settings: Settings): ProducerOptions {
 }
 
 /** Ignoring a class would put records in other partitions than those of the application that has it. */
-function partitioning(settings: Settings): Pick<ProducerOptions, 'partitioner' | 'partitionerIgnoreKeys'> {
+function partitioning(settings: ProducerSettings): Pick<ProducerOptions, 'partitioner' | 'partitionerIgnoreKeys'> {
   const className = settings.text('partitioner.class') ?? '';
   const name = className.replace(/^org\.apache\.kafka\.clients\.producer\.(internals\.)?/, '');
   if (name === '') return { partitionerIgnoreKeys: settings.boolean('partitioner.ignore.keys') };

@@ -1,6 +1,7 @@
 /** What the tools that put load on a cluster share: their clients, Ctrl-C, the pace of sending, and the table of metrics. */
 import { Admin } from '@millrace/admin';
 import { adminTable, consumerTable, producerTable } from '@millrace/config';
+import type { ProducerSettings } from '@millrace/config/internal';
 import { Consumer, type RebalanceListener } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
@@ -47,7 +48,7 @@ export async function withLoad(
     platform,
     signal: stopping.signal,
     producer(overrides) {
-      const settings = clientSettings(producerTable, { ...given, ...overrides });
+      const settings: ProducerSettings = clientSettings(producerTable, { ...given, ...overrides });
       const transactionalId = settings.stringOrNull('transactional.id');
       const transactions =
         transactionalId === null ? {} : { transactionalId, transactionTimeoutMs: settings.int('transaction.timeout.ms') };

@@ -1,4 +1,4 @@
-import type { Settings } from '@millrace/config';
+import type { GroupSettings } from '@millrace/config/internal';
 import type { CoordinatorLogEvent, CoordinatorResponse, Deadline } from '../../coordinator-core.js';
 import type { GroupRecord } from '../../group-records.js';
 import type { CoordinatorRecord } from '../../records.js';
@@ -17,7 +17,7 @@ export class LoggedTurn<Group extends LoggedGroup & { readonly epoch: number }> 
   readonly group: Group;
   readonly now: number;
   readonly topics: GroupTopics;
-  readonly settings: Settings;
+  readonly settings: GroupSettings;
   readonly #records: CoordinatorRecord[] = [];
   readonly #events: GroupEvent[] = [];
   readonly #logEvents: CoordinatorLogEvent[] = [];
