@@ -121,7 +121,7 @@ declare class LeaderEpochs {
   get isDirty(): boolean;
   flush(): Promise<void>;
 }
-interface LoadedLog {
+interface LoadedLog extends LoadedOffsets {
   environment: LogEnvironment;
   directory: string;
   topic: string;
@@ -131,6 +131,8 @@ interface LoadedLog {
   segments: LogSegment[];
   leaderEpochs: LeaderEpochs;
   producerState: ProducerState;
+}
+interface LoadedOffsets {
   logStartOffset: number;
   logEndOffset: number;
   recoveryPoint: number;
@@ -142,13 +144,6 @@ declare class Log {
   readonly partition: number;
   readonly topicId: string;
   config: LogConfig;
-  logEndOffset: number;
-  writtenOffset: number;
-  flushedOffset: number;
-  logStartOffset: number;
-  recoveryPoint: number;
-  highWatermark: number;
-  cleanedOffset: number;
   copiedOffset: number;
   onCleanedOffsetLowered: (() => void) | null;
   onHighWatermarkLowered: (() => void) | null;
@@ -156,9 +151,7 @@ declare class Log {
   onFailed: ((log: Log, error: StorageError) => void) | null;
   onTakenBack: (() => void) | null;
   onDiskFull: (() => void) | null;
-  failure: StorageError | null;
   space: DiskSpace | null;
-  isWaitingForRoom: boolean;
   lastFlushMs: number;
   readonly environment: LogEnvironment;
   readonly segments: LogSegments;
@@ -171,10 +164,19 @@ declare class Log {
   readonly removals: RemovalQueue;
   hasNewNames: boolean;
   syncCreation: (() => Promise<void>) | null;
-  truncations: number;
   compressionRatio: number;
   rollLimits: RollLimits;
   constructor(loaded: LoadedLog);
+  get logStartOffset(): number;
+  get logEndOffset(): number;
+  get writtenOffset(): number;
+  get flushedOffset(): number;
+  get recoveryPoint(): number;
+  get highWatermark(): number;
+  get cleanedOffset(): number;
+  get failure(): StorageError | null;
+  get isWaitingForRoom(): boolean;
+  get truncations(): number;
   get directory(): string;
   get files(): Files;
   get localLogStartOffset(): number;

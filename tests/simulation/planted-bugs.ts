@@ -78,6 +78,11 @@ const probe = await openProbe();
 const producerState = Object.getPrototypeOf(probe.producerState) as ProducerState;
 const logSegment = Object.getPrototypeOf(probe.segments.active) as LogSegment;
 
+/** The package keeps the offsets of a log under a symbol that it does not export. */
+function offsetsOf(log: Log): Record<'endChecks' | 'noteWritten' | 'lowerHighWatermark', (offset?: number) => void> {
+  return Reflect.get(log, Object.getOwnPropertySymbols(log)[0]!);
+}
+
 export const plantedBugs: readonly PlantedBug[] = [
   {
     name: 'what is appended is acknowledged before it is written',
@@ -89,7 +94,9 @@ export const plantedBugs: readonly PlantedBug[] = [
         (append) =>
           function (this: Log, batch, options) {
             const result = append.call(this, batch, options);
-            this.writtenOffset = this.logEndOffset;
+            // The simulation must find this bug without the help of the log's own checks.
+            offsetsOf(this).endChecks();
+            offsetsOf(this).noteWritten(this.logEndOffset);
             this.onWritten?.(this);
             return result;
           },
@@ -120,7 +127,7 @@ export const plantedBugs: readonly PlantedBug[] = [
         (update) =>
           function (this: Log, offset) {
             const moved = update.call(this, offset);
-            if (++calls % 50 === 0 && this.highWatermark > this.logStartOffset) this.highWatermark--;
+            if (++calls % 50 === 0 && this.highWatermark > this.logStartOffset) offsetsOf(this).lowerHighWatermark(this.highWatermark - 1);
             return moved;
           },
       );

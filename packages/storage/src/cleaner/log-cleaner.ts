@@ -6,6 +6,7 @@ import { FileError, type Timer } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import type { LogDirectory } from '../directory/log-directory.js';
 import type { LogEnvironment } from '../log/log-config.js';
+import { ownOffsets } from '../log/log-offsets.js';
 import type { Log } from '../log/log.js';
 import { type CleanableRange, cleanableRange } from './cleanable-range.js';
 import { CleaningAborted, type CleaningResult, cleanLog, lacksRoom } from './clean-log.js';
@@ -186,7 +187,7 @@ export class LogCleaner {
       await log.flush();
       if (!(await directory.checkpointRecoveryPoints())) return false;
       const result = await this.#run(log, range);
-      log.cleanedOffset = result.cleanedOffset;
+      log[ownOffsets].noteCleaned(result.cleanedOffset);
       await directory.checkpointCleanedOffsets();
       this.#note(result, clock.monotonic() - startMs);
       const { bytesRead, bytesWritten, cleanedOffset } = result;

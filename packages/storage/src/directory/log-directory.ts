@@ -1,5 +1,6 @@
 /** One of the directories in `log.dirs`: its lock, its owner, the logs in it and their checkpoints. */
 import type { FileLock } from '@millrace/platform';
+import { ownOffsets } from '../log/log-offsets.js';
 import type { Log } from '../log/log.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { loadSteps, type OpenLogOptions } from '../recovery/load-log.js';
@@ -143,7 +144,8 @@ export class LogDirectory {
         logStartOffset: logStartOffsets.get(name) ?? 0,
         highWatermark: highWatermarks.get(name) ?? 0,
       });
-      log.cleanedOffset = cleanedOffsets.get(name) ?? 0;
+      const cleanedOffset = cleanedOffsets.get(name) ?? 0;
+      if (cleanedOffset <= log.logEndOffset) log[ownOffsets].noteCleaned(cleanedOffset);
       // An empty log may never have been flushed: its files exist, but a power failure would take them and the records that follow.
       if (!this.wasClosed || log.logEndOffset === 0) this.#syncCreationLater(log);
       this.#add(isFuture ? this.futureLogs : this.logs, name, log);
@@ -153,9 +155,7 @@ export class LogDirectory {
     for (const [name, log] of [...this.logs, ...this.futureLogs]) {
       if ((recoveryPoints.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#recoveryPoints, log);
       if ((highWatermarks.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#highWatermarks, log);
-      if (log.cleanedOffset <= log.logEndOffset) continue;
-      log.cleanedOffset = 0;
-      renewBeforeWrites(this.#cleanedOffsets, log);
+      if ((cleanedOffsets.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#cleanedOffsets, log);
     }
   }
 

@@ -1,5 +1,6 @@
 /** All logs of a node, in all its log directories: loads, creates and deletes them, and runs their periodic work. */
 import type { Timer } from '@millrace/platform';
+import { ownOffsets } from '../log/log-offsets.js';
 import type { Log } from '../log/log.js';
 import { defaultLogConfig, type LogConfig, type LogEnvironment } from '../log/log-config.js';
 import { asStorageError, StorageError } from '../storage-error.js';
@@ -270,7 +271,7 @@ export class LogManager {
     const from = this.#mustHave(current);
     this.#mustHave(future).promote(future);
     // Until the new name is durable, a loss of power brings back the current log.
-    future.flushedOffset = Math.min(future.flushedOffset, current.flushedOffset);
+    future[ownOffsets].lowerFlushed(current.flushedOffset);
     this.#logs.set(logDirectoryName(future.topic, future.partition), future);
     return this.#removeReplaced(from, current, future);
   }

@@ -15,6 +15,7 @@ import { numberOfRaw } from '../raw-int64.js';
 import { firstOffsetOf, hasProducerId, lastOffsetOf, leaderEpochOf, maxTimestampOf } from '../segment/batch-fields.js';
 import { appended, refused, type AppendOptions, type AppendResult } from './append-result.js';
 import { checkBatch, checkConformed, conformBatch } from './batch-checks.js';
+import { ownOffsets } from './log-offsets.js';
 import { restartAt } from './log-truncation.js';
 import type { Log } from './log.js';
 
@@ -131,6 +132,6 @@ function appendBatch(log: Log, batch: Uint8Array, now: number, onStored?: () => 
     if (completed?.aborted === true) segment.transactionIndex.append(completed);
   }
   log.producerState.endOffset = lastOffset + 1;
-  log.logEndOffset = lastOffset + 1;
+  log[ownOffsets].noteAppended(lastOffset + 1);
   log.writer.enqueue(segment);
 }

@@ -2,6 +2,7 @@
 import { sleep } from '@millrace/platform/internal/waiting';
 import type { LogSegment } from '../segment/log-segment.js';
 import { isDiskFull } from '../storage-error.js';
+import { ownOffsets } from './log-offsets.js';
 import type { TieringConfig } from './log-tiering.js';
 import type { Log } from './log.js';
 
@@ -114,7 +115,7 @@ function deleteWhile({ log, makeStartDurable }: Pass, reason: string, maxSegment
     log.removals.remove(segment, log.config.fileDeleteDelayMs);
     log.producerState.snapshots.remove(segment.baseOffset);
   }
-  if (start > log.logStartOffset && log.config.tiering === null) log.logStartOffset = start;
+  if (start > log.logStartOffset && log.config.tiering === null) log[ownOffsets].deleteBefore(start);
   log.leaderEpochs.truncateFromStart(log.logStartOffset);
   return count;
 }

@@ -7,6 +7,7 @@
 import { ErrorCode } from '@millrace/protocol';
 import { encodeProducerSnapshot } from '../producer-state/producer-snapshot.js';
 import type { EpochEntry } from './leader-epochs.js';
+import { ownOffsets } from './log-offsets.js';
 import type { LogRead, ReadOptions } from './log-reader.js';
 import type { Log } from './log.js';
 
@@ -51,7 +52,7 @@ export function readRemote(log: Log, offset: number, bound: number, maxBytes: nu
 
 /** The topic is no longer tiered, so the log starts at its first local record. */
 export function endTiering(log: Log): void {
-  log.logStartOffset = log.localLogStartOffset;
+  log[ownOffsets].forgetRemote(log.localLogStartOffset);
   log.leaderEpochs.truncateFromStart(log.logStartOffset);
   log.copiedOffset = 0;
 }
@@ -93,7 +94,7 @@ export function restartAfterRemote(log: Log, { offset, logStartOffset, leaderEpo
       await files.syncDirectoryAsync(log.directory);
       await active.makeNameDurableAsync();
     });
-    log.logEndOffset = log.writtenOffset = log.highWatermark = offset;
+    log[ownOffsets].skipRemote(offset);
     producerState.reload(logStartOffset, offset, environment.clock.now(), (error) => {
       throw error;
     });

@@ -6,6 +6,7 @@ import { firstOffsetOf, isLegacy, lastOffsetOf } from '../segment/batch-fields.j
 import { BatchScan } from '../segment/batch-scan.js';
 import type { LogSegment } from '../segment/log-segment.js';
 import { StorageError } from '../storage-error.js';
+import { ownOffsets } from './log-offsets.js';
 import type { Log } from './log.js';
 
 const NO_OFFSET = -1;
@@ -106,7 +107,6 @@ function attempt(log: Log, step: () => void): void {
 /** Ends a segment at `position`, removes the later ones, and makes it the active one. */
 function cutSegments(log: Log, segment: LogSegment, position: number, endOffset: number): void {
   if (removeAfter(log, segment)) log.barrier.add(() => log.files.syncDirectoryAsync(log.directory));
-  log.logEndOffset = endOffset;
   if (log.barrier.isUp && position < segment.size) deferCut(log, segment);
   segment.truncateTo(position, endOffset, !log.barrier.isUp && !log.writer.isWriting(segment));
 }
@@ -147,14 +147,10 @@ function shortenFile(segment: LogSegment): void {
 
 function settleAt(log: Log, offset: number): void {
   log.hasNewNames = true;
-  log.logEndOffset = offset;
   // The end may lie in a gap after the last batch. It is reached when that batch is written.
   const unwritten = log.segments.all.findLast((segment) => segment.pending.length > 0)?.pending.at(-1);
-  if (unwritten === undefined) log.writtenOffset = offset;
-  else unwritten.endOffset = offset;
-  log.flushedOffset = Math.min(log.flushedOffset, offset);
-  log.recoveryPoint = Math.min(log.recoveryPoint, offset);
-  log.highWatermark = Math.min(log.highWatermark, offset);
+  if (unwritten !== undefined) unwritten.endOffset = offset;
+  log[ownOffsets].truncate(offset, unwritten === undefined);
   log.writer.forgetEmpty();
   log.recentBatches.clear();
   log.leaderEpochs.truncateFromEnd(offset);
@@ -190,11 +186,6 @@ export function restartAt(log: Log, offset: number, logStartOffset: number = off
   log.leaderEpochs.clear();
   log.producerState.snapshots.removeWhere(() => true);
   log.producerState.clear(offset);
-  log.logStartOffset = logStartOffset;
-  log.logEndOffset = offset;
-  log.writtenOffset = offset;
-  log.highWatermark = logStartOffset;
-  log.recoveryPoint = Math.min(log.recoveryPoint, offset);
-  log.flushedOffset = Math.min(log.flushedOffset, offset);
+  log[ownOffsets].restart(logStartOffset, offset);
   log.onTruncated(NO_OFFSET);
 }

@@ -16,6 +16,7 @@ import type { LeaderEpochs } from './leader-epochs.js';
 import { appendAsFollower, appendAsLeader } from './log-appender.js';
 import type { LogConfig, LogEnvironment } from './log-config.js';
 import { LogFlusher } from './log-flusher.js';
+import { LogOffsets, ownOffsets, type LoadedOffsets } from './log-offsets.js';
 import { collectAborted, failedRead, readLog, type LogRead, type ReadOptions } from './log-reader.js';
 import { deleteOldSegments, startDeletingOldSegments } from './log-retention.js';
 import { LogSegments } from './log-segments.js';
@@ -29,7 +30,7 @@ import { RemovalQueue } from './removal-queue.js';
 import { WriteBarrier } from './write-barrier.js';
 
 /** What loading found in the directory of the log. */
-export interface LoadedLog {
+export interface LoadedLog extends LoadedOffsets {
   environment: LogEnvironment;
   directory: string;
   topic: string;
@@ -40,11 +41,6 @@ export interface LoadedLog {
   segments: LogSegment[];
   leaderEpochs: LeaderEpochs;
   producerState: ProducerState;
-  logStartOffset: number;
-  logEndOffset: number;
-  recoveryPoint: number;
-  flushedOffset: number;
-  highWatermark: number;
 }
 
 export class Log {
@@ -52,16 +48,7 @@ export class Log {
   readonly partition: number;
   readonly topicId: string;
   config: LogConfig;
-  logEndOffset: number;
-  writtenOffset: number;
-  flushedOffset: number;
-  logStartOffset: number;
-  /** Recovery after a crash starts here: everything before is durable. */
-  recoveryPoint: number;
-  highWatermark: number;
-  /** The log cleaner has cleaned everything before this offset. */
-  cleanedOffset = 0;
-  /** The local records before this offset have a finished and recorded copy in remote storage. */
+  /** Tiered storage reports here that the local records before this offset have a finished and recorded copy. */
   copiedOffset = 0;
   /** Called when a truncation lowered `cleanedOffset`. */
   onCleanedOffsetLowered: (() => void) | null = null;
@@ -75,14 +62,13 @@ export class Log {
   onTakenBack: (() => void) | null = null;
   /** Called each time that a write finds no room. The records stay in the log, and are written when there is room. */
   onDiskFull: (() => void) | null = null;
-  failure: StorageError | null = null;
   /** The disk of the log. Without it, a full disk fails the log like any other error. */
   space: DiskSpace | null = null;
-  /** Whether a write found no room, and the files do not have everything yet. The log refuses appends meanwhile. */
-  isWaitingForRoom = false;
   lastFlushMs: number;
 
-  // The rest is public only for the other files of this folder.
+  // The rest is public only for the other files of this package.
+  /** @internal */
+  readonly [ownOffsets]: LogOffsets;
   readonly environment: LogEnvironment;
   readonly segments: LogSegments;
   readonly leaderEpochs: LeaderEpochs;
@@ -96,7 +82,6 @@ export class Log {
   hasNewNames = false;
   /** Syncs what identifies a new log. The first flush calls it, because without that its records would be lost with it. Null afterwards. */
   syncCreation: (() => Promise<void>) | null = null;
-  truncations = 0;
   /** How well the last large batch was compressed. It tells how large the next one is before it is decompressed. */
   compressionRatio = 4;
   /** When the next append starts a new segment. */
@@ -106,6 +91,9 @@ export class Log {
   readonly #writtenWaiters = new OffsetWaiters<Error | null>(null);
   readonly #flushedWaiters = new OffsetWaiters<Error | null>(null);
   #isClosed = false;
+  #failure: StorageError | null = null;
+  #isWaitingForRoom = false;
+  #truncations = 0;
   /** A failed log can still be read, but which transactions are open may be lost with its files. */
   #stableBeforeFailure = Infinity;
 
@@ -119,12 +107,7 @@ export class Log {
     this.segments = new LogSegments(loaded.segments);
     this.leaderEpochs = loaded.leaderEpochs;
     this.producerState = loaded.producerState;
-    this.logStartOffset = loaded.logStartOffset;
-    this.logEndOffset = loaded.logEndOffset;
-    this.writtenOffset = loaded.logEndOffset;
-    this.recoveryPoint = loaded.recoveryPoint;
-    this.flushedOffset = loaded.flushedOffset;
-    this.highWatermark = loaded.highWatermark;
+    this[ownOffsets] = new LogOffsets(`${loaded.topic}-${loaded.partition}`, loaded);
     this.producerState.transactions.onHighWatermark(loaded.highWatermark);
     this.lastFlushMs = loaded.environment.clock.now();
     this.removals = new RemovalQueue(loaded.environment);
@@ -136,6 +119,49 @@ export class Log {
       onWriteFailed: (error) => this.#noteWriteFailed(error),
     });
     this.updateConfig(loaded.config);
+  }
+
+  get logStartOffset(): number {
+    return this[ownOffsets].start;
+  }
+
+  get logEndOffset(): number {
+    return this[ownOffsets].end;
+  }
+
+  get writtenOffset(): number {
+    return this[ownOffsets].written;
+  }
+
+  get flushedOffset(): number {
+    return this[ownOffsets].flushed;
+  }
+
+  /** Recovery after a crash starts here: everything before is durable. */
+  get recoveryPoint(): number {
+    return this[ownOffsets].recoveryPoint;
+  }
+
+  get highWatermark(): number {
+    return this[ownOffsets].highWatermark;
+  }
+
+  /** The log cleaner has cleaned everything before this offset. */
+  get cleanedOffset(): number {
+    return this[ownOffsets].cleaned;
+  }
+
+  get failure(): StorageError | null {
+    return this.#failure;
+  }
+
+  /** Whether a write found no room, and the files do not have everything yet. The log refuses appends meanwhile. */
+  get isWaitingForRoom(): boolean {
+    return this.#isWaitingForRoom;
+  }
+
+  get truncations(): number {
+    return this.#truncations;
   }
 
   get directory(): string {
@@ -256,7 +282,7 @@ export class Log {
   }
 
   #noteWritten(endOffset: number): void {
-    this.writtenOffset = endOffset;
+    this[ownOffsets].noteWritten(endOffset);
     this.#writtenWaiters.reached(endOffset);
     if (endOffset - this.flushedOffset >= this.config.flushMessages || !this.#flusher.tryToMark(this.segments.active))
       this.#flushInBackground();
@@ -285,7 +311,7 @@ export class Log {
     const error = asStorageError(cause, this.#directory);
     space.noteFull(error.message);
     if (!this.isWaitingForRoom) space.retryLater(() => this.#writeAgain(space));
-    this.isWaitingForRoom = true;
+    this.#isWaitingForRoom = true;
     this.#writtenWaiters.fail(this.writtenOffset, error);
     this.#flushedWaiters.fail(this.flushedOffset, error);
     this.onDiskFull?.();
@@ -293,7 +319,7 @@ export class Log {
   }
 
   #writeAgain(space: DiskSpace): void {
-    this.isWaitingForRoom =
+    this.#isWaitingForRoom =
       this.failure === null && !this.#isClosed && (!this.writer.isIdle || this.barrier.isUp || this.#flusher.isRunning);
     if (!this.isWaitingForRoom) return;
     space.retryLater(() => this.#writeAgain(space));
@@ -302,9 +328,8 @@ export class Log {
 
   /** Called by the flusher: everything before this offset is synced. */
   onFlushed(offset: number): void {
+    this[ownOffsets].noteFlushed(offset);
     this.lastFlushMs = this.environment.clock.now();
-    if (offset > this.flushedOffset) this.flushedOffset = offset;
-    if (offset > this.recoveryPoint) this.recoveryPoint = offset;
     this.#flushedWaiters.reached(offset);
     this.onWritten?.(this);
   }
@@ -312,16 +337,16 @@ export class Log {
   /** For truncation. Call it before the files change. */
   lowerHighWatermark(offset: number): void {
     if (offset >= this.highWatermark) return;
-    this.highWatermark = offset;
+    this[ownOffsets].lowerHighWatermark(offset);
     this.onHighWatermarkLowered?.();
   }
 
   /** For truncation. Fails those who wait for an offset after `keptOffset`: it may have other records later. */
   onTruncated(keptOffset: number): void {
-    this.truncations++;
+    this.#truncations++;
     this.copiedOffset = 0;
     if (this.cleanedOffset > this.logEndOffset) {
-      this.cleanedOffset = this.logEndOffset;
+      this[ownOffsets].noteCleaned(this.logEndOffset);
       this.onCleanedOffsetLowered?.();
     }
     const error = new StorageError('io', this.#directory, `truncated to offset ${this.logEndOffset}`);
@@ -337,7 +362,8 @@ export class Log {
     // A flush was under way when the log was deleted. Its files no longer matter.
     if (this.#isClosed) return error;
     this.#stableBeforeFailure = this.lastStableOffset;
-    this.failure = error;
+    this.#failure = error;
+    this[ownOffsets].endChecks();
     this.environment.logger.error('log failed', { topic: this.topic, partition: this.partition, error });
     this.#writtenWaiters.fail(this.writtenOffset, error);
     this.#flushedWaiters.fail(this.flushedOffset, error);
@@ -351,7 +377,7 @@ export class Log {
   updateHighWatermark(offset: number): boolean {
     const moved = Math.min(Math.max(offset, this.logStartOffset), this.logEndOffset);
     if (moved <= this.highWatermark) return false;
-    this.highWatermark = moved;
+    this[ownOffsets].raiseHighWatermark(moved);
     this.producerState.transactions.onHighWatermark(moved);
     return true;
   }
@@ -457,7 +483,7 @@ export class Log {
     if (offset > this.highWatermark)
       throw new RangeError(`${this.#directory}: offset ${offset} is beyond the high watermark ${this.highWatermark}`);
     if (offset <= this.logStartOffset) return false;
-    this.logStartOffset = offset;
+    this[ownOffsets].deleteBefore(offset);
     this.leaderEpochs.truncateFromStart(offset);
     return true;
   }
