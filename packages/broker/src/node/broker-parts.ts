@@ -1,7 +1,7 @@
 /** The parts of a node with the role of a broker: its replicas, its coordinators, and its registration with the controller. */
 import { type BrokerConfig, interNodeLogin } from '@millrace/config';
 import { ConfigResourceType, type MetadataImage, supportsCordonedLogDirs } from '@millrace/metadata';
-import type { Files, Platform } from '@millrace/platform';
+import type { Files, Metrics, Platform } from '@millrace/platform';
 import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
 import { assignReplicasToDirsApi } from '@millrace/protocol/messages/assign-replicas-to-dirs';
 import type { LogDirectory } from '@millrace/storage';
@@ -139,16 +139,25 @@ function brokerServices(
     peers: new BrokerPeers(toBrokers, peerOptions, () => quorum.image),
     throttles,
     streamsTopics: new StreamsTopics(),
-    verifications: new Verifications(platform.metrics),
     producerIds,
     fetchSessions: new FetchSessionCache(config.int('max.incremental.fetch.session.cache.slots'), platform.random),
-    trafficMetrics: new TrafficMetrics(platform.metrics),
-    replicationMetrics: new ReplicationMetrics(platform.metrics),
-    shareMetrics: new ShareMetrics(platform.metrics),
-    delayed: new DelayedOperations(platform.metrics),
+    ...brokerMeters(platform.metrics),
     replicaSelector: replicaSelector(config, () => quorum.image, platform.logger),
   });
   return services;
+}
+
+/** Registers the meters of a broker. A node that is only a controller has them too, at 0: alerts may expect them on every node. */
+export function brokerMeters(
+  metrics: Metrics,
+): Pick<BrokerServices, 'verifications' | 'trafficMetrics' | 'replicationMetrics' | 'shareMetrics' | 'delayed'> {
+  return {
+    verifications: new Verifications(metrics),
+    trafficMetrics: new TrafficMetrics(metrics),
+    replicationMetrics: new ReplicationMetrics(metrics),
+    shareMetrics: new ShareMetrics(metrics),
+    delayed: new DelayedOperations(metrics),
+  };
 }
 
 function coordinators(

@@ -9,7 +9,7 @@ import { DiskSpace } from '@millrace/storage';
 import { logEvents } from '../events/log-event.js';
 import { metadataEvents } from '../events/metadata-events.js';
 import { ActiveController } from '../metadata/active-controller.js';
-import { brokerParts, joinAsBroker, openTieredStorage } from './broker-parts.js';
+import { brokerMeters, brokerParts, joinAsBroker, openTieredStorage } from './broker-parts.js';
 import { controllerParts } from './controller-parts.js';
 import { nodeBase, type NodeBase } from './node-base.js';
 import { registerNodeGauges } from './node-gauges.js';
@@ -94,6 +94,7 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
   const recordValidator = options.recordValidator ?? null;
   const broker = config.isBroker ? brokerParts(shared, common, security, { remoteLogs, recordValidator }) : null;
   const node = broker?.services ?? common;
+  if (broker === null) brokerMeters(platform.metrics);
 
   let reached: number = BrokerState.STARTING;
   const state = (): number => (stops.hasBegun ? BrokerState.PENDING_CONTROLLED_SHUTDOWN : reached);

@@ -107,6 +107,25 @@ test('shows the replicas of each partition, what followers fetch, and elections'
     expect(valueOn(story, leader, UNCLEAN_ELECTIONS)).toBe(0);
   }));
 
+test('keeps the meters of a broker at 0 on a node that is only a controller', () =>
+  tellCluster(2, {}, async (story) => {
+    await story.stop(2);
+    story.member(2).properties = { 'process.roles': 'controller', listeners: 'CONTROLLER://n2:9093' };
+    // The restart of a process leaves no metrics behind.
+    const { metrics } = story.member(2).host.platform;
+    for (const { name } of metrics.snapshot()) metrics.remove(name);
+    await story.start(2);
+    const names = [
+      traffic('BytesInPerSec'),
+      'kafka.server:type=ReplicaManager,name=IsrShrinksPerSec Count',
+      'kafka.server:type=AddPartitionsToTxnManager,name=VerificationFailureRate Count',
+      'kafka.server:type=DelayedOperationPurgatory,name=PurgatorySize,delayedOperation=Fetch Value',
+      'kafka.server:type=ShareGroupMetrics,name=PartitionLoadTimeMs Count',
+    ];
+    expect(names.map((name) => valueOn(story, 2, name))).toEqual([0, 0, 0, 0, 0]);
+    expect(valueOn(story, 2, 'kafka.server:type=ReplicaManager,name=LeaderCount Value')).toBeUndefined();
+  }));
+
 test('counts no unclean election for a reassignment, also on a node that learns of it late', () =>
   tellCluster(3, {}, async (story) => {
     await story.createTopic('t', 1, 3);
