@@ -171,15 +171,15 @@ export class Router implements RequestRunner {
   }
 
   /** @param busyMs how long the handler has run; null if no quota applies */
-  #finish(handler: AnyHandler, exchange: Exchange, busyMs: number | null, response: unknown): void {
+  #finish(handler: AnyHandler, exchange: Exchange, busyMs: number | null, result: unknown): void {
     const { correlationId, apiVersion, times } = exchange;
-    if (busyMs !== null) this.#applyQuotas(exchange, busyMs + exchange.computeMs, response as Throttled | null);
+    const response = busyMs === null ? result : this.#applyQuotas(exchange, busyMs + exchange.computeMs, result as Throttled | null);
     times.ready(response as object | null, handler.countErrors);
     exchange.respond(this.#encode(handler, correlationId, apiVersion, response), times);
   }
 
-  /** Fetch and the controller count by themselves, and have put the time into the response. */
-  #applyQuotas(context: RequestContext, busyMs: number, response: Throttled | null): void {
+  /** Returns the response with its throttle time. Fetch and the controller count by themselves, and have put their time into it. */
+  #applyQuotas(context: RequestContext, busyMs: number, response: Throttled | null): Throttled | null {
     const { clientQuotas, platform } = this.#node;
     const waitMs = Math.max(
       response?.throttleTimeMs ?? 0,
@@ -187,9 +187,10 @@ export class Router implements RequestRunner {
       clientQuotas.record('request_percentage', context, busyMs / 10),
       context.apiKey === PRODUCE ? clientQuotas.record('producer_byte_rate', context, context.requestBytes) : 0,
     );
-    if (waitMs <= 0) return;
-    if (response?.throttleTimeMs !== undefined) response.throttleTimeMs = waitMs;
+    if (waitMs <= 0) return response;
     context.connection.throttle(waitMs, platform.clock.monotonic());
+    // A handler may leave the field out. A codec without the field ignores it.
+    return response && { ...response, throttleTimeMs: waitMs };
   }
 
   #encode(handler: AnyHandler, correlationId: number, apiVersion: number, response: unknown): readonly Piece[] | null {

@@ -1,6 +1,6 @@
 /** Client quotas in a running broker: who is limited, by how much, and for how long. Time is virtual. */
 import { ErrorCode } from '@millrace/protocol';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import {
   alterClientQuotas,
   createPartitions,
@@ -9,8 +9,11 @@ import {
   describeClientQuotas,
   describeUserScramCredentials,
   fetch,
+  heartbeat,
+  leaveGroup,
   metadata,
   produce,
+  syncGroup,
 } from '../apis.js';
 import { batch, type Story, withBroker } from '../story.js';
 
@@ -154,6 +157,21 @@ test('consumer_byte_rate returns no records to a client above it, and the same r
     expect(story.nowMs - begunMs).toBeGreaterThanOrEqual(refused.throttleTimeMs - LATENCY_MS);
     connection.close();
   }));
+
+test.each([
+  ['Heartbeat', heartbeat, 4, {}],
+  ['SyncGroup', syncGroup, 4, { assignments: [] }],
+  ['LeaveGroup', leaveGroup, 2, {}],
+])('a refused %s says how long its client is throttled', (_, api, version, more) =>
+  withBroker({}, async (story) => {
+    await setQuota(story, { 'client-id': null }, { request_percentage: 1 });
+    // A handler takes no virtual time, so no client would exceed this quota.
+    vi.spyOn(story.node.node.clientQuotas, 'record').mockReturnValue(250);
+    const response = await story.request(api, { groupId: 'g', generationId: 1, memberId: 'm', ...more }, version);
+    expect(response.errorCode).not.toBe(ErrorCode.NONE);
+    expect(response.throttleTimeMs).toBe(250);
+  }),
+);
 
 test('controller_mutation_rate refuses what is above it, and tells old clients to wait', () =>
   withBroker({ 'controller.quota.window.num': '2' }, async (story) => {
