@@ -31,12 +31,6 @@ export function negotiatedType(accept: string | undefined): string | undefined {
   return best;
 }
 
-/** A body without a content type is read as JSON. */
-export function isConsumed(contentType: string | undefined): boolean {
-  if (contentType === undefined || contentType === '') return true;
-  return consumed.has((contentType.split(';', 1)[0] ?? '').trim().toLowerCase());
-}
-
 export const consumedTypes: readonly string[] = [...consumed];
 
 /** Returns the caller's request ID if there is exactly one and it is printable, otherwise a new one. */
