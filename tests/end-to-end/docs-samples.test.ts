@@ -180,13 +180,13 @@ test.each(fragments.map((fragment) => [fragment.page, fragment.has, fragment] as
   await import(/* @vite-ignore */ path);
 });
 
-/** Complete programs that readme-sessions.test.ts and migrating-from-kafkajs.test.ts run. Only their types are checked here. */
+/** Complete programs that readme-sessions.test.ts and porting-from-kafkajs.test.ts run. Only their types are checked here. */
 const sessions = (): Block[] => [
   ...['admin', 'client', 'consumer', 'network-client', 'producer', 'protocol', 'schema'].map((name) =>
     blocksOf(`packages/${name}/README.md`).find(({ language }) => language === 'ts')!,
   ),
   ...['broker', 'serde'].flatMap((name) => blocksOf(`packages/${name}/README.md`).slice(0, 2)),
-  ...blocksOf('docs/migrating-from-kafkajs.md'),
+  ...blocksOf('docs/porting-from-kafkajs.md'),
 ];
 
 test('a test runs each block of TypeScript or JavaScript', () => {
@@ -198,6 +198,8 @@ test('a test runs each block of TypeScript or JavaScript', () => {
     ...['amazon-msk', 'aws-lambda', 'azure-event-hubs', 'confluent-cloud'].flatMap((name) =>
       blocksOf(`docs/guides/${name}.md`).filter(isProgram),
     ),
+    // In kafkajs-alias/suite.ts.
+    ...blocksOf('docs/guides/nestjs.md').filter(isProgram),
     // In workers.test.ts, browser.long.test.ts and fresh-clone.long.test.ts.
     blockWith('packages/connect/README.md', 'defineSource({'),
     blockWith('packages/connect/README.md', 'defineSink({'),

@@ -37,7 +37,7 @@ test.each<[(kafka: Kafka) => unknown, string]>([
   [() => new Kafka({ brokers: 'broker:9092', ssl: true } as object), "ssl needs securityProtocol: 'SSL'"],
   [
     () => new Kafka({ brokers: 'broker:9092', connectionTimeout: 5 } as object),
-    "new Kafka(): unknown option 'connectionTimeout'. Coming from kafkajs, use connectTimeoutMs; see docs/migrating-from-kafkajs.md",
+    "new Kafka(): unknown option 'connectionTimeout'. Coming from kafkajs, use connectTimeoutMs; see docs/porting-from-kafkajs.md",
   ],
   [
     (kafka) => kafka.producer({ idempotent: true } as object),

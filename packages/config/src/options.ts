@@ -66,7 +66,7 @@ export function refuseKafkajsOptions(caller: string, options: unknown, replaceme
   for (const name of Object.keys(options))
     if (Object.hasOwn(replacements, name))
       throw new TypeError(
-        `${caller}: unknown option '${name}'. Coming from kafkajs, use ${replacements[name]}; see docs/migrating-from-kafkajs.md`,
+        `${caller}: unknown option '${name}'. Coming from kafkajs, use ${replacements[name]}; see docs/porting-from-kafkajs.md`,
       );
 }
 

@@ -1,4 +1,4 @@
-/** docs/migrating-from-kafkajs.md: everything of kafkajs has a row, every row names what exists here, and the samples run. */
+/** docs/porting-from-kafkajs.md: everything of kafkajs has a row, every row names what exists here, and the samples run. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SchemaRegistry, SchemaType } from '@kafkajs/confluent-schema-registry';
@@ -11,7 +11,7 @@ import { expect, test, vi } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-const page = read('docs/migrating-from-kafkajs.md');
+const page = read('docs/porting-from-kafkajs.md');
 const rows = [...page.slice(page.indexOf('\n## Kafka\n')).matchAll(/^\| (.*?) +\| (.*?) +\| (.*?) +\|$/gm)]
   .map((match) => ({ theirs: match[1]!, ours: match[2]! }))
   .filter(({ theirs }) => theirs !== 'kafkajs' && !/^-+$/.test(theirs));

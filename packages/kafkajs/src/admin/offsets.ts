@@ -1,0 +1,112 @@
+/** The admin calls for the offsets of topics and groups. */
+import { commitOffsets, listOffsets, offsetTimestamps } from '@millrace/network-client';
+import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
+import { checkFilledList, checkList, checkName, offsetNumber } from '../arguments.js';
+import type { ClusterLink, Session } from '../cluster-link.js';
+import { checkedOffsets } from '../consumer/offsets.js';
+import { KafkaJSNonRetriableError } from '../errors.js';
+import { throwIfRefused } from '../translate-error.js';
+import type { Admin, FetchOffsetsPartition } from '../types/admin.js';
+import type { PartitionOffset } from '../types/cluster.js';
+import { describeGroups } from './groups.js';
+import { isRetriedByAdmin, toCoordinator } from './requests.js';
+
+type Options<Name extends 'fetchOffsets' | 'setOffsets' | 'resetOffsets'> = Parameters<Admin[Name]>[0];
+
+/** Later versions take a list of groups. */
+const LAST_VERSION_FOR_ONE_GROUP = 7;
+
+/** The offset of each partition at this timestamp, in one attempt. */
+export async function partitionOffsets(
+  { client, topics }: Session,
+  topic: string,
+  timestamp: number,
+  readCommitted: boolean = true,
+): Promise<PartitionOffset[]> {
+  await topics.load([topic], true);
+  const questions = topics.partitionsOf(topic).map(({ partitionId }) => ({ topic, partition: partitionId, timestamp }));
+  const found = await listOffsets(client, questions, { timeoutMs: 0, readCommitted });
+  return found.map(({ partition, offset }) => ({ partition, offset: String(offset) }));
+}
+
+export async function fetchTopicOffsets(link: ClusterLink, topic: string): ReturnType<Admin['fetchTopicOffsets']> {
+  checkName('fetchTopicOffsets: topic', topic);
+  const [ends, starts] = await lookUp(link, topic, offsetTimestamps.earliest);
+  return ends.map(({ partition, offset }, index) => ({ partition, offset, high: offset, low: starts[index]!.offset }));
+}
+
+export async function fetchTopicOffsetsByTimestamp(link: ClusterLink, topic: string, timestamp?: number): Promise<PartitionOffset[]> {
+  checkName('fetchTopicOffsetsByTimestamp: topic', topic);
+  // A Date and a fraction are no valid values, but work in kafkajs.
+  const [ends, found] = await lookUp(
+    link,
+    topic,
+    offsetNumber('fetchTopicOffsetsByTimestamp: timestamp', Math.floor(Number(timestamp ?? -1)), -2),
+  );
+  return ends.map((end, index) => (found[index]!.offset === '-1' ? end : found[index]!));
+}
+
+/** The ends come first: a record that arrives between the two lookups must not be skipped. */
+function lookUp(link: ClusterLink, topic: string, timestamp: number): Promise<[ends: PartitionOffset[], found: PartitionOffset[]]> {
+  return link.call(async (session) => [
+    await partitionOffsets(session, topic, offsetTimestamps.latest),
+    await partitionOffsets(session, topic, timestamp),
+  ]);
+}
+
+export async function fetchOffsets(
+  link: ClusterLink,
+  { groupId, topics, resolveOffsets }: Options<'fetchOffsets'>,
+): ReturnType<Admin['fetchOffsets']> {
+  checkName('fetchOffsets: groupId', groupId);
+  const names = topics ?? [];
+  checkList('fetchOffsets: topics', names);
+  const wanted = await Promise.all(names.map(async (name) => ({ name, partitionIndexes: await partitionsOf(link, name) })));
+  const request = { groupId, topics: names.length === 0 ? null : wanted };
+  const response = await toCoordinator(link, groupId, offsetFetchApi, request, ({ errorCode }) => errorCode, LAST_VERSION_FOR_ONE_GROUP);
+  throwIfRefused(response.errorCode, `fetchOffsets for group '${groupId}'`);
+  const committed = response.topics.map(({ name: topic, partitions }) => ({
+    topic,
+    partitions: partitions.map(({ partitionIndex: partition, committedOffset, metadata, errorCode }): FetchOffsetsPartition => {
+      throwIfRefused(errorCode, `fetchOffsets of ${topic}-${partition} for group '${groupId}'`);
+      return { partition, offset: String(committedOffset), metadata: metadata || null };
+    }),
+  }));
+  if (!resolveOffsets) return committed;
+  for (const { topic, partitions } of committed) {
+    const bounds = await fetchTopicOffsets(link, topic);
+    for (const one of partitions) if (one.offset.startsWith('-')) one.offset = bounds[one.partition]![one.offset === '-2' ? 'low' : 'high'];
+    await setOffsets(link, { groupId, topic, partitions });
+  }
+  return committed;
+}
+
+export async function resetOffsets(link: ClusterLink, { groupId, topic, earliest }: Options<'resetOffsets'>): Promise<void> {
+  checkName('resetOffsets: groupId', groupId);
+  checkName('resetOffsets: topic', topic);
+  const offset = String(earliest ? offsetTimestamps.earliest : offsetTimestamps.latest);
+  await setOffsets(link, { groupId, topic, partitions: (await partitionsOf(link, topic)).map((partition) => ({ partition, offset })) });
+}
+
+export async function setOffsets(link: ClusterLink, { groupId, topic, partitions }: Options<'setOffsets'>): Promise<void> {
+  checkName('setOffsets: groupId', groupId);
+  checkName('setOffsets: topic', topic);
+  checkFilledList('setOffsets: partitions', partitions);
+  const offsets = checkedOffsets('setOffsets', [{ topic, partitions }], -2);
+  const { state } = (await describeGroups(link, [groupId])).groups[0]!;
+  if (state !== 'Empty' && state !== 'Dead')
+    throw new KafkaJSNonRetriableError(
+      `the offsets of group '${groupId}' cannot be set while its state is ${state}. Stop its consumers first`,
+    );
+  await link.call(
+    ({ client }) => commitOffsets(client, groupId, { memberId: '', generation: -1, groupInstanceId: null }, offsets),
+    isRetriedByAdmin,
+  );
+}
+
+function partitionsOf(link: ClusterLink, topic: string): Promise<number[]> {
+  return link.call(async ({ topics }) => {
+    await topics.load([topic], true);
+    return topics.partitionsOf(topic).map(({ partitionId }) => partitionId);
+  }, isRetriedByAdmin);
+}

@@ -1,0 +1,221 @@
+/** `kafka.consumer()`: checks the calls, and starts, stops and restarts the runner. */
+import { isRegExp, partitionKey } from '@millrace/network-client';
+import type { Timer } from '@millrace/platform';
+import { describeGroups } from '../admin/groups.js';
+import { checkFilledList, checkList, checkName, refuse, wholeNumber } from '../arguments.js';
+import { ClusterLink, type Shared } from '../cluster-link.js';
+import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded, KafkaJSProtocolError } from '../errors.js';
+import { consumerEvents, Events } from '../events.js';
+import { isMarkedRetriable } from '../retry.js';
+import { causesOf, notRetried } from '../translate-error.js';
+import type { Consumer, ConsumerConfig } from '../types/consumer.js';
+import { assignerCluster } from './assigner-cluster.js';
+import { PartitionAssigners } from './assigners.js';
+import { checkedOffset } from './offsets.js';
+import { Pauses, type TopicSelection } from './pauses.js';
+import { type Controls, Runner } from './runner.js';
+import { groupSettings, type RunSettings, runSettings } from './settings.js';
+
+interface Run extends Controls {
+  /** Null while the consumer connects. */
+  runner: Runner | null;
+  /** Resolves when the consumer has joined its group, or the run has ended. */
+  readonly begun: Promise<void>;
+  ended: Promise<unknown>;
+}
+
+export function createConsumer(shared: Shared, config: ConsumerConfig): Consumer {
+  const { groupId, partitionAssigners = [PartitionAssigners.roundRobin], retry = { retries: 5 } } = config;
+  const { restartOnFailure } = { ...shared.config.retry, ...retry };
+  const logger = shared.logger.namespace('Consumer');
+  const events = new Events(consumerEvents, shared.platform.clock, logger);
+  const link = new ClusterLink(shared, { ...config, retry }, events);
+  const settings = groupSettings(config, link.retry.totalMs);
+  checkFilledList('partitionAssigners', partitionAssigners);
+  const cluster = assignerCluster(link, settings.readCommitted);
+  const assigners = partitionAssigners.map((create) => create({ groupId, logger, cluster }));
+  const topics = new Map<string, boolean>();
+  let current: Run | null = null;
+  let restart: Timer | null = null;
+  /** The number of calls of `stop` and `run`. Each cancels the restart after an earlier crash. */
+  let orders = 0;
+
+  const start = (run: RunSettings): Promise<void> => {
+    let onBegun = (): void => {};
+    const begun = new Promise<void>((resolve) => (onBegun = resolve));
+    const controls: Run = { pauses: new Pauses(), seeks: new Map(), isStopping: false, runner: null, begun, ended: begun };
+    current = controls;
+    logger.info('starting', { groupId });
+    const consume = async (): Promise<Error | null> => {
+      const { client } = await link.connect();
+      if (controls.isStopping) return null;
+      events.emit('CONNECT');
+      controls.runner = new Runner({
+        shared,
+        link,
+        client,
+        settings,
+        run,
+        controls,
+        topics: new Map(topics),
+        assigners,
+        events,
+        logger,
+        onBegun,
+      });
+      return controls.runner.run();
+    };
+    const ending = consume()
+      .catch((error: Error) => (controls.isStopping && controls.runner === null ? null : error))
+      .then(async (crash) => {
+        // The next run must not wait behind a fetch or a join of this one.
+        await link.disconnect();
+        current = null;
+        events.emit('STOP');
+        return crash;
+      });
+    controls.ended = ending;
+    const order = orders;
+    void ending.then((crash) => (crash === null ? undefined : onCrash(crash, run, order))).finally(onBegun);
+    return begun;
+  };
+
+  const onCrash = async (error: Error, run: RunSettings, order: number): Promise<void> => {
+    const {
+      name,
+      message,
+      stack,
+      retryCount,
+      retryTime = link.retry.numbers.initialRetryTime,
+    } = Object(error) as Partial<KafkaJSNumberOfRetriesExceeded>;
+    logger.error(`the consumer has crashed with ${name}: ${message}`, { groupId, retryCount, stack });
+    if (order === orders) events.emit('DISCONNECT');
+    const isCurable = error instanceof KafkaJSNumberOfRetriesExceeded || isMarkedRetriable(causesOf(error).at(-1));
+    const restarts = isCurable && order === orders && (await allowsRestart(error)) && order === orders;
+    if (restarts) {
+      logger.warn(`the consumer starts again in ${retryTime} ms`, { groupId, retryCount, retryTime });
+      restart = shared.platform.timers.schedule(retryTime, () => void start(run));
+    }
+    events.emit('CRASH', () => ({ error, groupId, restart: restarts }));
+  };
+
+  const allowsRestart = async (error: Error): Promise<boolean> => {
+    try {
+      return !restartOnFailure || Boolean(await restartOnFailure(error));
+    } catch (failure) {
+      logger.error('restartOnFailure failed, so the consumer starts again', {
+        groupId,
+        error: (failure as Error)?.message,
+        cause: error?.message,
+      });
+      return true;
+    }
+  };
+
+  const stop = async (): Promise<void> => {
+    orders++;
+    restart?.cancel();
+    if (current === null) return;
+    const { runner, ended } = current;
+    current.isStopping = true;
+    runner?.applyControls();
+    // This ends the retries of a consumer that has not reached a broker yet.
+    if (runner === null) await link.disconnect();
+    await ended;
+    logger.info('stopped', { groupId });
+  };
+
+  const running = (call: string): Run => {
+    if (current === null) throw new KafkaJSNonRetriableError(`${call}: the consumer is not running. Call run() first`);
+    return current;
+  };
+
+  const setPaused = (call: 'pause' | 'resume', given: TopicSelection = []): void => {
+    checkList(`${call}: topics`, given);
+    const selection = given.map((one) => {
+      checkName(`${call}: topic`, one?.topic);
+      if (one.partitions !== undefined) checkList(`${call}: partitions`, one.partitions);
+      return { topic: one.topic, partitions: one.partitions?.map((partition) => wholeNumber(`${call}: partition`, partition)) };
+    });
+    const { pauses, runner } = running(call);
+    pauses.set(selection, call === 'pause');
+    runner?.applyControls();
+  };
+
+  return {
+    async connect() {
+      await link.connect();
+      events.emit('CONNECT');
+    },
+    async disconnect() {
+      await stop();
+      await link.disconnect();
+      events.emit('DISCONNECT');
+    },
+    async subscribe(subscription) {
+      if (current !== null)
+        throw new KafkaJSNonRetriableError('subscribe: the consumer is running. Subscribe before run(), or call stop() first');
+      const { topic, topics: list, fromBeginning } = subscription as { topic?: string; topics?: string[]; fromBeginning?: boolean };
+      const wanted: (string | RegExp)[] = list ?? (topic ? [topic] : refuse('subscribe: topics', list, 'an array'));
+      checkList('subscribe: topics', wanted);
+      for (const one of wanted) if (typeof one !== 'string' && !isRegExp(one)) refuse('subscribe: topic', one, 'a string or a RegExp');
+      const all = wanted.some(isRegExp) ? (await cluster.metadata()).topicMetadata.map((one) => one.topic) : [];
+      // Unlike `test`, `search` keeps no position between the names.
+      const names = wanted.flatMap((one) => (typeof one === 'string' ? [one] : all.filter((name) => name.search(one) >= 0)));
+      // Programs call `run` without awaiting this.
+      for (const name of names) {
+        topics.set(name, Boolean(fromBeginning));
+        link.keptTopics.add(name);
+      }
+      await loadTopics(link, names).catch((error: unknown) => {
+        // A topic that the broker refuses would make each run crash, also for the other topics.
+        for (const name of names)
+          if (error instanceof KafkaJSProtocolError && !error.retriable) for (const set of [topics, link.keptTopics]) set.delete(name);
+        throw error;
+      });
+    },
+    async run(given = {}) {
+      if (current !== null) return logger.warn('run was called again while the consumer runs, and has no effect', { groupId });
+      const run = runSettings(given);
+      orders++;
+      restart?.cancel();
+      await start(run);
+    },
+    stop,
+    async commitOffsets(given = []) {
+      checkList('commitOffsets: offsets', given);
+      const offsets = given.map((one) => checkedOffset('commitOffsets', one));
+      const run = running('commitOffsets');
+      await run.begun;
+      if (run !== current || run.runner === null) throw new KafkaJSNonRetriableError('commitOffsets: the consumer has stopped');
+      await run.runner.offsets.commit(offsets).catch((error: Error) => {
+        throw isMarkedRetriable(error) ? link.retry.exceeded(error) : notRetried(error);
+      });
+    },
+    seek(given) {
+      const { topic, partition, offset } = checkedOffset('seek', given, -2);
+      const { seeks, runner } = running('seek');
+      seeks.set(partitionKey(topic, partition), offset);
+      runner?.applyControls();
+    },
+    pause: (selection) => setPaused('pause', selection),
+    resume: (selection) => setPaused('resume', selection),
+    paused: () => current?.runner?.partitions(({ isPaused }) => isPaused).map(([topic, partitions]) => ({ topic, partitions })) ?? [],
+    describeGroup: async () => (await describeGroups(link, [groupId])).groups[0]!,
+    on: events.on,
+    events: consumerEvents,
+    logger: () => logger,
+  };
+}
+
+/** A broker reports a topic as unknown while it creates it. */
+async function loadTopics(link: ClusterLink, names: readonly string[]): Promise<void> {
+  const isUnknown = (error: unknown): boolean => error instanceof KafkaJSProtocolError && error.type === 'UNKNOWN_TOPIC_OR_PARTITION';
+  const isRetried = (error: Error): boolean =>
+    isMarkedRetriable(error) && (!isUnknown(error) || link.session?.topics.createsTopics === true);
+  await link
+    .call((session) => session.topics.load(names), isRetried)
+    .catch((error: Error) => {
+      throw isUnknown(error?.cause) ? error.cause : error;
+    });
+}

@@ -1,0 +1,68 @@
+/** Checks the options of `kafka.consumer()` and of `run`, and fills in the defaults of kafkajs. */
+import { consumerSettings, type ConsumerSettings } from '@millrace/consumer/internal';
+import { amount, checkFunction, checkName, checkText, MAX_INT32, refuse } from '../arguments.js';
+import type { ConsumerConfig, ConsumerRunConfig, EachBatchHandler, EachMessageHandler } from '../types/consumer.js';
+import type { CommitRules } from './offsets.js';
+
+export interface RunSettings {
+  readonly eachMessage: EachMessageHandler | null;
+  readonly eachBatch: EachBatchHandler | null;
+  readonly resolvesAll: boolean;
+  readonly concurrency: number;
+  readonly rules: CommitRules;
+}
+
+/** `retryMs` is the time for which commits and lookups are retried. */
+export function groupSettings(config: ConsumerConfig, retryMs: number): ConsumerSettings {
+  const { groupId, groupProtocol = 'classic' } = config;
+  checkName('groupId', groupId);
+  checkText('rackId', config.rackId ?? '');
+  if (groupProtocol !== 'classic' && groupProtocol !== 'consumer') refuse('groupProtocol', groupProtocol, "'classic' or 'consumer'");
+  for (const name of ['sessionTimeout', 'heartbeatInterval', 'partitionAssigners'] as const)
+    if (groupProtocol === 'consumer' && config[name] !== undefined)
+      refuse(name, config[name], "no value, because the broker decides this with groupProtocol 'consumer'");
+  const sessionTimeoutMs = amount('sessionTimeout', config.sessionTimeout ?? 30_000, 1);
+  const heartbeatIntervalMs = amount('heartbeatInterval', config.heartbeatInterval ?? 3_000);
+  if (heartbeatIntervalMs >= sessionTimeoutMs)
+    refuse('heartbeatInterval', heartbeatIntervalMs, `less than sessionTimeout, which is ${sessionTimeoutMs}`);
+  return {
+    // A range assignor makes the rebalances eager, as in kafkajs. The program's assigners take its place.
+    ...consumerSettings({ groupId, partitionAssignors: ['range'], enableAutoCommit: false }),
+    groupProtocol,
+    sessionTimeoutMs,
+    heartbeatIntervalMs,
+    maxPollIntervalMs: amount('rebalanceTimeout', config.rebalanceTimeout ?? 60_000) || sessionTimeoutMs,
+    fetchMinBytes: amount('minBytes', config.minBytes ?? 1),
+    fetchMaxWaitMs: amount('maxWaitTimeInMs', config.maxWaitTimeInMs ?? 5_000),
+    // The fetcher gives half of its memory to the responses in flight.
+    fetchMaxBytes: Math.min(2 * amount('maxBytes', config.maxBytes ?? 10_485_760), MAX_INT32),
+    maxPartitionFetchBytes: amount('maxBytesPerPartition', config.maxBytesPerPartition ?? 1_048_576),
+    readCommitted: !config.readUncommitted,
+    clientRack: config.rackId ?? '',
+    defaultApiTimeoutMs: retryMs,
+  };
+}
+
+export function runSettings(config: ConsumerRunConfig): RunSettings {
+  const {
+    eachMessage = null,
+    eachBatch = null,
+    autoCommit = true,
+    autoCommitInterval = null,
+    autoCommitThreshold = null,
+    eachBatchAutoResolve = true,
+  } = config;
+  if (eachMessage) checkFunction('run: eachMessage', eachMessage);
+  if (eachBatch) checkFunction('run: eachBatch', eachBatch);
+  return {
+    eachMessage: eachMessage || null,
+    eachBatch: eachBatch || null,
+    resolvesAll: Boolean(eachBatchAutoResolve),
+    concurrency: amount('run: partitionsConsumedConcurrently', config.partitionsConsumedConcurrently ?? 1, 1),
+    rules: {
+      isAutomatic: Boolean(autoCommit),
+      intervalMs: autoCommitInterval === null ? null : amount('run: autoCommitInterval', autoCommitInterval),
+      threshold: autoCommitThreshold === null ? null : amount('run: autoCommitThreshold', autoCommitThreshold),
+    },
+  };
+}

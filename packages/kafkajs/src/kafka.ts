@@ -1,0 +1,41 @@
+/** The entry of the API. Tracers wrap the methods of its prototype, and those of the plain objects that they return. */
+import { nodePlatform } from '@millrace/platform';
+import { createAdmin } from './admin/admin.js';
+import type { Shared } from './cluster-link.js';
+import { logLevel } from './constants.js';
+import { createConsumer } from './consumer/consumer.js';
+import { createLogger } from './logger.js';
+import { createProducer } from './producer/producer.js';
+import type { Admin, AdminConfig } from './types/admin.js';
+import type { KafkaConfig, Logger } from './types/client.js';
+import type { Consumer, ConsumerConfig } from './types/consumer.js';
+import type { Producer, ProducerConfig } from './types/producer.js';
+
+/** A private member would keep the mocks of programs from having the type `Kafka`, and would fail behind a Proxy. */
+const SHARED = Symbol('shared');
+const sharedOf = (kafka: Kafka): Shared => Reflect.get(kafka, SHARED) as Shared;
+
+export class Kafka {
+  constructor(config: KafkaConfig) {
+    const platform = nodePlatform();
+    const logger = createLogger(platform.clock, config.logLevel ?? logLevel.INFO, config.logCreator);
+    const shared: Shared = { config: { ...config }, platform, logger, commitListeners: new Set() };
+    Object.defineProperty(this, SHARED, { value: shared });
+  }
+
+  producer(config: ProducerConfig = {}): Producer {
+    return createProducer(sharedOf(this), config);
+  }
+
+  consumer(config: ConsumerConfig): Consumer {
+    return createConsumer(sharedOf(this), { ...config });
+  }
+
+  admin(config: AdminConfig = {}): Admin {
+    return createAdmin(sharedOf(this), config);
+  }
+
+  logger(): Logger {
+    return sharedOf(this).logger;
+  }
+}

@@ -1,0 +1,77 @@
+/** Reports the requests of a client as events, and gives their failures the details that kafkajs has. */
+import type { BrokerConnection } from '@millrace/network-client';
+import type { ConnectionHooks, ObservedRequest } from '@millrace/network-client/internal';
+import { type Clock, NetworkError } from '@millrace/platform';
+import { KafkaJSConnectionClosedError, KafkaJSRequestTimeoutError } from './errors.js';
+import type { Events } from './events.js';
+import { translateAs } from './translate-error.js';
+
+/** A consumer makes further events from its requests. `response` is undefined after a failure. */
+export interface RequestWatcher {
+  onSent(connection: BrokerConnection, request: ObservedRequest): void;
+  onSettled(connection: BrokerConnection, request: ObservedRequest, response: unknown): void;
+}
+
+export class RequestEvents implements Omit<ConnectionHooks, 'onOpen'> {
+  watcher: RequestWatcher | null = null;
+  readonly #events: Events;
+  readonly #clock: Clock;
+  readonly #clientId: string;
+  /** By the monotonic clock. */
+  readonly #sentMs = new WeakMap<ObservedRequest, number>();
+
+  constructor(events: Events, clock: Clock, clientId: string) {
+    this.#events = events;
+    this.#clock = clock;
+    this.#clientId = clientId;
+  }
+
+  readonly onQueue = (connection: BrokerConnection, queueSize: number): void => {
+    this.#events.emit('REQUEST_QUEUE_SIZE', () => ({ broker: connection.where, clientId: this.#clientId, queueSize }));
+  };
+
+  readonly onSent = (connection: BrokerConnection, request: ObservedRequest): void => {
+    this.#sentMs.set(request, this.#clock.monotonic());
+    this.watcher?.onSent(connection, request);
+  };
+
+  readonly onSettled = (
+    connection: BrokerConnection,
+    request: ObservedRequest,
+    size: number,
+    error: Error | null,
+    response: unknown,
+  ): void => {
+    if (error === null) {
+      this.#events.emit('REQUEST', () => {
+        const payload = this.#describe(connection, request);
+        return { ...payload, size, duration: Math.max(0, this.#clock.now() - payload.sentAt) };
+      });
+    } else if (error instanceof NetworkError && error.code === 'ETIMEDOUT') {
+      const payload = this.#describe(connection, request);
+      translateAs(error, new KafkaJSRequestTimeoutError(error.message, payload));
+      this.#events.emit('REQUEST_TIMEOUT', () => payload);
+    } else if (error instanceof NetworkError) translateAs(error, new KafkaJSConnectionClosedError(error.message, connection.address));
+    this.watcher?.onSettled(connection, request, response);
+  };
+
+  #describe({ where: broker }: BrokerConnection, request: ObservedRequest) {
+    const { api, version: apiVersion, correlationId, startedMs } = request;
+    const nowMs = this.#clock.monotonic();
+    const createdAt = this.#clock.now() - Math.round(nowMs - startedMs);
+    const pendingDuration = Math.floor((this.#sentMs.get(request) ?? nowMs) - startedMs);
+    // Kafka has renamed this API since kafkajs took its names.
+    const apiName = api.name === 'FindCoordinator' ? 'GroupCoordinator' : api.name;
+    return {
+      broker,
+      clientId: this.#clientId,
+      correlationId,
+      createdAt,
+      sentAt: createdAt + pendingDuration,
+      pendingDuration,
+      apiName,
+      apiKey: api.key,
+      apiVersion,
+    };
+  }
+}

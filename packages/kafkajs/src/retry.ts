@@ -1,0 +1,77 @@
+/** The option `retry`: a number of attempts with growing waits between them. */
+import type { Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
+import { MAX_INT32, refuse } from './arguments.js';
+import { KafkaJSNumberOfRetriesExceeded } from './errors.js';
+import { translateError } from './translate-error.js';
+import type { RetryOptions } from './types/client.js';
+
+type Numbers = Required<Omit<RetryOptions, 'restartOnFailure'>>;
+
+const usual: Numbers = { retries: 5, initialRetryTime: 300, multiplier: 2, maxRetryTime: 30_000, factor: 0.2 };
+/** kafkajs has these defaults with NODE_ENV=test, and the time-outs of tests rely on them. */
+const inTests: Numbers = { retries: 15, initialRetryTime: 50, multiplier: 1.5, maxRetryTime: 1_000, factor: 0.02 };
+
+/** After this many retries, the waits are taken to grow no more. */
+const GROWING_WAITS = 64;
+
+export class Retry {
+  readonly numbers: Numbers;
+  readonly #platform: Platform;
+
+  constructor(platform: Platform, options: RetryOptions) {
+    this.#platform = platform;
+    this.numbers = { ...(process.env['NODE_ENV'] === 'test' ? inTests : usual) };
+    for (const name of Object.keys(usual) as (keyof Numbers)[]) {
+      this.numbers[name] = Number(options[name] ?? this.numbers[name]);
+      if (!(this.numbers[name] >= 0)) refuse(`retry.${name}`, options[name], 'a number of at least 0');
+    }
+  }
+
+  /** The sum of all waits, for the parts of our clients that retry for a time. */
+  get totalMs(): number {
+    const { retries } = this.numbers;
+    let totalMs = retries > GROWING_WAITS ? (retries - GROWING_WAITS) * this.#plainMs(GROWING_WAITS) : 0;
+    for (let count = 0; count < Math.min(retries, GROWING_WAITS); count++) totalMs += this.#plainMs(count);
+    return Math.min(Math.ceil(totalMs) || 1, MAX_INT32);
+  }
+
+  /** The wait after a failure, if `retryCount` retries came before it. */
+  waitMs(retryCount: number): number {
+    const { factor, maxRetryTime } = this.numbers;
+    return Math.ceil(Math.min(maxRetryTime, this.#plainMs(retryCount) * (1 + factor * (2 * this.#platform.random.float() - 1))));
+  }
+
+  exceeded(last: Error): KafkaJSNumberOfRetriesExceeded {
+    const { retries } = this.numbers;
+    return new KafkaJSNumberOfRetriesExceeded(last, { retryCount: retries, retryTime: this.waitMs(retries) });
+  }
+
+  /** Repeats `attempt` while `isRetried` allows it and the signal is not aborted. @throws translated errors */
+  async run<T>(
+    signal: AbortSignal,
+    attempt: (retryCount: number) => Promise<T>,
+    isRetried: (error: Error) => boolean = isMarkedRetriable,
+  ): Promise<T> {
+    for (let retryCount = 0; ; retryCount++) {
+      try {
+        return await attempt(retryCount);
+      } catch (thrown) {
+        const error = translateError(thrown);
+        if (!isRetried(error)) throw error;
+        if (retryCount >= this.numbers.retries) throw this.exceeded(error);
+        await sleep(this.#platform.timers, this.waitMs(retryCount), { signal });
+        if (signal.aborted) throw error;
+      }
+    }
+  }
+
+  #plainMs(retryCount: number): number {
+    const { initialRetryTime, multiplier, maxRetryTime } = this.numbers;
+    return Math.min(maxRetryTime, initialRetryTime * multiplier ** Math.min(retryCount, GROWING_WAITS));
+  }
+}
+
+export function isMarkedRetriable(error: unknown): boolean {
+  return (error as { retriable?: unknown } | null)?.retriable === true;
+}

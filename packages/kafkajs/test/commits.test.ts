@@ -1,0 +1,194 @@
+/** No offset is committed before its handler has finished, whatever happens meanwhile. */
+import { startCluster } from '@millrace/broker';
+import { expect, test } from 'vitest';
+import ours from '../src/index.js';
+import { gate, nextEvent, outcome, range, read, startWorld, until } from './compare.js';
+
+const quickHeartbeats = { 'group.consumer.heartbeat.interval.ms': 50, 'group.consumer.min.heartbeat.interval.ms': 50 };
+
+/** Starts a consumer whose handler waits at offset 1 of partition 0. */
+async function blocked(world, options = {}, run = {}) {
+  const consumer = await world.consumer('orders', options);
+  const [entered, release] = [gate(), gate()];
+  const done: string[] = [];
+  await consumer.run({
+    ...run,
+    async eachMessage({ partition, message }) {
+      if (partition === 0 && message.offset === '1') {
+        entered.open();
+        await release;
+      }
+      done.push(`${partition}:${message.offset}`);
+    },
+  });
+  await entered;
+  return { consumer, release, done };
+}
+
+test('commits only the finished messages of a partition while another one commits, and keeps its session', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 2, 3);
+  const { consumer, release } = await blocked(world, {}, { partitionsConsumedConcurrently: 2 });
+  await (await world.producer()).send({ topic: 'orders', messages: [0, 1].map((partition) => ({ partition, value: '' })) });
+  await until(async () => (await world.committed('orders'))[1] === '4');
+  await nextEvent(consumer, 'HEARTBEAT');
+  await nextEvent(consumer, 'HEARTBEAT');
+  expect(await world.committed('orders')).toEqual(['1', '4']);
+  release.open();
+  await until(async () => (await world.committed('orders'))[0] === '4');
+});
+
+test('waits for the handler when it stops, and begins no other message', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  const { consumer, release, done } = await blocked(world);
+  const stopped = consumer.stop();
+  await nextEvent(consumer, 'HEARTBEAT');
+  expect(await world.committed('orders')).toEqual(['-1']);
+  release.open();
+  await stopped;
+  expect([done, await world.committed('orders')]).toEqual([['0:0', '0:1'], ['2']]);
+});
+
+test.each([undefined, 'consumer'])(
+  'hands partitions over after the handler, without a gap or a repeat, with groupProtocol %s',
+  async (groupProtocol) => {
+    await using world = await startWorld(ours, quickHeartbeats);
+    await world.topic('orders', 2, 4);
+    const { consumer, release, done } = await blocked(world, { groupProtocol });
+    const rebalancing = nextEvent(consumer, 'REBALANCING');
+    const second = await world.consumer('orders', { groupProtocol });
+    const assigned = gate();
+    second.on(second.events.GROUP_JOIN, ({ payload }) => payload.memberAssignment.orders && assigned.open());
+    const joined = second.run({ eachMessage: async ({ partition, message }) => void done.push(`${partition}:${message.offset}`) });
+    await (groupProtocol ? joined : until(async () => (await second.describeGroup()).members.length === 2));
+    // From the second of these on, the first member knows of the rebalance.
+    const heartbeats = { count: 0 };
+    consumer.on(consumer.events.REQUEST, ({ payload }) => payload.apiName.endsWith('Heartbeat') && heartbeats.count++);
+    await until(() => heartbeats.count >= 3);
+    expect(Number((await world.committed('orders'))[0])).toBeLessThanOrEqual(1);
+    release.open();
+    await Promise.all([rebalancing, joined, assigned]);
+    await until(async () => (await world.committed('orders')).join() === '4,4');
+    expect(done.toSorted()).toEqual(range(2).flatMap((partition) => range(4).map((offset) => `${partition}:${offset}`)));
+  },
+);
+
+test('commits nothing of a handler that the group has given up on', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  const { consumer, release, done } = await blocked(world, { rebalanceTimeout: 1000 });
+  expect((await read(await world.consumer('orders', { rebalanceTimeout: 1000 }), 4)).length).toBe(4);
+  // The group is empty now, and would accept a commit without a generation.
+  const rejoined = nextEvent(consumer, 'GROUP_JOIN');
+  release.open();
+  await rejoined;
+  await consumer.stop();
+  expect([done, await world.committed('orders')]).toEqual([['0:0', '0:1'], ['4']]);
+});
+
+test.each(['isRunning', 'heartbeat'])('does not resolve a batch whose handler has returned early because of %s', async (helper) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  const consumer = await world.consumer('orders');
+  const entered = gate();
+  await consumer.run({
+    async eachBatch({ resolveOffset, isRunning, heartbeat }) {
+      resolveOffset('0');
+      entered.open();
+      await until(() =>
+        helper === 'isRunning'
+          ? !isRunning()
+          : heartbeat().then(
+              () => false,
+              ({ type }) => type === 'REBALANCE_IN_PROGRESS',
+            ),
+      );
+      if (helper === 'heartbeat') void consumer.stop();
+    },
+  });
+  await entered;
+  if (helper === 'heartbeat') await (await world.consumer('orders')).run({ autoCommit: false, eachMessage: async () => {} });
+  await consumer.stop();
+  expect(await world.committed('orders')).toEqual(['1']);
+});
+
+test('keeps the offset of a seek when the handler of the old batch returns', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  const consumer = await world.consumer('orders');
+  const ended = nextEvent(consumer, 'END_BATCH_PROCESS');
+  await consumer.run({
+    async eachBatch({ pause, resolveOffset }) {
+      pause();
+      consumer.seek({ topic: 'orders', partition: 0, offset: '1' });
+      resolveOffset('3');
+    },
+  });
+  await ended;
+  await consumer.stop();
+  expect(await world.committed('orders')).toEqual(['1']);
+});
+
+test('stores where a new group began, so that a crash at its first message skips nothing', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  const consumer = await world.consumer([]);
+  await consumer.subscribe({ topic: 'orders' });
+  const crashed = nextEvent(consumer, 'CRASH');
+  await consumer.run({ eachMessage: () => Promise.reject(new TypeError('bug')) });
+  const producer = await world.producer();
+  await nextEvent(consumer, 'FETCH');
+  await producer.send({ topic: 'orders', messages: [{ value: '' }] });
+  await crashed;
+  expect(await world.committed('orders')).toEqual(['4']);
+});
+
+test('commits nothing without a handler', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  const consumer = await world.consumer('orders');
+  const fetched = nextEvent(consumer, 'FETCH');
+  await consumer.run();
+  await fetched;
+  await nextEvent(consumer, 'HEARTBEAT');
+  await consumer.stop();
+  expect(await world.committed('orders')).toEqual(['-1']);
+});
+
+test('cannot commit a transaction that lacks a message, and goes on after the abort', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders');
+  const producer = await world.producer({ transactionalId: 'one' });
+  const first = await producer.transaction();
+  await first.send({ topic: 'orders', messages: [{ value: 'debit' }] });
+  const failed = outcome(() => first.send({ topic: 'orders', messages: [{ value: Buffer.alloc(2e6) }] }));
+  await expect(first.commit()).rejects.toThrow('can only be aborted');
+  expect(await failed).toMatchObject({ rejects: { type: 'MESSAGE_TOO_LARGE' } });
+  await first.abort();
+  const second = await producer.transaction();
+  await Promise.all([second.send({ topic: 'orders', messages: [{ value: 'whole' }] }), second.commit()]);
+  expect((await read(await world.consumer('orders'), 1)).map(({ value }) => String(value))).toEqual(['whole']);
+});
+
+test('writes each message once and processes all of them while a broker is killed', async () => {
+  const cluster = await startCluster({ logLevel: 'silent', properties: { 'offsets.topic.num.partitions': 1 } });
+  await using world = await startWorld(ours, {}, cluster);
+  await world.topic('orders', 3);
+  const producer = await world.producer({ idempotent: true });
+  const consumer = await world.consumer('orders');
+  const seen = new Map();
+  await consumer.run({
+    eachMessage: async ({ partition, message }) => void seen.set(`${partition}:${message.offset}`, `${partition}:${message.value}`),
+  });
+  const sends = range(30).map((value) =>
+    producer.send({ topic: 'orders', messages: range(3).map((partition) => ({ partition, value: `${value}` })) }),
+  );
+  await sends[10];
+  const [{ partitions }] = (await world.admin.fetchTopicMetadata({ topics: ['__consumer_offsets'] })).topics;
+  cluster.nodes[partitions[0].leader - 1].kill();
+  await Promise.all(sends);
+  await until(async () => (await world.committed('orders')).join() === '30,30,30');
+  expect([...seen.keys()]).toEqual([...seen.values()]);
+  expect(seen.size).toBe(90);
+});

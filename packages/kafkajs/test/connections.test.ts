@@ -1,0 +1,206 @@
+/** Logins, TLS, sockets and lost connections, compared with kafkajs where it behaves alike. */
+import { readFileSync } from 'node:fs';
+import { connect, Socket } from 'node:net';
+import { Admin } from '@millrace/admin';
+import { expect, test } from 'vitest';
+import ours from '../src/index.js';
+import { compare, nextEvent, outcome, outcomes, range, read, shapeOf, startWorld, until } from './compare.js';
+
+const pem = (name) => readFileSync(new URL(`../../key-stores/test/stores/${name}`, import.meta.url), 'utf8');
+const withLogins = {
+  'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512,OAUTHBEARER',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+  'listener.name.plaintext.plain.sasl.jaas.config': 'PlainLoginModule required username="alice" password="a" user_alice="a";',
+  'listener.name.plaintext.oauthbearer.sasl.jaas.config': 'OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="node";',
+};
+const plain = { mechanism: 'plain', username: 'alice', password: 'a' };
+const listWith = (world, options) =>
+  outcome(() => world.kept(world.kafka({ retry: { retries: 1, initialRetryTime: 1 }, ...options }).admin()).listTopics());
+
+/** PLAIN as a mechanism of the program's own. */
+const custom = (password, seen = []) => ({
+  mechanism: 'plain',
+  authenticationProvider: ({ host, saslAuthenticate }) => ({
+    async authenticate() {
+      const bytes = Buffer.from(`\0alice\0${password}`);
+      const request = { encode: async () => Buffer.concat([Buffer.of(0, 0, 0, bytes.length), bytes]) };
+      seen.push(host, await saslAuthenticate({ request, response: { decode: (raw) => raw, parse: (raw) => [...raw] } }));
+    },
+  }),
+});
+
+test('logs in with each mechanism, and is refused with the same errors', async () => {
+  const results = await compare(async (world) => {
+    await using admin = new Admin({ bootstrapServers: world.broker.bootstrapServers, sasl: { ...plain, mechanism: 'PLAIN' } });
+    await admin.alterUserScramCredentials([{ user: 'bob', mechanism: 'SCRAM-SHA-512', iterations: 4096, password: 'b' }]);
+    const encoded = (part) => Buffer.from(JSON.stringify(part)).toString('base64url');
+    const value = `${encoded({ alg: 'none' })}.${encoded({ sub: 'carol', exp: 4e9 })}.`;
+    const seen = [];
+    const list = (sasl) => () => listWith(world, { sasl: { ...sasl } });
+    return outcomes({
+      plain: list(plain),
+      scram: list({ mechanism: 'scram-sha-512', username: 'bob', password: 'b' }),
+      token: list({ mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value }) }),
+      custom: list(custom('a', seen)),
+      seen: () => seen.slice(0, 2),
+      wrongPlain: list({ ...plain, password: 'wrong' }),
+      wrongScram: list({ mechanism: 'scram-sha-512', username: 'bob', password: 'wrong' }),
+      wrongCustom: list(custom('wrong')),
+      noPassword: list({ ...plain, password: undefined }),
+      noToken: list({ mechanism: 'oauthbearer', oauthBearerProvider: () => Promise.reject(new RangeError('expired')) }),
+      unsupported: list({ ...plain, mechanism: 'scram-sha-256' }),
+    });
+  }, withLogins);
+  expect(results).toMatchObject({
+    plain: [],
+    scram: [],
+    token: [],
+    custom: [],
+    wrongPlain: { rejects: { name: 'KafkaJSSASLAuthenticationError' } },
+  });
+});
+
+test('logs in again on the same connection before its session ends', async () => {
+  await using world = await startWorld(ours, { ...withLogins, 'connections.max.reauth.ms': 2000 });
+  const seen = [];
+  const admin = world.kept(world.kafka({ sasl: custom('a', seen) }).admin());
+  let connections = 0;
+  admin.on(admin.events.REQUEST, ({ payload }) => payload.apiName === 'ApiVersions' && connections++);
+  await until(() => admin.describeCluster().then(() => seen.length / 2 > connections));
+  expect(await admin.listTopics()).toEqual([]);
+});
+
+test('gives up a login after authenticationTimeout', async () => {
+  await using world = await startWorld(ours, withLogins);
+  const sasl = { mechanism: 'oauthbearer', oauthBearerProvider: () => new Promise(() => {}) };
+  await expect(
+    world
+      .kafka({ sasl, authenticationTimeout: 20, retry: { retries: 0 } })
+      .admin()
+      .connect(),
+  ).rejects.toThrow('authenticationTimeout=20');
+});
+
+test('takes the TLS options of Node.js', async () => {
+  const results = await compare(
+    (world) =>
+      outcomes({
+        trusted: () => listWith(world, { ssl: { ca: [pem('ca.pem')] } }),
+        unchecked: () => listWith(world, { ssl: { rejectUnauthorized: false } }),
+        untrusted: () => listWith(world, { ssl: true }),
+      }),
+    {
+      'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.key': pem('server.key'),
+      'ssl.keystore.certificate.chain': pem('server.crt'),
+    },
+  );
+  expect(results).toMatchObject({ trusted: [], unchecked: [], untrusted: { rejects: { cause: { name: 'KafkaJSConnectionError' } } } });
+});
+
+test('asks a function for the brokers until one responds, and connects through a socketFactory', async () => {
+  const results = await compare(async (world) => {
+    const lists = [['127.0.0.1:1'], [world.broker.bootstrapServers]];
+    const seen = new Set();
+    const socketFactory = ({ host, port, ssl, onConnect }) => {
+      if (port === 1) return new Socket().destroy(Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }));
+      seen.add(`${host} ${ssl}`);
+      return connect({ host, port }, onConnect);
+    };
+    return outcomes({
+      found: () => listWith(world, { brokers: async () => lists.shift(), socketFactory }),
+      seen: () => [...seen],
+      refused: () => listWith(world, { brokers: ['127.0.0.1:1'], socketFactory }),
+      failed: () =>
+        world
+          .kafka({ brokers: () => Promise.reject(new Error('no registry')) })
+          .admin()
+          .connect()
+          .catch(({ name }) => name),
+    });
+  });
+  expect(results).toMatchObject({ found: [], seen: ['127.0.0.1 null'], refused: { rejects: { cause: { code: 'ECONNREFUSED' } } } });
+});
+
+/** Sockets that stop delivering responses, or break, when the test says so. */
+function unreliable() {
+  const network = { sockets: [], losesResponses: 0, isDown: false };
+  const socketFactory = ({ host, port, onConnect }) => {
+    if (network.isDown) return new Socket().destroy(new Error('no route'));
+    const socket = connect({ host, port }, onConnect);
+    const write = socket.write.bind(socket);
+    socket.write = (bytes) => {
+      const isProduce = bytes.readInt16BE(4) === 0;
+      if (isProduce && network.losesResponses-- > 0) socket.removeAllListeners('data').on('data', () => socket.destroy());
+      return write(bytes);
+    };
+    network.sockets.push(socket);
+    return socket;
+  };
+  return Object.assign(network, { socketFactory });
+}
+
+test('neither repeats nor drops a message of an idempotent producer whose responses are lost', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders');
+  const network = unreliable();
+  const producer = await world.producer({ idempotent: true, retry: { retries: 2 } }, world.kafka({ socketFactory: network.socketFactory }));
+  const send = (value, losesResponses) =>
+    Object.assign(network, { losesResponses }) && outcome(() => producer.send({ topic: 'orders', messages: [{ value }] }));
+  expect(await send('retried', 2)).toMatchObject([{ baseOffset: '0' }]);
+  expect(await send('unknown', 3)).toMatchObject({
+    rejects: { name: 'KafkaJSNumberOfRetriesExceeded', cause: { name: 'KafkaJSConnectionClosedError' } },
+  });
+  // With the sequence of the failed call, the broker would take this one for its duplicate.
+  expect(await send('next', 0)).toMatchObject([{ baseOffset: '2' }]);
+});
+
+test('reports a request that times out', async () => {
+  await using world = await startWorld(ours);
+  const socketFactory = ({ host, port, onConnect }) => Object.assign(connect({ host, port }, onConnect), { write: () => true });
+  const admin = world.kafka({ socketFactory, requestTimeout: 20, retry: { retries: 0 } }).admin();
+  const event = nextEvent(admin, 'REQUEST_TIMEOUT');
+  expect(await outcome(() => admin.connect())).toMatchObject({ rejects: { cause: { name: 'KafkaJSRequestTimeoutError' } } });
+  expect(await event).toMatchObject({ apiName: 'ApiVersions', clientId: 'shop' });
+});
+
+test('crashes when no broker can be reached, and goes on after its restart', async () => {
+  await using world = await startWorld(ours, { 'group.min.session.timeout.ms': 100 });
+  await world.topic('orders');
+  const network = unreliable();
+  const options = { retry: { retries: 3, initialRetryTime: 10 }, sessionTimeout: 1000 };
+  const consumer = await world.consumer('orders', options, world.kafka({ socketFactory: network.socketFactory }));
+  const seen = [];
+  await consumer.run({ eachMessage: async ({ message }) => void seen.push(String(message.value)) });
+  const crashed = nextEvent(consumer, 'CRASH');
+  network.isDown = true;
+  for (const socket of network.sockets) socket.destroy();
+  const { error, restart } = await crashed;
+  expect([shapeOf(error), restart]).toMatchObject([
+    { name: 'KafkaJSNumberOfRetriesExceeded', cause: { name: 'KafkaJSConnectionError' } },
+    true,
+  ]);
+  network.isDown = false;
+  await (await world.producer()).send({ topic: 'orders', messages: [{ value: 'after' }] });
+  await until(() => seen.includes('after'));
+});
+
+test('has all codecs, and refuses a partition that does not exist', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders');
+  const producer = await world.producer();
+  for (const compression of range(5))
+    await producer.send({
+      topic: 'orders',
+      compression,
+      messages: [{ value: `${compression}`, headers: { ['__proto__']: 'a', constructor: 'b' } }],
+    });
+  const messages = await read(await world.consumer('orders'), 5);
+  expect(messages.map(({ value }) => Number(value))).toEqual(range(5));
+  expect(Object.entries(messages[0].headers).join()).toBe('__proto__,a,constructor,b');
+  await expect(producer.send({ topic: 'orders', messages: [{ partition: 1, value: '' }] })).rejects.toThrow(
+    'partition=1: expected less than 1',
+  );
+});
