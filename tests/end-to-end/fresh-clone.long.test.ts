@@ -22,6 +22,7 @@ import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/co
 import { publint } from 'publint';
 import { afterAll, afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { startBroker } from '@millrace/broker';
+import { testAlias } from './kafkajs-alias/suite.js';
 import { blockWith } from './samples/page-samples.js';
 import { withoutProgress } from '../processes/program.js';
 
@@ -388,6 +389,8 @@ describe('the packages', () => {
       expect(problems, name).toEqual([]);
     }
   });
+
+  describe('under the name kafkajs', () => testAlias(join(home, 'packed'), home, environment));
 
   test('load in Jest, and take its patterns, promises and dates', async () => {
     const prefix = join(home, 'jest');
