@@ -26,6 +26,8 @@ interface Sample {
 
 type Verdict = 'fits' | 'foreign' | 'unknown';
 
+/** No log has this epoch. As the last epoch of a fetch, it says that the sender has compared the logs and refuses this leader. */
+export const FOREIGN_EPOCH: number = 0x7fff_ffff;
 const RETRY_MS = 500;
 /** The leader counts no progress for this replica. */
 const NO_REPLICA = { id: -1, directoryId: ZERO_UUID };
@@ -60,7 +62,7 @@ export class HistoryCheck {
       const mayLead = response.leaderId >= 0 && (to < 0 || to === response.leaderId);
       if (!mayLead || this.#trusted === leader || response.errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) return response;
       const history = request.fetchOffset === 0 ? 'fits' : await this.#judge(to, request, response.leaderEpoch);
-      if (history === 'foreign') return await this.#refuse(to);
+      if (history === 'foreign') return await this.#refuse(to, request);
       if (history === 'fits') this.#trusted = leader;
       else if (response.errorCode === ErrorCode.NONE) throw new Error('the log of the leader cannot be compared yet');
       return response;
@@ -107,20 +109,23 @@ export class HistoryCheck {
     for await (const reader of readBatches(this.#platform.timers, { log: this.#log })) {
       const [offset, batch] = [reader.baseOffset, identityOf(reader)];
       if (previousEpoch !== null) return [...samples, { offset, previousEpoch, batch }];
-      if (offset === 0) samples.push({ offset, previousEpoch: 0, batch });
+      // A fetch of offset 1 gets the same batch if that has several records, and never a snapshot while the leader has the batch.
+      if (offset === 0)
+        samples.push(reader.lastOffset > 0 ? { offset: 1, previousEpoch: batch.epoch, batch } : { offset, previousEpoch: 0, batch });
       previousEpoch = batch.epoch;
     }
     return [...samples, { offset: fetchOffset, previousEpoch: lastFetchedEpoch, batch: null }];
   }
 
-  async #refuse(nodeId: number): Promise<never> {
+  async #refuse(nodeId: number, request: FetchMessage): Promise<never> {
     const endpoint = this.#peers.endpoint(nodeId);
     const message =
       `the controller at ${endpoint?.host}:${endpoint?.port} has the ID of this cluster, but another metadata log: it was formatted again ` +
-      'and began a second quorum. This node keeps its data and does not follow it. Stop that controller and restore its volume, ' +
+      'and began a second quorum. This node keeps its data and does not follow it. Restore the volume of that controller, ' +
       'or empty the volume and name the other controllers in its controller.quorum.bootstrap.servers';
     if (!this.#hasReported) this.#platform.logger.error(message);
     this.#hasReported = true;
+    await this.#peers.send(nodeId, { ...request, lastFetchedEpoch: FOREIGN_EPOCH, maxWaitMs: 0 });
     await sleep(this.#platform.timers, RETRY_MS, { keepAlive: false });
     throw new Error(message);
   }

@@ -34,6 +34,7 @@ import type { QuorumPeers } from './quorum-peers.js';
 import { type QuorumStatus, quorumStatus } from './quorum-status.js';
 import { QuorumWarnings } from './quorum-warnings.js';
 import { type QuorumEndpoint, unavailableResponse } from './raft-wire.js';
+import { SecondQuorum } from './second-quorum.js';
 
 export interface MetadataQuorumOptions extends QuorumLogOptions {
   readonly nodeId: number;
@@ -86,6 +87,7 @@ export class MetadataQuorum {
   readonly #peers: QuorumPeers;
   readonly #listener: QuorumListener;
   readonly #historyCheck: HistoryCheck;
+  readonly #secondQuorum: SecondQuorum;
   readonly #warnings: QuorumWarnings;
   readonly #copy: QuorumLog;
   readonly metrics: QuorumMetrics;
@@ -134,6 +136,12 @@ export class MetadataQuorum {
     this.metrics = new QuorumMetrics(platform.clock, platform.metrics);
     const { clusterId, nodeId: id, directoryId } = options;
     this.#warnings = new QuorumWarnings(platform.logger, clusterId, { id, directoryId });
+    this.#secondQuorum = new SecondQuorum(platform, log, store, {
+      clusterId,
+      replica: { id, directoryId },
+      voters: () => this.voters,
+      fail: (what, error) => this.#fail(what, error),
+    });
     this.#copy = new QuorumLog(platform, log, store, options, this.metrics, (update) => void listener.publish(update));
   }
 
@@ -216,6 +224,7 @@ export class MetadataQuorum {
 
   /** Reads the snapshot and the log, and joins the quorum. The image of the snapshot is published before this resolves. */
   async start(): Promise<void> {
+    this.#secondQuorum.refuseStart();
     await this.#copy.load();
     // A crash can leave records that were not synced. The leader counts what this node has, so a loss of power must not take them back.
     if (this.#log.flushedOffset < this.#log.logEndOffset) await this.#log.flush();
@@ -275,6 +284,7 @@ export class MetadataQuorum {
     if (this.#raft === null || this.#closed || this.#isBroken)
       return Promise.resolve({ response: unavailableResponse(request, this.#options.nodeId), records: null });
     if (request.type === 'fetch' && this.#isLeader) this.#warnings.checkReplica(request.replica, this.voters);
+    this.#secondQuorum.check(request);
     const token = this.#nextToken++;
     return new Promise((resolve) => {
       this.#replies.set(token, resolve);

@@ -15,6 +15,8 @@ import {
 const QUORUM_STATE = 'quorum-state';
 /** In directories that were formatted by Kafka before 4.4. */
 const OLD_BOOTSTRAP = 'bootstrap.checkpoint';
+/** Exists if this controller has begun a second quorum, and names the node that has shown it. */
+const SECOND_QUORUM = 'second-quorum';
 const text = new TextDecoder();
 const textEncoder = new TextEncoder();
 
@@ -37,6 +39,18 @@ export class MetadataStore {
 
   async writeQuorumState(state: QuorumState, kraftVersion: number, voterIds: readonly number[]): Promise<void> {
     await this.#files.replaceAsync(this.#path(QUORUM_STATE), textEncoder.encode(writeQuorumState(state, kraftVersion, voterIds)));
+  }
+
+  get secondQuorumPath(): string {
+    return this.#path(SECOND_QUORUM);
+  }
+
+  readSecondQuorum(): string | null {
+    return this.#files.exists(this.secondQuorumPath) ? text.decode(this.#files.readAll(this.secondQuorumPath)).trim() : null;
+  }
+
+  async writeSecondQuorum(witness: string): Promise<void> {
+    await this.#files.replaceAsync(this.secondQuorumPath, textEncoder.encode(`${witness}\n`));
   }
 
   /** Complete snapshots in ascending order. The bootstrap snapshot has offset 0 and epoch 0. */
