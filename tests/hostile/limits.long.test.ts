@@ -1,14 +1,10 @@
-/** Tries the limits of docs/reference/limits.md against the programs, each in its own process with a small heap. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createConnection } from 'node:net';
+/** Tries the limits of docs/reference/limits.md against a broker in its own process with a small heap. */
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Admin } from '@millrace/admin';
 import { apiTable } from '@millrace/broker';
-import { Consumer } from '@millrace/client';
 import { encodeMetrics } from '@millrace/network-client';
 import {
   decodeResponseHeader,
@@ -17,37 +13,38 @@ import {
   ErrorCode,
   Reader,
   RecordBatchBuilder,
+  Writer,
   ZERO_UUID,
 } from '@millrace/protocol';
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { workerProperties } from '../connect/worker-properties.js';
+import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { BrokerProcess } from '../processes/broker-program.js';
 import { freePort } from '../processes/free-port.js';
 import { bundleProgram, type Program } from '../processes/program.js';
-import { RegistryProcess } from '../processes/registry-program.js';
 import { MEBIBYTE } from './process-memory.js';
 import { RawClient } from './raw-client.js';
+import { apiVersionsFrame, framed } from './requests.js';
+import { times, withSmallHeap } from './small-heap.js';
 
-const SMALL_HEAP = '--max-old-space-size=256';
 const directory = mkdtempSync(join(tmpdir(), 'millrace-limits-'));
-const programs: Program[] = [];
-const children: ChildProcess[] = [];
 const opened: RawClient[] = [];
 let broker: BrokerProcess;
 let admin: Admin;
-let ports: { plain: number; sasl: number; metrics: number };
-
-const times = <T>(length: number, one: (index: number) => T): T[] => Array.from({ length }, (_, index) => one(index));
-const bundled = (name: Parameters<typeof bundleProgram>[0]): Program => programs[programs.push(bundleProgram(name)) - 1]!;
+let program: Program;
+let ports: { plain: number; sasl: number; tls: number; metrics: number };
 
 beforeAll(async () => {
-  ports = { plain: await freePort(), sasl: await freePort(), metrics: await freePort() };
-  const endpoints = `PLAINTEXT://127.0.0.1:${ports.plain},SASL_PLAINTEXT://127.0.0.1:${ports.sasl}`;
+  ports = { plain: await freePort(), sasl: await freePort(), tls: await freePort(), metrics: await freePort() };
+  const endpoints = `PLAINTEXT://127.0.0.1:${ports.plain},SASL_PLAINTEXT://127.0.0.1:${ports.sasl},SSL://127.0.0.1:${ports.tls}`;
   const properties = {
     listeners: `${endpoints},CONTROLLER://127.0.0.1:0`,
     'advertised.listeners': endpoints,
-    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
     'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+    'ssl.keystore.location': join(import.meta.dirname, '../../packages/key-stores/test/stores/server.pem'),
+    'ssl.keystore.type': 'PEM',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
     'auto.create.topics.enable': 'false',
     'offsets.topic.num.partitions': '1',
     'transaction.state.log.num.partitions': '1',
@@ -56,8 +53,8 @@ beforeAll(async () => {
     'metrics.port': String(ports.metrics),
     'metrics.host': '127.0.0.1',
   };
-  const runBy = ['env', `NODE_OPTIONS=${SMALL_HEAP}`];
-  broker = await BrokerProcess.start(bundled('millrace-broker'), { directory: join(directory, 'data'), properties, runBy });
+  program = bundleProgram('millrace-broker');
+  broker = await BrokerProcess.start(program, { directory, properties, runBy: withSmallHeap });
   admin = new Admin({ bootstrapServers: `127.0.0.1:${ports.plain}` });
   await admin.createTopics([{ topic: 't', partitions: 1 }]);
   await admin.alterConsumerGroupOffsets('g', [{ topic: 't', partition: 0, offset: 1 }]);
@@ -70,17 +67,17 @@ afterEach(async () => {
 });
 
 afterAll(async () => {
-  for (const child of children) if (child.kill('SIGKILL')) await once(child, 'exit');
   await admin?.close();
   await broker?.stop();
-  for (const program of programs) program.remove();
+  program?.remove();
   rmSync(directory, { recursive: true, force: true });
 });
 
+const open = async (port: number): Promise<RawClient> => opened[opened.push(await RawClient.connect(port)) - 1]!;
+
 /** The result sends a request, and returns its response or null if the broker closes the connection. */
 async function connect(port = ports.plain) {
-  const client = await RawClient.connect(port);
-  opened.push(client);
+  const client = await open(port);
   // eslint-disable-next-line typescript/no-explicit-any -- the type depends on the name of the API
   return async (name: string, apiVersion: number, message: object, clientId = 'limits'): Promise<any> => {
     const api = apiTable.find((row) => row.name === name)!;
@@ -104,32 +101,63 @@ async function scrape(): Promise<string> {
   return response.text();
 }
 
+/** The error codes of a request at a limit and of one just above it, with 'closed' for a closed connection. */
+async function around(limit: number, request: (size: number) => Promise<{ errorCode?: number } | null>) {
+  const outcome = (response: { errorCode?: number } | null) => (response === null ? 'closed' : (response.errorCode ?? NONE));
+  return [outcome(await request(limit)), outcome(await request(limit + 1))];
+}
+
+const { NONE, INVALID_REQUEST, INVALID_REGULAR_EXPRESSION, POLICY_VIOLATION } = ErrorCode;
+const joining = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000, memberId: '', protocolType: 'consumer' };
+
 describe('the broker', () => {
+  test.each([
+    ['plain', 100 * MEBIBYTE],
+    ['sasl', 512 * 1024],
+  ])('limits the bytes of a request on its %s listener', async (listener, limit) => {
+    const padded = async (bytes: number) => {
+      const [client, request] = [await open(ports[listener]), Buffer.alloc(bytes)];
+      request.set(apiVersionsFrame().subarray(4));
+      client.send(framed(request));
+      return (await client.frame()) && {};
+    };
+    expect(await around(limit, padded)).toEqual([NONE, 'closed']);
+  });
+
+  test.each(['sasl', 'tls'])('closes the oldest of more than 1,000 strangers on its %s listener', async (listener) => {
+    for (let count = 0; count < 1000; count++) await open(ports[listener]);
+    const first = [...opened];
+    await admin.listTopics();
+    expect(first.filter(({ isClosed }) => isClosed)).toEqual([]);
+    // Before a login, newer connections are closed until the oldest has waited for two seconds.
+    while (!first[0]!.isClosed) await Promise.race([(await open(ports[listener])).closed, first[0]!.closed]);
+    expect(first.filter(({ isClosed }) => isClosed)).toHaveLength(1);
+  });
+
   test('limits names', async () => {
-    const heartbeat = async (length: number) =>
-      (await send('Heartbeat', 4, { groupId: 'g'.repeat(length), generationId: 1, memberId: 'm' })).errorCode;
-    expect([await heartbeat(4096), await heartbeat(4097)]).toEqual([ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.INVALID_REQUEST]);
-    expect((await send('ApiVersions', 0, {}, 'c'.repeat(4097))).errorCode).toBe(ErrorCode.INVALID_REQUEST);
-    const software = { clientSoftwareName: 's'.repeat(257), clientSoftwareVersion: '1' };
-    expect((await send('ApiVersions', 3, software)).errorCode).toBe(ErrorCode.INVALID_REQUEST);
+    const heartbeat = (length: number) => send('Heartbeat', 4, { groupId: 'g'.repeat(length), generationId: 1, memberId: 'm' });
+    expect(await around(4096, heartbeat)).toEqual([ErrorCode.UNKNOWN_MEMBER_ID, INVALID_REQUEST]);
+    expect(await around(4096, (length) => send('ApiVersions', 0, {}, 'c'.repeat(length)))).toEqual([NONE, INVALID_REQUEST]);
+    const software = (length: number) => send('ApiVersions', 3, { clientSoftwareName: 's'.repeat(length), clientSoftwareVersion: '1' });
+    expect(await around(256, software)).toEqual([NONE, INVALID_REQUEST]);
     await admin.fenceProducer('p'.repeat(16_000));
     const init = { transactionalId: 'p'.repeat(16_001), transactionTimeoutMs: 1000 };
-    expect((await send('InitProducerId', 4, init)).errorCode).toBe(ErrorCode.INVALID_REQUEST);
-    const leave = { groupId: 'g', members: [{ memberId: 'm', reason: 'r'.repeat(MEBIBYTE + 1) }] };
-    expect((await send('LeaveGroup', 5, leave)).errorCode).toBe(ErrorCode.INVALID_REQUEST);
+    expect((await send('InitProducerId', 4, init)).errorCode).toBe(INVALID_REQUEST);
+    const leave = (length: number) => send('LeaveGroup', 5, { groupId: 'g', members: [{ memberId: 'm', reason: 'r'.repeat(length) }] });
+    expect(await around(MEBIBYTE, leave)).toEqual([NONE, INVALID_REQUEST]);
     const topics = times(2000, (index) => ({ name: String(index).padStart(17_000, 'x') }));
     expect(await send('Metadata', 9, { topics, allowAutoTopicCreation: false })).toBeNull();
     await expect.poll(() => broker.output).toContain('MetadataRequest: name has 17000 characters, but the limit is 4096');
   });
 
   test('limits lists', async () => {
-    const describe = (topic: string, count: number) =>
-      send('DescribeLogDirs', 4, { topics: [{ topic, partitions: times(count, Number) }] });
-    expect((await describe('t', 249_999)).errorCode).toBe(ErrorCode.NONE);
-    expect(await describe('t', 250_000)).toBeNull();
-    expect((await describe('t'.repeat(4000), 16_000)).errorCode).toBe(ErrorCode.INVALID_REQUEST);
-    const unknownTags = times(10_001, (index) => ({ tag: 100 + index, data: new Uint8Array(0) }));
-    expect(await send('ListGroups', 4, { statesFilter: [], unknownTags })).toBeNull();
+    const logDirs = (topic: string) => (count: number) =>
+      send('DescribeLogDirs', 4, { topics: [{ topic, partitions: times(count - 1, Number) }] });
+    expect(await around(250_000, logDirs('t'))).toEqual([NONE, 'closed']);
+    expect(await around(16_000, logDirs('t'.repeat(4000)))).toEqual([NONE, INVALID_REQUEST]);
+    const tag = (index: number) => ({ tag: 100 + index, data: new Uint8Array(0) });
+    const tags = (count: number) => send('ListGroups', 4, { statesFilter: [], unknownTags: times(count, tag) });
+    expect(await around(10_000, tags)).toEqual([NONE, 'closed']);
     const filter = {
       resourceTypeFilter: 1,
       resourceNameFilter: null,
@@ -138,36 +166,77 @@ describe('the broker', () => {
       operation: 1,
       permissionType: 1,
     };
-    expect(await send('DeleteAcls', 3, { filters: times(10_001, () => filter) })).toBeNull();
+    expect(await around(10_000, (count) => send('DeleteAcls', 3, { filters: times(count, () => filter) }))).toEqual([NONE, 'closed']);
+    const owner = { principalType: 'User', principalName: 'a' };
+    const tokens = (count: number) => send('DescribeDelegationToken', 3, { owners: times(count, () => owner) });
+    expect(await around(1000, tokens)).toEqual([ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, INVALID_REQUEST]);
+    const protocol = (index: number) => ({ name: String(index), metadata: new Uint8Array(0) });
+    const protocols = (count: number) => send('JoinGroup', 3, { ...joining, groupId: 'j', protocols: times(count, protocol) });
+    expect(await around(100, protocols)).toEqual([NONE, INVALID_REQUEST]);
+    const groups = (nameOf: (index: number) => string) => (count: number) =>
+      send('DescribeConfigs', 4, {
+        resources: times(count, (index) => ({ resourceType: 32, resourceName: nameOf(index), configurationKeys: null })),
+        includeDocumentation: true,
+      });
+    expect(await around(10_000, groups(String))).toEqual([NONE, 'closed']);
     expect(
-      (await send('DescribeDelegationToken', 3, { owners: times(1001, () => ({ principalType: 'User', principalName: 'a' })) })).errorCode,
-    ).toBe(ErrorCode.INVALID_REQUEST);
-    const protocols = times(101, (index) => ({ name: String(index), metadata: new Uint8Array(0) }));
-    const joining = { groupId: 'j', sessionTimeoutMs: 30_000, memberId: '', protocolType: 'consumer', protocols };
-    expect((await send('JoinGroup', 7, joining)).errorCode).toBe(ErrorCode.INVALID_REQUEST);
-    const groups = (count: number, nameOf: (index: number) => string) => ({
-      resources: times(count, (index) => ({ resourceType: 32, resourceName: nameOf(index), configurationKeys: null })),
-      includeDocumentation: true,
-    });
-    expect(await send('DescribeConfigs', 4, groups(10_001, String))).toBeNull();
-    expect(
-      await send(
-        'DescribeConfigs',
-        4,
-        groups(101, () => 'g'),
+      await around(
+        100,
+        groups(() => 'g'),
       ),
-    ).toBeNull();
-    expect(
-      (
-        await send(
-          'DescribeConfigs',
-          4,
-          groups(100, () => 'g'),
-        )
-      ).results,
-    ).toHaveLength(100);
-    const topics = [{ name: 'many', numPartitions: 10_001, replicationFactor: 1, assignments: [], configs: [] }];
-    expect((await send('CreateTopics', 7, { topics, timeoutMs: 1000 })).topics[0].errorCode).toBe(ErrorCode.POLICY_VIOLATION);
+    ).toEqual([NONE, 'closed']);
+  });
+
+  test('limits the new partitions and ACLs of a request', async () => {
+    const topic = { name: 'many', replicationFactor: 1, assignments: [], configs: [] };
+    const create = async (numPartitions: number) =>
+      (await send('CreateTopics', 7, { topics: [{ ...topic, numPartitions }], timeoutMs: 60_000, validateOnly: true })).topics[0];
+    // With a low limit of open files, that one applies first.
+    expect((await create(9999)).errorMessage ?? 'accepted').toMatch(/^accepted$|limit of open files/);
+    expect((await create(10_000)).errorCode).toBe(POLICY_VIOLATION);
+    expect((await create(10_001)).errorMessage).toContain('partitions per request');
+    const acl = { resourceType: 2, resourcePatternType: 3, principal: 'User:a', host: '*', operation: 3, permissionType: 3 };
+    const { results } = await send('CreateAcls', 3, { creations: times(10_001, (index) => ({ ...acl, resourceName: `t${index}` })) });
+    expect(results.map(({ errorCode }) => errorCode)).toEqual([...times(10_000, () => NONE), POLICY_VIOLATION]);
+  });
+
+  test('does not read a subscription of more than 250,000 topics', async () => {
+    const deleteOffset = async (count: number) => {
+      const [groupId, writer] = [`wide-${count}`, new Writer()];
+      await admin.alterConsumerGroupOffsets(groupId, [{ topic: 't', partition: 0, offset: 1 }]);
+      writer.writeInt16(0);
+      consumerProtocolSubscription.encode(writer, { topics: times(count, (index) => index.toString(36).padStart(2, '-')) }, 0);
+      const protocols = [{ name: 'range', metadata: writer.finish() }];
+      expect((await send('JoinGroup', 3, { ...joining, groupId, protocols })).errorCode).toBe(NONE);
+      const { topics } = await send('OffsetDelete', 0, { groupId, topics: [{ name: 't', partitions: [{ partitionIndex: 0 }] }] });
+      return topics[0].partitions[0];
+    };
+    expect(await around(250_000, deleteOffset)).toEqual([NONE, ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC]);
+  });
+
+  test('limits the topology of a streams group', async () => {
+    const none = {
+      sourceTopicRegex: [],
+      stateChangelogTopics: [],
+      repartitionSinkTopics: [],
+      repartitionSourceTopics: [],
+      copartitionGroups: [],
+    };
+    const member = {
+      memberId: 'm',
+      memberEpoch: 0,
+      endpointInformationEpoch: -1,
+      rebalanceTimeoutMs: 60_000,
+      processId: 'p',
+      activeTasks: [],
+      standbyTasks: [],
+      warmupTasks: [],
+    };
+    const heartbeat = (size: number) => {
+      const subtopologies = [{ ...none, subtopologyId: '0', sourceTopics: times(size - 1, (index) => `in${index}`) }];
+      return send('StreamsGroupHeartbeat', 0, { ...member, groupId: `streams-${size}`, topology: { epoch: 0, subtopologies } });
+    };
+    expect(await around(5000, heartbeat)).toEqual([NONE, ErrorCode.STREAMS_INVALID_TOPOLOGY]);
   });
 
   test('gives an item at most three results', async () => {
@@ -184,9 +253,17 @@ describe('the broker', () => {
     await admin.fenceProducer('p'.repeat(16_000));
     const list = async (transactionalIdPattern: string) =>
       (await send('ListTransactions', 2, { stateFilters: [], producerIdFilters: [], transactionalIdPattern })).errorCode;
-    expect(await list('p.*')).toBe(ErrorCode.NONE);
+    expect([await list('p.*'), await list('p'.repeat(300)), await list('p'.repeat(320))]).toEqual([NONE, NONE, INVALID_REGULAR_EXPRESSION]);
     for (const pattern of ['.{0,999}'.repeat(600), 'p'.repeat(32_768), '.{0,999}'])
       expect(await list(pattern)).toBe(ErrorCode.INVALID_REGULAR_EXPRESSION);
+  });
+
+  test('limits the patterns of subscriptions, and how many it keeps compiled', async () => {
+    const member = { groupId: 'patterns', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 60_000, topicPartitions: [] };
+    const subscribe = (subscribedTopicRegex: string) => send('ConsumerGroupHeartbeat', 1, { ...member, subscribedTopicRegex });
+    expect(await around(32_767, (length) => subscribe(`[${'a'.repeat(length - 2)}]`))).toEqual([NONE, INVALID_REGULAR_EXPRESSION]);
+    expect((await subscribe('a{1000}'.repeat(21))).errorCode).toBe(INVALID_REGULAR_EXPRESSION);
+    for (let index = 0; index < 60; index++) expect((await subscribe('a{1000}'.repeat(19) + index)).errorCode).toBe(NONE);
   });
 
   test('keeps nothing about a client before its login, and little afterwards', async () => {
@@ -265,141 +342,11 @@ describe('the broker', () => {
       const topicData = [{ name, partitionData: [{ index: 0, records: builder.build() }] }];
       return (await send('Produce', 9, { acks: 1, timeoutMs: 60_000, topicData })).responses[0].partitionResponses[0];
     };
+    expect((await produce('t', 134, 1e6)).errorCode).toBe(ErrorCode.NONE);
     expect((await produce('t', 135, 1e6)).errorCode).toBe(ErrorCode.INVALID_RECORD);
     expect((await produce('large', 135, 1e6)).errorCode).toBe(ErrorCode.NONE);
-    const consumer = new Consumer({ bootstrapServers: `127.0.0.1:${ports.plain}`, autoOffsetReset: 'earliest' });
-    onTestFinished(() => consumer.close());
-    consumer.assign([{ topic: 'large', partition: 0 }]);
-    await expect(consumer.poll({ timeoutMs: 60_000 })).rejects.toThrow(String(128 * MEBIBYTE));
     const topics = [{ name: 'large', partitions: [{ partitionIndex: 0, timestamp: 1 }] }];
     expect((await send('ListOffsets', 7, { replicaId: -1, topics })).topics[0].partitions[0]).toMatchObject({ errorCode: 0, offset: 0 });
     expect((await produce('compacted', 20_000, 1)).recordErrors).toHaveLength(10_000);
   });
-});
-
-async function status(url: string, body: unknown, headers: Record<string, string> = {}): Promise<number> {
-  const text = typeof body === 'string' ? body : JSON.stringify(body);
-  const response = await fetch(url, { method: 'POST', body: text, headers: { 'content-type': 'application/json', ...headers } });
-  await response.arrayBuffer();
-  return response.status;
-}
-
-/** Only claims the size: a server that closes the connection during an upload can cut off its own response. */
-async function statusOfSize(url: string, bytes: number, sentBytes = 0): Promise<string> {
-  const { hostname, port, host, pathname } = new URL(url);
-  const socket = createConnection({ host: hostname, port: Number(port) }).on('error', () => {});
-  onTestFinished(() => void socket.destroy());
-  socket.write(
-    `POST ${pathname} HTTP/1.1\r\nhost: ${host}\r\norigin: http://${host}\r\ncontent-type: application/json\r\ncontent-length: ${bytes}\r\n\r\n`,
-  );
-  socket.write(Buffer.alloc(sentBytes, ' '));
-  return new Promise((resolve) =>
-    socket.once('data', (data) => resolve(String(data).split(' ')[1]!)).once('close', () => resolve('closed')),
-  );
-}
-
-describe('the registry', () => {
-  let registry: RegistryProcess;
-  let url: string;
-  const check = (schema: unknown, more = {}) =>
-    status(`${url}/compatibility/subjects/a/versions`, { schema: JSON.stringify(schema), ...more });
-
-  beforeAll(async () => {
-    const environment = {
-      NODE_OPTIONS: SMALL_HEAP,
-      SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: `127.0.0.1:${ports.plain}`,
-      SCHEMA_REGISTRY_LISTENERS: 'http://127.0.0.1:0',
-      SCHEMA_REGISTRY_HOST_NAME: '127.0.0.1',
-    };
-    registry = new RegistryProcess(bundled('millrace-schema-registry'), [], environment);
-    url = await registry.url;
-  });
-
-  afterAll(async () => {
-    registry.signal('SIGTERM');
-    expect(await registry.ended).toBe(0);
-  });
-
-  test('limits the parsed schemas that it keeps', async () => {
-    for (let index = 0; index < 50; index++)
-      expect(await check({ type: 'record', name: `A${index}`, doc: 'x'.repeat(index < 20 ? 4e6 : 1e6), fields: [] })).toBe(200);
-    for (let index = 0; index < 12; index++)
-      expect(await check({ title: `A${index}`, anyOf: times(40_000, () => ({})) }, { schemaType: 'JSON' })).toBe(200);
-  });
-
-  test('limits schemas', async () => {
-    expect(await check({ anyOf: times(2_000_000, () => ({})) }, { schemaType: 'JSON' })).toBe(422);
-    expect(await check({ anyOf: times(199_000, () => ({})) }, { schemaType: 'JSON' })).toBe(200);
-    expect(await check({ type: 'int', doc: 'x'.repeat(8 * MEBIBYTE) })).toBe(422);
-    expect(await check(times(501, Number).reduce<unknown>((items) => ({ type: 'array', items }), 'int'))).toBe(422);
-    const patternProperties = Object.fromEntries(times(3, (index) => [`${'.{0,999}'.repeat(9)}${index}`, {}]));
-    expect(
-      await status(`${url}/subjects/p/versions`, { schemaType: 'JSON', schema: JSON.stringify({ type: 'object', patternProperties }) }),
-    ).toBe(200);
-    const schema = JSON.stringify({ type: 'object', properties: { a: {} } });
-    expect(await status(`${url}/compatibility/subjects/p/versions`, { schemaType: 'JSON', schema })).toBe(422);
-  });
-
-  test('limits requests', async () => {
-    expect(await statusOfSize(`${url}/subjects/a`, 16 * MEBIBYTE + 1)).toBe('413');
-    expect(await status(`${url}/subjects/a`, `[${'{},'.repeat(5e6)}{}]`)).toBe(400);
-    expect(await status(`${url}/subjects/${'s'.repeat(10_001)}`, {})).toBe(414);
-    expect(await status(`${url}/associations:batchGet`, { requests: times(10_001, () => ({})) })).toBe(422);
-    const unfinished = times(5, () => statusOfSize(`${url}/subjects/a`, 16 * MEBIBYTE, 15 * MEBIBYTE));
-    expect(['503', 'closed']).toContain(await Promise.race(unfinished));
-    expect(await check('int')).toBe(200);
-  });
-
-  test('takes large requests again when the clients of earlier ones have left', async () => {
-    await expect.poll(() => check('int', { padding: 'x'.repeat(15 * MEBIBYTE) }).catch(() => 0)).toBe(200);
-  });
-});
-
-/** Starts a program, and resolves when it responds on the port. */
-async function serve(args: readonly string[], port: number): Promise<string> {
-  children.push(spawn(process.execPath, [SMALL_HEAP, ...args], { stdio: ['ignore', 'ignore', 'inherit'] }));
-  const url = `http://127.0.0.1:${port}`;
-  await expect
-    .poll(() =>
-      fetch(url, { headers: { connection: 'close' } }).then(
-        () => true,
-        () => false,
-      ),
-    )
-    .toBe(true);
-  return url;
-}
-
-test('Connect limits the body of a request', async () => {
-  const port = await freePort();
-  const properties = { ...workerProperties(`127.0.0.1:${ports.plain}`), listeners: `http://127.0.0.1:${port}` };
-  const file = join(directory, 'worker.properties');
-  writeFileSync(
-    file,
-    Object.entries(properties)
-      .map((pair) => pair.join('='))
-      .join('\n'),
-  );
-  const url = await serve([bundled('millrace-connect').path, file], port);
-  expect(await statusOfSize(`${url}/connectors`, 16 * MEBIBYTE + 1)).toBe('413');
-});
-
-test('the gateway limits the connections of an address', async () => {
-  const port = await freePort();
-  const flags = ['--bootstrap-server', `127.0.0.1:${ports.plain}`, '--allowed-origin', 'http://localhost', '--port', String(port)];
-  await serve([bundled('millrace').path, 'gateway', ...flags], port);
-  for (let count = 0; count < 101; count++) opened.push(await RawClient.connect(port));
-  await opened.at(-1)!.closed;
-  expect(opened[0]!.isClosed).toBe(false);
-});
-
-test('the console limits bodies and wrong passwords', async () => {
-  const port = await freePort();
-  const options = { bootstrapServers: `127.0.0.1:${ports.plain}`, port, users: 'ada: secret, admin' };
-  const script = `import { startConsole } from '@millrace/console'; await startConsole(${JSON.stringify(options)});`;
-  const url = await serve(['--conditions=@millrace/source', '--import=tsx', '--input-type=module', '--eval', script], port);
-  expect(await statusOfSize(`${url}/api/login`, 4097)).toBe('400');
-  const statuses: number[] = [];
-  for (let count = 0; count < 11; count++) statuses.push(await status(`${url}/api/login`, { name: 'ada', password: 'wrong' }));
-  expect(statuses).toEqual([...times(10, () => 401), 429]);
 });

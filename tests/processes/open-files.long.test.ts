@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@millrace/client';
 import { expect, onTestFinished, test } from 'vitest';
+import { withSmallHeap } from '../hostile/small-heap.js';
 import { BrokerProcess } from './broker-program.js';
 import { bundleProgram } from './program.js';
 
@@ -14,7 +15,10 @@ test.skipIf(!existsSync('/proc/self/limits'))('refuses partitions and connection
   const [program, directory] = [bundleProgram('millrace-broker'), mkdtempSync(join(tmpdir(), 'millrace-files-'))];
   onTestFinished(() => (program.remove(), rmSync(directory, { recursive: true, force: true })));
   const start = async (limit: number) => {
-    const broker = await BrokerProcess.start(program, { directory, runBy: ['bash', '-c', `ulimit -n ${limit} && exec "$@"`, '-'] });
+    const broker = await BrokerProcess.start(program, {
+      directory,
+      runBy: [...withSmallHeap, 'bash', '-c', `ulimit -n ${limit} && exec "$@"`, '-'],
+    });
     onTestFinished(() => broker.kill());
     const kafka = new Kafka({ bootstrapServers: `127.0.0.1:${broker.port}`, logLevel: 'silent' });
     const [admin, producer] = [kafka.admin(), kafka.producer()];

@@ -461,7 +461,7 @@ describe('damaged lengths', () => {
 
   test('of items without content are refused beyond a limit', async () => {
     for (const items of ['null', empty]) {
-      expect(await read({ type: 'array', items }, [...varint(3), 0])).toHaveLength(3);
+      expect(await read({ type: 'array', items }, [...varint(1e6), 0])).toHaveLength(1e6);
       await expect(read({ type: 'array', items }, [...varint(1e8), 0])).rejects.toThrow('at most 1000000 are read');
       await expect(read({ type: 'array', items }, [...varint(6e5), ...varint(6e5), 0])).rejects.toThrow('at most 1000000 are read');
     }
@@ -484,6 +484,8 @@ describe('damaged lengths', () => {
 
   test('of nested records end at a limit, when read and when written', async () => {
     const list = { type: 'record', name: 'List', fields: [{ name: 'next', type: ['null', 'List'], default: null }] };
+    expect(await read(list, [...Array<number>(499).fill(2), 0])).toHaveProperty('next');
+    await expect(read(list, [...Array<number>(501).fill(2), 0])).rejects.toThrow('records are nested');
     await expect(read(list, Array<number>(100_000).fill(2))).rejects.toThrow('records are nested');
     const cyclic: { next?: unknown } = {};
     cyclic.next = cyclic;

@@ -298,9 +298,13 @@ test('messages nested too deep are refused, as by other libraries', async () => 
   const registry = new FakeRegistry();
   registry.register('t-value', { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message A { A a = 1; repeated int32 n = 2; }' });
   const deserializer = protobufDeserializer({ registry: registry.client() });
-  let nested: number[] = [];
-  for (let depth = 0; depth < 200; depth++) nested = [0x0a, ...lengthBytes(nested.length), ...nested];
-  await expect(deserializer.deserialize('t', Uint8Array.from([0, 0, 0, 0, 1, 0, ...nested]))).rejects.toThrow('recursion');
+  const read = async (levels: number) => {
+    let nested: number[] = [];
+    for (let depth = 1; depth < levels; depth++) nested = [0x0a, ...lengthBytes(nested.length), ...nested];
+    return deserializer.deserialize('t', Uint8Array.from([0, 0, 0, 0, 1, 0, ...nested]));
+  };
+  expect(await read(100)).toHaveProperty('a');
+  await expect(read(102)).rejects.toThrow('recursion');
   // A packed list that claims 2^31 items.
   expect(() => deserializer.deserialize('t', Uint8Array.of(0, 0, 0, 0, 1, 0, 0x12, 0xff, 0xff, 0xff, 0xff, 7, 1))).toThrow('cannot read');
 });

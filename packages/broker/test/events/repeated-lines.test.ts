@@ -47,3 +47,16 @@ test('counts lines with the longest names, and keeps apart those that differ', (
   repeats.close();
   expect(lines().map((line) => line.replace(/^INFO x+/, ''))).toEqual(['a', 'a', 'a', 'b', 'a (repeated=7)']);
 });
+
+test('keeps 1,000 lines of 24,000 characters, and prints longer ones', () => {
+  const printed: unknown[] = [];
+  const output = { level: 'info', info: (_line: string, fields) => printed.push(fields?.repeated) };
+  const logger = world().repeats.logger(output as never);
+  const repeat = (line: string) => [1, 2, 3, 4].forEach(() => logger.info(line));
+  for (let index = 0; index < 1000; index++) repeat(String(index).padEnd(23_990, 'x'));
+  expect(printed.splice(0)).toHaveLength(3000);
+  repeat('x'.repeat(24_000));
+  expect(printed.splice(0)).toHaveLength(4);
+  logger.info('one more');
+  expect(printed).toEqual([1, undefined]);
+});

@@ -181,6 +181,25 @@ describe('a client connection', () => {
     expect(peer.isDestroyed).toBe(true);
   });
 
+  const range = { byteLength: 2 ** 20, readInto: () => new Promise(() => {}), release() {} };
+
+  test.each([
+    ['64 responses', 64, () => {}],
+    ['16 MiB of a log', 16, (respond: Respond) => respond([range])],
+  ])('stops running requests when %s wait', async (_name, expected, run) => {
+    let requests = 0;
+    const { peer, connection } = connectionWith(
+      0,
+      (respond) => (requests++, run(respond)),
+      () => 'at-once',
+    );
+    for (let count = 0; count < 100; count++) {
+      connection.onBytes(request);
+      await Promise.resolve();
+    }
+    expect([requests, peer.isPaused]).toEqual([expected, true]);
+  });
+
   test('stops running requests when more than 256 KiB of responses wait in memory', async () => {
     const responseBytes = 100_000;
     let responses = 0;
