@@ -152,6 +152,8 @@ describe('the retention of the metadata log', () => {
       await story.stop(3);
       await story.wait(3000);
       for (let index = 0; index < 15; index++) await story.createTopic(`t${index}`, 1, 2);
+      // A snapshot that the leader is still writing would outdate the fetched one.
+      await story.wait(1000);
       await story.restart(3);
       const { image, quorum } = story.node(3).node;
       // The start loads its own snapshot first.
