@@ -154,6 +154,8 @@ test('Connect limits the body of a request', async () => {
   expect(await statusOfSize(`${url}/connectors`, 16 * MEBIBYTE + 1)).toBe('413');
   const create = () => status(`${url}/connectors`, `{"name":"a","config":{"a":"${'1'.repeat(15 * MEBIBYTE)}"}}`.padEnd(16 * MEBIBYTE));
   await expect.poll(create).toBe(400);
+  const dense = (values: number) => status(`${url}/connectors`, `{"name":"a","config":{"a":[${'{},'.repeat(values / 2)}{}]}}`);
+  expect([await dense(990_000), await dense(11_000_000)]).toEqual([expect.toBeOneOf([400, 500]), 413]);
 });
 
 test.each([

@@ -4,6 +4,7 @@ import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest, 
 import type { Admin } from '@millrace/admin';
 import type { Logger, Platform } from '@millrace/platform';
 import { jsonText, parseJsonKeepingDigits } from '@millrace/text';
+import { hasMoreJsonValues } from '@millrace/text/internal';
 import { replaceLongFractions } from '../data/long-fractions.js';
 import { RequestError } from '../errors.js';
 import type { Herder } from '../herder/herder.js';
@@ -73,6 +74,7 @@ export interface Route {
 
 const MAX_PARAMETER_LENGTH = 10_000;
 const MAX_BODY_BYTES = 16 * 1_048_576;
+const MAX_BODY_VALUES = 1_000_000;
 
 const workerRoutes: readonly Route[] = [
   {
@@ -151,6 +153,8 @@ async function answer(route: Route, request: FastifyRequest, reply: FastifyReply
 
 /** @throws RequestError */
 function parseBody(text: string): unknown {
+  if (hasMoreJsonValues(Buffer.from(text), MAX_BODY_VALUES))
+    throw new RequestError(413, `The request body has more than ${MAX_BODY_VALUES} values`);
   try {
     // Configs and offsets have no decimals, so only text can keep the digits.
     return replaceLongFractions(parseJsonKeepingDigits(text), String);
