@@ -29,6 +29,7 @@ export class SeedProcesses {
       bundle: true,
       format: 'esm',
       platform: 'node',
+      target: 'node20',
       // It has native code, and the simulation keeps all state stores in memory.
       external: ['lmdb'],
       conditions: ['@millrace/source'],
