@@ -17,7 +17,13 @@ type Names = Record<'boolean' | 'number' | 'string' | 'list', string>;
 /** `Name` if it can be a known name, and otherwise the known names, which the error then suggests. A plain `string` can be any name. */
 type Possible<Name, Known> = Name extends unknown ? ([Name & Known] extends [never] ? Known : Name) : never;
 
-type Getter<Known extends string, Value> = <Name extends string>(name: Possible<Name, Known>) => Value;
+/** Takes a caller's type parameter for a `string`, because the compiler cannot resolve `Possible` for it. No literal fits. */
+type Unresolved<Name> = Name & { open: unknown; literal: never }[Name extends unknown ? (string extends Name ? 'open' : 'literal') : never];
+
+interface Getter<Known extends string, Value> {
+  <Name extends string>(name: Unresolved<Name> | Known): Value;
+  <Name extends string>(name: Possible<Name, Known>): Value;
+}
 
 interface TypedSettings<Of extends Names> extends Settings {
   isGiven: Getter<Of[keyof Names], boolean>;

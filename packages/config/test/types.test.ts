@@ -35,7 +35,8 @@ test('refuses the name of another table', () => {
 test('takes names that are only known at run time', () => {
   const byName = (name: string): number => config.int(name);
   const ofUnit = (unit: string): number => config.int(`log.retention.${unit}`);
-  expect([byName('num.partitions'), ofUnit('hours')]).toEqual([3, 168]);
+  const generic = <Name extends string>(name: Name): number => config.int(name);
+  expect([byName('num.partitions'), ofUnit('hours'), generic('node.id')]).toEqual([3, 168, 1]);
   expect(['node.id', 'unknown'].map(config.text)).toEqual(['1', null]);
 });
 
