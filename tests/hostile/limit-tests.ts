@@ -10,6 +10,9 @@ const clients = 'tests/hostile/client-limits.heap.ts';
 // prettier-ignore
 export const limitTests: readonly (readonly [row: string, test: string, ...more: string[]])[] = [
   ['Broker: a request', `${broker} > limits the bytes of a request on its %s listener`],
+  ['Broker: `--processes`', 'apps/millrace-broker/test/processes/process-flags.test.ts > refuses %j with %j'],
+  ['Broker: a supervised process without a response', 'apps/millrace-broker/test/processes/supervised-process.test.ts > kills a process that does not respond for a minute'],
+  ['Broker: the stop of a supervised process', 'apps/millrace-broker/test/processes/supervised-process.test.ts > kills a process that does not stop within two minutes'],
   ['Broker: a request before the login', `${broker} > limits the bytes of a request on its %s listener`],
   ['Broker: connections that have not logged in', `${broker} > closes the oldest of more than 1,000 strangers on its %s listener`, 'packages/broker/test/network/sasl-gate.test.ts > closes connections that do not log in within a minute'],
   ['Broker: all connections, on Linux', 'tests/processes/open-files.long.test.ts > refuses partitions and connections in time, and starts again (needs Linux)'],
@@ -77,6 +80,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Connect: the data of a signal', `${connect} > skips a signal that is too long, and one for which too many snapshots wait`],
   ['Connect: incremental snapshots that wait', `${connect} > skips a signal that is too long, and one for which too many snapshots wait`],
   ['Connect: nesting in the text of a header', 'packages/connect/test/parse-text-limits.test.ts > a text that is nested more than 500 deep stays a string'],
+  ['Connect: an offset of a sink that is set through the REST API', 'tests/connect/exact-numbers.test.ts > the REST API refuses an offset of a sink that it would round'],
   ['Connect: the scale of a decimal in a SQL sink', `${connect} > a SQL sink limits the scale of a decimal`],
   ['Connect: a response to the HTTP source', `${connect} > the HTTP source reads a response of up to 64 MiB`],
   ['Connect: documents that wait after a version conflict', `${connect} > the Elasticsearch sink writes the documents beyond 16 MiB that wait after a conflict`],
@@ -87,6 +91,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Console: values in the JSON of a body or an imported line', `${servers} > takes a body of 32 MiB, but not with more than a million values`, `${servers} > imports a file of 32 MiB, whatever its lines are`],
   ['Console: wrong passwords for one user from one address', `${servers} > limits logins and wrong passwords`],
   ['Console: rows in a list of records', 'apps/console/test/limits.test.ts > lists up to 5,000 records'],
+  ['Console: planned moves on the page of the balance', 'apps/console/test/balance-routes.test.ts > lists the first 1,000 moves of a plan, and counts all'],
   ['Console: a search for one record', 'apps/console/test/limits.test.ts > ends a search that takes more than a second for one record', 'apps/console/test/filter-pool.heap.ts > six searches take turns in four processes with a heap of 512 MB'],
   ['Console: processes for searches', 'apps/console/test/filter-pool.heap.ts > six searches take turns in four processes with a heap of 512 MB'],
   ['Console: a record to edit', 'apps/console/test/limits.test.ts > edits a record of up to 2 MiB'],
