@@ -65,7 +65,10 @@ interface Endpoint {
   securityProtocol: string;
 }
 type Environment = Readonly<Record<string, string | undefined>>;
-type Getter<Known extends string, Value> = <Name extends string>(name: Possible<Name, Known>) => Value;
+interface Getter<Known extends string, Value> {
+  <Name extends string>(name: Unresolved<Name> | Known): Value;
+  <Name extends string>(name: Possible<Name, Known>): Value;
+}
 interface Given {
   text: string;
   origin: string | null;
@@ -256,6 +259,10 @@ interface TypedSettings<Of extends Names> extends Settings {
   text: Getter<Of[keyof Names], string | null>;
 }
 type Unit = 'ms' | 'bytes';
+type Unresolved<Name> = Name & {
+  open: unknown;
+  literal: never;
+}[Name extends unknown ? (string extends Name ? 'open' : 'literal') : never];
 interface UnsecuredLogin {
   readonly mechanism: 'OAUTHBEARER';
   readonly unsecuredClaims: Readonly<Record<string, string | number | readonly string[]>>;

@@ -367,7 +367,10 @@ interface ForeignRecord {
   readonly keyBytes: Uint8Array;
   readonly valueBytes: Uint8Array | null;
 }
-type Getter<Known extends string, Value> = <Name extends string>(name: Possible<Name, Known>) => Value;
+interface Getter<Known extends string, Value> {
+  <Name extends string>(name: Unresolved<Name> | Known): Value;
+  <Name extends string>(name: Possible<Name, Known>): Value;
+}
 interface GroupConfig {
   readonly initialRebalanceDelayMs: number;
   readonly minSessionTimeoutMs: number;
@@ -1307,6 +1310,10 @@ interface UnknownTransactionRecord {
   readonly keyBytes: Uint8Array;
   readonly valueBytes: Uint8Array | null;
 }
+type Unresolved<Name> = Name & {
+  open: unknown;
+  literal: never;
+}[Name extends unknown ? (string extends Name ? 'open' : 'literal') : never];
 type WriteRequest = Decoded<WriteShareGroupStateRequest>['topics'][number]['partitions'][number];
 type WriteShareStateResult = WriteShareGroupStateResponse['results'][number]['partitions'][number];
 declare function alterShareOffsets(environment: GroupEnvironment, groups: Groups, groupId: string, offsets: readonly {

@@ -133,7 +133,10 @@ interface ForgottenVersion {
   readonly version: number;
   readonly id: number;
 }
-type Getter<Known extends string, Value> = <Name extends string>(name: Possible<Name, Known>) => Value;
+interface Getter<Known extends string, Value> {
+  <Name extends string>(name: Unresolved<Name> | Known): Value;
+  <Name extends string>(name: Possible<Name, Known>): Value;
+}
 interface Identity {
   readonly host: string;
   readonly port: number;
@@ -407,6 +410,10 @@ interface TypedSettings<Of extends Names> extends Settings {
   listOrNull: Getter<Of['list'], readonly string[] | null>;
   text: Getter<Of[keyof Names], string | null>;
 }
+type Unresolved<Name> = Name & {
+  open: unknown;
+  literal: never;
+}[Name extends unknown ? (string extends Name ? 'open' : 'literal') : never];
 declare class Users {
   private constructor();
   static parse(text: string): Users;
