@@ -44,6 +44,9 @@ export async function whyNodeIsBehind(node: NodeServices): Promise<string | null
     );
     if (behind >= 0) return `the replica of ${name}-${behind} is not in sync`;
   }
+  const { broker: config } = node.dynamicConfig;
+  const joinsQuorum = config.isController && config.boolean('controller.quorum.auto.join.enable');
+  if (joinsQuorum && node.quorum.voters.every(({ id }) => id !== nodeId)) return 'the controller is not a voter yet';
   const voters = await votersOf(node).catch(() => null);
   const isInSync = voters?.every((voter) => voter.replicaId !== nodeId || isVoterInSync(voter, voters));
   return isInSync === true ? null : 'the metadata log is not in sync';

@@ -4,6 +4,7 @@ import { addRaftVoterApi } from '@millrace/protocol/messages/add-raft-voter';
 import { removeRaftVoterApi } from '@millrace/protocol/messages/remove-raft-voter';
 import type { Voter } from '@millrace/raft';
 import { expect, test } from 'vitest';
+import { whyNodeIsBehind } from '../../src/node/node-checks.js';
 import { describeQuorum, updateFeatures } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch } from '../story.js';
@@ -59,6 +60,28 @@ test('controllers join by themselves, also with a new disk', () =>
       const replaced = (): Voter | undefined => votersOf(story, 1).find(({ id }) => id === 3);
       await story.until(() => replaced() !== undefined && replaced()!.directoryId !== before.directoryId);
       await expectRecordsAccepted(story);
+    },
+    { firstVoters: [1] },
+  ));
+
+test('a controller that joins by itself has not caught up until it is a voter', () =>
+  tellCluster(
+    2,
+    {},
+    async (story) => {
+      const restart = async (id: number, properties: Record<string, string>): Promise<void> => {
+        await story.stop(id);
+        story.member(id).properties = { 'controller.quorum.auto.join.enable': 'true', ...properties };
+        await story.start(id);
+      };
+      expect(await whyNodeIsBehind(story.node(2).node)).toBeNull();
+      // The leader refuses a voter that it cannot reach.
+      await restart(2, { 'advertised.listeners': 'PLAINTEXT://n2:9092,CONTROLLER://n2:9999' });
+      expect(await whyNodeIsBehind(story.node(2).node)).toBe('the controller is not a voter yet');
+      await restart(2, {});
+      await story.until(() => idsOf(story, 2).join() === '1,2');
+      await story.wait(1000);
+      expect(await whyNodeIsBehind(story.node(2).node)).toBeNull();
     },
     { firstVoters: [1] },
   ));
