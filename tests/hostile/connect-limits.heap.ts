@@ -23,8 +23,8 @@ import { workerProperties } from '../connect/worker-properties.js';
 import { MEBIBYTE } from './process-memory.js';
 import { times } from './small-heap.js';
 
-async function serve(listener: RequestListener): Promise<string> {
-  const server = createServer(listener).listen(0, '127.0.0.1');
+async function serve(listener: (...exchange: Parameters<RequestListener>) => unknown): Promise<string> {
+  const server = createServer((asked, response) => void listener(asked, response)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => void server.close().closeAllConnections());
   return `http://127.0.0.1:${server.address().port}`;

@@ -13,11 +13,11 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 const timers = {
-  schedule(ms, run) {
+  schedule(ms: number, run: () => void) {
     const timer = setTimeout(run, ms);
     return { cancel: () => clearTimeout(timer) };
   },
-  soon: (run) => setTimeout(run, 0),
+  soon: (run: () => void) => setTimeout(run, 0),
 };
 
 /** Sends one Produce frame, as far as the connection reads. */

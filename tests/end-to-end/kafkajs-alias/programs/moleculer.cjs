@@ -1,4 +1,6 @@
+// @boundaries-ignore The test installs it into its own project.
 const { Middleware } = require('@moleculer/channels');
+// @boundaries-ignore The test installs it into its own project.
 const { ServiceBroker } = require('moleculer');
 
 async function main([address]) {

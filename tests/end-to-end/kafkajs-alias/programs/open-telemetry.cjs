@@ -1,4 +1,6 @@
+// @boundaries-ignore The test installs it into its own project.
 const { KafkaJsInstrumentation } = require('@opentelemetry/instrumentation-kafkajs');
+// @boundaries-ignore The test installs it into its own project.
 const { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require('@opentelemetry/sdk-trace-node');
 
 const exporter = new InMemorySpanExporter();
