@@ -1,5 +1,9 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { FileLog } from '../src/store/file-log.js';
 import type { LogRecord } from '../src/herder/config-state.js';
 
@@ -36,4 +40,24 @@ test('refuses another file', () => {
   const files = memoryFiles();
   files.replace('/offsets', Buffer.from('text'));
   expect(() => new FileLog(files, '/offsets').start(() => {})).toThrow('offset.storage.file.filename=/offsets');
+});
+
+test('stores the offsets of tasks that write at the same time', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'millrace-offsets-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const [{ files }, path] = [nodePlatform(), join(directory, 'offsets')];
+  const log = new FileLog(files, path);
+  const records = Array.from({ length: 5 }, (_, index) => ({ key: `["c",${index}]`, value: { position: index } }));
+  await Promise.all(records.map((record) => log.append([record])));
+  expect(await entries(new FileLog(files, path))).toEqual(records);
+});
+
+test('writes again after a write has failed', async () => {
+  const files = memoryFiles();
+  const log = new FileLog(files, '/offsets');
+  vi.spyOn(files, 'replaceAsync').mockRejectedValueOnce(new Error('no space left on device'));
+  const [failed, next] = [1, 2].map((position) => log.append([{ key: '["c",0]', value: { position } }]));
+  await expect(failed).rejects.toThrow('no space left on device');
+  await next;
+  expect(await entries(new FileLog(files, '/offsets'))).toEqual([{ key: '["c",0]', value: { position: 2 } }]);
 });

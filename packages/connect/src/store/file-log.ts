@@ -13,6 +13,7 @@ export class FileLog implements ConnectLog {
   readonly #path: string;
   readonly #entries = new Map<string, Uint8Array>();
   #onRecord: OnRecord = () => {};
+  #lastWrite: Promise<void> = Promise.resolve();
 
   constructor(files: Files, path: string) {
     this.#files = files;
@@ -31,7 +32,14 @@ export class FileLog implements ConnectLog {
     return Promise.resolve();
   }
 
-  async append(records: readonly LogRecord[]): Promise<void> {
+  /** Writes take turns, because they share one temporary file. Two at once would fail, or mix their bytes. */
+  append(records: readonly LogRecord[]): Promise<void> {
+    const written = this.#lastWrite.then(() => this.#write(records));
+    this.#lastWrite = written.catch(() => {});
+    return written;
+  }
+
+  async #write(records: readonly LogRecord[]): Promise<void> {
     for (const { key, value } of records) {
       if (value === null) this.#entries.delete(key);
       else this.#entries.set(key, Buffer.from(jsonText(value)));
