@@ -56,3 +56,29 @@ test('lets sinks write a decimal with a large scale as a number', () => {
   const { schema, value } = read(decimal(18), '1.5');
   expect(jsonText(new JsonData({ isNumeric: true, usesDefaults: true }).toJson(schema, value))).toBe('1.500000000000000000');
 });
+
+test('writes the fields of a struct in the order of its schema, whatever their names are', () => {
+  const struct = (...fields: [string, object][]) => ({
+    type: 'struct',
+    optional: true,
+    fields: fields.map(([field, schema]) => ({ ...schema, field })),
+  });
+  const schema = struct(
+    ['a"\n', { type: 'string' }],
+    ['7', { type: 'int64' }],
+    ['__proto__', struct(['toJSON', { type: 'boolean' }], ['zero', { type: 'double' }])],
+    ['empty', struct()],
+    ['none', struct()],
+    ['list', { type: 'array', items: { type: 'int64' } }],
+  );
+  const payload = String.raw`{"a\"\n":"\\é","7":9007199254740993,"__proto__":{"toJSON":true,"zero":-0.0},"empty":{},"none":null,"list":[9007199254740993]}`;
+  const value = {
+    'a"\n': '\\é',
+    7: 2n ** 53n + 1n,
+    ['__proto__']: { toJSON: true, zero: -0 },
+    empty: {},
+    list: [2n ** 53n + 1n],
+  };
+  const bytes = converter.toBytes(read(JSON.stringify(schema), 'null').schema, value, 't')!;
+  expect(Buffer.from(bytes).toString().split('"payload":')[1]).toBe(`${payload}}`);
+});

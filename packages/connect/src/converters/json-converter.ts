@@ -2,7 +2,7 @@
 import { ConfigError, DataError } from '../errors.js';
 import { jsonText, parseJson, parseJsonKeepingDigits, writeJson } from '@millrace/text';
 import { isJsonObject, JsonData } from '../data/json-data.js';
-import { schemaOf, type Data, type Schema, type SchemaAndValue, type SchemaType } from '../data/schema.js';
+import { isDataObject, memberOf, schemaOf, type Data, type Schema, type SchemaAndValue, type SchemaType } from '../data/schema.js';
 import { readOptions, type OptionsOf, type OptionTable } from '../options/option.js';
 import { CONNECT_VERSION } from '../version.js';
 import { converterType, noValue, type Converter, type ConverterPlugin } from './converter.js';
@@ -87,6 +87,8 @@ class JsonConverter implements Converter {
   readonly #cacheSize: number;
   readonly #toJson = new Map<Schema, JsonSchema>();
   readonly #schemaTexts = new Map<Schema, string>();
+  /** The text in front of each field of a struct: `"id":`, `,"name":`. */
+  readonly #fieldStarts = new WeakMap<Schema, readonly string[]>();
   /** How the records with the last schemas begin, up to the payload. */
   readonly #starts: { readonly start: string; readonly schema: Schema }[] = [];
   /** By the text of the schema: parsing JSON is cheap, but every record must get the same schema object. */
@@ -112,14 +114,33 @@ class JsonConverter implements Converter {
 
   toBytes(schema: Schema | null, value: Data): Uint8Array | null {
     if (schema === null && value === null) return null;
-    const payload = this.#write(this.#data.toJson(schema, value));
+    const payload = this.#textOf(schema, value);
     if (!this.#hasSchemas || this.#content !== null) return this.#bytes(payload);
     const text = schema === null ? 'null' : cached(this.#schemaTexts, schema, this.#cacheSize, () => jsonText(this.#schemaJson(schema)));
     return this.#bytes(`${SCHEMA_START}${text}${PAYLOAD_START}${payload}}`);
   }
 
+  /** A struct becomes text at once. An object in between would be slow to build, and would move fields such as "7" to the front. */
+  #textOf(schema: Schema | null, value: Data): string {
+    if (schema?.type !== 'struct' || !isDataObject(value)) return this.#write(this.#data.toJson(schema, value));
+    const { fields } = schema;
+    let starts = this.#fieldStarts.get(schema);
+    if (starts === undefined) {
+      starts = fields.map(({ name }, index) => `${index === 0 ? '' : ','}${JSON.stringify(name)}:`);
+      this.#fieldStarts.set(schema, starts);
+    }
+    let text = '{';
+    for (let index = 0; index < fields.length; index++) {
+      const field = fields[index]!;
+      text += starts[index]! + this.#textOf(field.schema, memberOf(value, field.name));
+    }
+    return `${text}}`;
+  }
+
   /** The engine is faster, but refuses a bigint or a `JsonNumber`. An exception for each record would cost more than it saves. */
   #write(json: unknown): string {
+    if (typeof json === 'string') return JSON.stringify(json);
+    if (json === null || typeof json === 'number' || typeof json === 'bigint') return String(json);
     try {
       if (!this.#hasExactNumbers) return JSON.stringify(json);
     } catch {
