@@ -5,6 +5,7 @@
 const BROKER = 'tests/hostile/limits.long.test.ts';
 const SERVERS = 'tests/hostile/server-limits.long.test.ts';
 const CONNECT = 'tests/hostile/connect-limits.heap.ts';
+const MYSQL = 'connectors/connect-mysql/test';
 const CLIENTS = 'tests/hostile/client-limits.heap.ts';
 
 // prettier-ignore
@@ -75,6 +76,9 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Connect: records of a source task that wait for Kafka', `${CONNECT} > a worker pauses a source when 10,000 records wait for Kafka`, 'tests/connect/worker-protection.test.ts > pauses a source when 64 MiB wait for Kafka'],
   ['Connect: captured rows or changes that wait for the worker', `${CONNECT} > passes on more rows and changes than fit into the heap`],
   ['Connect: a batch of the polling SQL source', `${CONNECT} > the polling SQL source ends a batch at 16 MiB`],
+  ['Connect: a packet or event from MySQL, also after inflating', `${MYSQL}/sizes.test.ts > fails at a packet above 1 GiB`, `${MYSQL}/sizes.test.ts > fails at data of MariaDB that inflates to more than 1 GiB, or to more than it announces`, `${MYSQL}/sizes.test.ts > fails at an event above 1 GiB in a compressed transaction of MySQL`],
+  ['Connect: a batch of changes from MySQL', `${MYSQL}/capture.long.test.ts > ends a batch of changes at max.queue.size.in.bytes, by default 16 MiB`],
+  ["Connect: MySQL's blocking snapshots and XA transactions that wait", `${MYSQL}/capture.long.test.ts > refuses a blocking snapshot and fails at an XA transaction when 256 KiB of them wait`],
   ['Connect: a change event of MongoDB, and a batch of them', `${CONNECT} > pass on more events than fit into the heap, and fail at one above 16 MiB`],
   ['Connect: a document for MongoDB', `${CONNECT} > refuse a document above 16 MiB or 200 levels`],
   ['Connect: the data of a signal', `${CONNECT} > skips a signal that is too long, and one for which too many snapshots wait`],

@@ -177,6 +177,40 @@ withEachServer('capture from', (stack) => {
     expect(capture.offset!['work']).toBeUndefined();
   });
 
+  test('refuses a blocking snapshot and fails at an XA transaction when 256 KiB of them wait', async () => {
+    const capture = await stack.capture(`${SIGNALS}; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)`, withSignals);
+    await capture.stop();
+    const work = JSON.stringify({ prepared: ['x'.repeat((256 << 10) - '{"prepared":[""]}'.length)] });
+    capture.offset = { ...capture.offset, work };
+    void capture.start();
+    await stack.settle(capture, `${signal({ 'data-collections': ['shop.t'], type: 'blocking' })}; INSERT INTO t VALUES (2)`);
+    expect(capture.events).toEqual(['t r1', 't c2']);
+    expect(capture.warnings).toEqual([expect.stringMatching(/^cannot obey a signal .*at most 256 KiB/)]);
+    const statements = "XA START 'a'; INSERT INTO t VALUES (3); XA END 'a'; XA PREPARE 'a'; XA COMMIT 'a'";
+    await expect(stack.settle(capture, statements)).rejects.toThrow('at most 256 KiB');
+    expect(capture.offset!['work']).toBe(work);
+  });
+
+  test('ends a batch of changes at max.queue.size.in.bytes, by default 16 MiB', async () => {
+    const capture = await stack.capture('CREATE TABLE t (id int PRIMARY KEY, v longtext)');
+    for (const [limit, rowBytes] of [
+      [0, 6 << 20],
+      [25_000, 10_000],
+    ]) {
+      await capture.stop();
+      const rows = Array.from({ length: 4 }, (_, n) => `(${limit + n}, REPEAT('a', ${rowBytes}))`);
+      const compress = (isOn: number) => (flavor === 'mysql' ? `SET binlog_transaction_compression = ${isOn}` : 'DO 0');
+      await sql(`${compress(1)}; INSERT INTO t VALUES ${rows.join()}; ${compress(0)}`);
+      const sizes: number[] = [];
+      capture.onBatch = (records) => sizes.push(records.length);
+      void capture.start({ 'max.queue.size.in.bytes': String(limit) });
+      await stack.settle(capture);
+      expect(sizes.reduce((sum, size) => sum + size)).toBe(4);
+      // A batch also ends when the next row has not arrived yet. Only the rows of a compressed transaction always arrive together.
+      expect(Math.max(...sizes)).toBeOneOf(flavor === 'mysql' ? [3] : [1, 2, 3]);
+    }
+  });
+
   test('takes an incremental snapshot while rows change and the task restarts', async () => {
     const rows = Array.from({ length: 300 }, (_, n) => `('${['z', 'a'][n % 2]}', 'é''${n % 7}', x'f${n % 3}', ${n}, 0)`);
     const capture = await stack.capture(

@@ -2,7 +2,7 @@
  * The events of the binary log. Each has a header of 19 bytes and may end with a checksum:
  * time in seconds (4), type (1), ID of the server that made it (4), size (4), position of its end (4), flags (2).
  */
-import { inflateSync } from 'node:zlib';
+import { inflateRawSync, inflateSync } from 'node:zlib';
 import { uuidText } from '@millrace/connect-sql/internal';
 import { Decompress } from 'fzstd';
 import { Cursor } from '../wire/cursor.js';
@@ -65,15 +65,22 @@ export function* eventsIn({ body, start, end }: Event): Generator<Event, void> {
       yield { ...eventOf(rest.subarray(0, needed), 0, 0), start, end };
       rest = rest.subarray(needed);
     }
+    requireInflatable(needed);
     [chunks, size] = [[rest], rest.length];
   }
   if (size > 0) throw new Error('a compressed transaction ends inside an event');
 }
 
-/** The compressed part of an event of MariaDB. */
+/** The compressed part of an event or a column of MariaDB. Its first byte says how it is stored, and the next ones give its size. */
 export function inflated(body: Cursor): Buffer {
-  body.skip(body.uint(1) & 7);
-  return inflateSync(body.take(), { maxOutputLength: MAX_PAYLOAD_BYTES });
+  const head = body.uint(1);
+  const size = body.take(head & 7).reduce((sum, byte) => sum * 256 + byte, 0);
+  requireInflatable(size);
+  return ((head & 8) === 0 ? inflateSync : inflateRawSync)(body.take(), { maxOutputLength: Math.max(1, size) });
+}
+
+function requireInflatable(size: number): void {
+  if (size > MAX_PAYLOAD_BYTES) throw new Error(`the binary log has compressed data of ${size} bytes: expected at most 1 GiB`);
 }
 
 export interface Gtid {

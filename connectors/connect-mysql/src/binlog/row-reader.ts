@@ -2,12 +2,11 @@
  * The rows of an event, with the same text for each value that the query of a snapshot returns. The log has the sizes of the columns. Their
  * names, signs, labels and character sets come from the definition of the table.
  */
-import { inflateRawSync, inflateSync } from 'node:zlib';
 import { emptyRow, type Row } from '@millrace/connect-sql/internal';
 import { isUnsigned, kindOf, labelsOf, RECOVER, type Column, type Kind, type Table } from '../ddl/table.js';
 import { Cursor } from '../wire/cursor.js';
-import { MAX_PAYLOAD_BYTES } from '../wire/packets.js';
 import { asBytes, asUtf8, type Charsets, type Decoder } from './charsets.js';
+import { inflated } from './events.js';
 import { jsonOf } from './json.js';
 import { clockText, dateText, readDateTime, readDecimal, readFraction, readTime, timestampText } from './scalars.js';
 
@@ -204,7 +203,5 @@ function stringReader(type: number, size: number, decode: Decoder): Read {
 
 /** A value of MariaDB's COMPRESSED columns. Its first byte says how it is stored. */
 function uncompressed(bytes: Buffer): Buffer {
-  const head = bytes[0] ?? 0;
-  if (head < 0x80) return bytes.subarray(1);
-  return ((head & 8) === 0 ? inflateSync : inflateRawSync)(bytes.subarray(1 + (head & 7)), { maxOutputLength: MAX_PAYLOAD_BYTES });
+  return (bytes[0] ?? 0) < 0x80 ? bytes.subarray(1) : inflated(new Cursor(bytes));
 }

@@ -110,7 +110,8 @@ export class Progress {
     const { all, tables = [], prepared = [] } = { ...this.#work, ...change };
     const work = { ...(all === true && { all }), ...(tables.length > 0 && { tables }), ...(prepared.length > 0 && { prepared }) };
     const text = JSON.stringify(work);
-    if (Buffer.byteLength(text) > MAX_WORK_BYTES) throw new Error('too many snapshots or prepared XA transactions wait');
+    if (Buffer.byteLength(text) > MAX_WORK_BYTES)
+      throw new Error('too many snapshots or prepared XA transactions wait: an offset holds at most 256 KiB of them');
     [this.#work, this.#workText] = [work, text === '{}' ? null : text];
   }
 
