@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readOptions } from '@millrace/connect';
 import { testSource } from '@millrace/connect/testing';
 import { createCertificate } from '@millrace/key-stores';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
@@ -47,6 +48,28 @@ describe.skipIf(missingMongodb !== null)(titled('the source', missingMongodb), (
     await source.stop();
     await insert(4);
     expect(eventsOf(await source.take(1))).toEqual(['insert 4']);
+  });
+
+  test.each([
+    [{}, []],
+    [{ collection: '' }, []],
+    [{ collection: 'itemz' }, ['the collection does not exist yet. Check its name']],
+    [{ database: 'shopp', collection: '' }, ['the database does not exist yet. Check its name']],
+  ])('warns only of a name that does not exist: %j', async (names, expected) => {
+    await insert(1);
+    const config = { 'connection.uri': server.uri, database: items.dbName, collection: 'items', ...names };
+    const warnings: string[] = [];
+    const batches = mongoSource.read({
+      options: readOptions(mongoSource.options, config),
+      config,
+      signal: new AbortController().signal,
+      platform: silentPlatform,
+      logger: { info() {}, warn: (message) => warnings.push(message) },
+      offsetOf: () => null,
+    });
+    await batches.next();
+    await batches.return();
+    expect(warnings).toEqual(expected);
   });
 
   test('copies a collection again after its cursor is lost, and applies the pipeline', async () => {

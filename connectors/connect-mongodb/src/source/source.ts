@@ -96,12 +96,27 @@ class Capture {
     if (deployment === null)
       this.#context.logger.warn('cannot read the ID of the deployment, so another server may go unnoticed: grant the role clusterMonitor');
     position.deployment ??= deployment;
+    await this.#warnIfMissing(client);
     if (position.token === null && this.#selection.startTime === null) {
       position.token = await currentToken(client, this.#selection);
       yield [this.#milestone()];
     }
     if (position.isCopying) yield* this.#copy(client);
     yield* this.#follow(client);
+  }
+
+  /** MongoDB watches any name, so a misspelt one would look like a quiet collection. A user who may not list collections gets no warning. */
+  async #warnIfMissing(client: MongoClient): Promise<void> {
+    const { database, collection } = this.#context.options;
+    if (!database) return;
+    const names = client.db(database).listCollections(collection ? { name: collection } : {}, { nameOnly: true });
+    const exists = await names.hasNext().catch(() => true);
+    await names.close();
+    if (!exists)
+      this.#context.logger.warn(`the ${collection ? 'collection' : 'database'} does not exist yet. Check its name`, {
+        database,
+        collection,
+      });
   }
 
   async *#copy(client: MongoClient): Batches {
