@@ -1,0 +1,13 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { nodeChecks } from '../../src/node/node-checks.js';
+import { stopProblem } from '../../src/node/stop-check.js';
+
+test('gives the reasons that the preStop hook of the Helm chart looks for', async () => {
+  const hook = readFileSync(new URL('../../../../deploy/helm/millrace/files/wait-to-stop.mjs', import.meta.url), 'utf8');
+  const phrases = Array.from(hook.matchAll(/\.includes\('(.+?)'\)/g), ([, phrase]) => phrase);
+  const starting = await nodeChecks(null, () => false).get('/can-stop/skip-unavoidable')();
+  const voters = [0, 1].map((replicaId) => ({ replicaId, lastFetchTimestamp: 0, lastCaughtUpTimestamp: 0 }));
+  const withoutMajority = stopProblem({ nodeId: 0, partitions: [], voters, skipsUnavoidable: false });
+  expect([starting.text, withoutMajority]).toEqual(phrases.map((phrase) => expect.stringContaining(phrase)));
+});

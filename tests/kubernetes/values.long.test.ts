@@ -1,0 +1,73 @@
+/** What Helm accepts and refuses, without a cluster. */
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { titled } from '../compatibility/foreign-programs.js';
+import { freePort } from '../processes/free-port.js';
+import { chart, Clients, missingKubernetes } from './helm.js';
+import { everything } from './everything.js';
+
+const missing = missingKubernetes();
+const SASL = 'sasl: { nodeSecret: node, usersSecret: users }';
+
+describe.skipIf(missing)(titled('the values of the chart', missing), () => {
+  let clients: Clients;
+  beforeAll(async () => void (clients = new Clients({ server: `https://127.0.0.1:${await freePort()}` })));
+  afterAll(() => clients.close());
+  const render = (values: object | string, name = 'millrace') => clients.helm(['template', name, chart, '--set=image=millrace:1'], values);
+
+  test.each([{ image: 'millrace:1' }, everything])('passes the linter: %#', async (values) => {
+    expect(await clients.helm(['lint', '--strict', chart], values)).toContain('0 chart(s) failed');
+  });
+
+  test.each([
+    ['broker: { replicas: 5 }', /broker\b.* not allowed/],
+    ['brokers: { replica: 5 }', /replica\b.* not allowed/],
+    ['brokers: { storage: { class: fast } }', /class\b.* not allowed/],
+    ['brokers: { resources: { limit: { memory: 1Gi } } }', /limit\b.* not allowed/],
+    ['tls: { enabled: true }', /enabled.* not allowed/],
+    ['brokers: { replicas: null }', /replicas/],
+    ['brokers: { replicas: "3" }', /brokers.replicas/],
+    ['brokers: { storage: { size: 10GB } }', /storage.size/],
+    ['controllers: { replicas: 2 }', /controllers.replicas/],
+    ['config: { log: { retention: 1 } }', /config.log/],
+    ['config: { log.retention.bytes: 9223372036854775807 }', /log\.retention\.bytes/],
+    ['config: { "a\\nnode.id": 1 }', /does not match pattern/i],
+    ['console: { allowedHosts: ["$(POD_NAME)"] }', /allowedHosts/],
+    [`${SASL}\nacls: { enabled: true, superUsers: ["a;User:b"] }`, /superUsers/],
+    ['brokers: { replicas: 2 }', 'replicationFactor=3 needs as many brokers, but brokers.replicas=2'],
+    ['minInSyncReplicas: 4', 'minInSyncReplicas=4: expected at most replicationFactor=3'],
+    ['controllers: { replicas: 5 }', 'controllers.replicas=5 needs as many brokers'],
+    ['controllers: { storage: { size: 5Gi } }', 'controllers.storage needs controllers.separate=true'],
+    ['tls: { clientAuth: required }', 'tls.clientAuth=required needs tls.secret'],
+    ['sasl: { usersSecret: users }', 'set both, or neither'],
+    ['sasl: { nodeSecret: users, usersSecret: users }', 'are the same Secret'],
+    ['sasl: { mechanism: PLAIN }', 'sasl.mechanism needs sasl.nodeSecret'],
+    ['acls: { enabled: true }', 'acls.enabled needs logins'],
+    [`${SASL}\nacls: { superUsers: [admin] }`, 'acls.superUsers needs acls.enabled=true'],
+    ['external: { host: kafka.example }', 'external.host needs external.type'],
+    ['external: { type: LoadBalancer, host: kafka.example }', 'expected a name with {id}'],
+    ['external: { type: NodePort }', 'needs external.nodePort'],
+    [
+      'external: { type: NodePort, nodePort: 31090, sourceRanges: [192.0.2.0/24] }',
+      'external.sourceRanges needs external.type=LoadBalancer',
+    ],
+    ['external: { type: NodePort, nodePort: 31090 }', 'opens the cluster to everybody'],
+    [`${SASL}\nregistry: { enabled: true }`, 'registry.user is missing'],
+    ['connect: { enabled: true, user: connect }', 'connect.user needs sasl.nodeSecret'],
+    ['console: { enabled: true }', 'console.enabled needs console.usersSecret'],
+    ['config: { log.dirs: /data }', 'config has log.dirs, which the chart sets from storage'],
+    ['brokers: { config: { min.insync.replicas: 1 } }', 'brokers.config has min.insync.replicas'],
+    ['registry: { config: { kafkastore.bootstrap.servers: "a:1" } }', 'registry.config has kafkastore.bootstrap.servers'],
+    ['brokers: { env: [{ name: KAFKA_NODE_ID, value: "1" }] }', 'brokers.env has KAFKA_NODE_ID'],
+    ['brokers: { podLabels: { app.kubernetes.io/name: kafka } }', 'by which the chart finds its pods'],
+    ['antiAffinity: required\nbrokers: { affinity: { podAntiAffinity: { a: b } } }', 'set only one of them'],
+  ])('refuses %j', async (values, message) => {
+    await expect(render(values)).rejects.toThrow(message);
+  });
+
+  test('needs an image, and a name that fits Services and pods', async () => {
+    await expect(clients.helm(['template', 'millrace', chart])).rejects.toThrow('image is missing');
+    await expect(render({}, 'a'.repeat(33))).rejects.toThrow('Set nameOverride');
+    await expect(render({}, '1st')).rejects.toThrow('Set nameOverride');
+    expect(await render({ nameOverride: 'kafka' }, '1st')).toContain('name: "kafka-broker"');
+  });
+});
