@@ -1,11 +1,12 @@
-/** Does one job with one client library, in a process of its own, and sends the number of records per second. */
+/** Does one job with one client library, in a process of its own, and sends its rates. */
 import './node-22.js';
 import { Consumer } from '@millrace/consumer';
+import * as ourKafkajs from '@millrace/kafkajs';
 import { Producer } from '@millrace/producer';
 import { Consumer as PlatformaticConsumer, MessagesStreamModes, Producer as PlatformaticProducer } from '@platformatic/kafka';
-import { Kafka, logLevel } from 'kafkajs';
+import * as theirKafkajs from 'kafkajs';
 
-export type Library = '@millrace' | '@platformatic/kafka' | 'kafkajs';
+export type Library = '@millrace' | '@platformatic/kafka' | 'kafkajs' | '@millrace/kafkajs';
 
 export interface ClientJob {
   readonly library: Library;
@@ -17,20 +18,33 @@ export interface ClientJob {
   readonly valueBytes: number;
 }
 
-type Client = Record<'produce' | 'consume' | 'one at a time', (job: ClientJob) => Promise<number>>;
+/** Records per second, and per second of this process's processor time. The second one holds on a busy machine too. */
+export type Rates = Record<'rate' | 'processorRate', number>;
+
+interface Start {
+  readonly ms: number;
+  readonly usage: NodeJS.CpuUsage;
+}
+
+type Client = Record<'produce' | 'consume' | 'one at a time', (job: ClientJob) => Promise<Rates>>;
 
 /** As much as fits into the default of max.request.size. */
 const BATCH_BYTES = 900_000;
 const REQUESTS_IN_FLIGHT = 5;
 
 const recordsPerList = (valueBytes: number): number => Math.max(1, Math.floor(BATCH_BYTES / (valueBytes + 20)));
-const rateSince = (startedMs: number, records: number): number => (records * 1000) / (performance.now() - startedMs);
+const start = (): Start => ({ ms: performance.now(), usage: process.cpuUsage() });
+
+function ratesSince({ ms, usage }: Start, records: number): Rates {
+  const { user, system } = process.cpuUsage(usage);
+  return { rate: (records * 1e3) / (performance.now() - ms), processorRate: (records * 1e6) / (user + system) };
+}
 
 /** Sends lists of records, several at a time, for libraries that do not collect records themselves. */
-async function inLists(job: ClientJob, send: (count: number) => Promise<unknown>): Promise<number> {
+async function inLists(job: ClientJob, send: (count: number) => Promise<unknown>): Promise<Rates> {
   const count = recordsPerList(job.valueBytes);
   await send(1);
-  const startedMs = performance.now();
+  const started = start();
   const flying = new Set<Promise<unknown>>();
   for (let sent = 0; sent < job.records; sent += count) {
     const sending: Promise<unknown> = send(Math.min(count, job.records - sent)).finally(() => flying.delete(sending));
@@ -38,14 +52,14 @@ async function inLists(job: ClientJob, send: (count: number) => Promise<unknown>
     if (flying.size >= REQUESTS_IN_FLIGHT) await Promise.race(flying);
   }
   await Promise.all(flying);
-  return rateSince(startedMs, job.records);
+  return ratesSince(started, job.records);
 }
 
-async function oneAtATime({ records }: ClientJob, send: () => Promise<unknown>): Promise<number> {
+async function oneAtATime({ records }: ClientJob, send: () => Promise<unknown>): Promise<Rates> {
   await send();
-  const startedMs = performance.now();
+  const started = start();
   for (let sent = 0; sent < records; sent++) await send();
-  return rateSince(startedMs, records);
+  return ratesSince(started, records);
 }
 
 const valueOf = ({ valueBytes }: ClientJob): Buffer => Buffer.alloc(valueBytes, 'a');
@@ -56,7 +70,7 @@ const millrace: Client = {
     const producer = new Producer({ bootstrapServers: broker, batchSize: 2 ** 20 });
     const value = Buffer.alloc(valueBytes, 'a');
     await producer.send({ topic, value });
-    const startedMs = performance.now();
+    const started = start();
     // As many records are under way as with the other libraries.
     const count = recordsPerList(valueBytes);
     const flying: Promise<unknown>[] = [];
@@ -65,21 +79,21 @@ const millrace: Client = {
       if (sent % count === 0 && flying.push(sending) === REQUESTS_IN_FLIGHT) await flying.shift();
     }
     await producer.flush();
-    return rateSince(startedMs, records);
+    return ratesSince(started, records);
   },
   async consume({ broker, topic, records }) {
     const consumer = new Consumer({ bootstrapServers: broker, groupId: newGroup(), autoOffsetReset: 'earliest' });
     consumer.subscribe([topic]);
-    let startedMs = 0;
+    let started: Start | undefined;
     let read = 0;
     let bytes = 0;
     while (read < records) {
       const found = await consumer.poll({ maxRecords: 100_000 });
-      if (startedMs === 0 && found.count > 0) startedMs = performance.now();
+      if (found.count > 0) started ??= start();
       for (const { value } of found) bytes += value!.length;
       read += found.count;
     }
-    return bytes === 0 ? 0 : rateSince(startedMs, read);
+    return ratesSince(started!, bytes === 0 ? 0 : read);
   },
   'one at a time': async (job) => {
     const producer = new Producer({ bootstrapServers: job.broker, lingerMs: 0 });
@@ -102,15 +116,15 @@ const platformatic: Client = {
       autocommit: false,
       highWaterMark: 100_000,
     });
-    let startedMs = 0;
+    let started: Start | undefined;
     let read = 0;
     let bytes = 0;
     for await (const { value } of stream) {
-      if (startedMs === 0) startedMs = performance.now();
+      started ??= start();
       bytes += value.length;
       if (++read === records) break;
     }
-    return bytes === 0 ? 0 : rateSince(startedMs, read);
+    return ratesSince(started!, bytes === 0 ? 0 : read);
   },
   'one at a time': async (job) => {
     const producer = new PlatformaticProducer({ clientId: 'bench', bootstrapBrokers: [job.broker] });
@@ -119,7 +133,12 @@ const platformatic: Client = {
   },
 };
 
-const connectKafkajs = ({ broker }: ClientJob): Kafka => new Kafka({ brokers: [broker], logLevel: logLevel.NOTHING });
+/** The same program runs on both libraries. */
+function connectKafkajs({ library, broker }: ClientJob): ourKafkajs.Kafka {
+  const { Kafka }: { Kafka: new (config: { brokers: string[]; logLevel: number }) => ourKafkajs.Kafka } =
+    library === 'kafkajs' ? theirKafkajs : ourKafkajs;
+  return new Kafka({ brokers: [broker], logLevel: ourKafkajs.logLevel.NOTHING });
+}
 
 const kafkajs: Client = {
   async produce(job) {
@@ -132,16 +151,18 @@ const kafkajs: Client = {
     const consumer = connectKafkajs(job).consumer({ groupId: newGroup() });
     await consumer.connect();
     await consumer.subscribe({ topic: job.topic, fromBeginning: true });
-    let startedMs = 0;
+    let started: Start | undefined;
     let read = 0;
     let bytes = 0;
     return new Promise((resolve, reject) => {
       const eachBatch = async ({ batch }: { batch: { messages: { value: Buffer | null }[] } }): Promise<void> => {
-        if (startedMs === 0) startedMs = performance.now();
+        started ??= start();
         for (const { value } of batch.messages) bytes += value!.length;
         read += batch.messages.length;
-        if (read >= job.records) resolve(bytes === 0 ? 0 : rateSince(startedMs, read));
+        if (read >= job.records) resolve(ratesSince(started, bytes === 0 ? 0 : read));
       };
+      // `run` does not reject after a crash, and the job would never end.
+      consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || reject(payload.error));
       consumer.run({ eachBatch }).catch(reject);
     });
   },
@@ -153,11 +174,16 @@ const kafkajs: Client = {
   },
 };
 
-const clients: Record<Library, Client> = { '@millrace': millrace, '@platformatic/kafka': platformatic, kafkajs };
+const clients: Record<Library, Client> = {
+  '@millrace': millrace,
+  '@platformatic/kafka': platformatic,
+  kafkajs,
+  '@millrace/kafkajs': kafkajs,
+};
 
 process.once('message', (job: ClientJob) => {
   clients[job.library][job.work](job).then(
-    (rate) => process.send!(rate, () => process.exit(0)),
+    (rates) => process.send!(rates, () => process.exit(0)),
     (error: unknown) => {
       console.error(error);
       process.exit(1);

@@ -11,18 +11,18 @@ import { createTopic } from '../macro/broker-calls.js';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { inTurns, type Outcome } from '../macro/target.js';
 import { formatNumber, formatTable } from '../table.js';
-import type { ClientJob } from './client-process.js';
+import type { ClientJob, Library, Rates } from './client-process.js';
 
 const USAGE = `npm run bench:clients -- [options]
 
   --broker HOST:PORT      use this running broker in place of starting one
   --rounds N              how often each job is measured (default: 5)
   --quick                 one round with a tenth of the records
+  --kafkajs               only kafkajs and @millrace/kafkajs
   --json FILE             write the results as JSON too
   --chart FILE            draw them as SVG
 `;
 
-const names = ['@millrace', '@platformatic/kafka', 'kafkajs'] as const;
 const processFile = fileURLToPath(new URL('client-process.ts', import.meta.url));
 /** Otherwise a round of ours with small records would last half a second, much of it before V8 has compiled the code. The others take 2 to 15 s. */
 const MORE_SMALL_RECORDS = 4;
@@ -40,20 +40,27 @@ const { values } = parseArgs({
     broker: { type: 'string' },
     rounds: { type: 'string', default: '5' },
     quick: { type: 'boolean', default: false },
+    kafkajs: { type: 'boolean', default: false },
     json: { type: 'string' },
     chart: { type: 'string' },
     help: { type: 'boolean', default: false },
   },
 });
+const names: readonly Library[] = [
+  ...(values.kafkajs ? [] : (['@millrace', '@platformatic/kafka'] as const)),
+  'kafkajs',
+  '@millrace/kafkajs',
+];
 const rounds = values.quick ? 1 : Number(values.rounds);
+if (values.kafkajs && values.chart !== undefined) throw new TypeError('--chart draws the rates of @millrace, which --kafkajs leaves out');
 if (!Number.isSafeInteger(rounds) || rounds < 1) throw new RangeError(`--rounds: ${values.rounds} is not a number from 1`);
 
-async function measure(job: ClientJob): Promise<Record<string, number>> {
+async function measure(job: ClientJob): Promise<Rates> {
   const child = new ChildModule(processFile, [], { source: false });
-  return { rate: (await child.request(job)) as number };
+  return (await child.request(job)) as Rates;
 }
 
-const rateOf = (outcome: Outcome): number => ('failed' in outcome ? NaN : outcome.values['rate']!.median);
+const rateOf = (outcome: Outcome, kind: keyof Rates): number => ('failed' in outcome ? NaN : outcome.values[kind]!.median);
 
 function textOf(outcome: Outcome): string {
   if ('failed' in outcome) return 'failed';
@@ -69,7 +76,7 @@ async function run(broker: string): Promise<void> {
   const [host = '', port] = broker.split(':');
   const suffix = Date.now().toString(36);
   for (const bytes of [100, 1024]) await createTopic({ host, port: Number(port) }, `bench-${bytes}-${suffix}`, 1);
-  const results: { name: string; outcomes: Outcome[]; ratio: number }[] = [];
+  const results: { name: string; outcomes: Outcome[]; ratio: number; aliasRatio: number; aliasProcessorRatio: number }[] = [];
   for (const { work, valueBytes, records } of jobs) {
     const name = `${work}, ${valueBytes} bytes`;
     console.error(name);
@@ -80,11 +87,31 @@ async function run(broker: string): Promise<void> {
       rounds,
       (target) => measure({ ...job, library: target.name, records: target.name === '@millrace' ? ownRecords : job.records }),
     );
-    const [own, ...others] = outcomes.map(rateOf);
-    results.push({ name, outcomes, ratio: own! / Math.max(...others.filter((rate) => !Number.isNaN(rate))) });
+    const rate = (library: Library, kind: keyof Rates = 'rate'): number =>
+      names.includes(library) ? rateOf(outcomes[names.indexOf(library)]!, kind) : NaN;
+    const others = [rate('@platformatic/kafka'), rate('kafkajs')].filter((one) => !Number.isNaN(one));
+    results.push({
+      name,
+      outcomes,
+      ratio: rate('@millrace') / Math.max(...others),
+      aliasRatio: rate('@millrace/kafkajs') / rate('kafkajs'),
+      aliasProcessorRatio: rate('@millrace/kafkajs', 'processorRate') / rate('kafkajs', 'processorRate'),
+    });
   }
-  const lines = results.map(({ name, outcomes, ratio }) => [name, ...outcomes.map(textOf), ratio.toFixed(2)]);
-  console.log(formatTable(['', ...names, 'to the better one'], lines));
+  const unlessAlias = (cell: string): string[] => (values.kafkajs ? [] : [cell]);
+  const lines = results.map(({ name, outcomes, ratio, aliasRatio, aliasProcessorRatio }) => [
+    name,
+    ...outcomes.map(textOf),
+    ...unlessAlias(ratio.toFixed(2)),
+    aliasRatio.toFixed(2),
+    aliasProcessorRatio.toFixed(2),
+  ]);
+  console.log(
+    formatTable(
+      ['', ...names, ...unlessAlias('@millrace to the better other'), '@millrace/kafkajs to kafkajs', 'by processor time'],
+      lines,
+    ),
+  );
   const takenAt = new Date().toISOString();
   if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify({ takenAt, machine, rounds, results }, null, 2)}\n`);
   if (values.chart !== undefined) writeFileSync(values.chart, ratioChart('Rate of @millrace over the better of the two others', results));
