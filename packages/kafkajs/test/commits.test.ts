@@ -130,6 +130,75 @@ test('keeps the offset of a seek when the handler of the old batch returns', asy
   expect(await world.committed('orders')).toEqual(['1']);
 });
 
+test('applies a seek to the next assignment if the group has refused its commit', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  const { consumer, release, done } = await blocked(world, { rebalanceTimeout: 1000 });
+  await read(await world.consumer('orders', { rebalanceTimeout: 1000 }), 4);
+  consumer.seek({ topic: 'orders', partition: 0, offset: '3' });
+  await (await world.producer()).send({ topic: 'orders', messages: [{ value: '' }] });
+  release.open();
+  await until(() => done.includes('0:4'));
+  expect(done).toEqual(['0:0', '0:1', '0:3', '0:4']);
+});
+
+test.each([true, false])('applies a seek only once across rebalances, with autoCommit %s', async (autoCommit) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  await world.admin.setOffsets({ groupId: 'billing', topic: 'orders', partitions: [{ partition: 0, offset: '4' }] });
+  const isVisitor = ({ memberId }) => memberId.startsWith('visitor');
+  // The first member keeps the partition.
+  const partitionAssigners = [
+    (parts) => {
+      const assigner = ours.PartitionAssigners.roundRobin(parts);
+      const without = ours.AssignerProtocol.MemberAssignment.encode({ version: 0, assignment: {} });
+      const assign = async ({ members, topics }) => [
+        ...(await assigner.assign({ members: members.filter((member) => !isVisitor(member)), topics })),
+        ...members.filter(isVisitor).map(({ memberId }) => ({ memberId, memberAssignment: without })),
+      ];
+      return { ...assigner, assign };
+    },
+  ];
+  const consumer = await world.consumer('orders', { partitionAssigners });
+  const seen: string[] = [];
+  const rebalance = async () => {
+    const joined = nextEvent(consumer, 'GROUP_JOIN');
+    const other = await world.consumer('orders', { partitionAssigners }, world.kafka({ clientId: 'visitor' }));
+    await Promise.all([other.run({ eachMessage: async () => {} }), joined]);
+    const joinedAlone = nextEvent(consumer, 'GROUP_JOIN');
+    await Promise.all([other.stop(), joinedAlone]);
+  };
+  await consumer.run({ autoCommit, eachMessage: async ({ message }) => void seen.push(message.offset) });
+  consumer.pause([{ topic: 'orders' }]);
+  consumer.seek({ topic: 'orders', partition: 0, offset: '2' });
+  await rebalance();
+  consumer.resume([{ topic: 'orders' }]);
+  const producer = await world.producer();
+  await producer.send({ topic: 'orders', messages: [{ value: '' }] });
+  await until(() => seen.includes('4'));
+  await consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: '5' }]);
+  await rebalance();
+  await producer.send({ topic: 'orders', messages: [{ value: '' }] });
+  await until(() => seen.includes('5'));
+  expect(seen).toEqual(['2', '3', '4', '5']);
+});
+
+test.each([
+  ['-1', '4'],
+  ['-2', '0'],
+])('commits a seek to %s before the next message', async (offset, expected) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  await world.admin.setOffsets({ groupId: 'billing', topic: 'orders', partitions: [{ partition: 0, offset: '2' }] });
+  const consumer = await world.consumer('orders');
+  const committed = nextEvent(consumer, 'COMMIT_OFFSETS');
+  const running = consumer.run({ eachMessage: async () => {} });
+  consumer.pause([{ topic: 'orders' }]);
+  consumer.seek({ topic: 'orders', partition: 0, offset });
+  await Promise.all([running, committed]);
+  expect(await world.committed('orders')).toEqual([expected]);
+});
+
 test('stores where a new group began, so that a crash at its first message skips nothing', async () => {
   await using world = await startWorld(ours);
   await world.topic('orders', 1, 4);

@@ -29,6 +29,8 @@ export interface Progress {
   isStored: boolean;
   /** The number of seeks. Each makes the batches before it stale. */
   seeks: number;
+  /** The offset of the last seek, until it is committed or a handler has begun there; otherwise null. */
+  sought: number | null;
   /** A rebalance waits for the handler. */
   isRevoked: boolean;
   /** The failures in a row at `failedAt`. */
@@ -89,6 +91,7 @@ export class OffsetTracker {
       committed: -1,
       isStored: state.ownReset === 'earliest',
       seeks: 0,
+      sought: null,
       isRevoked: false,
       failures: 0,
       failedAt: -1,
@@ -132,7 +135,9 @@ export class OffsetTracker {
   noteCommitted(offsets: readonly NumberedOffset[]): void {
     for (const { topic, partition, offset } of offsets) {
       const progress = this.partitions.get(partitionKey(topic, partition));
-      if (progress !== undefined) Object.assign(progress, { committed: offset, isStored: true });
+      if (progress === undefined) continue;
+      Object.assign(progress, { committed: offset, isStored: true });
+      if (progress.sought === offset) progress.sought = null;
     }
   }
 

@@ -75,6 +75,10 @@ export class Runner {
   readonly #membership: GroupMembership;
   readonly #workers: Workers;
   readonly #group: GroupEvents;
+  /** The partitions whose seek to the start or the end has no offset yet. */
+  readonly #inLookup = new Set<Progress>();
+  /** The seeks that a rebalance has interrupted, by key. They hold only for the next assignment: later, another member has moved on. */
+  readonly #interruptedSeeks = new Map<string, number>();
   #crash: Error | null = null;
   #firstJoinMs: number | null = null;
   #hasBegun = false;
@@ -171,13 +175,16 @@ export class Runner {
       if (state.isPaused !== pauses.has(state.topic, state.partition)) state.isPaused = !state.isPaused;
       const offset = seeks.get(state.key);
       if (offset === undefined) continue;
-      // Without a commit, a seek in a partition that is being given up would be forgotten. It applies to the next assignment too.
-      if (!progress.isRevoked || this.offsets.rules.isAutomatic) seeks.delete(state.key);
+      seeks.delete(state.key);
       hasSought = true;
       progress.seeks++;
+      progress.sought = offset;
       progress.resolved = Math.max(-1, offset);
       if (offset >= 0) state.seek(offset);
-      else state.resetTo(offset === EARLIEST ? 'earliest' : 'latest');
+      else {
+        state.resetTo(offset === EARLIEST ? 'earliest' : 'latest');
+        this.#inLookup.add(progress);
+      }
     }
     if (hasSought) void this.#commitOrWarn();
     this.#changed.raise();
@@ -203,6 +210,7 @@ export class Runner {
         return void (this.#crash = retry.exceeded(outage.error));
       this.#refresher.refreshIfNeeded();
       this.#positions.find();
+      this.#commitLookups();
       if (this.#hasBegun || this.#begin()) this.#consume();
     } else if (this.#workers.count === 0) return;
     await this.#changed.wait(Math.min(LONGEST_SLEEP_MS, settings.maxPollIntervalMs / 4, Math.max(settings.fetchMaxWaitMs, BUSY_WAIT_MS)));
@@ -218,6 +226,16 @@ export class Runner {
     this.#hasBegun = this.#assigned.withoutPosition.size === 0 || waitedMs >= POSITIONS_WAIT_MS;
     if (this.#hasBegun) this.#parts.onBegun();
     return this.#hasBegun;
+  }
+
+  /** Without this commit, a restart before the next message would undo a seek to the start or the end. */
+  #commitLookups(): void {
+    const found = [...this.#inLookup].filter(({ state }) => state.hasPosition);
+    for (const progress of found) {
+      this.#inLookup.delete(progress);
+      if (progress.resolved < 0) progress.resolved = progress.sought = progress.state.position;
+    }
+    if (found.length > 0) void this.#commitOrWarn();
   }
 
   #consume(): void {
@@ -282,11 +300,15 @@ export class Runner {
   }
 
   #onAssigned(added: readonly TopicPartition[]): void {
+    const { seeks } = this.#parts.controls;
     for (const { topic, partition } of added) {
       const state = this.#assigned.get(partitionKey(topic, partition))!;
       state.ownReset = this.#parts.topics.get(topic) === true ? 'earliest' : 'latest';
       this.offsets.add(state);
+      const interrupted = this.#interruptedSeeks.get(state.key);
+      if (interrupted !== undefined && !seeks.has(state.key)) seeks.set(state.key, interrupted);
     }
+    this.#interruptedSeeks.clear();
     this.applyControls();
     this.#group.onJoined(this.#membership.memberId, Object.fromEntries(this.partitions(() => true)));
     this.#firstJoinMs ??= this.#parts.client.platform.clock.monotonic();
@@ -295,7 +317,12 @@ export class Runner {
   /** The member joins again only after the handlers of lost partitions have ended, so no partition has two handlers here. */
   async #forget(partitions: readonly TopicPartition[]): Promise<void> {
     const gone = this.#progressOf(partitions);
-    for (const { state } of gone) this.offsets.partitions.delete(state.key);
+    for (const progress of gone) {
+      const { state, sought } = progress;
+      this.offsets.partitions.delete(state.key);
+      this.#inLookup.delete(progress);
+      if (sought !== null) this.#interruptedSeeks.set(state.key, sought);
+    }
     await this.#workers.finish(gone);
   }
 

@@ -119,6 +119,7 @@ export class Workers {
     const { events, run, platform } = this.#parts;
     const call = new HandlerCall(this.#parts, progress, batch, seeks);
     if (!call.mayGoOn) return;
+    progress.sought = null;
     const { topic, partition, highWatermark } = batch;
     const batchSize = batch.messages.length;
     const payload = (): object => ({
