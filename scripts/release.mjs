@@ -36,6 +36,9 @@ function version({ isDryRun }) {
   run('npx', 'changeset', 'status', `--output=${planFile}`);
   const { changesets, releases } = JSON.parse(readFileSync(join(root, planFile), 'utf8'));
   const next = releases.find(({ name }) => name === 'millrace');
+  // The tag has the common version, which `@millrace/kafkajs` does not share.
+  if (next === undefined && releases.some(({ type }) => type !== 'none'))
+    throw new Error('the changesets do not raise the common version, which the tag needs; name `millrace` in one of them too');
   if (next === undefined) throw new Error('there is nothing to release; describe a change with `npx changeset`');
   const tag = `v${next.newVersion}`;
   console.log(`${changesets.length} changesets lead from ${next.oldVersion} to ${next.newVersion}.`);
