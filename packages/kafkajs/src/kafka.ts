@@ -1,6 +1,7 @@
 /** The entry of the API. Tracers wrap the methods of its prototype, and those of the plain objects that they return. */
 import { nodePlatform } from '@millrace/platform';
 import { createAdmin } from './admin/admin.js';
+import { amount, checkFunction, checkName, refuse } from './arguments.js';
 import type { Shared } from './cluster-link.js';
 import { logLevel } from './constants.js';
 import { createConsumer } from './consumer/consumer.js';
@@ -17,6 +18,7 @@ const sharedOf = (kafka: Kafka): Shared => Reflect.get(kafka, SHARED) as Shared;
 
 export class Kafka {
   constructor(config: KafkaConfig) {
+    checkConfig(config);
     const platform = nodePlatform();
     const logger = createLogger(platform.clock, config.logLevel ?? logLevel.INFO, config.logCreator);
     const shared: Shared = { config: { ...config }, platform, logger, commitListeners: new Set() };
@@ -38,4 +40,14 @@ export class Kafka {
   logger(): Logger {
     return sharedOf(this).logger;
   }
+}
+
+/** Each client checks the times and sizes that it uses. */
+function checkConfig(config: KafkaConfig): void {
+  if (typeof config !== 'object' || config === null) refuse('new Kafka: config', config, 'an object with brokers');
+  // A text such as 'error' would turn on all levels.
+  amount('logLevel', config.logLevel ?? logLevel.INFO);
+  if (config.logCreator !== undefined) checkFunction('logCreator', config.logCreator);
+  if (config.socketFactory) checkFunction('socketFactory', config.socketFactory);
+  if (config.sasl) checkName('sasl.mechanism', config.sasl.mechanism);
 }

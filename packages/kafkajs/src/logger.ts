@@ -1,4 +1,5 @@
 /** The logger of `kafka.logger()`, and the way from the log of our clients into it. */
+import { inspect } from 'node:util';
 import type { Clock, LogFields, Logger as PlatformLogger } from '@millrace/platform';
 import { logLevel } from './constants.js';
 import type { logCreator, LogEntry, Logger } from './types/client.js';
@@ -41,6 +42,18 @@ function forcedLevel(): logLevel | undefined {
 }
 
 function writeLine({ namespace, label, log }: LogEntry): void {
-  const line = JSON.stringify({ level: label, ...log, message: namespace ? `[${namespace}] ${log.message}` : log.message });
+  const fields = { level: label, ...log, message: namespace ? `[${namespace}] ${log.message}` : log.message };
+  const line = JSON.stringify(Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, writable(value)])));
   console[label === 'ERROR' ? 'error' : label === 'WARN' ? 'warn' : label === 'INFO' ? 'info' : 'log'](line);
+}
+
+/** Errors of HTTP clients have cycles. The TypeError of JSON would take the place of a handler's error, and stop the consumer for good. */
+function writable(value: unknown): unknown {
+  try {
+    JSON.stringify(value);
+    return value;
+  } catch {
+    // Nested objects are left out, because a request has credentials in its headers.
+    return inspect(value, { depth: 0 });
+  }
 }

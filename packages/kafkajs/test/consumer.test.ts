@@ -1,6 +1,6 @@
 /** The consumer, compared with that of kafkajs. */
 import theirs from 'kafkajs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import ours from '../src/index.js';
 import { compare, gate, nextEvent, outcome, range, read, shapeOf, startWorld, until } from './compare.js';
 
@@ -240,6 +240,55 @@ test('processes as many partitions at once as it is told', async () => {
     return most;
   });
   expect(most).toBe(2);
+});
+
+test.each([
+  ['one partition at a time', {}, 1],
+  ['all partitions at once', {}, 3],
+  ['a memory smaller than one response', { maxBytes: 50_000 }, 3],
+  ['minBytes', { minBytes: 1000 }, 1],
+])('reads a backlog of 8 MB next to an idle partition, with %s', async (_name, options, partitionsConsumedConcurrently) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 3);
+  const producer = await world.producer();
+  const messages = range(1000).map((index) => ({ partition: index % 2, value: Buffer.alloc(1000) }));
+  for (let sent = 0; sent < 8; sent++) await producer.send({ topic: 'orders', messages });
+  // A fetch that waits for the idle partition would outlast the test.
+  const consumer = await world.consumer('orders', { ...options, maxWaitTimeInMs: 600_000 });
+  const seen: number[][] = [[], []];
+  await consumer.run({
+    partitionsConsumedConcurrently,
+    eachBatch: async ({ batch }) => void seen[batch.partition].push(...offsetsOf(batch)),
+  });
+  await until(async () => (await world.committed('orders')).join() === '4000,4000,-1');
+  expect(seen).toEqual([range(4000), range(4000)]);
+});
+
+test('logs and retries an error of a handler that JSON cannot represent', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 1);
+  const logged = vi.spyOn(console, 'error').mockImplementation(() => {});
+  onTestFinished(() => logged.mockRestore());
+  const consumer = await world.consumer('orders', {}, world.kafka({ logLevel: ours.logLevel.ERROR }));
+  const circular = new Error('no connection');
+  const errors = [Object.assign(circular, { request: { error: circular } }), Object.assign(new Error('no stock'), { id: 7n })];
+  const ended = Promise.race([nextEvent(consumer, 'CRASH'), nextEvent(consumer, 'COMMIT_OFFSETS')]);
+  await consumer.run({ eachMessage: () => (errors.length > 0 ? Promise.reject(errors.shift()) : Promise.resolve()) });
+  expect(await ended).toMatchObject({ topics: [{ partitions: [{ offset: '1' }] }] });
+  expect(logged.mock.calls.map(([line]) => JSON.parse(line))).toMatchObject([
+    { message: '[Consumer] eachMessage failed: no connection', offset: '0' },
+    { message: '[Consumer] eachMessage failed: no stock', error: expect.stringContaining('id: 7n') },
+  ]);
+});
+
+test('warns if run has no handler', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders');
+  const lines: string[] = [];
+  const logCreator = () => (entry) => lines.push(entry.log.message);
+  const consumer = await world.consumer('orders', {}, world.kafka({ logLevel: ours.logLevel.WARN, logCreator }));
+  await consumer.run({ eachmessage: async () => {} });
+  expect(lines).toContain('run has neither eachMessage nor eachBatch, so the consumer processes no messages');
 });
 
 test('runs an assigner of the program, and reports topics that it has not subscribed to', async () => {

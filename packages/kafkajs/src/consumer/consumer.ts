@@ -2,7 +2,7 @@
 import { isRegExp, partitionKey } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
 import { describeGroups } from '../admin/groups.js';
-import { checkFilledList, checkList, checkName, refuse, wholeNumber } from '../arguments.js';
+import { checkFilledList, checkFunction, checkList, checkName, refuse, wholeNumber } from '../arguments.js';
 import { ClusterLink, type Shared } from '../cluster-link.js';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded, KafkaJSProtocolError } from '../errors.js';
 import { consumerEvents, Events } from '../events.js';
@@ -32,6 +32,9 @@ export function createConsumer(shared: Shared, config: ConsumerConfig): Consumer
   const link = new ClusterLink(shared, { ...config, retry }, events);
   const settings = groupSettings(config, link.retry.totalMs);
   checkFilledList('partitionAssigners', partitionAssigners);
+  for (const [index, create] of partitionAssigners.entries()) checkFunction(`partitionAssigners[${index}]`, create);
+  // With `false`, the consumer would restart all the same.
+  if (restartOnFailure !== undefined && restartOnFailure !== null) checkFunction('retry.restartOnFailure', restartOnFailure);
   const cluster = assignerCluster(link, settings.readCommitted);
   const assigners = partitionAssigners.map((create) => create({ groupId, logger, cluster }));
   const topics = new Map<string, boolean>();
@@ -177,6 +180,8 @@ export function createConsumer(shared: Shared, config: ConsumerConfig): Consumer
     async run(given = {}) {
       if (current !== null) return logger.warn('run was called again while the consumer runs, and has no effect', { groupId });
       const run = runSettings(given);
+      if (run.eachMessage === null && run.eachBatch === null)
+        logger.warn('run has neither eachMessage nor eachBatch, so the consumer processes no messages', { groupId });
       orders++;
       restart?.cancel();
       await start(run);

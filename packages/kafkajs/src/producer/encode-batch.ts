@@ -54,6 +54,9 @@ function bytesOf(name: string, field: unknown): Uint8Array | null {
 }
 
 function headerList(headers: IHeaders): RecordHeader[] {
+  // The entries of a Map would be dropped, and a string would become a header for each character.
+  if (typeof headers !== 'object' || (Symbol.iterator in headers && !Array.isArray(headers)))
+    throw new TypeError(`send: headers=${valueText(headers)}: expected an object with a property for each header`);
   const list: RecordHeader[] = [];
   for (const [key, given] of Object.entries(headers))
     if (given !== undefined)
