@@ -25,6 +25,8 @@ type Steps = Pick<SaslClient, 'start' | 'respond'>;
 
 const NONCE_BYTES = 24;
 const LENGTH_BYTES = 4;
+/** Brokers refuse a login within a second of the last one. */
+const MIN_RENEWAL_MS = 1_100;
 
 /** @throws NetworkError, or a KafkaError that is translated to the reason */
 export async function logIn(connection: BrokerConnection, settings: LoginSettings): Promise<void> {
@@ -43,7 +45,8 @@ export async function logIn(connection: BrokerConnection, settings: LoginSetting
   // After a failure the connection is closed, and the next one reports the reason.
   const renew = (): void => void connection.holdWhile(() => logIn(connection, settings)).catch(() => {});
   // A login that is due at once would never let a request through.
-  connection.renewAt(Math.max(begunMs + lifetimeMs - thresholdMs, platform.clock.monotonic() + lifetimeMs / 4), renew);
+  const earliestMs = platform.clock.monotonic() + Math.max(lifetimeMs / 4, MIN_RENEWAL_MS);
+  connection.renewAt(Math.max(begunMs + lifetimeMs - thresholdMs, earliestMs), renew);
 }
 
 /** Returns the lifetime of the session; 0 if it has no end. */

@@ -1,4 +1,5 @@
 /** The consumer, compared with that of kafkajs. */
+import { connect } from 'node:net';
 import theirs from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import ours from '../src/index.js';
@@ -191,8 +192,19 @@ test.each([
     // The group's coordinator is loaded first, because two retries would not last until then.
     await read(await world.consumer('orders', { groupId: 'first' }), 3);
     const asked = [];
-    const restartOnFailure = async (error) => (asked.push(error.name), allowsRestart);
-    const consumer = await world.consumer('orders', { retry: { retries: 2, initialRetryTime: 5, restartOnFailure } });
+    const sockets = [];
+    const socketFactory = ({ host, port, onConnect }) => sockets[sockets.push(connect({ host, port }, onConnect)) - 1];
+    const restartOnFailure = async (error) => {
+      asked.push(error.name);
+      // kafkajs crashes again if an old socket ends after it has connected again.
+      await until(() => sockets.every(({ destroyed }) => destroyed));
+      return allowsRestart;
+    };
+    const consumer = await world.consumer(
+      'orders',
+      { retry: { retries: 2, initialRetryTime: 5, restartOnFailure } },
+      world.kafka({ socketFactory }),
+    );
     const events = [];
     for (const name of ['STOP', 'DISCONNECT', 'CRASH']) consumer.on(consumer.events[name], () => events.push(name));
     const crashed = nextEvent(consumer, 'CRASH');
