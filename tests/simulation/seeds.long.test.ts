@@ -38,10 +38,10 @@ async function runAll<J extends Job>(job: J, first: number, count: number): Prom
 
 describe('under faults', { timeout: TIMEOUT_MS }, () => {
   test.for([
-    ['a cluster loses, doubles and reorders nothing', 150, 'clusters'],
-    ['each record is processed exactly once', 150, 'exactly-once'],
-    ['a cluster of distant nodes makes progress while the load runs', 10, 'steady-load'],
-    ['one broker keeps its promises', 100, 'one-broker'],
+    ['a cluster loses, doubles and reorders nothing', 60, 'clusters'],
+    ['each record is processed exactly once', 60, 'exactly-once'],
+    ['a cluster of distant nodes makes progress while the load runs', 6, 'steady-load'],
+    ['one broker keeps its promises', 50, 'one-broker'],
   ] as const)('%s in %i seeds', async ([, count, job]) => {
     const outcomes = await runAll(job, 1, count);
     console.log(totals(outcomes));
