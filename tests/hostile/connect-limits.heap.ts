@@ -1,11 +1,8 @@
 /** Connect and its connectors at their default limits. Only `small-heap.config.ts` runs this file. */
-import { once } from 'node:events';
-import { createServer, type RequestListener } from 'node:http';
 import { startBroker } from '@millrace/broker';
 import { decimalSchema, defineSource, JsonData, schemaOf, startWorker, structOf } from '@millrace/connect';
 import { testSource } from '@millrace/connect/testing';
 import { elasticsearchSink } from '@millrace/connect-elasticsearch';
-import { httpSource } from '@millrace/connect-http';
 import { mongoSink, mongoSource } from '@millrace/connect-mongodb';
 import { postgresCdcSource } from '@millrace/connect-postgres';
 import { s3Sink } from '@millrace/connect-s3';
@@ -21,14 +18,8 @@ import { startS3 } from '../connect/s3-server.js';
 import { driveSink, driveSource, sql, startSqlite, typedRecord } from '../connect/sql-database.js';
 import { workerProperties } from '../connect/worker-properties.js';
 import { MEBIBYTE } from './process-memory.js';
+import { serve } from './http-server.js';
 import { times } from './small-heap.js';
-
-async function serve(listener: (...exchange: Parameters<RequestListener>) => unknown): Promise<string> {
-  const server = createServer((asked, response) => void listener(asked, response)).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => void server.close().closeAllConnections());
-  return `http://127.0.0.1:${server.address().port}`;
-}
 
 test('a worker pauses a source when 10,000 records wait for Kafka', async () => {
   const counts = { read: 0, written: 0, waiting: 0 };
@@ -78,20 +69,6 @@ test('the polling SQL source ends a batch at 16 MiB', async () => {
     sizes.push(length),
   );
   expect([records.length, Math.max(...sizes)]).toEqual([70, 32]);
-});
-
-test('the HTTP source reads a response of up to 64 MiB', async () => {
-  const url = await serve((asked, response) => {
-    const body = Buffer.alloc(Number(asked.url!.slice(1)), ' ');
-    body.write(JSON.stringify(times(63_000, (id) => ({ id, text: 'x'.repeat(1000) }))));
-    response.end(body);
-  });
-  const first = async (bytes: number) => {
-    await using source = await testSource(httpSource, { 'http.url': `${url}/${bytes}`, topic: 't' }, { platform: silentPlatform });
-    return await source.take(1);
-  };
-  expect(await first(64 * MEBIBYTE)).toMatchObject([{ value: { id: 0 } }]);
-  await expect(first(64 * MEBIBYTE + 1)).rejects.toThrow('larger than http.max.response.bytes');
 });
 
 test('the Elasticsearch sink writes the documents beyond 16 MiB that wait after a conflict', async () => {

@@ -86,7 +86,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Connect: nesting in the text of a header', 'packages/connect/test/parse-text-limits.test.ts > a text that is nested more than 500 deep stays a string'],
   ['Connect: an offset of a sink that is set through the REST API', 'tests/connect/exact-numbers.test.ts > the REST API refuses an offset of a sink that it would round'],
   ['Connect: the scale of a decimal in a SQL sink', `${CONNECT} > a SQL sink limits the scale of a decimal`],
-  ['Connect: a response to the HTTP source', `${CONNECT} > the HTTP source reads a response of up to 64 MiB`],
+  ['Connect: a response to the HTTP source', 'tests/hostile/http-source.heap.ts > the HTTP source reads a response of up to 64 MiB'],
   ['Connect: documents that wait after a version conflict', `${CONNECT} > the Elasticsearch sink writes the documents beyond 16 MiB that wait after a conflict`],
   ['Connect: the digits of a decimal in Parquet', `${CONNECT} > the S3 sink limits the digits of a decimal in Parquet`],
   ['Connect: the exponent of a decimal in JSON', `${CONNECT} > a converter limits the scale and the exponent of a decimal`],
