@@ -6,6 +6,7 @@ import type { SimulatedNode } from '@millrace/platform/simulated';
 import { clientNode, go, isCalm, pause, type World } from './world.js';
 
 const MAX_POLL_INTERVAL_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 3_000;
 
 export interface MemberPlan {
   readonly name: string;
@@ -92,7 +93,7 @@ class Member {
         : { partitionAssignors: plan.assignors, sessionTimeoutMs: 6_000, heartbeatIntervalMs: 1_000 }),
       autoOffsetReset: 'earliest',
       enableAutoCommit: false,
-      requestTimeoutMs: 3_000,
+      requestTimeoutMs: REQUEST_TIMEOUT_MS,
       maxPollIntervalMs: MAX_POLL_INTERVAL_MS,
       defaultApiTimeoutMs: 8_000,
       fetchMaxWaitMs: 200,
@@ -153,15 +154,16 @@ class Member {
     // A power failure can also undo commits between the assignment and the first record.
     if (partitions.get(name)!.losses > 0 || group.era !== this.#assignedIn.era) return;
     const committed = this.#committedBefore.get(name) ?? -1;
-    if (offset < committed)
+    if (offset < committed && !group.mayArriveLate(name, offset))
       throw new Error(`${name}: after an assignment offset ${offset} was given out first, and ${committed} was committed`);
   }
 
   async #commit(): Promise<void> {
     const offsets = [...this.#positions.values()];
     if (offsets.length === 0) return;
-    const { group } = this.#world;
+    const { group, simulation } = this.#world;
     const { era } = group;
+    const sentMs = simulation.timeMs;
     const { generation, memberId } = this.consumer.groupMetadata();
     const taken = offsets.find(({ topic, partition }) =>
       group.hasLaterOwner(`${topic}-${partition}`, generation, this.#instance ?? memberId),
@@ -171,6 +173,9 @@ class Member {
     } catch (error) {
       if (error instanceof KafkaError || error instanceof NetworkError) return;
       throw error;
+    } finally {
+      if (simulation.timeMs - sentMs >= REQUEST_TIMEOUT_MS)
+        for (const { topic, partition, offset } of offsets) group.timedOut(`${topic}-${partition}`, offset);
     }
     // After a power failure, members can still take assignments from before it, and the new coordinator counts from 1 again.
     if (taken !== undefined && group.era === 0)

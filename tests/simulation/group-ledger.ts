@@ -11,6 +11,7 @@ export class GroupLedger {
   /** By partition, from the highest generation. */
   #lastOwners: Map<string, { generation: number; memberId: string }> = new Map();
   #committed: Map<string, number> = new Map();
+  readonly #timedOut: Set<string> = new Set();
   readonly #seen: Map<string, Set<number>> = new Map();
   /** By partition: what `missing` returned last, because it is called after every event. */
   readonly #missing: Map<string, number> = new Map();
@@ -71,6 +72,15 @@ export class GroupLedger {
     this.#committed.set(partition, Math.max(offset, this.lastCommit(partition)));
   }
 
+  timedOut(partition: string, offset: number): void {
+    this.#timedOut.add(`${partition}@${offset}`);
+  }
+
+  /** TCP still delivers a request whose sender has closed the connection. OffsetCommit has no sequence number, so it then undoes later commits. */
+  mayArriveLate(partition: string, offset: number): boolean {
+    return this.#timedOut.has(`${partition}@${offset}`);
+  }
+
   /** The highest acknowledged commit, or -1. */
   lastCommit(partition: string): number {
     return this.#committed.get(partition) ?? -1;
@@ -82,7 +92,7 @@ export class GroupLedger {
 
   /** `acknowledged`: the acknowledged offset when the request was sent. */
   found(partition: string, offset: number, acknowledged: number): void {
-    if (offset < acknowledged)
+    if (offset < acknowledged && !this.mayArriveLate(partition, offset))
       throw new Error(`${this.groupId}: ${partition} is committed at ${offset}, and ${acknowledged} was acknowledged`);
   }
 
