@@ -144,7 +144,6 @@ declare class Log {
   readonly partition: number;
   readonly topicId: string;
   config: LogConfig;
-  copiedOffset: number;
   onCleanedOffsetLowered: (() => void) | null;
   onHighWatermarkLowered: (() => void) | null;
   onWritten: ((log: Log) => void) | null;
@@ -174,6 +173,9 @@ declare class Log {
   get recoveryPoint(): number;
   get highWatermark(): number;
   get cleanedOffset(): number;
+  get copiedOffset(): number;
+  set copiedOffset(offset: number);
+  updateCopiedOffset(offset: number): void;
   get failure(): StorageError | null;
   get isWaitingForRoom(): boolean;
   get truncations(): number;

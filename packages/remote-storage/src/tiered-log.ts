@@ -175,7 +175,7 @@ export class TieredLog {
   #countOnCopies(segments: RemoteSegments): void {
     const { log } = this;
     if (log.config.tiering === null) return;
-    log.copiedOffset = this.#isFenced(segments) ? segments.copiedUpTo(log.localLogStartOffset, log) : log.localLogStartOffset;
+    log.updateCopiedOffset(this.#isFenced(segments) ? segments.copiedUpTo(log.localLogStartOffset, log) : log.localLogStartOffset);
   }
 
   #whileOn(): Pick<SegmentEvent, 'decidedAt'> {

@@ -29,6 +29,15 @@ describe('a log', () => {
     },
   );
 
+  test('does not count records as copied before they are appended', async () => {
+    await using log = await newLog();
+    log.append(batchOf(['a']), asClient);
+    log.copiedOffset = 1;
+    expect(() => log.updateCopiedOffset(2)).toThrow('orders-0: the copied offset cannot be 2, expected 0 to 1');
+    expect(() => (log.copiedOffset = 2)).toThrow('cannot be 2');
+    expect(log.copiedOffset).toBe(1);
+  });
+
   test('does not count records as synced before they are written', async () => {
     await using log = await newLog();
     log.append(batchOf(['a']), asClient);

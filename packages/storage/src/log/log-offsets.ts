@@ -26,6 +26,7 @@ export class LogOffsets {
   #recoveryPoint: number;
   #highWatermark: number;
   #cleaned = 0;
+  #copied = 0;
   #isChecked = true;
 
   constructor(name: string, loaded: LoadedOffsets) {
@@ -67,6 +68,10 @@ export class LogOffsets {
     return this.#cleaned;
   }
 
+  get copied(): number {
+    return this.#copied;
+  }
+
   noteAppended(end: number): void {
     this.#assertWithin('the end after an append', end, this.#end, Infinity);
     this.#end = end;
@@ -92,6 +97,12 @@ export class LogOffsets {
   /** A truncation may come before the cleaner reports its result. */
   noteCleaned(offset: number): void {
     this.#cleaned = Math.min(offset, this.#end);
+  }
+
+  /** Retention deletes local records up to this offset, so it must not cover records that come later. */
+  noteCopied(offset: number): void {
+    this.#assertWithin('the copied offset', offset, 0, Math.max(this.#start, this.#end));
+    this.#copied = offset;
   }
 
   raiseHighWatermark(offset: number): void {

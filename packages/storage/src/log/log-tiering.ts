@@ -54,7 +54,7 @@ export function readRemote(log: Log, offset: number, bound: number, maxBytes: nu
 export function endTiering(log: Log): void {
   log[ownOffsets].forgetRemote(log.localLogStartOffset);
   log.leaderEpochs.truncateFromStart(log.logStartOffset);
-  log.copiedOffset = 0;
+  log.updateCopiedOffset(0);
 }
 
 /** Removes all records of `copy`. It continues at the first local record of `original`. Throws a `StorageError`. */

@@ -48,8 +48,6 @@ export class Log {
   readonly partition: number;
   readonly topicId: string;
   config: LogConfig;
-  /** Tiered storage reports here that the local records before this offset have a finished and recorded copy. */
-  copiedOffset = 0;
   /** Called when a truncation lowered `cleanedOffset`. */
   onCleanedOffsetLowered: (() => void) | null = null;
   /** Called before a truncation removes committed records. A follower does that if its new leader was not in sync. */
@@ -151,6 +149,21 @@ export class Log {
     return this[ownOffsets].cleaned;
   }
 
+  /** The local records before this offset have a finished and recorded copy in remote storage. */
+  get copiedOffset(): number {
+    return this[ownOffsets].copied;
+  }
+
+  /** An alias of `updateCopiedOffset`, with the same check. */
+  set copiedOffset(offset: number) {
+    this.updateCopiedOffset(offset);
+  }
+
+  /** Tiered storage reports its progress here. Throws if the offset is beyond the log. */
+  updateCopiedOffset(offset: number): void {
+    this[ownOffsets].noteCopied(offset);
+  }
+
   get failure(): StorageError | null {
     return this.#failure;
   }
@@ -205,7 +218,7 @@ export class Log {
   updateConfig(config: LogConfig): void {
     if (config.tiering === null && this.config.tiering !== null) endTiering(this);
     // Tiering may have been off between the two configurations, and then its copies are being deleted.
-    else if (config !== this.config) this.copiedOffset = 0;
+    else if (config !== this.config) this.updateCopiedOffset(0);
     this.config = config;
     // The cleaner never cleans the active segment, so records must leave it in time.
     const segmentMs = config.cleanupCompact ? Math.min(config.segmentMs, config.maxCompactionLagMs) : config.segmentMs;
@@ -344,7 +357,7 @@ export class Log {
   /** For truncation. Fails those who wait for an offset after `keptOffset`: it may have other records later. */
   onTruncated(keptOffset: number): void {
     this.#truncations++;
-    this.copiedOffset = 0;
+    this.updateCopiedOffset(0);
     if (this.cleanedOffset > this.logEndOffset) {
       this[ownOffsets].noteCleaned(this.logEndOffset);
       this.onCleanedOffsetLowered?.();
