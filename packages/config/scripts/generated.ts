@@ -9,15 +9,15 @@ import {
   schemaRegistryTable,
   topicTable,
   type SettingsTable,
-  type SettingType,
 } from '../src/index.ts';
+import { settingNames } from '../src/setting-names-source.ts';
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 
 export const generatedFiles = (): Map<string, string> =>
   new Map([
     [pathOf('../../../docs/configuration.md'), configurationPage()],
-    [pathOf('../src/generated/setting-names.ts'), settingNames()],
+    [pathOf('../src/generated/setting-names.ts'), settingNames(tables)],
   ]);
 
 const tables: Record<string, SettingsTable> = {
@@ -30,22 +30,3 @@ const tables: Record<string, SettingsTable> = {
   Admin: adminTable,
   SchemaRegistry: schemaRegistryTable,
 };
-
-const typesByValue: Record<string, readonly SettingType[]> = {
-  boolean: ['BOOLEAN'],
-  number: ['INT', 'SHORT', 'LONG', 'DOUBLE'],
-  string: ['STRING', 'CLASS', 'PASSWORD'],
-  list: ['LIST'],
-};
-
-/** The compiler cannot take the names from the tables itself: exported rows need a written type, and some rows are computed. */
-function settingNames(): string {
-  const interfaces = Object.entries(tables).map(([title, table]) => {
-    const members = Object.entries(typesByValue).map(([value, types]) => {
-      const names = [...table.values()].flatMap(({ name, type }) => (types.includes(type) ? [`\n    | '${name}'`] : []));
-      return `  ${value}:${names.toSorted().join('') || ' never'};\n`;
-    });
-    return `export interface ${title}Names {\n${members.join('')}}\n`;
-  });
-  return ['// Generated from src/tables by `npm run generate`. Do not edit.\n', ...interfaces].join('\n');
-}

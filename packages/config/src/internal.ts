@@ -3,4 +3,5 @@ export * from './internal-patterns.js';
 export { isOfBitnami } from './environment.js';
 export { parseInitialVoters, type InitialVoter } from './initial-voters.js';
 export { jaasText, parseJaasFile } from './jaas.js';
+export { settingNames } from './setting-names-source.js';
 export type * from './typed-settings.js';

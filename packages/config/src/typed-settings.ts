@@ -25,7 +25,7 @@ interface Getter<Known extends string, Value> {
   <Name extends string>(name: Possible<Name, Known>): Value;
 }
 
-interface TypedSettings<Of extends Names> extends Settings {
+export interface TypedSettings<Of extends Names> extends Settings {
   isGiven: Getter<Of[keyof Names], boolean>;
   boolean: Getter<Of['boolean'], boolean>;
   int: Getter<Of['number'], number>;

@@ -1,7 +1,9 @@
-/** Generates the reference of the REST API from the routes. */
+/** Generates the reference of the REST API from the routes, and the names of the worker's settings from its tables. */
 import { fileURLToPath } from 'node:url';
+import { settingNames } from '@millrace/config/internal';
 import { loggerRoutes } from '../src/http/logger-routes.js';
 import { apiRoutes } from '../src/http/server.js';
+import { distributedTable, standaloneTable } from '../src/settings/worker-settings.js';
 
 const summaries: Readonly<Record<string, string>> = {
   'GET /': 'The version of the worker and the ID of its Kafka cluster.',
@@ -37,7 +39,13 @@ const summaries: Readonly<Record<string, string>> = {
 };
 
 export const generatedFiles = (): Map<string, string> =>
-  new Map([[fileURLToPath(new URL('../../../docs/reference/connect-api.md', import.meta.url)), page()]]);
+  new Map([
+    [fileURLToPath(new URL('../../../docs/reference/connect-api.md', import.meta.url)), page()],
+    [
+      fileURLToPath(new URL('../src/generated/setting-names.ts', import.meta.url)),
+      settingNames({ Worker: new Map([...distributedTable, ...standaloneTable]) }),
+    ],
+  ]);
 
 /** @throws Error if a route has no summary */
 function page(): string {

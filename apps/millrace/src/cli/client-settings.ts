@@ -40,13 +40,13 @@ export function clientOptions(settings: ClientSettings, table: Readonly<Record<s
     bootstrapServers: settings.list('bootstrap.servers'),
     ...(settings.string('client.id') !== '' && { clientId: settings.string('client.id') }),
     ...(settings.isGiven('socket.connection.setup.timeout.max.ms') && {
-      connectTimeoutMaxMs: timerMs(settings, 'socket.connection.setup.timeout.max.ms'),
+      connectTimeoutMaxMs: timerMs(settings.long('socket.connection.setup.timeout.max.ms')),
     }),
-    connectionsMaxIdleMs: settings.long('connections.max.idle.ms') <= 0 ? -1 : timerMs(settings, 'connections.max.idle.ms'),
+    connectionsMaxIdleMs: settings.long('connections.max.idle.ms') <= 0 ? -1 : timerMs(settings.long('connections.max.idle.ms')),
   };
 }
 
 /** Files for Java often have the largest long for "never", which no timer can hold. */
-export function timerMs(settings: Settings, name: string): number {
-  return Math.min(settings.long(name), 2 ** 31 - 1);
+export function timerMs(ms: number): number {
+  return Math.min(ms, 2 ** 31 - 1);
 }

@@ -1,4 +1,4 @@
-// Generated from src/tables by `npm run generate`. Do not edit.
+// Generated from the tables of settings by `npm run generate`. Do not edit.
 
 export interface BrokerNames {
   boolean:

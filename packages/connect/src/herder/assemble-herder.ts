@@ -1,6 +1,5 @@
 /** Gives a herder the logs, the group and the calls to its leader that the settings of the worker ask for. */
 import { Admin, adminOptionTable } from '@millrace/admin';
-import type { Settings } from '@millrace/config';
 import type { ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { ConnectGroup } from '../group/connect-group.js';
@@ -13,7 +12,7 @@ import { SessionKeys } from '../http/session-key.js';
 import { LogLevels } from '../log-levels.js';
 import { configWithPrefix, type Config } from '../options/option.js';
 import { Plugins } from '../plugins.js';
-import type { WorkerSettings } from '../settings/worker-settings.js';
+import type { WorkerSettings, WorkerConfig } from '../settings/worker-settings.js';
 import { MemoryLog, type ConnectLog } from '../store/connect-log.js';
 import { KafkaLog } from '../store/kafka-log.js';
 import { LeaderWriter } from '../store/leader-writer.js';
@@ -102,7 +101,7 @@ function ownClient(client: Client, config: Config, suffix: string): Client {
   return { ...options, ...client, ...(clientId !== '' && { clientId: clientId + suffix }) };
 }
 
-function fencesLeaders(settings: Settings): boolean {
+function fencesLeaders(settings: WorkerConfig): boolean {
   return settings.string('exactly.once.source.support').toLowerCase() !== 'disabled';
 }
 

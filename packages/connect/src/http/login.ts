@@ -1,11 +1,11 @@
 /** The login of the REST API, with the files of Apache's `BasicAuthSecurityRestExtension`. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { parseProperties, type Settings } from '@millrace/config';
+import { parseProperties } from '@millrace/config';
 import { parseJaasFile } from '@millrace/config/internal';
 import { decodeText } from '@millrace/text/decode-text';
 import { ConfigError } from '../errors.js';
 import { systemProperty } from '../settings/java-options.js';
-import type { Surroundings } from '../settings/worker-settings.js';
+import type { Surroundings, WorkerConfig } from '../settings/worker-settings.js';
 
 const PACKAGE = 'org.apache.kafka.connect.rest.basic.auth.extension.';
 const EXTENSION = 'BasicAuthSecurityRestExtension';
@@ -15,7 +15,7 @@ const JAAS_PROPERTY = 'java.security.auth.login.config';
 export type Login = (authorization: string | undefined) => boolean;
 
 /** Returns null if the settings demand no login. @throws ConfigError */
-export function readLogin(settings: Settings, surroundings: Surroundings): Login | null {
+export function readLogin(settings: WorkerConfig, surroundings: Surroundings): Login | null {
   const extensions = settings.list('rest.extension.classes');
   const other = extensions.find((name) => name !== EXTENSION && name !== PACKAGE + EXTENSION);
   if (other !== undefined)

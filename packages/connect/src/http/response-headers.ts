@@ -1,9 +1,9 @@
 /** The headers that the operator wants on responses: `response.http.headers.config` (KIP-577), and those for other origins. */
 import { validateHeaderName, validateHeaderValue, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { Settings } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import { ConfigError } from '../errors.js';
 import { matchesWildcards } from '../options/option-rules.js';
+import type { WorkerConfig } from '../settings/worker-settings.js';
 
 export type SetHeaders = (request: IncomingMessage, response: ServerResponse) => void;
 
@@ -11,7 +11,7 @@ export const ALLOW_ORIGIN = 'access-control-allow-origin';
 const SETTING = 'response.http.headers.config';
 
 /** @throws ConfigError */
-export function responseHeaders(settings: Settings, platform: Platform): SetHeaders {
+export function responseHeaders(settings: WorkerConfig, platform: Platform): SetHeaders {
   const items = settings.string(SETTING).match(/\s*"(?:\\.|[^"\\])*"|[^,]+/g) ?? [];
   const rules = [...items.flatMap((item) => (item.trim() === '' ? [] : [headerRule(item.trim(), platform)])), crossOrigin(settings)];
   return (request, response) => rules.forEach((rule) => rule(request, response));
@@ -37,7 +37,7 @@ function headerRule(item: string, { clock }: Platform): SetHeaders {
   };
 }
 
-function crossOrigin(settings: Settings): SetHeaders {
+function crossOrigin(settings: WorkerConfig): SetHeaders {
   const origins = settings.list('access.control.allow.origin');
   const given = settings.list('access.control.allow.methods').map((method) => method.toUpperCase());
   const methods = given.length === 0 ? ['GET', 'POST', 'HEAD'] : given;

@@ -1,10 +1,10 @@
 /** Requests between workers are signed with a key from `connect-configs` (KIP-507), so that only workers can write configs of tasks. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import type { Settings } from '@millrace/config';
 import type { Platform, Timer } from '@millrace/platform';
 import { ConfigError, RequestError } from '../errors.js';
 import { sessionKeyRecord, type SessionKey } from '../herder/config-state.js';
 import type { Herder } from '../herder/herder.js';
+import type { WorkerConfig } from '../settings/worker-settings.js';
 
 export const SIGNATURE_HEADER = 'x-connect-authorization';
 export const ALGORITHM_HEADER = 'x-connect-request-signature-algorithm';
@@ -26,7 +26,7 @@ export class SessionKeys {
   #isStopped = false;
 
   /** Reads `inter.worker.*` of a distributed worker. @throws ConfigError */
-  constructor(settings: Settings, platform: Platform) {
+  constructor(settings: WorkerConfig, platform: Platform) {
     const known = (name: string, algorithm: string = settings.string(name)): string => {
       if (Object.hasOwn(keyBits, algorithm)) return algorithm;
       throw new ConfigError(`${name}=${algorithm}: expected one of ${Object.keys(keyBits).join(', ')}`);

@@ -6,11 +6,12 @@ import {
   type ConfigProblem,
   type Given,
   type Setting,
-  type Settings,
   type SettingsTable,
 } from '@millrace/config';
+import type { TypedSettings } from '@millrace/config/internal';
 import { similarOption } from '@millrace/config/internal/options';
 import type { Files } from '@millrace/platform';
+import type { WorkerNames } from '../generated/setting-names.js';
 import { ConfigProviders } from '../options/config-providers.js';
 import type { Config } from '../options/option.js';
 import { defaultAllowLists, oauthProblems, overridePolicy } from '../options/client-policy.js';
@@ -212,8 +213,10 @@ export const standaloneTable: SettingsTable = settingsTable(common, [
   { name: 'offset.storage.file.filename', type: 'STRING', default: null, required: true, importance: 'HIGH', doc: 'The file for offsets.' },
 ]);
 
+export type WorkerConfig = TypedSettings<WorkerNames>;
+
 export interface WorkerSettings {
-  readonly settings: Settings;
+  readonly settings: WorkerConfig;
   /** All settings as text, with those of clients, converters and config providers. */
   readonly config: Config;
   readonly providers: ConfigProviders;

@@ -37,8 +37,8 @@ export function producerOptions(settings: ProducerSettings): ProducerOptions {
     compression: codec,
     ...(level !== null && settings.isGiven(level) && { compressionLevel: settings.int(level) }),
     deliveryTimeoutMs: Math.max(deliveryTimeoutMs, lingerMs + requestTimeoutMs),
-    metadataMaxIdleMs: timerMs(settings, 'metadata.max.idle.ms'),
-    partitionerAvailabilityTimeoutMs: timerMs(settings, 'partitioner.availability.timeout.ms'),
+    metadataMaxIdleMs: timerMs(settings.long('metadata.max.idle.ms')),
+    partitionerAvailabilityTimeoutMs: timerMs(settings.long('partitioner.availability.timeout.ms')),
     ...partitioning(settings),
   };
 }
