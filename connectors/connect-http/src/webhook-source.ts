@@ -1,4 +1,5 @@
 /** Receives requests, and writes each body as a record. The response waits for Kafka, so a sender that retries loses nothing. */
+import { isUtf8 } from 'node:buffer';
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import {
@@ -63,6 +64,8 @@ export const webhookSource: SourceConnector = defineSource({
     const { options: given, signal, logger } = context;
     if (given['webhook.signature.header'] !== null && !given['webhook.secret'])
       throw new Error('webhook.signature.header needs webhook.secret');
+    if (given['webhook.secret'] === '')
+      throw new Error('webhook.secret is empty. Set a secret, or remove the option to accept all requests');
     const inbox = new Inbox(context);
     const address = { host: given['webhook.host'], port: given['webhook.port'] };
     const server = await serveHttp(address, (request, response) => inbox.receive(request, response)).catch((error: Error) => {
@@ -160,14 +163,18 @@ function isAuthorized(request: IncomingMessage, body: Buffer, given: Context['op
   const { 'webhook.secret': secret, 'webhook.signature.header': signature } = given;
   if (secret === null) return true;
   const expected = signature === null ? `Bearer ${secret}` : createHmac('sha256', secret).update(body).digest('hex');
-  const shown = (headerOf(request, signature ?? 'authorization') ?? '').replace(/^sha256=/, '');
+  const shown = (headerOf(request, signature ?? 'authorization') ?? '').replace(/^sha256=/, '').replace(/^bearer +/i, 'Bearer ');
   // Hashes have the same length, which the comparison in constant time needs.
   const hashOf = (one: string): Buffer => createHash('sha256').update(one).digest();
   return timingSafeEqual(hashOf(shown), hashOf(expected));
 }
 
 function headerOf({ headers }: IncomingMessage, name: string): string | null {
-  return headers[name.toLowerCase()]?.toString() ?? null;
+  const value = headers[name.toLowerCase()]?.toString();
+  if (value === undefined) return null;
+  // Node.js reads headers as Latin-1, but most senders write UTF-8.
+  const sent = Buffer.from(value, 'latin1');
+  return isUtf8(sent) ? sent.toString() : value;
 }
 
 function respond(response: ServerResponse, status: number, message: string): void {

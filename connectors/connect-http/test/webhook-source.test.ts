@@ -71,3 +71,20 @@ test('responds with 503 while nothing is written, and names a port in use', asyn
   await using second = await testSource(webhookSource, { topic: 'hooks', 'webhook.port': port });
   await expect(second.take(1)).rejects.toThrow(/^webhook.port=\d+: .*address already in use/);
 });
+
+test('reads a header as UTF-8 if it is valid, and otherwise as Latin-1', async () => {
+  const { taken, post } = await start({ 'webhook.key.header': 'X-Id', 'webhook.headers': 'X-City' });
+  await post('1', { 'x-id': Buffer.from('é€').toString('latin1'), 'x-city': 'Köln' });
+  expect(await taken).toMatchObject([{ key: 'é€', headers: [{ value: 'Köln' }] }]);
+});
+
+test('ignores the case of the word Bearer, but not that of the secret', async () => {
+  const { post } = await start({ 'webhook.secret': 's' });
+  expect([await post('1', { authorization: 'Bearer S' }), await post('1', { authorization: 'bearer s' })]).toEqual([401, 200]);
+});
+
+test('fails with an empty secret, which no request could match', async () => {
+  const source = await testSource(webhookSource, { topic: 'hooks', 'webhook.port': 0, 'webhook.secret': '' });
+  onTestFinished(() => source.stop());
+  await expect(source.take(1)).rejects.toThrow('webhook.secret is empty');
+});
