@@ -64,6 +64,15 @@ export class RecordRun {
     return this.#baseTimestamp + this.#cursorAt(start).readVarlong();
   }
 
+  /** The distance from the base timestamp of the batch, with all digits. `timestampAt` rounds above 2^53. */
+  timestampDeltaAt(at: number): bigint {
+    const start = afterVarint(this.#buffer, at) + 1;
+    let zigzag = 0n;
+    for (let last = afterVarint(this.#buffer, start) - 1; last >= start; last--)
+      zigzag = (zigzag << 7n) | BigInt(this.#buffer[last]! & 0x7f);
+    return (zigzag >> 1n) ^ -(zigzag & 1n);
+  }
+
   keyAt(at: number): Uint8Array | null {
     return this.#fieldAt(at, 0);
   }
