@@ -34,6 +34,8 @@ export class PartitionState {
   reset: AutoOffsetReset | null = null;
   /** Replaces the option `autoOffsetReset` for this partition. */
   ownReset: 'earliest' | 'latest' | null = null;
+  /** The position comes from an offset that the group has committed, and has not been reset since. */
+  beganAtCommitted = false;
   /** The next fetch must wait until then, after a failure. */
   notBeforeMs = 0;
   /** The only broker whose responses count, or null. */
@@ -115,11 +117,13 @@ export class PartitionState {
   startAtCommitted(offset: number, leaderEpoch: number): void {
     this.seek(offset, leaderEpoch);
     this.minLeaderEpoch = leaderEpoch;
+    this.beganAtCommitted = true;
   }
 
   /** Forgets the position: it is looked up again by `reset`. */
   resetTo(reset: AutoOffsetReset): void {
     this.seek(-1);
     this.reset = reset;
+    this.beganAtCommitted = false;
   }
 }

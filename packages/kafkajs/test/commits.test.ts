@@ -261,3 +261,48 @@ test('writes each message once and processes all of them while a broker is kille
   expect([...seen.keys()]).toEqual([...seen.values()]);
   expect(seen.size).toBe(90);
 });
+
+test.each(['crash', 'rebalance'])('stores where a new group began in a partition that no handler has had before a %s', async (event) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 2, 4);
+  const consumer = await world.consumer([]);
+  await consumer.subscribe({ topic: 'orders' });
+  await consumer.run({ eachMessage: () => Promise.reject(new TypeError('bug')) });
+  consumer.pause([{ topic: 'orders', partitions: [1] }]);
+  await new Promise((resolve) => consumer.on(consumer.events.REQUEST, ({ payload }) => payload.apiName === 'Fetch' && resolve()));
+  const ended = nextEvent(consumer, event === 'crash' ? 'CRASH' : 'GROUP_JOIN');
+  const messages = (event === 'crash' ? [0, 1] : [1]).map((partition) => ({ partition, value: '' }));
+  await (await world.producer()).send({ topic: 'orders', messages });
+  if (event === 'rebalance') await (await world.consumer('orders')).run();
+  await ended;
+  expect(await world.committed('orders')).toEqual(['4', '4']);
+});
+
+test('replaces the commit of a seek beyond the end, which would skip later messages', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 4);
+  const consumer = await world.consumer([]);
+  await consumer.subscribe({ topic: 'orders' });
+  await consumer.run({ eachMessage: async () => {} });
+  consumer.seek({ topic: 'orders', partition: 0, offset: '9' });
+  await until(async () => (await world.committed('orders'))[0] === '4');
+  await consumer.stop();
+  expect(await world.committed('orders')).toEqual(['4']);
+});
+
+test('does not repeat a message that is resolved during the commit of its batch', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 3);
+  const consumer = await world.consumer('orders');
+  const starts: string[] = [];
+  await consumer.run({
+    eachBatchAutoResolve: false,
+    async eachBatch({ batch, resolveOffset }) {
+      if (starts.push(batch.firstOffset()) > 1) return resolveOffset('2');
+      resolveOffset('0');
+      void nextEvent(consumer, 'COMMIT_OFFSETS').then(() => resolveOffset('1'));
+    },
+  });
+  await until(() => starts.length > 1);
+  expect(starts).toEqual(['0', '2']);
+});

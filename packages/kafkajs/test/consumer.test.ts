@@ -364,3 +364,17 @@ test.each([
   expect([first.count, second.count]).toEqual([6, 6]);
   expect(seen.toSorted()).toEqual(range(4).flatMap((partition) => range(3).map((offset) => `${partition}:${offset}`)));
 });
+
+test("describes a group with groupProtocol 'consumer'", async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 2);
+  const consumer = await world.consumer('orders', { groupProtocol: 'consumer' });
+  await consumer.run({ eachMessage: async () => {} });
+  await until(async () => (await consumer.describeGroup()).state === 'Stable');
+  const { members } = await consumer.describeGroup();
+  const { MemberMetadata, MemberAssignment } = ours.AssignerProtocol;
+  expect(members).toMatchObject([{ clientId: 'shop' }]);
+  expect(MemberMetadata.decode(members[0].memberMetadata).topics).toEqual(['orders']);
+  expect(MemberAssignment.decode(members[0].memberAssignment).assignment).toEqual({ orders: [0, 1] });
+  await expect(world.admin.resetOffsets({ groupId: 'billing', topic: 'orders' })).rejects.toThrow('Stop its consumers first');
+});

@@ -68,8 +68,10 @@ export async function fetchOffsets(
   const committed = response.topics.map(({ name: topic, partitions }) => ({
     topic,
     partitions: partitions.map(({ partitionIndex: partition, committedOffset, metadata, errorCode }): FetchOffsetsPartition => {
-      throwIfRefused(errorCode, `fetchOffsets of ${topic}-${partition} for group '${groupId}'`);
-      return { partition, offset: String(committedOffset), metadata: metadata || null };
+      const call = `fetchOffsets of ${topic}-${partition} for group '${groupId}'`;
+      throwIfRefused(errorCode, call);
+      const offset = offsetNumber(`${call}: offset`, committedOffset, Number.MIN_SAFE_INTEGER);
+      return { partition, offset: String(offset), metadata: metadata || null };
     }),
   }));
   if (!resolveOffsets) return committed;

@@ -3,21 +3,25 @@ import type { FetchedRecords } from '@millrace/consumer/internal';
 import {
   batchBaseOffset,
   batchBaseSequence,
-  batchBaseTimestamp,
   batchLastOffsetDelta,
   batchMagic,
-  batchMaxTimestamp,
   batchPartitionLeaderEpoch,
   batchProducerEpoch,
   batchProducerId,
   ErrorCode,
   isTransactional,
+  readInt64,
   type RecordHeader,
+  type RecordRun,
   timestampType,
 } from '@millrace/protocol';
+import { asBuffer } from '../codecs.js';
 import { protocolError } from '../translate-error.js';
 import type { Batch, KafkaMessage } from '../types/consumer.js';
 import type { IHeaders } from '../types/producer.js';
+
+const BASE_TIMESTAMP_POSITION = 27;
+const MAX_TIMESTAMP_POSITION = 35;
 
 export class FetchedBatch implements Batch {
   readonly topic: string;
@@ -75,6 +79,7 @@ function readMessages(fetched: FetchedRecords, messages: KafkaMessage[]): void {
   for (let taken = fetched.take(Infinity); taken !== undefined; taken = fetched.take(Infinity)) {
     const { run } = taken;
     const batchContext = contextOf(fetched.batch);
+    const hasSafeBase = Number.isSafeInteger(Number(batchContext.firstTimestamp));
     for (let at = run.start, left = run.count; left > 0; left--, at = run.after(at)) {
       // Neighbours mostly have the same timestamp, and its text takes longer than the rest of a message.
       const ownMs = run.timestampAt(at);
@@ -82,7 +87,7 @@ function readMessages(fetched: FetchedRecords, messages: KafkaMessage[]): void {
       const message = {
         magicByte: 2,
         attributes: 0,
-        timestamp,
+        timestamp: hasSafeBase && Number.isSafeInteger(ownMs) ? timestamp : exactTimestamp(batchContext, run, at),
         offset: String(run.offsetAt(at)),
         key: run.keyAt(at) as Buffer | null,
         value: run.valueAt(at) as Buffer | null,
@@ -93,6 +98,16 @@ function readMessages(fetched: FetchedRecords, messages: KafkaMessage[]): void {
       messages.push(message);
     }
   }
+}
+
+/** Some producers write nanoseconds, which a double would round. */
+function exactTimestamp({ firstTimestamp, maxTimestamp }: ReturnType<typeof contextOf>, run: RecordRun, at: number): string {
+  return run.timestampType === 'LogAppendTime' ? maxTimestamp : String(BigInt(firstTimestamp) + run.timestampDeltaAt(at));
+}
+
+function int64Text(buffer: Uint8Array, at: number): string {
+  const rounded = readInt64(buffer, at);
+  return String(Number.isSafeInteger(rounded) ? rounded : asBuffer(buffer).readBigInt64BE(at));
 }
 
 function headersOf(list: readonly RecordHeader[]): IHeaders {
@@ -106,10 +121,10 @@ function headersOf(list: readonly RecordHeader[]): IHeaders {
   return headers;
 }
 
-function contextOf({ buffer, position }: FetchedRecords['batch']): object {
+function contextOf({ buffer, position }: FetchedRecords['batch']) {
   return {
     firstOffset: String(batchBaseOffset(buffer, position)),
-    firstTimestamp: String(batchBaseTimestamp(buffer, position)),
+    firstTimestamp: int64Text(buffer, position + BASE_TIMESTAMP_POSITION),
     partitionLeaderEpoch: batchPartitionLeaderEpoch(buffer, position),
     inTransaction: isTransactional(buffer, position),
     isControlBatch: false,
@@ -117,7 +132,7 @@ function contextOf({ buffer, position }: FetchedRecords['batch']): object {
     producerId: String(batchProducerId(buffer, position)),
     producerEpoch: batchProducerEpoch(buffer, position),
     firstSequence: batchBaseSequence(buffer, position),
-    maxTimestamp: String(batchMaxTimestamp(buffer, position)),
+    maxTimestamp: int64Text(buffer, position + MAX_TIMESTAMP_POSITION),
     timestampType: timestampType(buffer, position) === 'LogAppendTime' ? 1 : 0,
     magicByte: 2,
   };

@@ -1,6 +1,6 @@
 /**
- * How far the handlers have got in each assigned partition, and the commits of that. The position of the fetcher is never committed: only
- * a finished handler, `resolveOffset` and `seek` move `Progress.resolved`.
+ * How far the handlers have got in each assigned partition, and the commits of that. Fetching never moves `Progress.resolved`: only
+ * a finished handler, `resolveOffset`, `seek` and a reset of the position do.
  */
 import type { Commits, PartitionState } from '@millrace/consumer/internal';
 import { byTopic, partitionKey } from '@millrace/network-client';
@@ -97,6 +97,32 @@ export class OffsetTracker {
       failedAt: -1,
       notBeforeMs: 0,
     });
+  }
+
+  /**
+   * Resolves the positions that were looked up after a seek to the start or the end, or after an offset was out of range. Returns whether
+   * there were any. Without their commit, a restart would go back to the old offset, which can be ahead of unprocessed messages.
+   */
+  followResets(): boolean {
+    let hasMoved = false;
+    for (const progress of this.partitions.values()) {
+      const { state, resolved, sought } = progress;
+      if (!state.hasPosition || state.position === resolved) continue;
+      // While a handler runs, the position is ahead of it, unless a seek has made its batch stale.
+      if (resolved < 0 ? sought === null : state.isProcessing) continue;
+      progress.resolved = state.position;
+      if (sought !== null) progress.sought = state.position;
+      hasMoved = true;
+    }
+    return hasMoved;
+  }
+
+  /** For partitions that no handler has had. Without an offset, their next owner would begin at the end and skip what has arrived. */
+  resolveStarts(partitions: readonly Progress[]): void {
+    for (const progress of partitions) {
+      const { state, resolved, isStored } = progress;
+      if (resolved < 0 && !isStored && !state.beganAtCommitted) progress.resolved = state.position;
+    }
   }
 
   uncommitted(): Offsets {

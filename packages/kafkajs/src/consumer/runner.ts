@@ -75,8 +75,6 @@ export class Runner {
   readonly #membership: GroupMembership;
   readonly #workers: Workers;
   readonly #group: GroupEvents;
-  /** The partitions whose seek to the start or the end has no offset yet. */
-  readonly #inLookup = new Set<Progress>();
   /** The seeks that a rebalance has interrupted, by key. They hold only for the next assignment: later, another member has moved on. */
   readonly #interruptedSeeks = new Map<string, number>();
   #crash: Error | null = null;
@@ -181,10 +179,7 @@ export class Runner {
       progress.sought = offset;
       progress.resolved = Math.max(-1, offset);
       if (offset >= 0) state.seek(offset);
-      else {
-        state.resetTo(offset === EARLIEST ? 'earliest' : 'latest');
-        this.#inLookup.add(progress);
-      }
+      else state.resetTo(offset === EARLIEST ? 'earliest' : 'latest');
     }
     if (hasSought) void this.#commitOrWarn();
     this.#changed.raise();
@@ -210,7 +205,7 @@ export class Runner {
         return void (this.#crash = retry.exceeded(outage.error));
       this.#refresher.refreshIfNeeded();
       this.#positions.find();
-      this.#commitLookups();
+      if (this.offsets.followResets()) void this.#commitOrWarn();
       if (this.#hasBegun || this.#begin()) this.#consume();
     } else if (this.#workers.count === 0) return;
     await this.#changed.wait(Math.min(LONGEST_SLEEP_MS, settings.maxPollIntervalMs / 4, Math.max(settings.fetchMaxWaitMs, BUSY_WAIT_MS)));
@@ -226,16 +221,6 @@ export class Runner {
     this.#hasBegun = this.#assigned.withoutPosition.size === 0 || waitedMs >= POSITIONS_WAIT_MS;
     if (this.#hasBegun) this.#parts.onBegun();
     return this.#hasBegun;
-  }
-
-  /** Without this commit, a restart before the next message would undo a seek to the start or the end. */
-  #commitLookups(): void {
-    const found = [...this.#inLookup].filter(({ state }) => state.hasPosition);
-    for (const progress of found) {
-      this.#inLookup.delete(progress);
-      if (progress.resolved < 0) progress.resolved = progress.sought = progress.state.position;
-    }
-    if (found.length > 0) void this.#commitOrWarn();
   }
 
   #consume(): void {
@@ -269,6 +254,8 @@ export class Runner {
         const going = this.#progressOf(states);
         for (const progress of going) progress.isRevoked = true;
         await this.#workers.finish(going);
+        // After `stop`, a group without offsets begins at the end again, as in kafkajs.
+        if (!this.#parts.controls.isStopping) this.offsets.resolveStarts(going);
         await this.#commitOrWarn();
         if (this.#isRunning) this.#group.onRebalance(this.#membership.memberId);
       },
@@ -320,7 +307,6 @@ export class Runner {
     for (const progress of gone) {
       const { state, sought } = progress;
       this.offsets.partitions.delete(state.key);
-      this.#inLookup.delete(progress);
       if (sought !== null) this.#interruptedSeeks.set(state.key, sought);
     }
     await this.#workers.finish(gone);

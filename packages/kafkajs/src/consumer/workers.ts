@@ -90,9 +90,11 @@ export class Workers {
     }
     // The messages after the resolved offset are fetched again.
     if (progress.seeks === seeks && progress.resolved !== end) state.seek(progress.resolved);
+    const { resolved } = progress;
     await offsets.autoCommit().catch((error: unknown) => (failure ??= { error }));
     if (failure !== null) this.#onFailure(progress, failure.error);
     this.#running.delete(progress);
+    if (progress.seeks === seeks && progress.resolved !== resolved) this.#onLateResolve(progress);
     state.isProcessing = false;
     changed.raise();
   }

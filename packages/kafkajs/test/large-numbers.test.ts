@@ -1,0 +1,31 @@
+/** Other clients can write numbers above 2^53, such as timestamps in nanoseconds. */
+import theirs from 'kafkajs';
+import { expect, test } from 'vitest';
+import { fetchOffsets } from '../src/admin/offsets.js';
+import { compare, read } from './compare.js';
+
+test('returns all digits of a timestamp', async () => {
+  const batches = [
+    [2n ** 60n + 256n, 2n ** 60n + 512n],
+    [1024n, 2n ** 60n],
+  ];
+  const seen = await compare(
+    async (world) => {
+      await world.topic('orders');
+      const producer = await world.producer({}, world.kafka({}, theirs));
+      for (const batch of batches)
+        await producer.send({ topic: 'orders', messages: batch.map((timestamp) => ({ value: '', timestamp: String(timestamp) })) });
+      const messages = await read(await world.consumer('orders'), 4);
+      return messages.map(({ timestamp, batchContext }) => [timestamp, batchContext.firstTimestamp, batchContext.maxTimestamp]);
+    },
+    { 'log.message.timestamp.after.max.ms': '9223372036854775807' },
+  );
+  expect(seen.map(([timestamp]) => timestamp)).toEqual(batches.flat().map(String));
+});
+
+test('refuses to return a committed offset that it would round', async () => {
+  // Apache Kafka stores such an offset. Millrace's broker refuses it, so the response is made up.
+  const partitions = [{ partitionIndex: 0, committedOffset: 2 ** 53, errorCode: 0 }];
+  const link = { call: async () => ({ errorCode: 0, topics: [{ name: 'orders', partitions }] }) };
+  await expect(fetchOffsets(link, { groupId: 'billing' })).rejects.toThrow(/orders-0.*expected a whole number/);
+});
