@@ -4,12 +4,12 @@ import { sleep } from '@millrace/platform/internal/waiting';
 import { adminPort, type BalanceAdmin } from './admin-port.js';
 import { canRevert, movesTowards, revert } from './cancel.js';
 import { BalanceError, type ClusterPort } from './cluster-port.js';
-import { type ClusterState, isMoving } from './cluster-state.js';
+import { type ClusterState, formerReplicas, isMoving, type PartitionState } from './cluster-state.js';
 import { Mover, ongoingMove, type Progress } from './mover.js';
 import { type Cluster, listed, nameOf } from './planner/cluster.js';
 import { type Goal, planInSteps, type PlanOptions } from './planner/plan-moves.js';
 import type { Move, Plan } from './planner/plan.js';
-import { DEFAULT_THROTTLE_BYTES_PER_SECOND, foreignRates, marksOf, Throttles } from './throttles.js';
+import { DEFAULT_THROTTLE_BYTES_PER_SECOND, foreignRates, marksOf, Throttles, throttlesAllReplicas } from './throttles.js';
 import { TrafficMeter } from './traffic-meter.js';
 
 export interface MoveOptions extends PlanOptions {
@@ -39,6 +39,8 @@ const POLL_MS = 250;
 const RETRY_MS = 1_000;
 /** The controller learns of a lifted cordon only from a heartbeat of the broker, and refuses the moves until then. */
 const MAX_FRUITLESS_PLANS = 30;
+/** For the same reason it puts new partitions on a cordoned broker for a moment. Heartbeats are 2 seconds apart by default. */
+const CORDON_DELAY_MS = 3_000;
 const MAX_SETTLE_POLLS = 40;
 /** A broker may report the logs of a deleted topic for a moment longer than the metadata does. */
 const MAX_DELETION_POLLS = 12;
@@ -74,6 +76,8 @@ class Run {
   readonly #foreignRates: string | null;
   #state: ClusterState;
   #readMs = 0;
+  #readStartMs = -Infinity;
+  #cordonHoldsMs = -Infinity;
 
   static async begin(admin: BalanceAdmin, goal: Goal, options: MoveOptions): Promise<Run> {
     const { platform = nodePlatform(), throttleBytesPerSecond = 1, trafficSampleMs = 0 } = options;
@@ -102,12 +106,19 @@ class Run {
     const unlisted = this.#unlistedTopics();
     if (unlisted.length > 0)
       warnings.push(`The plan leaves out topic ${listed(unlisted)}: this user may not describe it, or it is being deleted.`);
-    if (this.#foreignRates !== null && plan.moves.length > 0) {
+    const unmarked = [...new Set(plan.moves.map(({ topic }) => topic))].filter((topic) => throttlesAllReplicas(this.#state, topic));
+    if (unmarked.length > 0)
+      warnings.push(
+        `Topic ${listed(unmarked)} throttles all replicas with *, so --cancel cannot find its moves, and the rates can stay behind after an interruption.`,
+      );
+    const running = this.#state.partitions.filter(isMoving).map(ongoingMove);
+    const { owners } = marksOf(this.#state);
+    if (this.#foreignRates !== null && (plan.moves.length > 0 || running.some((move) => owners.has(nameOf(move))))) {
       const text = `The cluster has rates that stay in force: ${this.#foreignRates}.`;
       if (this.#options.throttleBytesPerSecond === undefined) warnings.push(text);
       else problems.push(`${text} Delete them with \`millrace configs\`, or give no throttle.`);
     }
-    return { ...plan, problems, warnings, running: this.#state.partitions.filter(isMoving).map(ongoingMove) };
+    return { ...plan, problems, warnings, running };
   }
 
   async reach(): Promise<MoveResult> {
@@ -125,11 +136,14 @@ class Run {
   async cancel(): Promise<number> {
     const goal = this.#goal;
     const { owners } = marksOf(this.#state);
-    const own = this.#state.partitions.filter((partition) => isMoving(partition) && owners.has(nameOf(partition)));
-    const wanted = own.filter(({ topic, removingReplicas }) => {
+    if (goal.type === 'drain') this.#requireKnown(goal.brokerIds);
+    const moving = this.#state.partitions.filter(isMoving);
+    const own = moving.filter((partition) => owners.has(nameOf(partition)));
+    const isWanted = ({ topic, removingReplicas }: PartitionState): boolean => {
       if (goal.type === 'drain') return removingReplicas.some((id) => goal.brokerIds.includes(id));
       return goal.type !== 'replication-factor' || goal.topics.includes(topic);
-    });
+    };
+    const wanted = own.filter(isWanted);
     await revert(this.#port, wanted.filter(canRevert));
     if (goal.type === 'drain') await this.#cordon(goal.brokerIds, null);
     const kept = wanted.filter((partition) => !canRevert(partition)).map(nameOf);
@@ -137,8 +151,20 @@ class Run {
       throw new BalanceError(
         `The moves of ${listed(kept)} go on, because too few of their former replicas are in sync. Cancel again when those are back.`,
       );
+    const unmarked = moving.filter((partition) => isWanted(partition) && throttlesAllReplicas(this.#state, partition.topic)).map(nameOf);
+    if (unmarked.length > 0)
+      throw new BalanceError(
+        `The moves of ${listed(unmarked)} go on: their topic throttles all replicas with *, so they may be somebody else's. Use \`millrace reassign-partitions --cancel\`.`,
+      );
     if (wanted.length === own.length) await this.#removeThrottles();
     return wanted.length;
+  }
+
+  #requireKnown(brokerIds: readonly number[]): void {
+    const { brokers, partitions } = this.#state;
+    const known = new Set([...brokers.map(({ id }) => id), ...partitions.flatMap(formerReplicas)]);
+    const unknown = brokerIds.filter((id) => !known.has(id));
+    if (unknown.length > 0) throw new BalanceError(`The cluster has no broker ${listed(unknown)}. It has ${listed([...known])}.`);
   }
 
   async #planAndMove(): Promise<MoveResult> {
@@ -149,7 +175,10 @@ class Run {
     if (goal.type === 'balance') await this.#cordon(this.#cordoned(goal.brokerIds ?? []), null);
     if (goal.type === 'drain') {
       await this.#cordon(goal.brokerIds, '*');
+      if (this.#state.brokers.some(({ id, isUp }) => isUp && goal.brokerIds.includes(id)))
+        this.#cordonHoldsMs = this.#platform.clock.monotonic() + CORDON_DELAY_MS;
       if (await this.#revertMovesTowards(goal.brokerIds)) plan = await this.#checkedPlan();
+      plan = await this.#confirmed(plan);
     }
     this.#options.onPlan?.(plan);
     for (let fruitless = 0; plan.moves.length + plan.running.length > 0;) {
@@ -163,7 +192,7 @@ class Run {
       if (fruitless >= MAX_FRUITLESS_PLANS)
         throw new BalanceError(`The moves make no progress: ${mover.skipped ?? 'the cluster keeps changing'}`);
       if (mover.skipped !== null) await this.#readAfter(RETRY_MS);
-      plan = await this.#checkedPlan();
+      plan = await this.#confirmed(await this.#checkedPlan());
       if (finishedMoves > 0 && plan.moves.length > 0) this.#options.onPlan?.(plan);
     }
     if (plan.leaderless.length > 0)
@@ -203,6 +232,13 @@ class Run {
     }
     if (plan.problems.length > 0) throw new BalanceError(plan.problems.join(' '));
     return plan;
+  }
+
+  /** An empty plan proves that a broker stays empty only if the cluster was read after the cordon took effect. */
+  async #confirmed(plan: ClusterPlan): Promise<ClusterPlan> {
+    if (plan.moves.length + plan.running.length > 0 || this.#readStartMs >= this.#cordonHoldsMs) return plan;
+    await this.#readAfter(Math.max(0, Math.ceil(this.#cordonHoldsMs - this.#platform.clock.monotonic())));
+    return this.#checkedPlan();
   }
 
   async #carryOut({ moves }: Plan): Promise<Mover> {
@@ -276,9 +312,9 @@ class Run {
     const { signal } = this.#options;
     await sleep(timers, pauseMs, signal && { signal });
     signal?.throwIfAborted();
-    const startMs = clock.monotonic();
+    this.#readStartMs = clock.monotonic();
     this.#state = await this.#port.read();
-    this.#readMs = clock.monotonic() - startMs;
+    this.#readMs = clock.monotonic() - this.#readStartMs;
     signal?.throwIfAborted();
   }
 }
