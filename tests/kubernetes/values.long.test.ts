@@ -58,6 +58,7 @@ describe.skipIf(missing)(titled('the values of the chart', missing), () => {
     ['brokers: { config: { min.insync.replicas: 1 } }', 'brokers.config has min.insync.replicas'],
     ['registry: { config: { kafkastore.bootstrap.servers: "a:1" } }', 'registry.config has kafkastore.bootstrap.servers'],
     ['brokers: { env: [{ name: KAFKA_NODE_ID, value: "1" }] }', 'brokers.env has KAFKA_NODE_ID'],
+    ['brokers: { env: [{ name: MILLRACE_PROCESSES, value: auto }] }', 'a pod runs one process'],
     ['brokers: { podLabels: { app.kubernetes.io/name: kafka } }', 'by which the chart finds its pods'],
     ['antiAffinity: required\nbrokers: { affinity: { podAntiAffinity: { a: b } } }', 'set only one of them'],
   ])('refuses %j', async (values, message) => {

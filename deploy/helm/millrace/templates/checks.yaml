@@ -103,6 +103,10 @@
 {{- range $component := list "brokers" "controllers" "registry" "connect" "console" "jobs" }}
 {{- $own := get $.Values $component }}
 {{- range $own.env }}
+{{- /* The Jobs would drain the further processes, and then wait for ever until those stop. */}}
+{{- if eq (toString .name) "MILLRACE_PROCESSES" }}
+{{- fail (printf "%s.env has MILLRACE_PROCESSES, but a pod runs one process. Raise brokers.replicas instead" $component) }}
+{{- end }}
 {{- if and (regexMatch "^(KAFKA_|SCHEMA_REGISTRY_|(POD_NAME|POD_IP|HOST_IP|RACK)$)" (toString .name)) (ne .name "KAFKA_OPTS") }}
 {{- fail (printf "%s.env has %s, which would override the settings of the chart. Use config, or another name" $component .name) }}
 {{- end }}
