@@ -1,10 +1,10 @@
 /** Runs a node. The exit code is 0 after a clean shutdown, and 1 if the node could not start or failed. */
-import { directoriesOf, type RunningNode, startNode, type StartNodeOptions } from '@millrace/broker';
+import { directoriesOf, type RunningNode, StartError, startNode, type StartNodeOptions } from '@millrace/broker';
 import type { BrokerConfig } from '@millrace/config';
+import { furtherProcessesProblem } from '@millrace/config/internal/processes-folder';
 import type { Platform } from '@millrace/platform';
 import { fetchAfterLookup } from '@millrace/platform/internal';
 import { formatNew } from './format-new.js';
-import { refuseFurtherProcesses } from './processes/processes-folder.js';
 import { type Command, type CommandProcess, runCommand } from './run-command.js';
 
 // The program must call the copy that is bundled with the broker.
@@ -22,7 +22,8 @@ export function runBroker(args: readonly string[], process: BrokerProcess): Prom
 }
 
 async function serve({ platform, config, machine, formatIfNew }: Command, process: BrokerProcess): Promise<number> {
-  refuseFurtherProcesses(platform.files, directoriesOf(config));
+  const problem = furtherProcessesProblem(platform.files, directoriesOf(config));
+  if (problem !== null) throw new StartError(problem);
   const metrics = await serveMetrics(platform, process.environment);
   const stopping = new AbortController();
   void process.stopRequested.then(() => stopping.abort());

@@ -9,10 +9,11 @@ import {
   type SettingValues,
 } from '@millrace/config';
 import type { ProviderSources } from '@millrace/config/config-providers';
+import { furtherProcessesProblem } from '@millrace/config/internal/processes-folder';
 import { type Files, type LogLevel, nodeFiles, nodePlatform, type Platform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { decodeText } from '@millrace/text/decode-text';
-import { format, unformattedDirectories } from './node/format.js';
+import { directoriesOf, format, unformattedDirectories } from './node/format.js';
 import type { RecordValidator } from './record-validation/record-validator.js';
 import { StartError } from './start-error.js';
 import { type RunningNode, startNode } from './node/start-node.js';
@@ -87,6 +88,8 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
   const isInMemory = config.logDirs.every((path) => path === MEMORY_DIRECTORY);
   const platform = options.platform ?? embeddedPlatform(config, isInMemory);
   for (const warning of loaded.warnings) platform.logger.warn(warning);
+  const problem = furtherProcessesProblem(platform.files, directoriesOf(config));
+  if (problem !== null) throw new StartError(problem);
   formatIfNew(platform, config);
   const running = await startNode(platform, config, {
     preloadHandlers: isInMemory ? false : 'soon',

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -138,4 +138,12 @@ describe('startBroker', () => {
     await expect(start({ properties: { 'ssl.provider': 'BCFIPS' } })).rejects.toThrow(/ssl\.provider/);
     await expect(start({ properties: { listeners: 'SASL_SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0' } })).rejects.toThrow(/SASL_SSL/);
   });
+});
+
+test('refuses a directory that has the data of further processes', async () => {
+  const path = directory();
+  mkdirSync(join(path, 'millrace.processes', '1001'), { recursive: true });
+  const starting = start({ directory: path });
+  await expect(starting).rejects.toThrow(StartError);
+  await expect(starting).rejects.toThrow('millrace.processes has the data of further broker processes');
 });

@@ -1,8 +1,8 @@
 /** Derives the settings of each process from those of the file. The first process is the node of the file, and the others are only brokers. */
 import { extname } from 'node:path';
 import { type BrokerConfig, type Endpoint, loadBrokerConfig, problemText } from '@millrace/config';
+import { PROCESSES_FOLDER } from '@millrace/config/internal/processes-folder';
 import type { GivenSettings } from '../given-settings.js';
-import { PROCESSES_FOLDER } from './processes-folder.js';
 
 /** Process n adds n times these to the node ID and to each port. */
 export interface Steps {

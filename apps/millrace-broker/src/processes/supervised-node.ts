@@ -1,10 +1,10 @@
 /** A node in a process that a supervisor has started. It stops when the supervisor says so, or is gone. */
 import type { RunningNode } from '@millrace/broker';
+import { PROCESSES_FOLDER } from '@millrace/config/internal/processes-folder';
 import type { LogFields, Logger, Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import type * as Broker from '../run-broker.js';
 import type { Calls, ClusterView, Launch, ToProcess, ToSupervisor } from './messages.js';
-import { PROCESSES_FOLDER } from './processes-folder.js';
 
 type Handlers = { [Name in keyof Calls]: (...args: Parameters<Calls[Name]>) => ReturnType<Calls[Name]> | Promise<ReturnType<Calls[Name]>> };
 
