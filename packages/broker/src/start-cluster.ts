@@ -141,7 +141,9 @@ function checkDetails({ racks, properties, nodeProperties = {} }: StartClusterOp
   for (const settings of [properties, ...Object.values(nodeProperties)]) {
     const name = ['log.dirs', 'log.dir', 'metadata.log.dir'].find((candidate) => settings?.[candidate] !== undefined);
     if (name !== undefined)
-      throw new StartError(`${name}: startCluster keeps its data in memory. Use \`millrace cluster\` for a cluster with directories.`);
+      throw new StartError(
+        `${name}: startCluster keeps its data in memory. Use \`millrace start --nodes\` for a cluster with directories.`,
+      );
   }
 }
 
