@@ -9,7 +9,11 @@ const plugins = new Plugins([
   defineSource({
     name: 'shop.OrdersSourceConnector',
     version: '1',
-    options: { 'topic.prefix': { type: 'STRING', default: '', doc: '' }, secret: { type: 'PASSWORD', default: '', doc: '' } },
+    options: {
+      'topic.prefix': { type: 'STRING', default: '', doc: '' },
+      secret: { type: 'PASSWORD', default: '', doc: '' },
+      'column.exclude.list': { type: 'LIST', default: '', doc: '' },
+    },
     otherSettings: /^driver\./,
     async *read() {},
   }),
@@ -30,6 +34,14 @@ test('warns of unknown settings only', () => {
   expect(accept({ 'topics.prefix': 'a' })).toEqual([
     expect.stringContaining('topics.prefix is unknown and has no effect. Did you mean topic.prefix?'),
   ]);
+});
+
+test.each([
+  ['secrets', 'secret'],
+  ['columns.exclude.list', 'column.exclude.list'],
+])('refuses %s unless %s is set too', (wrong, meant) => {
+  expect(() => accept({ [wrong]: 'a' })).toThrow(`${wrong} is unknown and has no effect. Did you mean ${meant}?`);
+  expect(accept({ [wrong]: 'a', [meant]: 'a' })).toHaveLength(1);
 });
 
 test('refuses a variable that is not replaced in a password, and warns of others', () => {

@@ -118,7 +118,7 @@ export function findConnector(plugins: Plugins, className: string): Connector {
 
 /**
  * Checks the settings of a connector that is about to be stored. Kafka accepts unknown settings and variables without a value, so these
- * are only logged, except for variables in passwords. @throws RequestError with all errors
+ * are only logged, except for variables in passwords and misspelt protections. @throws RequestError with all errors
  */
 export function acceptConnector(plugins: Plugins, resolved: Config, worker: Config, logger: Logger): void {
   const result = validateConnector(plugins, resolved, worker);
@@ -136,7 +136,9 @@ export function acceptConnector(plugins: Plugins, resolved: Config, worker: Conf
     }
     if (Object.hasOwn(known, name) || openPrefixes.test(name) || isListed(plugins, resolved, name)) continue;
     const similar = similarOption(name, known);
-    logger.warn(`the setting ${name} is unknown and has no effect${similar === undefined ? '' : `. Did you mean ${similar}?`}`, fields);
+    const unknown = `the setting ${name} is unknown and has no effect${similar === undefined ? '' : `. Did you mean ${similar}?`}`;
+    if (similar !== undefined && protections.test(similar) && !Object.hasOwn(resolved, similar)) throw new RequestError(400, unknown);
+    logger.warn(unknown, fields);
   }
 }
 
@@ -150,6 +152,9 @@ function isListed(plugins: Plugins, config: Config, name: string): boolean {
     return plugin !== null && name.startsWith(prefix) && ruleOf(plugin, name.slice(prefix.length)) !== undefined;
   });
 }
+
+/** Without one of these, a connector runs and exposes data, so nobody would look for the warning. */
+const protections = /(?:^|\.)(?:secret|(?:in|ex)clude(?:\.list)?|whitelist|blacklist)$/;
 
 /** Validation does not list all settings below these. */
 const openPrefixes = /^(?:(?:key|value|header)\.converter|topic\.creation|(?:producer|consumer|admin)\.override)\./;
