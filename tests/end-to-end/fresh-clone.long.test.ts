@@ -42,7 +42,9 @@ afterAll(async () => {
 const REPOSITORY = 'https://git.example.com/owner/millrace';
 // Nothing listens on that port, so an installation fails if it asks a registry for our scope.
 const noRegistry = { 'npm_config_@millrace:registry': 'http://127.0.0.1:1' };
-const environment = { ...process.env, NO_COLOR: '1', CI: '', MILLRACE_REPOSITORY: REPOSITORY, ...noRegistry };
+// The cache is empty for the first build. The installation from a git URL has the same sources, and need not compile them again.
+const buildCache = { TURBO_CACHE_DIR: join(home, 'build-cache') };
+const environment = { ...process.env, NO_COLOR: '1', CI: '', MILLRACE_REPOSITORY: REPOSITORY, ...noRegistry, ...buildCache };
 
 /** The names of packages in imports, without those of Node.js. */
 const importedPackages = /(?:^(?:import|export)\b[^;'"]* from |^import |\bimport\()['"]((?:@[\w-]+\/)?\w[\w.-]*)[/'"]/gm;
