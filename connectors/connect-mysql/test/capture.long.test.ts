@@ -123,20 +123,21 @@ withEachServer('capture from', (stack) => {
     expect(capture.values.map(({ after, before }) => (after ?? before).v.length)).toEqual([17e6, 17e6, 9e5, 1, 9e5, 9e5]);
   });
 
-  test.runIf(flavor === 'mariadb')('skips sequences and hidden hashes, and refuses tables with versions', async () => {
-    const capture = await stack.capture('CREATE SEQUENCE s NOCACHE; CREATE TABLE t (id int PRIMARY KEY, v text UNIQUE)');
-    await stack.settle(
-      capture,
-      "INSERT INTO t VALUES (NEXTVAL(s), 'a'); SET binlog_alter_two_phase = 1; ALTER TABLE t ADD n int; SET binlog_alter_two_phase = 0; UPDATE t SET n = 1",
-    );
-    expect(capture.values.map(({ after }) => after)).toEqual([
-      { id: 1, v: 'a' },
-      { id: 1, v: 'a', n: 1 },
-    ]);
-    await expect(stack.settle(capture, 'CREATE TABLE v (id int) WITH SYSTEM VERSIONING; INSERT INTO v VALUES (1)')).rejects.toThrow(
-      'shop.v has system versioning',
-    );
-  });
+  if (flavor === 'mariadb')
+    test('skips sequences and hidden hashes, and refuses tables with versions', async () => {
+      const capture = await stack.capture('CREATE SEQUENCE s NOCACHE; CREATE TABLE t (id int PRIMARY KEY, v text UNIQUE)');
+      await stack.settle(
+        capture,
+        "INSERT INTO t VALUES (NEXTVAL(s), 'a'); SET binlog_alter_two_phase = 1; ALTER TABLE t ADD n int; SET binlog_alter_two_phase = 0; UPDATE t SET n = 1",
+      );
+      expect(capture.values.map(({ after }) => after)).toEqual([
+        { id: 1, v: 'a' },
+        { id: 1, v: 'a', n: 1 },
+      ]);
+      await expect(stack.settle(capture, 'CREATE TABLE v (id int) WITH SYSTEM VERSIONING; INSERT INTO v VALUES (1)')).rejects.toThrow(
+        'shop.v has system versioning',
+      );
+    });
 
   test.each([
     [

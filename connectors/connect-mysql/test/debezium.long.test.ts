@@ -182,10 +182,11 @@ withEachServer(
 
     test('hand over at the offset of each record, and back', handOver);
 
-    test.runIf(flavor === 'mysql')('hand over without GTIDs', async () => {
-      for (const mode of ['ON_PERMISSIVE', 'OFF_PERMISSIVE', 'OFF']) await sql(`SET GLOBAL gtid_mode = ${mode}`);
-      await handOver();
-    });
+    if (flavor === 'mysql')
+      test('hand over without GTIDs', async () => {
+        for (const mode of ['ON_PERMISSIVE', 'OFF_PERMISSIVE', 'OFF']) await sql(`SET GLOBAL gtid_mode = ${mode}`);
+        await handOver();
+      });
   },
   jars.missing,
 );
