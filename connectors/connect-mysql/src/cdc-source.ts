@@ -1,5 +1,5 @@
 /** Change data capture: the rows of tables, and then every insert, update and delete in the order of the binary log. */
-import { defineSource, type SourceConnector } from '@millrace/connect';
+import { defineSource, type Config, type SourceConnector } from '@millrace/connect';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { Capture } from './cdc/capture.js';
 import { MysqlEnvelope } from './cdc/envelope.js';
@@ -13,13 +13,18 @@ export const debeziumMysqlSource: SourceConnector = defineCapture('io.debezium.c
 /** The same for MariaDB. */
 export const debeziumMariadbSource: SourceConnector = defineCapture('io.debezium.connector.mariadb.MariaDbConnector', 'mariadb');
 
+/** The other modes read all rows, and begin again if they are interrupted. */
+function isExactlyOnce(config: Config): boolean {
+  return /^(?:no_data|schema_only|recovery|schema_only_recovery)$/i.test(config['snapshot.mode']?.trim() ?? '');
+}
+
 function defineCapture(name: string, flavor: Flavor): SourceConnector {
   return defineSource({
     name,
     version: MILLRACE_VERSION,
     options: cdcOptions(flavor === 'mariadb'),
     unsupported: otherOptions,
-    isExactlyOnce: (config) => config['snapshot.mode']?.trim().toLowerCase() !== 'always',
+    isExactlyOnce,
     check: (options, config) => void new Setup(normalized(options), config, flavor, null),
     read(context) {
       const setup = new Setup(normalized(context.options), context.config, flavor, context.logger);

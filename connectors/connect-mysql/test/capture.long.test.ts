@@ -4,6 +4,7 @@ import { RunningCapture } from '@millrace/tests/connect/debezium/running-capture
 import { randomTables } from './random-tables.js';
 import { exactly, literalOf, sampleTypes } from './sample-types.js';
 import { connectors, withEachServer } from './servers.js';
+import { exactlyOnce } from './exactly-once.js';
 import { positions } from './positions.js';
 
 const SIGNALS = 'CREATE TABLE signals (id varchar(40) PRIMARY KEY, type varchar(40), data text)';
@@ -273,5 +274,6 @@ withEachServer('capture from', (stack) => {
     expect(capture.warnings).toEqual([]);
   });
 
+  exactlyOnce(stack);
   positions(stack);
 });

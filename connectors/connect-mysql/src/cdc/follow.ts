@@ -28,7 +28,7 @@ export async function* follow(session: Session, until: Place | null): Batches {
   const chores = new Chores(session);
   const { records } = transactions;
   let bytes = 0;
-  const take = (): SourceRecord[] => ((bytes = 0), records.splice(0, options['max.batch.size']));
+  const take = (): SourceRecord[] => ((bytes = 0), session.takeBatch(records));
   try {
     const stream = await LogStream.open(client, {
       isMariadb: server.isMariadb,

@@ -101,7 +101,7 @@ const mysqlOptions = {
     type: 'STRING',
     default: 'initial',
     check: '[initial, no_data, schema_only, always, initial_only, when_needed, recovery, schema_only_recovery]',
-    doc: 'When all rows are read. `initial`: at the first start. `no_data`: never. `always`: at each start. `initial_only`: once, and no changes follow. `when_needed`: also after a gap in the log. `recovery`: never, and a lost history is rebuilt from the tables of today.',
+    doc: 'When all rows are read. `initial`: at the first start. `no_data`: never. `always`: at each start. `initial_only`: once, and no changes follow. `when_needed`: also after a gap in the log. `recovery`: never, and a lost history is rebuilt from the tables of today. `exactly.once.support=required` needs `no_data` or `recovery`.',
   },
   'snapshot.locking.mode': {
     type: 'STRING',
@@ -156,6 +156,10 @@ const table: OptionTable = {
   ...connectionOptions,
   ...Object.fromEntries(Object.entries<OptionRow>(common).map(([name, row]) => [name, { ...row, doc: inTermsOfMysql(row.doc) }])),
   ...mysqlOptions,
+  'max.batch.size': {
+    ...common['max.batch.size'],
+    doc: 'The most records in one batch. A batch has more if it would otherwise end inside a change or a chunk.',
+  },
   'max.queue.size.in.bytes': {
     ...common['max.queue.size.in.bytes'],
     doc: 'The most bytes in a batch of changes or in a chunk. 0: 16 MiB.',

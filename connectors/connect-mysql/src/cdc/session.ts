@@ -38,6 +38,8 @@ export class Session {
   progress!: Progress;
   catalog!: Catalog;
   readonly #clients = new Set<Client>();
+  /** Records whose offset does not count them yet, because their change has a further record. */
+  readonly #unfinished = new WeakSet<SourceRecord>();
 
   constructor({ context, setup, envelope, partition }: Task) {
     this.context = context;
@@ -96,6 +98,20 @@ export class Session {
   /** @param advance notes in the progress that the changes are done */
   records(changes: readonly Change[], advance: () => void = () => {}): SourceRecord[] {
     return withOffsets(changes, this.partition, this.progress.offset, advance);
+  }
+
+  /** The same for records that `takeBatch` must not separate. */
+  joinedRecords(changes: readonly Change[], advance: () => void): SourceRecord[] {
+    const records = this.records(changes, advance);
+    for (let index = 0; index < records.length - 1; index++) this.#unfinished.add(records[index]!);
+    return records;
+  }
+
+  /** With exactly-once support, the worker commits after a batch. If that ended inside a change, a restart would repeat records. */
+  takeBatch(records: SourceRecord[]): SourceRecord[] {
+    let count = this.setup.options['max.batch.size'];
+    while (count < records.length && this.#unfinished.has(records[count - 1]!)) count++;
+    return records.splice(0, count);
   }
 
   /** Stores the progress without a record in a topic. */

@@ -59,7 +59,7 @@ export class SignalledSnapshots {
     if (!incremental.isOpen || !session.progress.hasReached(this.#open!.watermark)) return [];
     const moment = snapshotMoment(place, session.nowMicros, 'incremental');
     const changes = incremental.rows.flatMap((row) => this.#open!.described.table.changes('r', null, row, moment));
-    return [...session.records(changes, () => incremental.close()), session.checkpoint()];
+    return [...session.joinedRecords(changes, () => incremental.close()), session.checkpoint()];
   }
 
   async openChunk(job: SnapshotJob): Promise<void> {

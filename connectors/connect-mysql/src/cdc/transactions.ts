@@ -241,8 +241,8 @@ export class Transactions {
       if (name !== undefined)
         this.#report(event, `a session has logged a change of ${fullName(name)} as a statement. All need binlog_format=ROW.`);
     }
-    if (open.hasBegun) this.#add(changes, () => {});
-    else this.#commit(event, false, changes);
+    if (!open.hasBegun) this.#commit(event, false, changes);
+    else if (changes.length > 0) this.#add(changes, () => void (progress.event = open.events + 1));
   }
 
   #onRows(event: Event, { tableId, op, present, isCompressed, body }: Rows): void {
@@ -257,10 +257,10 @@ export class Transactions {
     const ahead = progress.rowsEvent === null ? open.events - progress.event : index - progress.rowsEvent;
     const done = ahead < 0 ? Infinity : ahead === 0 ? progress.row : 0;
     const isCounted = setup.options['provide.transaction.metadata'] && logged.isCaptured;
+    let begin: Change | null = null;
     if (isCounted && open.metadata === null) {
       open.metadata = { id: open.id, counts: new TransactionCounts() };
-      if (done === 0)
-        this.#add([open.metadata.counts.record(setup.options, 'BEGIN', open.id, Math.floor(this.#microsOf(event) / 1_000))], () => {});
+      if (done === 0) begin = open.metadata.counts.record(setup.options, 'BEGIN', open.id, Math.floor(this.#microsOf(event) / 1_000));
     }
     // Rows that are done are built once more if later ones need their numbers.
     if (done === Infinity && !isCounted) return;
@@ -271,7 +271,7 @@ export class Transactions {
       const changes = logged.isCaptured ? table.changes(op, before, after, this.#momentOf(event, row)) : [];
       if (row < done) continue;
       progress.incremental.onChange(logged.fullName, before, after, changes.length > 0);
-      this.#add(changes, () => {
+      this.#add(row === 0 && begin !== null ? [begin, ...changes] : changes, () => {
         if (logged.hasSignals && op === 'c') this.#snapshots.onSignal(first, logged.definition.columns);
         progress.event = open.events;
         progress.rowsEvent = index;
@@ -290,7 +290,7 @@ export class Transactions {
   }
 
   #add(changes: readonly Change[], advance: () => void): void {
-    for (const record of this.#session.records(changes, advance)) this.records.push(record);
+    for (const record of this.#session.joinedRecords(changes, advance)) this.records.push(record);
   }
 
   #microsOf({ seconds }: Event): number {
