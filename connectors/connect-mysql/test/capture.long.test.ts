@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { RunningCapture } from '@millrace/tests/connect/debezium/running-capture.js';
 import { randomTables } from './random-tables.js';
-import { exactly, literalOf, sampleTypes } from './sample-types.js';
+import { exactly, literalOf, rareTypes, sampleTypes } from './sample-types.js';
 import { connectors, withEachServer } from './servers.js';
 import { exactlyOnce } from './exactly-once.js';
 import { positions } from './positions.js';
@@ -25,7 +25,7 @@ withEachServer('capture from', (stack) => {
   const { flavor, sql } = stack;
 
   test('reads each type exactly, in snapshots and in changes', async () => {
-    const types = Object.entries(sampleTypes[flavor]);
+    const types = [...Object.entries(sampleTypes[flavor]), ...Object.entries(rareTypes[flavor])];
     const nameOf = (type: string) => (type.startsWith('json') ? 'json' : 'v');
     const inserts = (first: number) =>
       types

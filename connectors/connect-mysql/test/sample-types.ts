@@ -8,6 +8,7 @@ export const exactly = { 'bigint.unsigned.handling.mode': 'precise', 'enable.tim
 const numbers = (...values: (number | bigint)[]): Sample[] => values.map((value) => [String(value), value]);
 const decimals = (...values: string[]): Sample[] => values.map((value) => [value, value]);
 const texts = (...values: string[]): Sample[] => values.map((value) => [`'${value}'`, value]);
+const nulls = (...values: string[]): Sample[] => values.map((value) => [`'${value}'`, null]);
 const bytes = (...values: string[]): Sample[] => values.map((hex) => [`x'${hex}'`, Buffer.from(hex, 'hex')]);
 const shape = (text: string): string => `ST_GeomFromText('${text}')`;
 const many = Array.from({ length: 300 }, (_, index) => `'l${index}'`);
@@ -123,6 +124,42 @@ export const sampleTypes: Record<Flavor, Record<string, Sample[]>> = {
     'text COMPRESSED': [...texts('', 'short'), ["REPEAT('c', 500)", 'c'.repeat(500)]],
     'varchar(600) COMPRESSED': [["REPEAT('c', 500)", 'c'.repeat(500)]],
     'varbinary(255) COMPRESSED': bytes('01'),
+  },
+};
+
+const rare: Record<string, Sample[]> = {
+  date: [["'0000-01-01'", -719_528], ...nulls('0000-00-00', '2020-00-10', '2020-10-00', '2021-02-29', '1900-02-29', '2021-04-31')],
+  'datetime(6)': nulls('2021-02-31 01:02:03.4', '0000-00-00 01:02:03', '2020-00-00 00:00:00'),
+  'timestamp(3)': nulls('0000-00-00 00:00:00'),
+  float: ['3.402823466e38', '1e-45', '-0e0'],
+  'double(20,3)': ['1.001', '12345678901234.567'],
+  'char(4) CHARSET utf16le': texts('😀a', '†'),
+  'char(4) CHARSET binary': bytes('ff202020'),
+  "enum('a\\\\b','c\\nd','')": [
+    ['1', 'a\\b'],
+    ['2', 'c\nd'],
+    ['3', ''],
+  ],
+  "enum('é','€') CHARSET latin1": texts('é', '€'),
+  "enum('é','b') CHARSET binary": texts('é'),
+  "enum('😀','😎','why?') COLLATE utf8mb4_bin": texts('😀', '😎', 'why?'),
+  "set('b','it''s) 😀')": [['3', "b,it's) 😀"]],
+  "set('','a')": ['1', '2', '3'],
+};
+
+/** Values for which only the server is the oracle, because Debezium changes many of them. */
+export const rareTypes: Record<Flavor, Record<string, Sample[]>> = {
+  mysql: rare,
+  mariadb: {
+    ...rare,
+    'year(2)': numbers(1970, 2000, 2069),
+    uuid: texts('00000000-0000-0000-0000-000000000000', 'ffffffff-ffff-ffff-ffff-ffffffffffff', '018f3a2b-7c4d-7e5f-8a6b-202020202020'),
+    inet4: texts('0.0.0.0', '255.255.255.255', '10.32.32.32'),
+    inet6: texts('::1', '1::', '::10.0.0.1', '::ffff:0.0.0.0', '1:0:0:2::3', '1:2:3:4:5:6:7:2020'),
+    'varchar(254) COMPRESSED CHARSET latin1': texts('', 'é', 'é'.repeat(254)),
+    'varchar(255) COMPRESSED CHARSET latin1': texts('', 'é', 'é'.repeat(255)),
+    'tinyblob COMPRESSED': bytes('', '00', '80', 'ff'.repeat(250)),
+    'longtext COMPRESSED CHARSET utf16': [["REPEAT('😀', 70000)", '😀'.repeat(70_000)]],
   },
 };
 

@@ -53,7 +53,7 @@ export class Stack {
   }
 
   async end(): Promise<{ file: string; pos: number }> {
-    const [status] = await this.sql(this.flavor === 'mysql' ? 'SHOW BINARY LOG STATUS' : 'SHOW MASTER STATUS');
+    const [status] = await this.sql('SHOW MASTER STATUS').catch(() => this.sql('SHOW BINARY LOG STATUS'));
     return { file: String(status!['File']), pos: Number(status!['Position']) };
   }
 }

@@ -140,7 +140,11 @@ function readerOf(column: Column, type: number, size: number, decode: Decoder): 
       return (from) => {
         const bits = from.take(size);
         for (let index = labels.length; index < size * 8; index++) if (hasBit(bits, 0, index)) unknownLabel(column);
-        return labels.filter((_label, index) => hasBit(bits, 0, index)).join(',');
+        // The server writes no comma after an empty first label.
+        return labels
+          .filter((_label, index) => hasBit(bits, 0, index))
+          .join(',')
+          .replace(/^,/, '');
       };
     }
     case 245:

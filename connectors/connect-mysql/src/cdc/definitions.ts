@@ -8,7 +8,9 @@ import { quoted, type Client } from '../wire/client.js';
 import { ServerError } from '../wire/packets.js';
 import type { Moment } from './envelope.js';
 import type { Entry } from './history.js';
+import { withStoredLabels } from './labels.js';
 import type { Session } from './session.js';
+import type { Setup } from './setup.js';
 import { capturedColumn } from './types.js';
 
 export interface Described {
@@ -55,7 +57,7 @@ export async function readDefinitions({ setup }: Session, client: Client): Promi
     const name = { schema: schema!, table: table! };
     if (!setup.stores(name)) continue;
     const id = quoted(schema!, table!);
-    const ddl = type === 'SEQUENCE' ? `CREATE SEQUENCE ${id}` : await showCreate(client, name, setup.captures(name));
+    const ddl = type === 'SEQUENCE' ? `CREATE SEQUENCE ${id}` : await showCreate(setup, client, name, setup.captures(name));
     if (ddl !== null) tables.set(id, { name, ddl });
   }
   return { databases, tables };
@@ -89,7 +91,7 @@ export function baselineOf(session: Session, { databases, tables }: Definitions,
 
 /** The definition of today. Null if the table does not exist. */
 export async function lookUp(session: Session, client: Client, name: TableName): Promise<Entry | null> {
-  const ddl = await showCreate(client, name, true);
+  const ddl = await showCreate(session.setup, client, name, true);
   return ddl === null ? null : entryOf(session, name.schema, ddl, new Catalog(session.server.foldsNames));
 }
 
@@ -105,9 +107,15 @@ function entryOf({ server, setup }: Session, databaseName: string, ddl: string, 
   return { ...effect, databaseName, ddl };
 }
 
-async function showCreate(client: Client, { schema, table }: TableName, isNeeded: boolean): Promise<string | null> {
+async function showCreate(setup: Setup, client: Client, name: TableName, isNeeded: boolean): Promise<string | null> {
   try {
-    return (await client.query(`SHOW CREATE TABLE ${quoted(schema, table)}`))[0]![1]!;
+    const ddl = (await client.query(`SHOW CREATE TABLE ${quoted(name.schema, name.table)}`))[0]![1]!;
+    return await withStoredLabels(client, name, ddl, (column) => {
+      if (isNeeded)
+        setup.warn(
+          `the server shows "?" in a label of the column ${column} of ${fullName(name)}. If that hides a character such as an emoji, changes have "?" too until you repeat the definition with ALTER TABLE … MODIFY.`,
+        );
+    });
   } catch (error) {
     if (error instanceof ServerError && (error.errno === NO_SUCH_TABLE || (error.errno === DENIED && !isNeeded))) return null;
     throw error;

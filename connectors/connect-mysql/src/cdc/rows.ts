@@ -48,11 +48,13 @@ export async function* readRows(client: Client, described: Described, range: Ran
     });
 }
 
-/** As text, a FLOAT has only six digits, and ZEROFILL adds zeros. */
+/** As text, a FLOAT has only six digits, YEAR(2) has no century, and ZEROFILL adds zeros. */
 function expressionOf(column: Column): string {
   const [name, kind] = [quoted(column.name), kindOf(column)];
   if (kind === 'float' || kind === 'double') return `${name} + 0e0`;
   if (kind === 'uuid' || kind === 'inet') return `CAST(${name} AS BINARY(${/4/.test(column.typeName) ? 4 : 16}))`;
+  if (kind === 'enum' || kind === 'set') return `CONVERT(${name} USING utf8mb4)`;
+  if (kind === 'year' && column.length === 2) return `YEAR(${name})`;
   if (kind === 'bit') return `CAST(${name} AS UNSIGNED)`;
   return kind === 'year' || /ZEROFILL/i.test(column.typeName) ? `${name} + 0` : name;
 }

@@ -77,7 +77,7 @@ export function readDefault(tokens: Tokens, kind: Kind): string | undefined {
   let { text } = token;
   while (token.kind === 'string' && tokens.peek()?.kind === 'string') text += tokens.next().text;
   if (token.kind === 'string') return kind === 'bit' ? BigInt(`0x0${Buffer.from(text).toString('hex')}`).toString(2) : text;
-  if (token.kind === 'hex' && (kind === 'text' || kind === 'bytes')) return undefined;
+  if (token.kind === 'hex' && ['text', 'bytes', 'enum', 'set'].includes(kind)) return undefined;
   if (token.kind === 'bits' && kind === 'bit') return text;
   const number = token.kind === 'number' ? sign + text : String(BigInt(`0${token.kind === 'hex' ? 'x' : 'b'}0${text}`));
   return kind === 'bit' && /^\d+$/.test(number) ? BigInt(number).toString(2) : number;
