@@ -17,6 +17,7 @@ test.each([
   [{ pipeline: '[{$match: }]' }, 'pipeline: Invalid JSON at character 11'],
   [{ 'startup.mode': 'earliest' }, 'expected one of latest'],
   [{ 'startup.mode.timestamp.start.at.operation.time': '5' }, 'needs startup.mode=timestamp'],
+  [{ 'startup.mode': 'timestamp', 'startup.mode.timestamp.start.at.operation.time': '1700000000000' }, 'seconds, not milliseconds'],
   [{ 'output.schema.value': '{}' }, 'needs output.format.value=schema'],
   [{ 'topic.namespace.map': '{"/.*": "{table}"}' }, "topic.namespace.map: '{table}'"],
   [{ 'topic.mapper': 'my.Mapper' }, 'topic.mapper is not supported'],

@@ -80,8 +80,12 @@ function stagesIn(text: string): Document[] {
 }
 
 function timestampIn(text: string): Timestamp {
-  if (!text.startsWith('{'))
-    return new Timestamp({ t: /^\d+$/.test(text) ? Number(text) : Math.floor(isoDateOf(text).getTime() / 1000), i: 0 });
+  if (!text.startsWith('{')) {
+    const seconds = /^\d+$/.test(text) ? Number(text) : Math.floor(isoDateOf(text).getTime() / 1000);
+    if (seconds < 0 || seconds >= 2 ** 32)
+      throw new Error(`${text} is not between 1970 and 2106. A number counts seconds, not milliseconds`);
+    return new Timestamp({ t: seconds, i: 0 });
+  }
   const value = readJson(text);
   if (value instanceof Timestamp) return value;
   throw new Error('expected JSON such as {"$timestamp": {"t": 30, "i": 0}}');
