@@ -267,6 +267,29 @@ withEachServer('capture from', (stack) => {
     expect(capture.values.at(-1).after).toEqual({ id: 1, n: 2 });
   });
 
+  test('warns of a misspelt name for signals, queries and keys', async () => {
+    const capture = await stack.capture('CREATE TABLE t (id int PRIMARY KEY)', {
+      'signal.data.collection': 'shop.singals',
+      'snapshot.select.statement.overrides': 'shop.t,shop.u',
+      'snapshot.select.statement.overrides.shop.t': 'SELECT * FROM shop.t',
+      'snapshot.select.statement.overrides.shop.u': 'SELECT * FROM shop.t',
+      'message.key.columns': 'shop.t:id,di',
+    });
+    expect(capture.warnings).toEqual([
+      expect.stringContaining('message.key.columns: shop.t:di matches no column'),
+      expect.stringContaining('signal.data.collection: the table shop.singals'),
+      expect.stringContaining('snapshot.select.statement.overrides: the table shop.u'),
+    ]);
+  });
+
+  if (flavor === 'mysql')
+    test('names the rights that a snapshot lacks', async () => {
+      const statements = 'CREATE TABLE t (id int); CREATE USER reader; GRANT SELECT ON *.* TO reader';
+      await expect(stack.capture(statements, { 'database.user': 'reader', 'database.password': '' })).rejects.toThrow(
+        'Grant RELOAD or LOCK TABLES',
+      );
+    });
+
   test('writes heartbeats, and stays connected while the log is quiet', async () => {
     const capture = await stack.capture('CREATE TABLE t (id int)', { 'heartbeat.interval.ms': '20' });
     await capture.until(() => capture.records.length > 3);

@@ -99,6 +99,7 @@ describe('options', () => {
   });
 
   test.each([
+    ['schema.history.internal.kafka.topic', 'db', 'Give the history a topic of its own'],
     ['schema.history.internal', 'io.debezium.storage.file.history.FileSchemaHistory', 'The history is kept in Kafka'],
     ['schema.history.internal.file.filename', 'history.dat', 'The history is kept in Kafka'],
     ['schema.include.list', 'shop', 'Use database.include.list'],

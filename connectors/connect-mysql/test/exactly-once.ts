@@ -66,7 +66,8 @@ export function exactlyOnce(stack: Stack): void {
         fetch(`${worker.url}/connectors/once/config`, { method: 'PUT', body: JSON.stringify({ ...config, ...more }) });
       expect(await (await put({})).text()).toContain('does not support exactly-once');
       expect((await put(options)).status).toBe(201);
-      await using consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest', isolationLevel: 'read_committed' });
+      const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest', isolationLevel: 'read_committed' });
+      onTestFinished(() => consumer.close());
       // The definitions are committed together with the first offset.
       consumer.assign([{ topic: 'db', partition: 0 }]);
       while ((await consumer.poll()).records.length === 0);

@@ -128,4 +128,13 @@ async function warnOfUnusedPatterns({ catalog, setup, context }: Session): Promi
       setup.captures(name) ? catalog.tableOf(name)!.columns.map((column) => `${fullName(name)}.${column.name}`) : [],
     );
   for (const message of await unusedPatterns(context.config, 'database', names, columns)) setup.warn(message);
+  for (const key of setup.filters.unusedKeys(names, (name) => catalog.tableOf(name)!.columns.map((column) => column.name)))
+    setup.warn(`message.key.columns: ${key} matches no column.`);
+  const known = new Set(names.map(fullName));
+  const check = (option: string, table: string | null): void => {
+    if (table && !known.has(table))
+      setup.warn(`${option}: the table ${table} is unknown. Expected database.table, in the same case as in the server.`);
+  };
+  check('signal.data.collection', setup.options['signal.data.collection']);
+  for (const table of setup.queries.keys()) check('snapshot.select.statement.overrides', table);
 }

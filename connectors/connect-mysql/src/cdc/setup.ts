@@ -1,5 +1,5 @@
 /** What MySQL adds to the settings of a task. */
-import type { Config } from '@millrace/connect';
+import { ConfigError, type Config } from '@millrace/connect';
 import type { TableName } from '@millrace/connect-sql';
 import { CaptureSetup, fullName } from '@millrace/connect-sql/internal';
 import type { Logger } from '@millrace/platform';
@@ -18,6 +18,11 @@ export class Setup extends CaptureSetup<CdcOptions> {
     super(options, config, 'database', logger);
     this.flavor = flavor;
     this.historyClients = historyClientOptions(config);
+    const topic = options['schema.history.internal.kafka.topic'];
+    if (options['include.schema.changes'] && topic === options['topic.prefix'])
+      throw new ConfigError(
+        `schema.history.internal.kafka.topic=${topic} is also the topic for schema changes, so a restart could not read it. Give the history a topic of its own.`,
+      );
   }
 
   captures(name: TableName): boolean {

@@ -21,6 +21,7 @@ export interface Snapshot {
 
 const BEGIN = 'START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY';
 const denied = [1045, 1227];
+const DATABASE_DENIED = 1044;
 const NO_SUCH_TABLE = 1146;
 const COMMIT_MS = 1_000;
 
@@ -64,7 +65,7 @@ async function beginInMysql(session: Session, client: Client, tables: readonly s
     await locker.query('FLUSH TABLES WITH READ LOCK').catch(async (error: ServerError) => {
       if (!denied.includes(error.errno) || setup.options['snapshot.locking.mode'].endsWith('no_table_locks')) throw error;
       isExact = false;
-      if (tables.length > 0) await locker.query(`LOCK TABLES ${tables.join(' READ, ')} READ`);
+      if (tables.length > 0) await lockTables(locker, tables);
     });
   const place = await endOfLog(client, server);
   if (!isLocking && !server.hasGtids) {
@@ -76,6 +77,13 @@ async function beginInMysql(session: Session, client: Client, tables: readonly s
   await client.query(BEGIN);
   await locker.query('UNLOCK TABLES');
   return isExact || !server.hasGtids ? place : { ...place, server: null };
+}
+
+async function lockTables(client: Client, tables: readonly string[]): Promise<void> {
+  await client.query(`LOCK TABLES ${tables.join(' READ, ')} READ`).catch((error: ServerError) => {
+    if (error.errno !== DATABASE_DENIED) throw error;
+    throw new Error(`${error.message}. Grant RELOAD or LOCK TABLES for the snapshot, or set snapshot.locking.mode=none.`, { cause: error });
+  });
 }
 
 /** Reads the tables that wait. The catalog and the progress of the session must be at the place of the snapshot. */

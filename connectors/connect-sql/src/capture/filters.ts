@@ -59,7 +59,7 @@ export class Filters {
   readonly columns: NameFilter;
   readonly #schemas: NameFilter;
   readonly #tables: NameFilter;
-  readonly #keys: readonly { readonly table: Matcher; readonly column: Matcher }[];
+  readonly #keys: readonly { readonly text: string; readonly table: Matcher; readonly column: Matcher }[];
 
   /** @param level what the database calls the first part of the name of a table @throws ConfigError */
   constructor(config: Config, level: 'schema' | 'database') {
@@ -73,7 +73,7 @@ export class Filters {
       const table = matcherOf(option, tables);
       if (table === null || columns.trim() === '' || more !== undefined)
         throw new ConfigError(`${option}: expected schema.table:column,column but found ${entry}`);
-      return patternsOf(columns).map((column) => ({ table, column: matcherOf(option, column)! }));
+      return patternsOf(columns).map((column) => ({ text: `${tables!.trim()}:${column}`, table, column: matcherOf(option, column)! }));
     });
   }
 
@@ -87,6 +87,13 @@ export class Filters {
 
   excludesTable(name: TableName): boolean {
     return this.#schemas.excludes(name.schema) || this.#tables.excludes(fullName(name));
+  }
+
+  /** The entries of `message.key.columns` that match no column. */
+  unusedKeys(names: readonly TableName[], columnsOf: (name: TableName) => readonly string[]): string[] {
+    return this.#keys.flatMap(({ text, table, column }) =>
+      names.some((name) => table(fullName(name)) && columnsOf(name).some(column)) ? [] : text,
+    );
   }
 
   /** The columns that `message.key.columns` names, in its order. Null if it names none. */
