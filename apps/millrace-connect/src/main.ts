@@ -1,5 +1,6 @@
 /** `millrace-connect`: connect-distributed.sh, connect-standalone.sh and connect-mirror-maker.sh in one. The first file says which. */
 import { setTimeout } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
 import { startWorker } from '@millrace/connect';
 import { startMirrorMaker } from '@millrace/connect-mirror';
 import { shareNameLookups } from '@millrace/platform/internal';
@@ -19,6 +20,9 @@ const usage = [
 const MAX_START_AFTER_STOP_MS = 3_000;
 
 shareNameLookups();
+
+// Records wait for Kafka long enough to reach V8's old generation, which by default grows to four times its live size during a long transaction.
+if (!('bun' in process.versions) && !('deno' in process.versions)) setFlagsFromString('--heap-growing-percent=50');
 
 const stopRequested = new Promise<void>((resolve) => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve());
