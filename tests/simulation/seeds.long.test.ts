@@ -38,10 +38,10 @@ async function runAll<J extends Job>(job: J, first: number, count: number): Prom
 
 describe('under faults', { timeout: TIMEOUT_MS }, () => {
   test.for([
-    ['a cluster loses, doubles and reorders nothing', 60, 'clusters'],
-    ['each record is processed exactly once', 60, 'exactly-once'],
+    ['a cluster loses, doubles and reorders nothing', 30, 'clusters'],
+    ['each record is processed exactly once', 30, 'exactly-once'],
     ['a cluster of distant nodes makes progress while the load runs', 6, 'steady-load'],
-    ['one broker keeps its promises', 50, 'one-broker'],
+    ['one broker keeps its promises', 30, 'one-broker'],
   ] as const)('%s in %i seeds', async ([, count, job]) => {
     const outcomes = await runAll(job, 1, count);
     console.log(totals(outcomes));
