@@ -34,5 +34,7 @@ describe.skipIf(missing !== null)(titled('on a cluster of Apache Kafka', missing
   balanceSuite(
     () => nodes[0]!.bootstrapServers,
     () => nodes[2]!.kill(),
+    // At one byte a second, Apache Kafka's brokers sometimes let no fetch pass for minutes.
+    { mayCopyNothing: true },
   );
 });

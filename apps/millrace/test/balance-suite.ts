@@ -18,7 +18,7 @@ const LEADER_LIST = 'leader.replication.throttled.replicas';
 /** An operator's own throttle, which must outlast all commands. */
 const untouched = [`${LEADER_LIST}=0:1`];
 
-export function balanceSuite(bootstrapServers: () => string, stopBroker3: () => Promise<void>): void {
+export function balanceSuite(bootstrapServers: () => string, stopBroker3: () => Promise<void>, { mayCopyNothing = false } = {}): void {
   let admin: Admin;
   const client = () => ({ bootstrapServers: bootstrapServers(), logLevel: 'silent' as const });
   const begin = (line: string) => {
@@ -32,9 +32,14 @@ export function balanceSuite(bootstrapServers: () => string, stopBroker3: () => 
     expect(code, err).toBe(0);
     return out;
   };
-  const beginSlowly = async (line: string) => {
+  const beginSlowly = async (line: string, moves: number) => {
     const command = begin(`${line} --throttle 1`);
-    await expect.poll(() => command.progress.join('\n')).toMatch(/Finished \d of \d partitions, copied [\d.]+ KiB of [\d.]+ MiB/);
+    const progress = new RegExp(`Finished \\d of ${moves} partitions, copied [\\d.]+ ${mayCopyNothing ? '(Ki)?B' : 'KiB'} of [\\d.]+ MiB`);
+    await expect.poll(() => command.progress.join('\n')).toMatch(progress);
+    await expect.poll(() => admin.listPartitionReassignments()).toHaveLength(moves);
+    // The command must have seen its moves run before a test disturbs them.
+    const lines = command.progress.length;
+    await expect.poll(() => command.progress.length).toBeGreaterThan(lines + 1);
     return command;
   };
   const fails = async (line: string, text: string) =>
@@ -75,7 +80,7 @@ export function balanceSuite(bootstrapServers: () => string, stopBroker3: () => 
   });
 
   test('--cancel takes back the moves, ends the command that waits for them, and removes the throttles', async () => {
-    const { ended } = await beginSlowly('topics --alter --topic orders --replication-factor 2');
+    const { ended } = await beginSlowly('topics --alter --topic orders --replication-factor 2', 6);
     await expect.poll(throttles).toHaveLength(5);
     expect(await run('topics --alter --topic orders --replication-factor 2 --cancel')).toBe('Cancelled the moves of 6 partitions.\n');
     expect(await ended).toMatchObject({ code: 1, err: expect.stringContaining('Somebody has cancelled') });
@@ -84,7 +89,7 @@ export function balanceSuite(bootstrapServers: () => string, stopBroker3: () => 
   });
 
   test('a balance continues after an interruption, with another throttle', async () => {
-    const { io, ended } = await beginSlowly('cluster balance');
+    const { io, ended } = await beginSlowly('cluster balance', 4);
     io.interrupt();
     expect((await ended).code).toBe(130);
     expect(await run('cluster balance --throttle 100000000')).toContain('The moves of 4 partitions are running already.');
