@@ -48,7 +48,8 @@ const project = (name: string, include: string[], isolate: boolean, exclude: str
     // Only a test that hangs gets here: on a busy machine the slowest ones take minutes.
     testTimeout: process.env['MILLRACE_FULL'] === '1' ? 7_200_000 : 600_000,
     hookTimeout: 600_000,
-    expect: { poll: { timeout: 300_000, interval: 50 } },
+    // Long tests wait for JVMs and databases. A short test that waits for more than this has failed.
+    expect: { poll: { timeout: long ? 300_000 : 30_000, interval: 50 } },
   },
 });
 
