@@ -1,11 +1,12 @@
 /** The tokens of OAUTHBEARER logins: fetches them from an OAuth provider (KIP-768, KIP-1139, KIP-1258), or makes unsigned ones for tests. */
-import { NetworkError, type Platform } from '@millrace/platform';
+import { httpClient, NetworkError, type HttpClient, type Platform } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { fromBase64, toBase64, toBase64Url } from '@millrace/protocol';
 import { SaslError } from '@millrace/protocol/sasl-clients';
 import { decodeText } from '@millrace/text/decode-text';
 import type { SignJWT } from 'jose';
 import { runtime } from '#runtime';
+import { readStores, type SslOptions } from './ssl-options.js';
 
 /** A login with a token of an OAuth provider, which the client fetches and renews. */
 export interface OAuthLogin {
@@ -23,6 +24,10 @@ export interface OAuthLogin {
   readonly assertion?: OAuthAssertion | undefined;
   /** For brokers that need more than a token, such as `{ logicalCluster: 'lkc-1' }`. */
   readonly extensions?: Readonly<Record<string, string>>;
+  /** TLS for the provider, if it has a private CA or wants a client certificate. The client's own option `ssl` is for brokers only. */
+  readonly ssl?: SslOptions | undefined;
+  /** The proxy for the provider, such as `http://proxy:3128`. Default: that of `HTTPS_PROXY`, if `NODE_USE_ENV_PROXY` is 1. */
+  readonly proxy?: string | undefined;
   /** How long one request to the provider may take. Default 20000. */
   readonly timeoutMs?: number;
   /** The wait before a failed request is repeated; it doubles each time. Default 100. */
@@ -67,6 +72,12 @@ export interface Token {
   readonly extensions?: Readonly<Record<string, string>>;
 }
 
+interface IssuedToken {
+  readonly value: string;
+  /** From `expires_in`, which is the only lifetime of a token that is not a JWT. */
+  readonly lifetimeMs?: number;
+}
+
 interface CachedToken {
   readonly value: string;
   readonly renewAtMs: number;
@@ -76,6 +87,7 @@ interface CachedToken {
 /** A token is fetched again after this part of its lifetime, as in Kafka. */
 const RENEW_AFTER = 0.8;
 const MAX_SHOWN = 200;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
 const utf8 = new TextEncoder();
 /** Responses that a repeated request would get again, except for these. */
 const temporary: ReadonlySet<number> = new Set([408, 425, 429]);
@@ -111,9 +123,10 @@ export class TokenSource {
 
   async #renew(): Promise<CachedToken> {
     const login = this.#login;
-    const value = 'unsecuredClaims' in login ? this.#unsecured(login) : await this.#issued(login);
+    const issued: IssuedToken = 'unsecuredClaims' in login ? { value: this.#unsecured(login) } : await this.#issued(login);
+    const { value, lifetimeMs = 0 } = issued;
     const now = this.#platform.clock.now();
-    const expiresAtMs = expiryOf(value) ?? now;
+    const expiresAtMs = expiryOf(value) ?? now + lifetimeMs;
     this.#cached = { value, expiresAtMs, renewAtMs: now + (expiresAtMs - now) * RENEW_AFTER };
     return this.#cached;
   }
@@ -124,16 +137,18 @@ export class TokenSource {
     return `${parts.map((part) => toBase64Url(utf8.encode(JSON.stringify(part)))).join('.')}.`;
   }
 
-  async #issued(login: OAuthLogin): Promise<string> {
+  async #issued(login: OAuthLogin): Promise<IssuedToken> {
     const { tokenEndpointUrl: url, timeoutMs = 20_000, retryBackoffMs = 100, retryBackoffMaxMs = 10_000 } = login;
-    if (url.startsWith('file:')) return this.#readText(runtime.pathOfUrl(url));
+    if (url.startsWith('file:')) return { value: this.#readText(runtime.pathOfUrl(url)) };
     const { clock, timers } = this.#platform;
+    const tls = login.ssl === undefined ? undefined : await readStores(this.#platform, login.ssl);
+    const http = httpClient({ tls, proxy: login.proxy, timeoutMs, maxResponseBytes: MAX_RESPONSE_BYTES });
     const request = await this.#request(login);
     const beganMs = clock.monotonic();
     for (let attempt = 1; ; attempt++) {
       const waitMs = backoffMs(attempt, retryBackoffMs);
       try {
-        return await post(url, request, timeoutMs);
+        return await post(http, url, request);
       } catch (error) {
         if (!(error instanceof NetworkError) || clock.monotonic() + waitMs > beganMs + retryBackoffMaxMs) throw error;
       }
@@ -190,23 +205,24 @@ interface TokenRequest {
 }
 
 /** @throws SaslError if another attempt would fail too, otherwise NetworkError */
-async function post(url: string, { body, authorization }: TokenRequest, timeoutMs: number): Promise<string> {
+async function post(http: HttpClient, url: string, { body, authorization }: TokenRequest): Promise<IssuedToken> {
   const headers = { accept: 'application/json', 'cache-control': 'no-cache', ...(authorization !== undefined && { authorization }) };
   const failed = (reason: string, cause?: unknown) => new NetworkError('ECONNREFUSED', `no token from ${url}: ${reason}`, cause);
   let response: Response;
   let text: string;
   try {
     // A redirect must not take the secret to another host.
-    response = await fetch(url, { method: 'POST', headers, body, redirect: 'error', signal: AbortSignal.timeout(timeoutMs) });
+    response = await http.fetch(url, { method: 'POST', headers, body, redirect: 'error' });
     text = await response.text();
   } catch (error) {
-    const { cause, message } = error as Error;
-    throw failed(cause instanceof Error ? cause.message : message, error);
+    throw failed((error as Error).message, error);
   }
   const json = parseObject(text);
   if (response.ok) {
     const token = json?.['access_token'] ?? json?.['id_token'];
-    if (typeof token === 'string' && token !== '') return token;
+    // Some providers send the number as a string.
+    const seconds = Number(json?.['expires_in']);
+    if (typeof token === 'string' && token !== '') return { value: token, lifetimeMs: Number.isFinite(seconds) ? seconds * 1000 : 0 };
     throw new SaslError(`no token from ${url}: the response has no access_token`);
   }
   const described = [json?.['error'], json?.['error_description']].filter((part) => typeof part === 'string').join(': ') || text;

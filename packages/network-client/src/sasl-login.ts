@@ -1,6 +1,6 @@
 /** Logs in on a connection (KIP-43, KIP-152), and again before the session ends (KIP-368). */
 import { valueText } from '@millrace/config/internal/options';
-import { NetworkError, type Platform } from '@millrace/platform';
+import { httpClient, NetworkError, type Platform } from '@millrace/platform';
 import { ErrorCode, KafkaError, toBase64Url } from '@millrace/protocol';
 import { saslAuthenticateApi } from '@millrace/protocol/messages/sasl-authenticate';
 import { saslHandshakeApi } from '@millrace/protocol/messages/sasl-handshake';
@@ -8,6 +8,7 @@ import { OAuthBearerClient, type pbkdf2, PlainClient, type SaslClient, SaslError
 import { runtime } from '#runtime';
 import type { BrokerConnection } from './broker-connection.js';
 import { type OAuthLogin, type Token, TokenSource, type UnsecuredLogin } from './oauth-tokens.js';
+import { checkSslOptions } from './ssl-options.js';
 
 /** How a client logs in. */
 export type SaslOptions = PasswordLogin | TokenLogin | OAuthLogin | UnsecuredLogin;
@@ -80,6 +81,9 @@ function checkedTokenLogin(given: GivenTokenLogin & { readonly mechanism: 'OAUTH
   if (!URL.canParse(tokenEndpointUrl)) throw new TypeError(`sasl.tokenEndpointUrl=${valueText(tokenEndpointUrl)}: expected a URL`);
   if (new URL(tokenEndpointUrl).password !== '')
     throw new TypeError('sasl.tokenEndpointUrl: expected a URL without a password. Use clientSecret');
+  if (given.ssl !== undefined) checkSslOptions(given.ssl, 'sasl.ssl');
+  // This throws for an invalid proxy now, and not at the first connection.
+  httpClient({ proxy: given.proxy });
   const needsSecret = !tokenEndpointUrl.startsWith('file:') && given.assertion === undefined;
   for (const name of ['clientId', 'clientSecret'] as const)
     if (needsSecret && typeof given[name] !== 'string') throw new TypeError(`sasl.${name}: expected a string`);

@@ -60,13 +60,13 @@ export function sslOptionsOf(textOf: (setting: string) => string | null): SslOpt
 }
 
 /** @throws TypeError naming the option */
-export function checkSslOptions(ssl: unknown): void {
-  refuseKafkajsOptions('ssl', ssl, kafkajsOptions);
-  checkOptionNames('ssl', ssl, names, "{ truststoreLocation: 'ca.pem' }");
+export function checkSslOptions(ssl: unknown, option: string = 'ssl'): void {
+  refuseKafkajsOptions(option, ssl, kafkajsOptions);
+  checkOptionNames(option, ssl, names, "{ truststoreLocation: 'ca.pem' }");
   for (const [name, value] of Object.entries(ssl as object)) {
     const isText = typeof value === 'string' || (Array.isArray(value) && value.every((entry) => typeof entry === 'string'));
     if (value === undefined || isText) continue;
-    throw new TypeError(`ssl.${name}=${name.endsWith('Password') ? '[hidden]' : valueText(value)}: expected a string`);
+    throw new TypeError(`${option}.${name}=${name.endsWith('Password') ? '[hidden]' : valueText(value)}: expected a string`);
   }
 }
 
@@ -84,7 +84,8 @@ export function withTls(platform: Platform, ssl: SslOptions): Platform {
   return { ...platform, network: secure };
 }
 
-async function readStores({ files, clock }: Platform, ssl: SslOptions): Promise<Tls> {
+/** @throws NetworkError that names the setting at fault */
+export async function readStores({ files, clock }: Pick<Platform, 'files' | 'clock'>, ssl: SslOptions): Promise<Tls> {
   const { readTls } = await runtime.loadKeyStores();
   const texts = new Map(Object.entries(names).map(([name, { kafka }]) => [kafka, ssl[name as keyof SslOptions]?.toString() ?? null]));
   try {

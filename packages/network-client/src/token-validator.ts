@@ -1,7 +1,7 @@
 /** Checks tokens for the broker and the registry: signed ones with the public keys of their issuer (KIP-768), or unsigned ones for development. */
 import { fileURLToPath } from 'node:url';
 import type { SignedTokenRules, TokenRules, UnsecuredTokenRules } from '@millrace/config';
-import type { Platform } from '@millrace/platform';
+import { httpClient, type Platform } from '@millrace/platform';
 import { fetchAfterLookup } from '@millrace/platform/internal';
 import { backoffMs } from '@millrace/platform/internal/waiting';
 import { type AcceptedToken, TokenRefused } from '@millrace/protocol/sasl';
@@ -17,6 +17,7 @@ export type VerifiedToken = AcceptedToken & { readonly claims: Readonly<Record<s
 export class KeysUnavailable extends TokenRefused {}
 
 const FETCH_TIMEOUT_MS = 10_000;
+const MAX_KEY_SET_BYTES = 8 * 1024 * 1024;
 const NO_KEYS = 'the keys that verify tokens are not available';
 
 export function tokenValidator(platform: Platform, rules: TokenRules): TokenValidator {
@@ -134,6 +135,7 @@ class FileKeys implements IssuerKeys {
 class RemoteKeys implements IssuerKeys {
   readonly #platform: Platform;
   readonly #rules: SignedTokenRules;
+  readonly #http = httpClient({ fetch: fetchAfterLookup, timeoutMs: FETCH_TIMEOUT_MS, maxResponseBytes: MAX_KEY_SET_BYTES });
   #keys: JWTVerifyGetKey | null = null;
   #fetching: Promise<JWTVerifyGetKey> | null = null;
   #fetchedMs = 0;
@@ -179,7 +181,7 @@ class RemoteKeys implements IssuerKeys {
     const { jwksUrl, retryBackoffMs, retryBackoffMaxMs } = this.#rules;
     this.#triedMs = clock.monotonic();
     try {
-      const response = await fetchAfterLookup(jwksUrl, { signal: AbortSignal.timeout(FETCH_TIMEOUT_MS) });
+      const response = await this.#http.fetch(jwksUrl);
       if (!response.ok) throw new Error(`status ${response.status}`);
       this.#keys = createLocalJWKSet((await response.json()) as JSONWebKeySet);
       this.#fetchedMs = clock.monotonic();
@@ -187,9 +189,7 @@ class RemoteKeys implements IssuerKeys {
       return this.#keys;
     } catch (error) {
       this.#backoffMs = backoffMs(++this.#failures, retryBackoffMs, retryBackoffMaxMs);
-      const { cause, message } = error as Error;
-      const reason = cause instanceof Error ? cause.message : message;
-      logger.warn(`cannot fetch the keys that verify tokens from ${jwksUrl}: ${reason}`);
+      logger.warn(`cannot fetch the keys that verify tokens from ${jwksUrl}: ${(error as Error).message}`);
       throw new KeysUnavailable(NO_KEYS, { cause: error });
     }
   }

@@ -55,6 +55,23 @@ test('fetches a token with client ID and secret, and renews it after 80 % of its
   expect(await source.token()).not.toEqual(first);
 });
 
+test.each([
+  [100, 1],
+  ['100', 1],
+  [undefined, 2],
+  ['soon', 2],
+])('keeps an opaque token with expires_in=%j for 80 %% of that time', async (lifetime, count) => {
+  respond = () => Response.json({ access_token: 'opaque', expires_in: lifetime });
+  const source = new TokenSource(login, platform);
+  await source.token();
+  clock.nowMs += 79_000;
+  await source.token();
+  expect(requests).toHaveLength(count);
+  clock.nowMs += 1000;
+  await source.token();
+  expect(requests).toHaveLength(count + 1);
+});
+
 test('repeats requests that can succeed later', async () => {
   const responses = [() => new Response('busy', { status: 503 }), () => Promise.reject(new TypeError('fetch failed')), () => token(100)];
   respond = () => responses.shift()!() as Response;

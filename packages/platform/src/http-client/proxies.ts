@@ -1,0 +1,36 @@
+/** Chooses the proxy for a URL. The variables and the switch NODE_USE_ENV_PROXY are those of Node.js 24, and work here in every version. */
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** @throws TypeError that never has the text, because it can contain a password */
+export function proxyUrl(name: string, text: string): URL {
+  const whole = typeof text === 'string' && !text.includes('://') ? `http://${text}` : text;
+  if (typeof whole !== 'string' || !URL.canParse(whole) || !/^https?:/i.test(whole))
+    throw new TypeError(`${name}: expected a URL such as http://proxy.example:3128`);
+  return new URL(whole);
+}
+
+/** The name of the variable that has a proxy for this URL, or null. */
+export function proxyVariable(url: URL, environment: Environment): string | null {
+  const lowerCase = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';
+  const name = [lowerCase, lowerCase.toUpperCase()].find((candidate) => (environment[candidate] ?? '') !== '');
+  const exceptions = (environment['no_proxy'] ?? environment['NO_PROXY'] ?? '').toLowerCase().split(/[\s,]+/);
+  return name === undefined || exceptions.some((entry) => matches(url, entry)) ? null : name;
+}
+
+export function portOf(url: URL): number {
+  if (url.port !== '') return Number(url.port);
+  return url.protocol === 'https:' ? 443 : 80;
+}
+
+/** The host name or address, without the brackets of IPv6. */
+export function hostOf(url: URL): string {
+  return url.hostname.replaceAll(/[[\]]/g, '');
+}
+
+/** An entry is `*`, or a host with an optional port. A name also stands for its subdomains. */
+function matches(url: URL, entry: string): boolean {
+  if (entry === '*') return true;
+  const name = entry.replace(/^\*?\./, '');
+  const forms = [hostOf(url), url.hostname, `${url.hostname}:${portOf(url)}`];
+  return name !== '' && forms.some((form) => form === name || form.endsWith(`.${name}`));
+}
