@@ -1,4 +1,4 @@
-/** Three nodes of 0.3 become nodes of this release, one at a time, while transactions and groups of both protocols continue. */
+/** Three nodes of the last release become nodes of this release, one at a time, while transactions and groups of both protocols continue. */
 import { execFileSync } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
@@ -10,22 +10,22 @@ import { titled } from '../compatibility/foreign-programs.js';
 import { testDirectory } from '../connect/worker-process.js';
 import { seeds } from '../settings/seeds.js';
 import { topicContents } from './contents.js';
-import { bundleEarlierBroker, missingCommit } from './earlier-broker.js';
+import { earlierBroker, LAST_RELEASE, missingCommit } from './earlier-release.js';
 import { addressesOf, nodeStarter } from './installation.js';
 import { currentProgram, packages } from './opened-archive.js';
 
-const PREVIOUS_RELEASE = 'db212a05';
 const partitions = [0, 1, 2];
 const protocols = ['classic', 'consumer'] as const;
-const missing = missingCommit(PREVIOUS_RELEASE);
+const missing = missingCommit(LAST_RELEASE);
 
 test.skipIf(missing !== null).each(seeds({ short: 1, full: 6 }))(
   titled('copies each committed record once, seed %i', missing),
   async (seed) => {
     const random = seededRandom(seed);
-    const [earlier, current] = [bundleEarlierBroker(PREVIOUS_RELEASE), currentProgram('millrace-broker')];
-    onTestFinished(() => earlier.remove());
-    expect(execFileSync(process.execPath, [earlier.path, '--version'], { encoding: 'utf8' })).toContain('0.1.0');
+    const [earlier, current] = [earlierBroker(LAST_RELEASE), currentProgram('millrace-broker')];
+    expect(execFileSync(process.execPath, [earlier.path, '--version'], { encoding: 'utf8' })).toContain(
+      `Millrace ${LAST_RELEASE.version}.`,
+    );
     const start = await nodeStarter(testDirectory(), { nodes: 3, isComplete: true });
     const nodes = await Promise.all([1, 2, 3].map((id) => start(earlier, id)));
     onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.kill()))));

@@ -4,6 +4,7 @@ import { nodePlatform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
 import { archiveNames } from './archive.js';
 import { DAY_MS, openArchive, packages } from './opened-archive.js';
+import { startStores, STORE_EVENTS, storeEvent } from './processor-stores.js';
 import { events, EVENTS_IN_HALF, startOperators } from './stateful-operators.js';
 
 describe.each(archiveNames(/-streams-/))('%s', (archive) => {
@@ -18,6 +19,17 @@ describe.each(archiveNames(/-streams-/))('%s', (archive) => {
     const rebuilt = await continueOn(archive, { platform: { ...platform, clock } });
     expect(rebuilt).toEqual(expect.arrayContaining(['totals', 'hopping', 'sliding', 'sessions', 'prices', 'foreign']));
   });
+});
+
+test.each(archiveNames(/-stores-/))('%s has the stores of a processor, with and without changelogs', async (archive) => {
+  const { stored, servers, directory } = await openArchive(archive);
+  const { app, contents, restoredFrom } = await startStores(packages, servers, directory);
+  onTestFinished(() => app.close());
+  await expect.poll(contents).toEqual(stored.contents);
+  expect(restoredFrom).not.toContain(0);
+  await using writer = new Producer({ bootstrapServers: servers, logLevel: 'silent' });
+  await writer.send({ topic: 'events', ...storeEvent(STORE_EVENTS, stored.endMs) });
+  await expect.poll(contents).toEqual(stored.atEnd);
 });
 
 /** Returns the stores that were read from the start of their changelogs. */

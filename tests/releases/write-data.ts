@@ -1,10 +1,10 @@
 /**
- * Lets a release write the files of data/. Build that commit in a clone of its own, then:
+ * Lets a release write the files of data/. Build its commit in a directory of its own, then:
  *
- *     node --import tsx tests/releases/write-data.ts <clone> <node|cluster|processes|streams> <stopped|killed>
- *     node --import tsx tests/releases/write-data.ts <clone> <mysql|mariadb|mongodb> stopped
+ *     node --import tsx tests/releases/write-data.ts <directory> <commit> <node|cluster|processes|streams|stores|damage> <stopped|killed>
+ *     node --import tsx tests/releases/write-data.ts <directory> <commit> <mysql|mariadb|mongodb> stopped
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,6 +14,7 @@ import { pathToFileURL } from 'node:url';
 import { readFiles, writeArchive } from './archive.js';
 import { CAPTURED_TOPIC, startDatabase } from './captured-databases.js';
 import { clusterContents, connectContents, registryContents, topicContents } from './contents.js';
+import { DAMAGED_OFFSET, DAMAGED_TOPICS, damageLog, lastStableOffset, logDamage, writeIntactRecords } from './damaged-logs.js';
 import {
   addressesOf,
   call,
@@ -25,9 +26,10 @@ import {
   startStreams,
   startWorker,
 } from './installation.js';
+import { startStores, STORE_EVENTS, storeEvent } from './processor-stores.js';
 import { events, EVENTS_IN_HALF, startOperators } from './stateful-operators.js';
 
-const [clone = '', kind, end] = process.argv.slice(2);
+const [clone = '', commit = '', kind, end] = process.argv.slice(2);
 const entryOf = (name: string): string => join(clone, name.startsWith('connect-') ? 'connectors' : 'packages', name, 'dist/index.js');
 const load = async (name: string) => (existsSync(entryOf(name)) ? import(pathToFileURL(entryOf(name)).href) : undefined);
 const [admin, consumer, platform, producer, registry, streams, connect] = await Promise.all(
@@ -48,12 +50,19 @@ const filesNow = (): string[] => readdirSync(directory, { recursive: true, encod
 
 const stopNodes = () => Promise.all(nodes.map((node) => (isKilled ? node.kill() : node.stop())));
 
-const isCapture = kind === 'mysql' || kind === 'mariadb' || kind === 'mongodb';
-const written = await (isCapture ? writeCapture(kind) : kind === 'streams' ? writeOperators() : writeCluster());
-const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: clone, encoding: 'utf8' }).trim();
+const written = await write();
 writeArchive(`${commit}-${kind}-${end}.json.gz`, { shape, ...written });
+await Promise.all(nodes.map((node) => node.kill()));
 rmSync(directory, { recursive: true });
 process.exit(0);
+
+function write(): Promise<object> {
+  if (kind === 'mysql' || kind === 'mariadb' || kind === 'mongodb') return writeCapture(kind);
+  if (kind === 'streams') return writeOperators();
+  if (kind === 'stores') return writeStores();
+  if (kind === 'damage') return writeDamage();
+  return writeCluster();
+}
 
 async function writeCluster(): Promise<object> {
   await writeTopics();
@@ -94,6 +103,53 @@ async function writeOperators(): Promise<object> {
   const second = await startOperators(packages, bootstrapServers, directory);
   await feed(events(1, startMs), 2 * EVENTS_IN_HALF, 4_000);
   return { startMs, halfway, atEnd: { stores: second.stores(), results: second.results() }, files };
+}
+
+/** Copies the files, and then records what this release makes of one more event. */
+async function writeStores(): Promise<object> {
+  await create('events', 1);
+  const endMs = Date.now();
+  const writer = new packages.producer.Producer({ bootstrapServers });
+  const feed = async (from: number, to: number): Promise<void> => {
+    for (let number = from; number < to; number++) await writer.send({ topic: 'events', ...storeEvent(number, endMs) });
+    await until(async () => (await client.listConsumerGroupOffsets('stores'))[0]?.offset === to);
+  };
+  const first = await startStores(packages, bootstrapServers, directory);
+  // A store writes to its disk at a commit some seconds after its last write. Only then does a kill leave all of a store without a changelog.
+  await feed(0, STORE_EVENTS - 1);
+  await setTimeout(4_000);
+  await feed(STORE_EVENTS - 1, STORE_EVENTS);
+  await setTimeout(4_000);
+  const contents = first.contents();
+  const killedState = readFiles(directory, (path) => isKilled && path.startsWith('state'));
+  await first.app.close();
+  const files = { ...readFiles(directory), ...killedState };
+  const second = await startStores(packages, bootstrapServers, directory);
+  await feed(STORE_EVENTS, STORE_EVENTS + 1);
+  return { endMs, contents, atEnd: second.contents(), files };
+}
+
+async function writeDamage(): Promise<object> {
+  for (const topic of DAMAGED_TOPICS) await create(topic, 1);
+  await writeIntactRecords(packages, bootstrapServers);
+  await until(async () => (await lastStableOffset(packages, bootstrapServers, 'undecided')) === 5);
+  await nodes[0]!.stop();
+  for (const topic of DAMAGED_TOPICS) damageLog(join(directory, 'node-1', `${topic}-0`));
+  nodes.splice(0, 1, ...(await startNodes(program, directory, shape)));
+  const servers = addressesOf(nodes);
+  const tool = join(clone, 'apps/millrace/dist/millrace.js');
+  await until(async () => (await logDamage(tool, servers)).filter((range) => range.isUnrepairable).length === DAMAGED_TOPICS.length);
+  await logDamage(tool, servers, '--skip', `skipped-0:${DAMAGED_OFFSET}-${DAMAGED_OFFSET}`);
+  const changes = [{ name: 'millrace.log.scrubber.bytes.per.second', value: '0' }];
+  const [altered] = await new packages.admin.Admin({ bootstrapServers: servers }).alterConfigs([{ type: 'broker', name: '', changes }]);
+  if (altered!.error !== null) throw altered!.error;
+  const contents = {
+    damage: await logDamage(tool, servers),
+    skipped: await topicContents(packages, servers, 'skipped'),
+    lastStableOffset: await lastStableOffset(packages, servers, 'undecided'),
+  };
+  await stopNodes();
+  return { ...contents, files: readFiles(directory) };
 }
 
 async function writeCapture(server: Parameters<typeof startDatabase>[0]): Promise<object> {

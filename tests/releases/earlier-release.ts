@@ -1,0 +1,93 @@
+/**
+ * Bundles an earlier release from the history of this repository, once in a run. Its third-party libraries are today's, so tests/package.json
+ * lists those that only an earlier release needs. MILLRACE_RELEASES can name a directory with releases that are built already, such as `0.4/`.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { buildSync } from 'esbuild';
+import type { Program } from '../processes/program.js';
+import { sharedDirectory } from '../settings/run-directory.js';
+
+export interface Release {
+  readonly version: string;
+  readonly commit: string;
+}
+
+/** The releases whose behaviour is compared with today's, oldest first. */
+export const RELEASES: readonly Release[] = [
+  { version: '0.3', commit: 'db212a05' },
+  { version: '0.4', commit: '4be72aa1' },
+];
+export const LAST_RELEASE: Release = RELEASES.at(-1)!;
+
+export interface Libraries {
+  readonly client: typeof import('@millrace/client');
+  readonly serde: typeof import('@millrace/serde');
+  readonly streams: typeof import('@millrace/streams');
+}
+
+const root = join(import.meta.dirname, '../..');
+
+/** Null if the release is available, otherwise what is missing. */
+export function missingCommit(release: Release): string | null {
+  if (builtDirectory(release) !== null) return null;
+  const { status } = spawnSync('git', ['cat-file', '-e', release.commit], { cwd: root });
+  return status === 0 ? null : `missing: the commit ${release.commit} in this clone`;
+}
+
+export function earlierBroker(release: Release): Program {
+  const built = builtDirectory(release);
+  const directory = built === null ? bundleBroker(release) : join(built, 'apps/millrace-broker/dist');
+  return { path: join(directory, 'millrace-broker.js'), remove: () => {} };
+}
+
+/** The libraries of a release, such as '0.4', or of 'today'. Today's are bundled in the same way, so that only the sources differ. */
+export function librariesOf(version: string): Promise<Libraries> {
+  const directory = sharedDirectory(`libraries-${version}`, (outdir) => {
+    const release = RELEASES.find((one) => one.version === version);
+    const sources = release === undefined ? root : (builtDirectory(release) ?? sourcesOf(release));
+    const contents = ['client', 'serde', 'streams'].map((name) => `export * as ${name} from '@millrace/${name}';`).join('\n');
+    buildSync({
+      stdin: { contents, resolveDir: sources },
+      // Vitest leaves files in a directory of this name to Node.js, instead of transforming them.
+      outfile: join(outdir, 'node_modules/libraries.mjs'),
+      bundle: true,
+      format: 'esm',
+      platform: 'node',
+      target: 'node20',
+      conditions: ['@millrace/source'],
+      external: ['fs-native-extensions', 'lmdb'],
+      banner: { js: "import { createRequire as bundleRequire } from 'node:module'; const require = bundleRequire(import.meta.url);" },
+    });
+  });
+  return import(/* @vite-ignore */ pathToFileURL(join(directory, 'node_modules/libraries.mjs')).href);
+}
+
+function bundleBroker(release: Release): string {
+  const sources = sourcesOf(release);
+  return sharedDirectory(`broker-${release.commit}`, (outdir) => {
+    execFileSync(process.execPath, [join(sources, 'scripts/bundle.mjs'), outdir], { cwd: join(sources, 'apps/millrace-broker') });
+  });
+}
+
+function builtDirectory({ version }: Release): string | null {
+  const parent = process.env['MILLRACE_RELEASES'];
+  if (parent === undefined || parent === '') return null;
+  const directory = resolve(parent, version);
+  if (!existsSync(directory)) throw new Error(`MILLRACE_RELEASES=${parent}: expected a built copy of release ${version} in ${directory}`);
+  return directory;
+}
+
+function sourcesOf({ commit }: Release): string {
+  return sharedDirectory(`sources-${commit}`, (directory) => {
+    const paths = ['packages', 'apps/millrace-broker', 'scripts', 'tsconfig.base.json', ':!packages/*/test/*'];
+    execFileSync('git', ['archive', `--output=${directory}/sources.tar`, commit, ...paths], { cwd: root });
+    execFileSync('tar', ['-xf', 'sources.tar'], { cwd: directory });
+    mkdirSync(join(directory, 'node_modules/@millrace'), { recursive: true });
+    // The links are relative, because the directory is renamed when it is complete.
+    for (const name of readdirSync(join(directory, 'packages')))
+      symlinkSync(join('../../packages', name), join(directory, 'node_modules/@millrace', name));
+  });
+}
