@@ -1,7 +1,8 @@
 /** `npm run bench -- [name] [option …]`: installs and builds what a benchmark measures, and runs it. Without a name it measures the broker. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildPackages, installPackages, npm, root } from './prepare.mjs';
+import { buildPackages } from './build-packages.mjs';
+import { installPackages, npm, root } from './prepare.mjs';
 import { buildProgram } from './programs.mjs';
 
 /** These measure the built libraries, as users run them. The others run libraries from their sources. */

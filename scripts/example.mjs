@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installPackages, root } from './prepare.mjs';
+import { installPackages, installToRun, root } from './prepare.mjs';
 
 const examples = join(root, 'examples');
 const [name = ''] = process.argv.slice(2);
@@ -17,7 +17,8 @@ const imported = [...source.matchAll(/from '@millrace\/([\w-]+)/g)].map(
   ([, one]) => `${one.startsWith('connect-') ? 'connectors' : 'packages'}/${one}`,
 );
 // The driver of SQLite is a development dependency, because its package contains a copy. So is kafkajs.
-await installPackages(imported.includes('connectors/connect-sqlite') || source.includes("from 'kafkajs'") ? null : imported);
+if (imported.includes('connectors/connect-sqlite') || source.includes("from 'kafkajs'")) await installPackages();
+else await installToRun(imported);
 // Loads esbuild, which may be installed only now.
 const { bundleProgram } = await import('./bundle.mjs');
 // Inside node_modules, so that the program finds the packages that are not in the bundle.

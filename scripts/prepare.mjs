@@ -2,37 +2,50 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { packagesOf, selectedPackages } from './lock-file.mjs';
 
 export const root = join(import.meta.dirname, '..');
 
-/**
- * Installs the packages that are missing: all, or those that the workspaces need at run time. Packages that are installed already stay,
- * because a running broker may still load modules from them.
- */
-export async function installPackages(workspaces = null) {
-  const wanted = packagesOf(join(root, 'package-lock.json'));
-  const installed = packagesOf(join(root, 'node_modules/.package-lock.json'));
-  const needed = workspaces === null ? Object.keys(wanted).filter((path) => isPackage(wanted, path)) : dependenciesOf(workspaces, wanted);
-  const missing = needed.filter((path) => installed[path]?.version !== wanted[path].version);
-  if (missing.length === 0) return;
-  // Without this, an update of a complete installation would remove its development tools.
-  const hasTools = Object.entries(wanted).some(([path, entry]) => entry.dev === true && path in installed);
-  const size = workspaces === null ? 'up to 200 MB to download, half a minute or more' : 'up to 25 MB to download, about 10 seconds';
-  const command = existsSync(join(root, 'node_modules')) ? ['install', '--no-save'] : ['ci'];
-  const part =
-    workspaces === null || hasTools
-      ? ['--include=dev']
-      : ['--omit=dev', '--include-workspace-root', ...workspaces.map((one) => `--workspace=${one}`)];
-  await timed(`Installing ${missing.length} packages (${size})`, () =>
-    npm([...command, ...part, '--no-audit', '--no-fund', '--loglevel=error']),
-  );
+/** Installs the packages of all workspaces, the development tools included, unless they are installed. */
+export function installPackages() {
+  return install(null);
 }
 
-/** Compiles the workspaces with these names and all that they need. Without names it compiles everything. */
-export async function buildPackages(names) {
-  await installPackages();
-  const filters = names.map((name) => `--filter=${name}...`);
-  await timed('Building the packages', () => npm(['run', '-s', 'build', '--', '--output-logs=errors-only', ...filters]));
+/** Installs what the workspaces at these paths need at run time, and the bundler. */
+export function installToRun(workspaces) {
+  return install({ workspaces, tools: ['esbuild'], isWithDev: false });
+}
+
+/** Installs what it takes to compile and pack the workspaces at these paths. */
+export function installToBuild(workspaces) {
+  return install({ workspaces, tools: ['@types/node', 'esbuild', 'ts-morph', 'turbo', 'typescript'], isWithDev: true });
+}
+
+/** Other packages stay installed, because a running broker may still load modules from them. */
+async function install(part) {
+  const wanted = packagesOf(join(root, 'package-lock.json'));
+  const installed = packagesOf(join(root, 'node_modules/.package-lock.json'));
+  const missingOf = (selection) =>
+    selectedPackages(wanted, selection).filter((path) => !(path in installed) || installed[path].version !== wanted[path].version);
+  // npm may leave out an optional package, which must not cause an installation at each start.
+  if (missingOf(part).every((path) => wanted[path].optional === true)) return;
+  // Updating only a part of a complete installation would remove development tools.
+  const selection = 'node_modules/vitest' in installed ? null : part;
+  const command = selection === null && !existsSync(join(root, 'node_modules')) ? ['ci'] : ['install', '--no-save'];
+  // No package needs its install script, and npm 12 warns of each one that it blocks.
+  const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
+  await timed(`Installing ${missingOf(selection).length} packages`, () => npm([...command, ...flags, ...selectionFlags(selection)]));
+}
+
+function selectionFlags(selection) {
+  if (selection === null) return ['--include=dev'];
+  const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  return [
+    selection.isWithDev ? '--include=dev' : '--omit=dev',
+    ...selection.workspaces.map((path) => `--workspace=${path}`),
+    // npm installs either all development tools of the root or none, so these are added by name.
+    ...selection.tools.map((name) => `${name}@${devDependencies[name]}`),
+  ];
 }
 
 /** Prints what is done, and how long it took. */
@@ -41,38 +54,6 @@ export async function timed(what, work) {
   process.stdout.write(`${what} …\n`);
   await work();
   process.stdout.write(`  done in ${((performance.now() - startMs) / 1000).toFixed(1)} s\n`);
-}
-
-/** The packages of a lock file by their path; none if there is no file. */
-function packagesOf(lockFile) {
-  return existsSync(lockFile) ? JSON.parse(readFileSync(lockFile, 'utf8')).packages : {};
-}
-
-function isPackage(packages, path) {
-  const { link, optional, devOptional } = packages[path];
-  // Optional packages are mostly binaries for other platforms.
-  return path.includes('node_modules/') && link !== true && optional !== true && devOptional !== true;
-}
-
-/** The packages that the workspaces and the root need at run time. */
-function dependenciesOf(workspaces, packages) {
-  const paths = new Set(['', ...workspaces]);
-  // Grows while it is read.
-  for (const path of paths) {
-    const { link, resolved, dependencies = {} } = packages[path];
-    if (link === true) paths.add(resolved);
-    else for (const name of Object.keys(dependencies)) paths.add(find(name, path, packages));
-  }
-  return [...paths].filter((path) => isPackage(packages, path));
-}
-
-/** Looks for a dependency as Node does: in the node_modules of the directory itself, then of those above. */
-function find(name, from, packages) {
-  for (let directory = from; ; directory = directory.replace(/(^|\/)[^/]*$/, '')) {
-    const path = `${directory}/node_modules/${name}`.replace(/^\//, '');
-    if (path in packages) return path;
-    if (directory === '') throw new Error(`package-lock.json has no package ${name} for ${from}`);
-  }
 }
 
 /** The program and the arguments that run npm. On Windows `npm` is a batch file, which needs a shell, and a shell would split paths at spaces. */

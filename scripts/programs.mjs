@@ -1,7 +1,8 @@
 /** Builds the programs of apps/ on demand, without type checks and without the development tools. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildPackages, installPackages, root, timed } from './prepare.mjs';
+import { buildPackages } from './build-packages.mjs';
+import { installPackages, installToRun, root, timed } from './prepare.mjs';
 
 /** Installs what the program needs, and bundles it if its sources have changed. */
 export async function buildProgram(name, title = name) {
@@ -9,7 +10,8 @@ export async function buildProgram(name, title = name) {
   if (name === 'create-millrace-connector') return buildPackages([name]);
   const app = join(root, 'apps', name);
   // The SQLite driver of Connect is a development dependency, because its package contains a copy.
-  await installPackages(name === 'millrace-connect' ? null : [`apps/${name}`, ...(name === 'millrace' ? ['apps/console'] : [])]);
+  if (name === 'millrace-connect') await installPackages();
+  else await installToRun([`apps/${name}`]);
   if (!isOutdated(join(app, `dist/${name}.js`))) return;
   // Loads esbuild, which is installed only now.
   const [{ bundle }, { bundlePages }] = await Promise.all([import('./bundle.mjs'), import('./bundle-pages.mjs')]);

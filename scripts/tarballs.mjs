@@ -2,9 +2,10 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { buildPackages } from './build-packages.mjs';
 import { lighten } from './light-packages.mjs';
 import { replaceLinks } from './markdown-links.mjs';
-import { buildPackages, root, timed } from './prepare.mjs';
+import { root, timed } from './prepare.mjs';
 import { publishedPackages, withDependencies } from './published-packages.mjs';
 import { publishedFiles, writeTarball } from './tar-file.mjs';
 
@@ -17,7 +18,7 @@ export async function pack(directory, { repository, isThin = false, isForRegistr
   const packages = names.length === 0 ? all : withDependencies(names, all);
   const light = withDependencies(['@millrace/client'], all);
   mkdirSync(directory, { recursive: true });
-  await buildPackages(names);
+  await buildPackages(packages.map(({ manifest }) => manifest.name));
   const isWanted = ({ manifest }) => isThin || names.length === 0 || names.includes(manifest.name);
   const nameOf = ({ name }) => (isNamedKafkajs && name === '@millrace/kafkajs' ? 'kafkajs' : name);
   const scratch = mkdtempSync(join(tmpdir(), 'millrace-pack-'));
