@@ -175,7 +175,9 @@ describe('a fresh clone', { timeout: 1_800_000 }, () => {
       clone,
     );
     expect(second.code).toBe(1);
-    expect(second.err).toMatch(/^Cannot open listener PLAINTEXT on 127\.0\.0\.1:\d+: address already in use \(EADDRINUSE\)$/m);
+    expect(second.err).toMatch(
+      /^Cannot open listener PLAINTEXT on 127\.0\.0\.1:\d+: address already in use \(EADDRINUSE\)\. .* npm start -- --port 9192$/m,
+    );
     const locked = await run('npm', startArgs(data), clone);
     expect(locked).toMatchObject({
       code: 1,

@@ -59,7 +59,7 @@ export const startTool: Tool = {
       signal: stopping.signal,
     }).catch((error: unknown) => {
       if (error instanceof StartCancelledError) return null;
-      throw error;
+      throw withPortAdvice(error, flags.port);
     });
     if (broker === null) return 0;
     try {
@@ -71,6 +71,12 @@ export const startTool: Tool = {
   },
   commands: (io) => ({ '': startCommand(io) }),
 };
+
+/** The broker's own error cannot name the flag, because other programs start brokers too. */
+function withPortAdvice(error: unknown, port: number): unknown {
+  if (!(error instanceof Error) || !error.message.endsWith(`:${port}: address already in use (EADDRINUSE)`)) return error;
+  return new ToolError(`${error.message}. Choose another port with --port, such as: npm start -- --port 9192`);
+}
 
 /** Runs a process for each node, and the schema registry in this one. */
 async function runCluster(flags: StartFlags & { nodes: number }, io: ToolIo): Promise<number> {
