@@ -5,7 +5,6 @@
 import { appendFileSync } from 'node:fs';
 
 const progressEveryMs = 15_000;
-const slowFileMs = 45_000;
 
 export default class ResultsReporter {
   #passed = 0;
@@ -40,7 +39,8 @@ export default class ResultsReporter {
 
   onTestModuleEnd(module) {
     if (module.errors().length > 0) this.#fail(module.relativeModuleId, module.errors());
-    write({ file: module.relativeModuleId, isRunning: false });
+    const { setupDuration, collectDuration, duration } = module.diagnostic();
+    write({ file: module.relativeModuleId, isRunning: false, durationMs: setupDuration + collectDuration + duration });
     this.#files++;
     if (performance.now() - this.#printedMs < progressEveryMs) return;
     this.#printedMs = performance.now();
@@ -60,10 +60,6 @@ export default class ResultsReporter {
       }
     }
     for (const error of unhandledErrors) this.#fail('error outside of any test', [error]);
-    for (const module of modules) {
-      const { duration } = module.diagnostic();
-      if (duration > slowFileMs) console.log(`slow: ${module.relativeModuleId} took ${Math.round(duration / 1000)} s`);
-    }
   }
 
   #fail(name, errors = []) {

@@ -11,6 +11,7 @@ import { installPackages, root, timed } from './prepare.mjs';
 import { readArguments, usage } from './test-arguments.mjs';
 
 const VITEST = 'node_modules/vitest/vitest.mjs';
+const SLOWEST_FILES = 20;
 
 let settings;
 try {
@@ -76,11 +77,18 @@ async function test() {
       message: `exited with ${end.code ?? end.signal}${lines.length === 0 ? ' before any test ran: check the filter, or see --help' : ''}`,
     });
   }
+  printSlowest(results.filter(({ durationMs }) => durationMs !== undefined));
   report({
     passed: results.filter(({ passed }) => passed === 1).length,
     failures,
     skipped: results.filter(({ skipped }) => skipped !== undefined).map(({ skipped, reason }) => ({ name: skipped, reason })),
   });
+}
+
+function printSlowest(files) {
+  const slowest = files.toSorted((left, right) => right.durationMs - left.durationMs).slice(0, SLOWEST_FILES);
+  if (slowest.length > 0) console.log('\nSlowest files:');
+  for (const { file, durationMs } of slowest) console.log(`${(durationMs / 1000).toFixed(1).padStart(7)} s  ${file}`);
 }
 
 /** Prints failures, skipped tests with their reasons and the closing line, and sets the exit code. */
