@@ -16,12 +16,13 @@ Suites: ${suites.join(', ')}
   --full            run the full form: more seeds, rounds and variants
   --seed <n>        the first seed; without --seeds, only this seed runs
   --seeds <n>       the number of seeds or rounds
+  --first-seed <n>  the first seed, with the usual number of seeds
   --days-ahead <n>  move the clock of the tests and their child processes (needs faketime)
   --minutes <n>     stop after this time
 
 Other options go to vitest, such as --project <package> and -t <title>.`;
 
-const numbers = ['minutes', 'seed', 'seeds', 'days-ahead'];
+const numbers = ['minutes', 'seed', 'first-seed', 'seeds', 'days-ahead'];
 const options = Object.fromEntries([
   ...['unit', 'long', 'full', 'watch', 'help'].map((name) => [name, { type: 'boolean', default: false }]),
   ...numbers.map((name) => [name, { type: 'string' }]),
@@ -48,6 +49,7 @@ export function readArguments(args) {
       ...(values.long && { MILLRACE_LONG: '1' }),
       ...(values.full && { MILLRACE_FULL: '1' }),
       ...('seed' in values && { MILLRACE_SEED: values.seed }),
+      ...('first-seed' in values && { MILLRACE_FIRST_SEED: values['first-seed'] }),
       ...('seeds' in values && { MILLRACE_SEEDS: values.seeds }),
       ...('days-ahead' in values && clockAhead(values['days-ahead'])),
     },

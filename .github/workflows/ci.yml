@@ -1,4 +1,4 @@
-# Runs the steps of .ci/run as parallel jobs. The nightly run has the full forms, and the tests with the clock ahead.
+# Runs the steps of .ci/run as parallel jobs. The nightly run has the full forms with new seeds, and the tests with the clock ahead.
 name: CI
 
 on:
@@ -79,5 +79,11 @@ jobs:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm install --global "$(node -p "require('./package.json').packageManager")"
-      - run: .ci/install
+      - run: .ci/install ${{ matrix.suite }}
+      - name: Choose the seeds of this night
+        if: github.event_name == 'schedule'
+        run: |
+          seed=$(.ci/nightly-seed)
+          echo "To repeat this run: npm run test:long -- ${{ matrix.suite }} --full --first-seed $seed" | tee -a "$GITHUB_STEP_SUMMARY"
+          echo "MILLRACE_FIRST_SEED=$seed" >>"$GITHUB_ENV"
       - run: npm run test:long -- ${{ matrix.suite }} ${{ (github.event_name == 'schedule' || inputs.full) && '--full' || '' }}

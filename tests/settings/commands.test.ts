@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
 // @boundaries-ignore The scripts are not a package.
+import { workspacesToBuild } from '../../scripts/build-packages.mjs';
+// @boundaries-ignore The scripts are not a package.
 import { root } from '../../scripts/prepare.mjs';
 // @boundaries-ignore The scripts are not a package.
 import { readArguments } from '../../scripts/test-arguments.mjs';
@@ -24,12 +26,17 @@ test.each([
   [['--seed', '0'], [0]],
   [['--seeds=1', '--full'], [5]],
   [
+    ['--first-seed=90', '--full'],
+    [90, 91, 92],
+  ],
+  [['--first-seed=90', '--seed=3'], [3]],
+  [
     ['--seed=9', '--seeds', '2'],
     [9, 10],
   ],
 ])('%j selects the seeds %j', (args, expected) => {
   const { environment, vitestArguments } = readArguments(args);
-  for (const name of ['MILLRACE_SEED', 'MILLRACE_SEEDS', 'MILLRACE_FULL']) vi.stubEnv(name, environment[name]);
+  for (const name of ['MILLRACE_SEED', 'MILLRACE_FIRST_SEED', 'MILLRACE_SEEDS', 'MILLRACE_FULL']) vi.stubEnv(name, environment[name]);
   expect(seeds({ first: 5, short: 2, full: 3 })).toEqual(expected);
   expect(vitestArguments).toEqual([]);
 });
@@ -40,4 +47,33 @@ test('rejects a count that is not a number', () => {
 
 test('test:unit runs any short test that is named, without a build', () => {
   expect(readArguments(['--unit', 'apis/produce'])).toMatchObject({ builds: false, vitestArguments: ['apis/produce'] });
+});
+
+test.skipIf(process.platform !== 'linux')('each suite installs only its own programs (needs Linux)', () => {
+  const programsOf = (...names: string[]) => execFileSync(`${root}/.ci/install`, ['--list', ...names], { encoding: 'utf8' });
+  expect(programsOf('simulation')).toBe('curl openssl procps\n');
+  expect(programsOf('crash')).toBe('curl iproute2 jars:kafka kcat openssl procps prometheus\n');
+  expect(programsOf(...suites)).toBe(programsOf());
+});
+
+test.skipIf(process.platform !== 'linux')('each night has its own first seed (needs Linux)', () => {
+  const seedOf = (date: string) => execFileSync(`${root}/.ci/nightly-seed`, [date], { encoding: 'utf8' });
+  expect(['2030-01-01 00:00', '2030-01-01 23:59', '2030-01-02'].map(seedOf)).toEqual(['219150000\n', '219150000\n', '219160000\n']);
+});
+
+test('packing a client builds only the packages that it imports', () => {
+  const shared = [
+    'admin',
+    'config',
+    'consumer',
+    'key-stores',
+    'network-client',
+    'platform',
+    'producer',
+    'protocol',
+    'serialization',
+    'text',
+  ];
+  for (const name of ['client', 'kafkajs'])
+    expect(new Set(workspacesToBuild([`@millrace/${name}`]))).toEqual(new Set([name, ...shared].map((one) => `packages/${one}`)));
 });

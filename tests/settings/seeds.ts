@@ -1,6 +1,7 @@
 /**
  * How much a test does. `npm test` and `npm run test:long` set these variables from `--seed`, `--seeds` and `--full`, and vitest can be
  * given them directly: MILLRACE_SEED is the first seed, MILLRACE_SEEDS the number of seeds, and MILLRACE_FULL=1 selects the full form.
+ * MILLRACE_FIRST_SEED (`--first-seed`) changes the first seed and keeps each test's number of seeds.
  */
 
 /** Chooses between the short form of a test, which CI runs, and its full form. */
@@ -10,7 +11,7 @@ export function byForm<T>({ short, full }: { short: T; full: T }): T {
 
 /** The seed of a test that draws all its cases from one. */
 export function firstSeed(byDefault = 1): number {
-  return wholeNumber('MILLRACE_SEED', 0) ?? byDefault;
+  return wholeNumber('MILLRACE_SEED', 0) ?? wholeNumber('MILLRACE_FIRST_SEED', 0) ?? byDefault;
 }
 
 /** The number of cases or rounds of a test that draws them from one seed. */
