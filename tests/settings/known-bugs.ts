@@ -1,0 +1,40 @@
+/** Compares the section "Known bugs" of docs/limitations.md with the tests and seeds that are expected to fail. */
+
+export interface ExpectedFailures {
+  /** The text of each test file, by its path. */
+  readonly sources: ReadonlyMap<string, string>;
+  readonly seeds: readonly { readonly job: string; readonly seed: number }[];
+}
+
+const anyExpectedFailure = /\b(?:test|it|describe)(?:\.\w+)*\.fails\b|\b(?:test|it|describe)\(.*\bfails: true/g;
+const withPlainTitle = /\b(?:test|it)\.fails\(\s*(['"])((?:(?!\1).)+)\1/g;
+const references = /Test: `[^`]+` in `[^`]+`|Seed: `[^`]+`/g;
+
+/** Returns one message for each entry without a failing test, and for each failing test without an entry. */
+export function knownBugProblems(page: string, { sources, seeds }: ExpectedFailures): string[] {
+  const section = /^## Known bugs\n([^]*?)(?=^## |(?![^]))/m.exec(page)?.[1];
+  if (section === undefined) return ['the page has no section "Known bugs"'];
+  const problems: string[] = [];
+  const expected = seeds.map(({ job, seed }) => `Seed: \`npm run simulate -- 1 ${seed} ${job}\``);
+  for (const [path, source] of sources) {
+    const titles = [...source.matchAll(withPlainTitle)].map((match) => match[2]);
+    if ([...source.matchAll(anyExpectedFailure)].length > titles.length)
+      problems.push(`${path}: write an expected failure as test.fails('a plain title', …)`);
+    for (const title of titles) expected.push(`Test: \`${title}\` in \`${path}\``);
+  }
+  const listed: string[] = [];
+  for (const entry of entriesOf(section)) {
+    const named = entry.match(references) ?? [];
+    if (named.length === 0) problems.push(`this entry names no test or seed: ${entry}`);
+    listed.push(...named);
+  }
+  for (const one of listed) if (!expected.includes(one)) problems.push(`listed, but not expected to fail: ${one}`);
+  for (const one of expected) if (!listed.includes(one)) problems.push(`expected to fail, but not listed: ${one}`);
+  return problems;
+}
+
+/** The items of the section's list, each on one line. */
+function entriesOf(section: string): string[] {
+  const items = section.split(/^- /m).slice(1);
+  return items.map((item) => item.trim().replaceAll(/\s+/g, ' '));
+}
