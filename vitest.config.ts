@@ -21,9 +21,7 @@ const directories = new Map([
 const isolated = [
   'packages/platform/test/{node-locks,node-only,thread-pool,descriptors,sendfile}.test.ts',
   'packages/protocol/test/compression.test.ts',
-  'packages/broker/test/network/password-guesses.test.ts',
-  'tests/compatibility/{associations,platformatic,serdes,streams-group}.test.ts',
-  'tests/end-to-end/{client-metrics,cloud-guides,open-telemetry,trace-channels,zstd-on-demand}.test.ts',
+  'tests/end-to-end/{client-metrics,open-telemetry,zstd-on-demand}.test.ts',
 ];
 
 const filesIn = (directory: string): string => `${directory}/**/*.${long ? 'long.' : ''}test.ts`;
@@ -66,7 +64,7 @@ function projects(): ReturnType<typeof project>[] {
 }
 
 /** These take longest. The seeds run in the background of all other long tests, with a low priority, so that no core is idle. */
-const startFirst = /simulation\/seeds\.long|fresh-clone\.long/;
+const startFirst = /simulation\/seeds\.long|fresh-clone\.long|four-jobs/;
 
 /** Files run in the order of their paths, so that a run does not depend on the durations of the last one. */
 class ByPath extends BaseSequencer {

@@ -42,7 +42,8 @@ export function readArguments(args) {
   return {
     help: values.help,
     watch: values.watch,
-    builds: !values.unit && !values.watch,
+    // Short tests run on the sources. Some long ones start the built programs.
+    builds: values.long && !values.watch,
     limitMinutes: Number(values.minutes ?? (values.full || 'seeds' in values ? 720 : values.long ? 90 : 30)),
     vitestArguments: [...byDefault, ...others.flatMap((one) => (values.long && suites.includes(one) ? filesOfSuite(one) : [one]))],
     environment: {

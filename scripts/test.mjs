@@ -1,5 +1,5 @@
 /**
- * `npm test`, `npm run test:unit` and `npm run test:long`: installs what is missing, builds, and runs vitest for a limited time.
+ * `npm test`, `npm run test:unit` and `npm run test:long`: installs what is missing, builds for the long tests, and runs vitest for a limited time.
  * The last line is `N passed, N failed, N skipped`; the exit code is 0
  * only if something passed and nothing failed.
  */

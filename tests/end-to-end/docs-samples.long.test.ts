@@ -194,7 +194,7 @@ test('a test runs each block of TypeScript or JavaScript', () => {
     ...pages.flatMap((page) => blocksOf(page).filter(({ language, code }) => ['js', 'ts'].includes(language) && !code.startsWith(' '))),
     ...fragments.map(({ page, has }) => blockWith(page, has)),
     ...sessions(),
-    // In cloud-guides.test.ts.
+    // In cloud-guides.long.test.ts.
     ...['amazon-msk', 'aws-lambda', 'azure-event-hubs', 'confluent-cloud'].flatMap((name) =>
       blocksOf(`docs/guides/${name}.md`).filter(isProgram),
     ),

@@ -45,6 +45,10 @@ test('rejects a count that is not a number', () => {
   expect(() => readArguments(['--seeds', 'many'])).toThrow('--seeds many: expected a whole number');
 });
 
+test('only the long tests need a build', () => {
+  expect([[], ['--long']].map((args) => readArguments(args).builds)).toEqual([false, true]);
+});
+
 test('test:unit runs any short test that is named, without a build', () => {
   expect(readArguments(['--unit', 'apis/produce'])).toMatchObject({ builds: false, vitestArguments: ['apis/produce'] });
 });

@@ -12,6 +12,15 @@ test.each(troubles.flatMap((trouble) => seeds.map((seed) => [trouble, seed] as c
   (trouble, seed) => runTrouble(seed, trouble),
 );
 
+test.each(troubles.map((trouble, index) => [trouble, index] as const))(
+  'the group processes the whole log despite %s: seed %i',
+  (trouble, seed) => runTrouble(seed, trouble),
+);
+
+test('the simulation finds clients that keep idle connections', async () => {
+  await expect(runTrouble(1, 'dropped connections', { connectionsMaxIdleMs: -1 })).rejects.toThrow('requests timed out');
+});
+
 test('the simulation finds a consumer that trusts its position across leader epochs', async () => {
   const { remove } = replaced(
     SupportedVersions.prototype,

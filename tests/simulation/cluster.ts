@@ -47,7 +47,7 @@ const MAX_EVENTS = 1_500_000;
 
 /** The command that repeats a failure. */
 export function clusterCommand(seed: number): string {
-  return `MILLRACE_SEED=${seed} npx vitest run --project tests simulation/cluster.test.ts`;
+  return `npm run simulate -- 1 ${seed} clusters`;
 }
 
 /** The shape depends on the seed. Most have three nodes, because they are the fastest. */

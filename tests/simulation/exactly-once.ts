@@ -46,7 +46,7 @@ const STEP_MS = 250;
 const workerIds = ['worker-1', 'worker-2'];
 
 /** The command that repeats a failure. */
-const commandFor = (seed: number): string => `MILLRACE_SEED=${seed} npx vitest run --project tests simulation/exactly-once.test.ts`;
+const commandFor = (seed: number): string => `npm run simulate -- 1 ${seed} exactly-once`;
 
 export async function runExactlyOnce(seed: number, options: StoryOptions = {}): Promise<Outcome> {
   await warmUp();

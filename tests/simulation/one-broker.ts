@@ -93,7 +93,7 @@ export async function runOneBroker(seed: number, options: StoryOptions = {}): Pr
 
 /** The command that repeats a failure. */
 export function rerunCommand(seed: number): string {
-  return `MILLRACE_SEED=${seed} npx vitest run --project tests simulation/one-broker.test.ts`;
+  return `npm run simulate -- 1 ${seed} one-broker`;
 }
 
 class Story {

@@ -22,35 +22,44 @@ beforeAll(async () => {
 });
 afterAll(() => processes?.stop());
 
-/** Runs all seeds, also after a failure, so that the test names each one that fails. The known bugs have tests of their own below. */
+/** Runs all seeds, also after a failure, so that the test names each one that fails. Known bugs have their own tests below. */
 async function runAll<J extends Job>(job: J, counts: Parameters<typeof seeds>[0]): Promise<ResultOf<J>[]> {
-  const results: ResultOf<J>[] = [];
-  const failures: string[] = [];
   const isKnown = (seed: number): boolean => failingSeeds.some((known) => known.job === job && known.seed === seed);
-  await Promise.all(
-    seeds(counts)
-      .filter((seed) => !isKnown(seed))
-      .map((seed) =>
-        processes.run(job, seed).then(
-          (result) => results.push(result),
-          (error: Error) => failures.push(error.message),
-        ),
-      ),
-  );
-  expect(failures).toEqual([]);
-  return results;
+  const others = seeds(counts).filter((seed) => !isKnown(seed));
+  const outcomes = await Promise.allSettled(others.map((seed) => processes.run(job, seed)));
+  expect(outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? outcome.reason.message : []))).toEqual([]);
+  return outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
+}
+
+/** Each seed must also take its own course, and the same one when it runs again. */
+async function runRepeatable<J extends 'clusters' | 'exactly-once' | 'steady-load' | 'one-broker'>(job: J, short: number) {
+  const outcomes = await runAll(job, { short, full: 1_000 });
+  console.log(totals(outcomes));
+  expect(new Set(outcomes.map(({ traceHash }) => traceHash)).size).toBe(outcomes.length);
+  expect(await processes.run(job, outcomes[0]!.seed)).toEqual(outcomes[0]);
+  return outcomes;
 }
 
 describe('under faults', { timeout: TIMEOUT_MS }, () => {
   test.for([
-    ['a cluster loses, doubles and reorders nothing', 30, 'clusters'],
-    ['each record is processed exactly once', 30, 'exactly-once'],
-    ['a cluster of distant nodes makes progress while the load runs', 6, 'steady-load'],
-    ['one broker keeps its promises', 30, 'one-broker'],
-  ] as const)('%s', async ([, short, job]) => {
-    const outcomes = await runAll(job, { short, full: 1_000 });
-    console.log(totals(outcomes));
-    expect(new Set(outcomes.map(({ traceHash }) => traceHash)).size).toBe(outcomes.length);
+    ['a cluster loses, doubles and reorders nothing', 'clusters'],
+    ['one broker keeps its promises', 'one-broker'],
+  ] as const)('%s', async ([, job]) => {
+    await runRepeatable(job, 30);
+  });
+
+  test('each record is processed exactly once', async () => {
+    const outcomes = await runRepeatable('exactly-once', 30);
+    for (const { acknowledged } of outcomes.slice(0, 11)) expect(acknowledged).toBeGreaterThanOrEqual(60);
+  });
+
+  test('a cluster of distant nodes makes progress while the load runs', async () => {
+    const outcomes = await runRepeatable('steady-load', 6);
+    for (const { acknowledged, commits, starts } of outcomes.slice(0, 6)) {
+      expect(acknowledged).toBeGreaterThan(500);
+      expect(commits).toBeGreaterThan(10);
+      expect(starts).toBeGreaterThanOrEqual(8);
+    }
   });
 
   test('replicas, consumers and backups match the model when the features of storage meet', async () => {
@@ -69,11 +78,15 @@ describe('under faults', { timeout: TIMEOUT_MS }, () => {
   });
 
   test('no partition has two owners in a generation', async () => {
-    for (const { reads } of await runAll('rebalances', { first: 0, short: 12, full: 200 })) expect(reads).toBeGreaterThan(1_000);
+    const outcomes = await runAll('rebalances', { first: 0, short: 12, full: 200 });
+    for (const { reads } of outcomes) expect(reads).toBeGreaterThan(1_000);
+    for (const { generations } of outcomes.slice(0, 4)) expect(generations).toBeGreaterThan(4);
   });
 
   test('share groups lose no record and accept none twice', async () => {
-    for (const { accepted } of await runAll('sharing', { short: 9, full: 200 })) expect(accepted).toBeGreaterThan(1_000);
+    const outcomes = await runAll('sharing', { short: 9, full: 200 });
+    for (const { accepted } of outcomes) expect(accepted).toBeGreaterThan(1_000);
+    for (const { faults } of outcomes.slice(0, 4)) expect(faults).toBeGreaterThan(5);
   });
 });
 
@@ -82,6 +95,7 @@ test(
   { timeout: TIMEOUT_MS },
   async () => {
     const groups = await runAll('quiet-groups', { short: 320, full: 3_000 });
+    for (const group of groups.slice(0, 20)) expect(group.revocations).toBeGreaterThan(0);
     const revocations = groups.reduce((sum, group) => sum + group.revocations, 0);
     expect(revocations).toBeGreaterThan(1_000);
     expect(groups.reduce((sum, group) => sum + group.lateCommits, 0)).toBeLessThan(revocations / 100);

@@ -50,7 +50,7 @@ export async function runSteadyLoad(seed: number, options: StoryOptions = {}): P
   try {
     return await story.run();
   } catch (error) {
-    const command = `MILLRACE_SEED=${seed} npx vitest run --project tests simulation/steady-load.test.ts`;
+    const command = `npm run simulate -- 1 ${seed} steady-load`;
     throw new Error(`${(error as Error).message}\n  ${command}`, { cause: error });
   } finally {
     options.onEnd?.(story.logLines());

@@ -58,7 +58,7 @@ export async function runStreams(seed: number, options: StreamsStoryOptions = {}
   try {
     return await story.run();
   } catch (error) {
-    const command = `MILLRACE_SEED=${seed} npx vitest run --project tests simulation/streams.test.ts`;
+    const command = `npm run simulate -- 1 ${seed} streams`;
     throw new Error(`${(error as Error).message}\n  ${command}`, { cause: error });
   } finally {
     options.onEnd?.(story.logLines());

@@ -1,4 +1,4 @@
-/** Injected faults, request by request. tests/end-to-end/failure-testing.test.ts has those that need whole clients. */
+/** Injected faults, request by request. tests/end-to-end/failure-testing.long.test.ts has those that need whole clients. */
 import { openConnection } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';

@@ -1,3 +1,0 @@
-import { kafkajsSuite } from './kafkajs-suite.js';
-
-kafkajsSuite(60);

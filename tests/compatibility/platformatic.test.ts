@@ -1,3 +1,0 @@
-import { platformaticSuite } from './platformatic-suite.js';
-
-platformaticSuite(60);
