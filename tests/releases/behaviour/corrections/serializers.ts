@@ -1,0 +1,43 @@
+/** The deliberate differences between today's serializers and those of earlier releases, and the known bugs. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Correction } from '../comparison.js';
+import { defaultOf, type Field, type SerializerProgram, type SerializerResult } from '../serializer-programs.js';
+
+function isDefault(field: Field, value: unknown): boolean {
+  // In a union, a timestamp must be a Date, so the number 0 is no value of the field.
+  if (field.type === 'time' && field.isOptional) return false;
+  return field.hasDefault && isDeepStrictEqual(value, defaultOf(field));
+}
+
+/** Rejects each value that has something other than the default in a field which the written version lacks. */
+function rejectingLostFields({ versions, writer, values }: SerializerProgram, earlier: SerializerResult): SerializerResult {
+  const lost = versions[writer.version].filter((field) => !versions[1 - writer.version]!.some(({ name }) => name === field.name));
+  const losesData = (value: Record<string, unknown>): boolean =>
+    lost.some((field) => value[field.name] !== undefined && !isDefault(field, value[field.name]));
+  return earlier.map((one, index) => (losesData(values[index]!) ? { rejected: 'SCHEMA' } : one));
+}
+
+export const corrections: Correction<SerializerProgram, SerializerResult>[] = [
+  {
+    why: "An Avro field was dropped silently if the serializer's schema is newer than the version that it writes.",
+    releases: ['0.3'],
+    covers: ({ format, writer }) => format === 'avro' && writer.version === 1 && writer.choice === 'useSchemaId',
+    expected: rejectingLostFields,
+  },
+  {
+    why: 'Known bug: an Avro serializer rejects a field that a later version has removed.',
+    releases: ['0.3'],
+    covers: ({ format, writer }) => format === 'avro' && writer.version === 0 && writer.choice.startsWith('use'),
+    expected: rejectingLostFields,
+  },
+  {
+    why: "A JSON value lacked a required property of the deserializer's schema, against its type. It gets the property's default.",
+    releases: ['0.3'],
+    covers: ({ format, reader }) => format === 'json' && reader.version !== null,
+    expected({ versions, reader }, earlier) {
+      const fields = versions[reader.version!].filter(({ hasDefault, isOptional }) => hasDefault && !isOptional);
+      const defaults = Object.fromEntries(fields.map((field) => [field.name, defaultOf(field)]));
+      return earlier.map((one) => ('read' in one && typeof one.read === 'object' ? { ...one, read: { ...defaults, ...one.read } } : one));
+    },
+  },
+];
