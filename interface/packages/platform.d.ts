@@ -397,6 +397,9 @@ declare class SimulatedDisk {
   constructor(random: Random, counts: Faults, now: () => number);
   failNext(operation: string, code: string, matching?: string): void;
   forgetFailures(): void;
+  makeUnreadable(path: string, position: number, length: number): void;
+  checkRead(inode: FileInode, path: string, position: number, length: number): void;
+  noteWritten(inode: FileInode, position: number, length: number): void;
   check(operation: string, path: string): void;
   writeLength(length: number): number;
   durationMs(operation: string): number;

@@ -15,7 +15,7 @@ export interface MixedWorld extends ClusterWorld {
   readonly transactions: (readonly { readonly topic: string; readonly offset: number }[])[];
   /** They run in the end, when the outcome of every transaction is known. */
   readonly finalChecks: (() => void)[];
-  readonly counts: { acknowledged: number; reads: number; commits: number; flips: number };
+  readonly counts: { acknowledged: number; reads: number; commits: number; damages: number };
 }
 
 export function clientOf(

@@ -11,10 +11,11 @@ import { over } from '../lying-files.js';
 import type { Outcome, StoryOptions } from '../one-broker.js';
 import { warmUp } from '../warm-up.js';
 import { clientNode, pause } from '../world.js';
+import { runDrill } from './drills.js';
 import type { MixedWorld } from './mixed-world.js';
 import { Operator } from './operator.js';
 import { Overlaps } from './overlaps.js';
-import { Plan, REMOTE_DIRECTORY } from './plan.js';
+import { type Feature, Plan, REMOTE_DIRECTORY } from './plan.js';
 import { backUp, readTopic } from './readers.js';
 import { StorageFaults } from './storage-faults.js';
 import { TopicModel } from './topic-model.js';
@@ -24,12 +25,17 @@ export interface MixedOutcome extends Outcome {
   readonly overlaps: ReadonlySet<string>;
 }
 
+export interface MixedOptions extends StoryOptions {
+  /** The features that the seed must have, or must not have. It chooses the others. */
+  readonly features?: Partial<Record<Feature, boolean>>;
+}
+
 const CHAOS_MS = 10_000;
 const MAX_WAIT_MS = 60_000;
 const MAX_RUN_MS = 150_000;
 const MAX_EVENTS = 200_000;
 
-export async function runMixed(seed: number, options: StoryOptions = {}): Promise<MixedOutcome> {
+export async function runMixed(seed: number, options: MixedOptions = {}): Promise<MixedOutcome> {
   await warmUp();
   const story = new MixedStory(new Simulation(seed), options);
   const { simulation, plan, hosts, counts, overlaps } = story.world;
@@ -50,7 +56,7 @@ export async function runMixed(seed: number, options: StoryOptions = {}): Promis
     virtualMs,
     starts: hosts.reduce((sum, { starts }) => sum + starts, 0),
     topicsMade: plan.topics.size,
-    faults: faults.crashes + faults.fileErrors + faults.resets + faults.partitions + counts.flips,
+    faults: faults.crashes + faults.fileErrors + faults.resets + faults.partitions + counts.damages,
     faultsByKind: { ...faults },
     overlaps: overlaps.pairs(),
   };
@@ -62,9 +68,9 @@ class MixedStory {
   readonly #progress = new WeakMap<Log, { cleanedOffset: number; copiedOffset: number }>();
   #maxClockOffsetMs = 0;
 
-  constructor(simulation: Simulation, { wrap = (platform) => platform, onStarted = () => {} }: StoryOptions) {
+  constructor(simulation: Simulation, { wrap = (platform) => platform, onStarted = () => {}, features }: MixedOptions) {
     const random = seededRandom(simulation.random.uint32());
-    const plan = new Plan(random);
+    const plan = new Plan(random, features);
     const remote = memoryFiles();
     remote.makeDirectory(REMOTE_DIRECTORY);
     const hosts = plan.shape.nodes.map(({ id }) => {
@@ -93,7 +99,7 @@ class MixedStory {
       overlaps: new Overlaps(simulation),
       transactions: [],
       finalChecks: [],
-      counts: { acknowledged: 0, reads: 0, commits: 0, flips: 0 },
+      counts: { acknowledged: 0, reads: 0, commits: 0, damages: 0 },
       partitions: new Map(),
       group: new GroupLedger('group'),
       chaosEndsMs: Infinity,
@@ -123,6 +129,10 @@ class MixedStory {
     if (plan.has('backups')) clients.push(backUp(world));
     await Promise.all(clients);
     await this.#until(() => this.#unsettled() ?? this.#unrepaired());
+    if (await runDrill(world, this.#faults.files)) {
+      await operator.skipDestroyed();
+      await this.#until(() => this.#unsettled() ?? this.#unrepaired());
+    }
     for (const check of world.finalChecks) check();
     for (const topic of plan.topics.keys()) await readTopic(world, topic);
     await operator.close();
@@ -144,13 +154,14 @@ class MixedStory {
     if (host.running === null || host.node.crashed) return;
     const { models, hosts, overlaps } = this.world;
     const { partitions, logs, image } = host.running.node;
-    for (const { topic, topicId, log, isLeader } of partitions.all()) {
+    for (const { topic, topicId, log, isLeader, leaderEpoch } of partitions.all()) {
       const model = models.get(topic);
       if (model === undefined || log.failure !== null || log.isClosed) continue;
       model.follow(host.node.disk, log);
       if (hosts.length === 1 && log.logEndOffset < model.history.endOffset)
         throw new Error(`${topic}: the only replica ends at offset ${log.logEndOffset}, but ${model.history.endOffset} was synced`);
       if (!isLeader) continue;
+      model.checkLeader(host.node.name, leaderEpoch, log);
       this.#checkStart(host, model, log);
       this.#noteProgress(log);
       if (image.partition(topicId, 0)?.addingReplicas.length) overlaps.note('reassignments');
@@ -196,14 +207,14 @@ class MixedStory {
     return null;
   }
 
-  /** Replicas get time to find and repair flipped bits. Without any, the first difference is a failure. */
+  /** Replicas get time to find and repair damage. Without any, the first difference is a failure. */
   #unrepaired(): string | null {
     for (const { host, model, log } of this.#replicas()) {
       this.#checkStart(host, model, log);
       try {
         model.checkReplica(host.node.name, host.node.disk, log);
       } catch (error) {
-        if (this.world.counts.flips === 0) throw error;
+        if (this.world.counts.damages === 0) throw error;
         return (error as Error).message;
       }
     }

@@ -71,11 +71,11 @@ export class Operator {
       await succeeds(request);
     }
     if (plan.has('quotas')) await this.#setQuotas(null, null);
-    await this.#skipDestroyed();
+    await this.skipDestroyed();
   }
 
   /** Gives up the damaged offsets that have no other copy. */
-  async #skipDestroyed(): Promise<void> {
+  async skipDestroyed(): Promise<void> {
     const ranges = [...this.#world.models.values()].flatMap(({ topic, destroyed, history }) =>
       destroyed.size === 0 ? [] : [`${topic}-0:0-${history.endOffset}`],
     );

@@ -29,7 +29,7 @@ export async function backUp(world: MixedWorld): Promise<void> {
     try {
       await backup({ ...flags, compression: 'none' }, fakeIo(), { files: platform.files, restrict: () => {} }, platform);
     } catch (error) {
-      const hasFaults = world.simulation.faults.crashes + world.counts.flips > 0 || plan.has('cluster faults');
+      const hasFaults = world.simulation.faults.crashes + world.counts.damages > 0 || plan.has('cluster faults');
       if (!hasFaults || error instanceof TypeError) throw error;
       continue;
     }

@@ -1,28 +1,26 @@
-/** Slow disks, flipped bits, missing volumes and long outages, on top of the faults of `ClusterChaos`. */
+/** Slow and full disks, damaged files, missing volumes, long outages and crashes of all nodes, on top of the faults of `ClusterChaos`. */
 import { basename, dirname } from 'node:path/posix';
 import type { SimulatedDisk } from '@millrace/platform/simulated';
-import { batchLastOffset, isControlBatch } from '@millrace/protocol';
 import { type BrokerHost, DATA_DIRECTORY, type RestartPlan } from '../broker-host.js';
 import { ClusterChaos } from '../cluster-chaos.js';
 import { SECOND_DIRECTORY } from '../cluster-shape.js';
-import { contentOf, namesOn } from '../disk-image.js';
+import { namesOn } from '../disk-image.js';
 import { isCalm } from '../world.js';
+import { DamagedFiles, type Target } from './damaged-files.js';
 import type { MixedWorld } from './mixed-world.js';
 import { oneOf } from './plan.js';
-import { batchesIn, type StoredBatch, storedBatches } from './stored-batches.js';
-
-const BASE_OFFSET_BYTES = 8;
+import { batchesIn } from './stored-batches.js';
 
 export class StorageFaults {
+  readonly files: DamagedFiles;
   readonly #world: MixedWorld;
   readonly #chaos: ClusterChaos;
   readonly #downUntilMs = new Map<BrokerHost, number>();
   /** What happens to the disk of a node before each of its next starts. */
   readonly #beforeStarts = new Map<BrokerHost, (() => void)[]>();
-  /** By `topic offset`. No batch is damaged in two replicas. */
-  readonly #flipped = new Set<string>();
 
   constructor(world: MixedWorld) {
+    this.files = new DamagedFiles(world);
     this.#world = world;
     this.#chaos = new ClusterChaos(world, ['bystander']);
   }
@@ -45,7 +43,17 @@ export class StorageFaults {
     if (plan.has('flipped bits'))
       repeat(1_000, (host) => (random.below(10) === 0 ? this.#damageMetadata(host) : this.#damageRecords(host)));
     if (plan.has('missing volumes')) repeat(8_000, (host) => this.#unmount(host));
-    if (plan.has('long outages')) repeat(5_000, (host) => this.#takeDown(host));
+    if (plan.has('long outages')) repeat(3_000, (host) => this.#takeDown(host));
+    const { files } = this;
+    if (plan.has('lost segments')) repeat(4_000, (host) => this.#damageWhileDown(host, (target) => files.loseSegment(target)));
+    if (plan.has('damaged indexes')) {
+      repeat(2_000, (host) => this.#damageNow(host, (target) => files.damageIndex(target)));
+      repeat(6_000, (host) => this.#damageWhileDown(host, (target) => files.damageIndex(target)));
+    }
+    if (plan.has('damaged checkpoints')) repeat(6_000, (host) => this.#damageWhileDown(host, (target) => files.damageCheckpoint(target)));
+    if (plan.has('unreadable sectors')) repeat(3_000, (host) => this.#damageNow(host, (target) => files.breakSector(target)));
+    if (plan.has('full disks')) repeat(8_000, (host) => this.#fill(host));
+    if (plan.has('crashes of all') && hosts.length > 1) repeat(8_000, (host) => this.#crashAll(host));
   }
 
   planRestart(host: BrokerHost): RestartPlan {
@@ -69,40 +77,50 @@ export class StorageFaults {
   #takeDown(host: BrokerHost): void {
     const { random, simulation, overlaps } = this.#world;
     if (!this.#world.isWhole()) return;
-    const durationMs = 2_000 + random.below(4_000);
+    // Long enough for the node to be fenced, and for two cleanings after that: the second one purges tombstones.
+    const durationMs = 3_000 + random.below(6_000);
     overlaps.note('long outages', durationMs);
     this.#downUntilMs.set(host, simulation.timeMs + durationMs);
     this.#chaos.end(host);
   }
 
-  /** Flips a bit in a batch that is synced here, and that a full set of in-sync replicas has. */
-  #damageRecords(host: BrokerHost): void {
-    const { random, models, plan, hosts } = this.#world;
-    const isOnlyCopy = hosts.length === 1;
-    const topic = oneOf(random, ...plan.topics.keys(), ...(isOnlyCopy ? [] : models.keys()));
-    const [model, log] = [models.get(topic)!, host.running!.node.logs.get(topic, 0)];
-    if (log === undefined || log.failure !== null) return;
-    if ((host.running!.node.image.partition(log.topicId, 0)?.isr.length ?? 0) < plan.replicationFactor) return;
-    const end = Math.min(this.#checkpointed(host, log.directory), log.highWatermark, model.history.endOffset);
-    // Without the only copy of a marker, nothing says what the topic must contain.
-    const batches = storedBatches(host.node.disk, log).filter(
-      ({ baseOffset, bytes }) =>
-        batchLastOffset(bytes, 0) < end && !this.#flipped.has(`${topic} ${baseOffset}`) && !(isOnlyCopy && isControlBatch(bytes, 0)),
-    );
-    if (batches.length === 0) return;
-    const batch = oneOf(random, ...batches);
-    this.#flipped.add(`${topic} ${batch.baseOffset}`);
-    if (isOnlyCopy) for (let offset = batch.baseOffset; offset <= batchLastOffset(batch.bytes, 0); offset++) model.destroyed.add(offset);
-    // No checksum covers the base offset. A wrong one can fit into a gap of a compacted log, and a client cannot notice it at all.
-    this.#flipBit(host, batch, model.isCompacted || plan.has('backups') || isOnlyCopy ? BASE_OFFSET_BYTES : 0);
-    if (random.below(5) === 0) this.#chaos.end(host);
+  /** Another program fills the disk for a while. */
+  #fill({ node: { disk, logger } }: BrokerHost): void {
+    const { random, simulation, overlaps } = this.#world;
+    const durationMs = random.below(4_000);
+    overlaps.note('full disks', durationMs);
+    logger.info('fault: the disk is full', { durationMs });
+    disk.faults.capacityBytes = disk.tree.usedBytes + random.below(oneOf(random, 1, 4_000));
+    simulation.after(durationMs, () => (disk.faults.capacityBytes = Infinity));
   }
 
-  /** The recovery point on the disk. Above it, a start cannot tell damage from a torn write. */
-  #checkpointed({ node }: BrokerHost, logDirectory: string): number {
-    const [, parent, topic] = /^(.*)\/(.*)-0$/.exec(logDirectory)!;
-    const text = Buffer.from(contentOf(node.disk.tree.find('read', `${parent}/recovery-point-offset-checkpoint`))).toString();
-    return Number(new RegExp(`^${topic} 0 (\\d+)$`, 'm').exec(text)?.[1] ?? 0);
+  /** At least one replica of each partition keeps what it has written. The others lose different parts of it. */
+  #crashAll(host: BrokerHost): void {
+    const { random, hosts, overlaps } = this.#world;
+    const withoutPower = new Set([host, oneOf(random, ...hosts)]);
+    this.#chaos.loseData(host, () => {
+      overlaps.note('crashes of all');
+      for (const one of hosts) one.crash(withoutPower.has(one));
+    });
+  }
+
+  #damageRecords(host: BrokerHost): void {
+    const target = this.files.targetOn(host);
+    const isDamaged = target !== null && this.files.flipRecords(target);
+    if (isDamaged && this.#world.random.below(5) === 0) this.#chaos.end(host);
+  }
+
+  #damageNow(host: BrokerHost, damage: (target: Target) => unknown): void {
+    const target = this.files.targetOn(host);
+    if (target !== null) damage(target);
+  }
+
+  /** Ends the node, and damages its files before it starts again. */
+  #damageWhileDown(host: BrokerHost, damage: (target: Target) => void): void {
+    const target = this.files.targetOn(host);
+    if (target === null || this.#beforeStarts.get(host)?.length || !this.#world.isWhole()) return;
+    this.#beforeStarts.set(host, [() => damage(target)]);
+    this.#chaos.end(host);
   }
 
   /** The node may refuse to start. Its operator then restores the damaged byte, and nothing else. */
@@ -117,28 +135,11 @@ export class StorageFaults {
         const batches = names
           .flatMap((name) => batchesIn(disk, `${directory}/${name}`))
           .filter(({ baseOffset }) => baseOffset < highWatermark);
-        if (batches.length > 0) steps.push(this.#flipBit(host, oneOf(this.#world.random, ...batches), 0));
+        if (batches.length > 0) steps.push(this.files.flipBit(host, oneOf(this.#world.random, ...batches), 0));
       },
     ];
     this.#beforeStarts.set(host, steps);
     this.#chaos.end(host);
-  }
-
-  /** Returns a function that restores the bit, if the file still has the damaged batch. */
-  #flipBit({ node }: BrokerHost, { path, position, bytes, baseOffset }: StoredBatch, firstByte: number): () => void {
-    const { random, overlaps, counts } = this.#world;
-    const inode = node.disk.tree.find('write', path);
-    if (inode?.isDirectory !== false) throw new Error(`${path} is not a file`);
-    const [damaged, at] = [Buffer.from(bytes), firstByte + random.below(bytes.length - firstByte)];
-    damaged[at]! ^= 1 << random.below(8);
-    inode.content.write(damaged, 0, damaged.length, position);
-    node.logger.info('fault: flipped a bit', { path, baseOffset, position, at });
-    overlaps.note('flipped bits');
-    counts.flips++;
-    return () => {
-      if (damaged.equals(contentOf(inode).subarray(position, position + bytes.length)))
-        inode.content.write(bytes, 0, bytes.length, position);
-    };
   }
 
   get #metadataVolume(): string {

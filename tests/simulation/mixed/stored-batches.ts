@@ -47,6 +47,7 @@ export function batchesIn(disk: SimulatedDisk, path: string): StoredBatch[] {
 
 export interface ReplayedRecord extends SeenRecord {
   readonly timestamp: number;
+  readonly producerId: number;
   outcome: 'committed' | 'aborted' | 'open';
 }
 
@@ -73,7 +74,12 @@ export class Replay {
         this.#open.delete(producerId);
         continue;
       }
-      const record: ReplayedRecord = { ...seenRecord(raw), timestamp: raw.timestamp, outcome: isTransactional ? 'open' : 'committed' };
+      const record: ReplayedRecord = {
+        ...seenRecord(raw),
+        timestamp: raw.timestamp,
+        producerId,
+        outcome: isTransactional ? 'open' : 'committed',
+      };
       this.records.push(record);
       if (isTransactional) this.#open.set(producerId, [...open, record]);
     }

@@ -22,6 +22,7 @@ export class TopicModel {
   readonly destroyed: Set<number> = new Set();
   readonly #settings: Settings;
   #highestEnd = 0;
+  #leaderEpoch = -1;
 
   constructor(topic: string, settings: Settings) {
     this.topic = topic;
@@ -37,6 +38,14 @@ export class TopicModel {
     const batches = new Map(storedBatches(disk, log, history.endOffset).map((batch) => [batch.baseOffset, batch]));
     while (history.endOffset < end)
       history.add(batches.get(history.endOffset) ?? this.#fail(log.directory, `lacks the new offset ${history.endOffset}`));
+  }
+
+  /** A new leader must have every committed record, because the other replicas truncate what it lacks. */
+  checkLeader(who: string, leaderEpoch: number, { logEndOffset }: Log): void {
+    if (leaderEpoch <= this.#leaderEpoch) return;
+    this.#leaderEpoch = leaderEpoch;
+    if (logEndOffset < this.history.endOffset)
+      this.#fail(who, `is elected with a log that ends at ${logEndOffset}, but ${this.history.endOffset} was committed`);
   }
 
   /** Returns what allows the log to start at this offset, which is above `startOffset`. @param nowMs the latest time of any clock */
@@ -91,6 +100,10 @@ export class TopicModel {
       replay.records.filter(({ offset, outcome }) => offset >= start && outcome === wanted);
     this.checkRecords(who, withOutcome('open'), 'open');
     this.checkCopy(who, withOutcome('committed'), start, this.history.endOffset);
+    for (const { offset, producerId, outcome } of replay.records.filter((record) => record.offset >= start)) {
+      const isIndexed = log.collectAborted(offset, offset + 1)?.some((aborted) => aborted.producerId === producerId);
+      if (isIndexed !== (outcome === 'aborted')) this.#fail(who, `has an index that does not show offset ${offset} as ${outcome}`);
+    }
   }
 
   #committed(end: number): ReplayedRecord[] {

@@ -13,11 +13,11 @@ interface Written {
 }
 
 /** A batch must fit into the smallest segment. */
-const options = { lingerMs: 0, batchSize: 200, maxBlockMs: 300_000, deliveryTimeoutMs: 300_000 };
+export const producerOptions = { lingerMs: 0, batchSize: 200, maxBlockMs: 300_000, deliveryTimeoutMs: 300_000 };
 
 export async function writePlain(world: MixedWorld): Promise<void> {
   const client = clientOf(world, 'writer');
-  const producer = new Producer({ ...client, ...options, compression: oneOf(world.random, 'none', 'none', 'lz4') });
+  const producer = new Producer({ ...client, ...producerOptions, compression: oneOf(world.random, 'none', 'none', 'lz4') });
   const sends: Promise<Written[]>[] = [];
   while (!isCalm(world)) {
     sends.push(sendSome(world, producer, `p${sends.length}`));
@@ -31,7 +31,7 @@ export async function writeTransactions(world: MixedWorld): Promise<void> {
   const { random } = world;
   const client = clientOf(world, 'transactor');
   const create = (): Producer =>
-    new Producer({ ...client, ...options, transactionalId: oneOf(random, 'a', 'b'), transactionTimeoutMs: 4_000 });
+    new Producer({ ...client, ...producerOptions, transactionalId: oneOf(random, 'a', 'b'), transactionTimeoutMs: 4_000 });
   let producer = create();
   for (let number = 0; !isCalm(world); number++) {
     try {
@@ -67,7 +67,7 @@ function sendSome({ random, simulation, counts }: MixedWorld, sender: Pick<Produ
   return Promise.all(sends);
 }
 
-function expectOutcome({ finalChecks, models }: MixedWorld, written: readonly Written[], outcome: 'committed' | 'aborted'): void {
+export function expectOutcome({ finalChecks, models }: MixedWorld, written: readonly Written[], outcome: 'committed' | 'aborted'): void {
   finalChecks.push(() => {
     for (const [topic, model] of models) {
       // The broker returns no offset for a duplicate that it no longer remembers.

@@ -16,6 +16,7 @@ export class SimulatedDisk {
   readonly #random: Random;
   readonly #counts: Faults;
   #files: Set<FileInode> = new Set();
+  readonly #unreadable = new WeakMap<FileInode, { position: number; endPosition: number }[]>();
   #failNext: { operation: string; code: string; matching: string }[] = [];
 
   constructor(random: Random, counts: Faults, now: () => number) {
@@ -39,6 +40,27 @@ export class SimulatedDisk {
   /** Cancels the failures that `failNext` planned. */
   forgetFailures(): void {
     this.#failNext = [];
+  }
+
+  /** Reads of these bytes fail with EIO until they are written again or cut off, as with a bad sector. It follows the file through renames. */
+  makeUnreadable(path: string, position: number, length: number): void {
+    const inode = this.tree.find('read', path);
+    if (inode?.isDirectory !== false) throw new FileError('ENOENT', 'read', path);
+    this.#unreadable.set(inode, [...(this.#unreadable.get(inode) ?? []), { position, endPosition: position + length }]);
+  }
+
+  /** Throws if some of these bytes are unreadable. */
+  checkRead(inode: FileInode, path: string, position: number, length: number): void {
+    const end = Math.min(position + length, inode.content.size);
+    if (this.#unreadable.get(inode)?.some((range) => range.position < end && position < range.endPosition) !== true) return;
+    this.#counts.fileErrors++;
+    throw new FileError('EIO', 'read', path);
+  }
+
+  /** A disk replaces a bad sector when it is written. */
+  noteWritten(inode: FileInode, position: number, length: number): void {
+    const left = this.#unreadable.get(inode)?.filter((range) => range.position < position || range.endPosition > position + length);
+    if (left !== undefined) this.#unreadable.set(inode, left);
   }
 
   /** Throws if this operation must fail. */

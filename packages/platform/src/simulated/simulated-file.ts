@@ -23,19 +23,19 @@ export class SimulatedFile implements File {
   }
 
   readSync(target: Uint8Array, targetOffset: number, length: number, position: number): number {
-    return this.#now('read', () => this.#file.readSync(target, targetOffset, length, position));
+    return this.#now('read', () => this.#read(target, targetOffset, length, position));
   }
 
   writeSync(source: Uint8Array, offset: number, length: number, position: number): number {
-    return this.#now('write', () => this.#file.writeSync(source, offset, this.#calls.disk.writeLength(length), position));
+    return this.#now('write', () => this.#write(source, offset, this.#calls.disk.writeLength(length), position));
   }
 
   read(target: Uint8Array, targetOffset: number, length: number, position: number): Promise<number> {
-    return this.#later('read', () => this.#file.readSync(target, targetOffset, length, position));
+    return this.#later('read', () => this.#read(target, targetOffset, length, position));
   }
 
   write(source: Uint8Array, offset: number, length: number, position: number): Promise<number> {
-    return this.#later('write', () => this.#file.writeSync(source, offset, this.#calls.disk.writeLength(length), position));
+    return this.#later('write', () => this.#write(source, offset, this.#calls.disk.writeLength(length), position));
   }
 
   writev(sources: readonly Uint8Array[], position: number): Promise<number> {
@@ -45,7 +45,7 @@ export class SimulatedFile implements File {
       for (const source of sources) {
         const wanted = Math.min(source.length, room);
         if (wanted === 0) continue;
-        const count = this.#file.writeSync(source, 0, wanted, position + done);
+        const count = this.#write(source, 0, wanted, position + done);
         done += count;
         room -= count;
         if (count < source.length) break;
@@ -84,6 +84,17 @@ export class SimulatedFile implements File {
     if (this.#closed) return;
     this.#closed = true;
     if (this.#inFlight === 0 && this.#calls.isAlive) this.#file.close();
+  }
+
+  #read(target: Uint8Array, targetOffset: number, length: number, position: number): number {
+    this.#calls.disk.checkRead(this.#file.inode, this.path, position, length);
+    return this.#file.readSync(target, targetOffset, length, position);
+  }
+
+  #write(source: Uint8Array, offset: number, length: number, position: number): number {
+    const count = this.#file.writeSync(source, offset, length, position);
+    this.#calls.disk.noteWritten(this.#file.inode, position, count);
+    return count;
   }
 
   #unsynced(): UnsyncedContent {

@@ -56,7 +56,11 @@ export class SimulatedFiles implements Files {
   }
 
   readAll(path: string): Uint8Array {
-    return this.#calls.now('read', path, () => this.#files.readAll(path));
+    return this.#calls.now('read', path, () => {
+      const inode = this.#calls.disk.tree.find('read', path);
+      if (inode?.isDirectory === false) this.#calls.disk.checkRead(inode, path, 0, Infinity);
+      return this.#files.readAll(path);
+    });
   }
 
   replace(path: string, content: Uint8Array): void {

@@ -1,0 +1,88 @@
+/**
+ * Single faults in a cluster that has come to rest. Nothing else can explain a delay or a loss then, so the checks are stricter than
+ * during the random faults: while a majority is fit, writes and reads must go on.
+ */
+import { Producer } from '@millrace/producer';
+import type { BrokerHost } from '../broker-host.js';
+import { newestImage } from '../cluster.js';
+import { clientNode, pause } from '../world.js';
+import { checkpointed, type DamagedFiles } from './damaged-files.js';
+import { clientOf, type MixedWorld } from './mixed-world.js';
+import { oneOf } from './plan.js';
+import { readTopic } from './readers.js';
+import { expectOutcome, producerOptions } from './writers.js';
+
+/** For one write to each topic, one after the other. It is below `replica.lag.time.max.ms` of most seeds, which must not be waited for. */
+const MAX_WRITE_MS = 3_500;
+const MAX_READ_MS = 8_000;
+/** A broker has this long to make durable what it knows of damage. */
+const KILL_DELAY_MS = 200;
+
+/** Runs one of the drills that fit the seed. Returns false if there is none. */
+export async function runDrill(world: MixedWorld, files: DamagedFiles): Promise<boolean> {
+  const { plan, hosts, random } = world;
+  const drills: (() => Promise<void>)[] = [];
+  if (hosts.length > 1 && plan.has('full disks')) drills.push(() => writeWithFullDisk(world));
+  if (hosts.length > 1 && plan.has('unreadable sectors')) drills.push(() => readWithBadSector(world, files));
+  if (hosts.length === 1 && plan.has('kills after damage')) drills.push(() => killAfterDamage(world, files));
+  if (drills.length === 0) return false;
+  await oneOf(random, ...drills)();
+  return true;
+}
+
+async function writeWithFullDisk(world: MixedWorld): Promise<void> {
+  const { plan, hosts, random, overlaps } = world;
+  // Without room on the only voter, no in-sync set can change.
+  const hasOneVoter = plan.shape.nodes[1]?.isController !== true;
+  const { node } = oneOf(random, ...hosts.slice(hasOneVoter ? 1 : 0));
+  node.disk.faults.capacityBytes = node.disk.tree.usedBytes;
+  node.logger.info('fault: the disk is full');
+  overlaps.note('full disks');
+  await within(world, MAX_WRITE_MS, `writes stall although only the disk of ${node.name} is full`, writeToEach(world));
+  node.disk.faults.capacityBytes = Infinity;
+}
+
+async function readWithBadSector(world: MixedWorld, files: DamagedFiles): Promise<void> {
+  const topic = oneOf(world.random, ...world.plan.topics.keys());
+  const leader = leaderOf(world, topic);
+  const target = files.targetOn(leader, topic);
+  if (target === null || !files.breakSector(target)) return;
+  await within(
+    world,
+    MAX_READ_MS,
+    `${topic}: reads stall although only a sector of ${leader.node.name} is unreadable`,
+    readTopic(world, topic),
+  );
+}
+
+/** The damage is behind the recovery point, where only the running broker knows that it is no torn write. */
+async function killAfterDamage(world: MixedWorld, files: DamagedFiles): Promise<void> {
+  const host = world.hosts[0]!;
+  const { platform } = clientNode(world, 'auditor');
+  for (let round = 0; round < 2; round++) await writeToEach(world);
+  const target = files.targetOn(host, 'events');
+  if (target === null || !files.flipRecords(target, Infinity, checkpointed(target))) return;
+  await target.log.damage.verify();
+  await pause(platform, KILL_DELAY_MS);
+  world.overlaps.note('kills after damage');
+  host.crash(world.random.below(2) === 0);
+}
+
+async function writeToEach(world: MixedWorld): Promise<void> {
+  const producer = new Producer({ ...clientOf(world, 'driller'), ...producerOptions });
+  for (const topic of world.plan.topics.keys()) {
+    const record = { topic, key: 'drill', value: `d${world.counts.acknowledged++}` };
+    const { offset } = await producer.send({ ...record, partition: 0 });
+    expectOutcome(world, [{ ...record, offset }], 'committed');
+  }
+  await producer.close();
+}
+
+function leaderOf({ hosts }: MixedWorld, topic: string): BrokerHost {
+  return hosts[newestImage(hosts).topicByName(topic)!.partitions[0]!.leader - 1]!;
+}
+
+async function within(world: MixedWorld, limitMs: number, problem: string, work: Promise<void>): Promise<void> {
+  const late = pause(clientNode(world, 'auditor').platform, limitMs).then(() => 'late' as const);
+  if ((await Promise.race([work, late])) === 'late') throw new Error(problem);
+}

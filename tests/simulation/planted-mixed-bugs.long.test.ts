@@ -1,0 +1,21 @@
+/** Bugs that show only when the features of storage meet. */
+import { expect, test } from 'vitest';
+import { runMixed } from './mixed/mixed.js';
+import { firstFailure } from './planted-bugs.js';
+import { inPartitions } from './planted-cluster-bugs.js';
+
+const features = { compaction: true, 'long outages': true, retention: false, DeleteRecords: false };
+
+test('the simulation finds a follower that has missed purged tombstones and does not start over', { timeout: 600_000 }, async () => {
+  const plant = () =>
+    inPartitions((partition) => {
+      const admitCopy = partition.admitCopy.bind(partition);
+      partition.admitCopy = (follower, from) => {
+        // The call still keeps the tombstones that running followers need.
+        admitCopy(follower, from);
+        return 'continue';
+      };
+    });
+  const bug = { name: 'a follower does not start over', found: /revives key/, plant };
+  expect(await firstFailure(bug, (seed, options) => runMixed(seed, { ...options, features }), 30)).toMatch(bug.found);
+});
