@@ -2,6 +2,7 @@
  * Traces and metrics of clients for OpenTelemetry, by its semantic conventions for messaging. The context of a trace travels in the headers
  * of records, as `traceparent`.
  */
+import { isError } from '@millrace/network-client/internal';
 import {
   context,
   metrics,
@@ -115,7 +116,7 @@ export function openTelemetry(): Instrumentation {
     try {
       return await context.with(inside, run);
     } catch (error) {
-      failure = error instanceof Error ? error : new Error(String(error));
+      failure = isError(error) ? error : new Error(String(error));
       throw error;
     } finally {
       processSeconds.record((clock.monotonic() - beganMs) / 1000, { ...attributes, ...endSpan(span, failure) });

@@ -13,3 +13,5 @@ export { recordOutputs, recordScopes, type RecordOutputs } from './piped-records
 export { ChangeSignal, waitForFarewell, withTimeout } from './waits.js';
 export { pacedRefresh } from './paced-refresh.js';
 export { fetchStoredOffsets } from './committed-offsets.js';
+export { asyncContext } from './async-context.js';
+export { isError } from '@millrace/platform';

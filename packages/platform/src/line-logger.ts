@@ -1,12 +1,13 @@
 /** A logger that formats each message and passes it to a function as one line. */
 import type { Clock } from './clock.js';
+import { isError } from './is-error.js';
 import { logLevelWeight, type LogFields, type Logger, type LogLevel } from './logger.js';
 
 /** A failed or damaged file is not a bug. A stack would only hide its path and the cause. */
 const errorsOfFiles: ReadonlySet<string> = new Set(['FileError', 'StorageError']);
 
 function valueText(value: unknown): string {
-  if (value instanceof Error) return errorsOfFiles.has(value.name) ? valueText(value.message) : (value.stack ?? value.message);
+  if (isError(value)) return errorsOfFiles.has(value.name) ? valueText(value.message) : (value.stack ?? value.message);
   if (typeof value === 'string') return /^[^\s="\p{Cc}]+$/u.test(value) ? value : JSON.stringify(value);
   if (typeof value === 'bigint') return value.toString();
   if (typeof value === 'object' && value !== null) {

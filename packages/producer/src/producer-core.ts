@@ -1,6 +1,6 @@
 /** The producer under our own API and that of kafkajs: the order of calls, the queues, the sender, and the life cycle of transactions. */
 import type { ClusterView, NetworkClient } from '@millrace/network-client';
-import { abortable } from '@millrace/network-client/internal';
+import { abortable, isError } from '@millrace/network-client/internal';
 import { ensureCodec, ErrorCode, KafkaError } from '@millrace/protocol';
 import { BlockedRecords } from './blocked-records.js';
 import { OpenTransaction } from './open-transaction.js';
@@ -85,7 +85,7 @@ export class ProducerCore {
       });
     } catch (error) {
       // A partitioner can throw any value.
-      transaction?.fail(error instanceof Error ? error : new Error(String(error)));
+      transaction?.fail(isError(error) ? error : new Error(String(error)));
       throw error;
     }
   }

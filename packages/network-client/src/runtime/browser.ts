@@ -8,6 +8,7 @@ export const runtime: Runtime = {
   platform: browserPlatform,
   logger: browserLogger,
   channel: () => ({ hasSubscribers: false, publish: () => {}, runStores: (_context, run) => run() }),
+  asyncContext: () => null,
   pathOfUrl: (fileUrl) => fileUrl,
   pbkdf2,
   loadKeyStores: () => Promise.reject(new TypeError('ssl: a browser has no key stores. Use a gateway with wss://')),

@@ -1,4 +1,5 @@
 /** Clients in Node.js, Bun and Deno. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { createPrivateKey, pbkdf2Sync } from 'node:crypto';
 import { channel } from 'node:diagnostics_channel';
 import { fileURLToPath } from 'node:url';
@@ -12,6 +13,7 @@ export const runtime: Runtime = {
   // To standard error, so that a program's own output stays clean.
   logger: (clock, level) => nodeLogger(clock, { level, write: (text) => void process.stderr.write(text) }),
   channel,
+  asyncContext: () => new AsyncLocalStorage(),
   pathOfUrl: fileURLToPath,
   pbkdf2(mechanism, password, salt, iterations) {
     const { keyBytes, digest } = scramMechanisms[mechanism];

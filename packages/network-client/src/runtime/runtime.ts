@@ -11,6 +11,13 @@ export interface DiagnosticsChannel {
   runStores<T>(context: object, run: () => T): T;
 }
 
+/** The part of `AsyncLocalStorage` that clients use. */
+export interface AsyncContext<T> {
+  run<Result>(store: T, work: () => Result): Result;
+  getStore(): T | undefined;
+  disable(): void;
+}
+
 export interface Runtime {
   /** False if connections need a gateway. */
   readonly hasTcp: boolean;
@@ -18,6 +25,7 @@ export interface Runtime {
   /** The logger of a client without the option `logger`. */
   logger(clock: Clock, level: LogLevel): Logger;
   channel(name: string): DiagnosticsChannel;
+  asyncContext<T>(): AsyncContext<T> | null;
   pathOfUrl(fileUrl: string): string;
   /** Salts a password for SCRAM. In Node.js it uses no other thread, which a simulation would not wait for. */
   readonly pbkdf2: typeof pbkdf2;

@@ -1,5 +1,6 @@
 /** A logger that writes each message as one line of JSON, with the fields and levels that tools for pino's logs expect. */
 import type { Clock } from '../clock.js';
+import { isError } from '../is-error.js';
 import { logLevelWeight, type LogFields, type Logger, type LogLevel } from '../logger.js';
 
 export function jsonLogger(clock: Clock, level: LogLevel, write: (text: string) => void, inherited: LogFields = {}): Logger {
@@ -30,8 +31,8 @@ function valueJson(value: unknown, parents: readonly object[]): string | undefin
   if (parents.includes(value)) return '"[Circular]"';
   const inner = (member: unknown): string | undefined => valueJson(member, [...parents, value]);
   if (Array.isArray(value)) return `[${value.map((item) => inner(item) ?? 'null').join(',')}]`;
-  if (!(value instanceof Error) && 'toJSON' in value && typeof value.toJSON === 'function') return inner(value.toJSON());
-  const members = Object.entries(value instanceof Error ? errorFields(value) : value).flatMap(([name, member]) => {
+  if (!isError(value) && 'toJSON' in value && typeof value.toJSON === 'function') return inner(value.toJSON());
+  const members = Object.entries(isError(value) ? errorFields(value) : value).flatMap(([name, member]) => {
     const text = inner(member);
     return text === undefined ? [] : [`${JSON.stringify(name)}:${text}`];
   });
@@ -40,7 +41,7 @@ function valueJson(value: unknown, parents: readonly object[]): string | undefin
 
 function errorFields(error: Error): LogFields {
   const chain = [error];
-  for (let { cause } = error; cause instanceof Error && !chain.includes(cause); { cause } = cause) chain.push(cause);
+  for (let { cause } = error; isError(cause) && !chain.includes(cause); { cause } = cause) chain.push(cause);
   const { cause: _cause, ...own } = error;
   return {
     ...own,
