@@ -49,7 +49,7 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   keySerializer?: Serializer<K> | Serde<K>;
   /** Turns values into bytes. Default: strings become UTF-8, bytes and null stay. */
   valueSerializer?: Serializer<V> | Serde<V>;
-  /** Called with records that failed and whose promise nobody awaits. Default: they are logged as errors. */
+  /** Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged as errors. */
   onError?: OnError;
   /** Lets the producer write in transactions. Only one producer at a time may have this ID: a new one ends the transaction of the old one. */
   transactionalId?: string;
@@ -160,7 +160,8 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
   onError: {
     type: '(error, failed) => void',
     kafka: '–',
-    about: 'Called with records that failed and whose promise nobody awaits. Default: they are logged as errors.',
+    about:
+      'Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged as errors.',
   },
   transactionalId: {
     type: 'string',

@@ -40,6 +40,10 @@ import { UnawaitedFailures } from './unawaited-failures.js';
 
 /** An upper limit for the bytes that a batch with one record takes besides the record's key and value. */
 const RECORD_OVERHEAD_BYTES = 128;
+/** A platform such as Kubernetes kills the process long before `deliveryTimeoutMs`, and this warning is then the only trace of the records. */
+const SLOW_CLOSE_MS = 10_000;
+const SLOW_CLOSE =
+  'close still waits for the cluster. Unwritten records are lost if the process is killed now: use close({ timeoutMs }) to have them reported in time';
 
 /** Writes records to topics. `K` and `V` are the types that the serializers take; without serializers, strings and bytes. */
 export class Producer<K = Data, V = Data> {
@@ -57,7 +61,6 @@ export class Producer<K = Data, V = Data> {
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
   #hasWarnedOfValue = false;
-  #lastFlush: Promise<void> | null = null;
   #closing: Promise<void> | null = null;
 
   /** Connects on first use. @throws TypeError or RangeError naming the option that is wrong */
@@ -79,12 +82,12 @@ export class Producer<K = Data, V = Data> {
       transactionMs: (step) => this.#core.requests?.spentMs[step] ?? 0,
     });
     this.#ignored = new IgnoredMembers(platform.logger);
-    this.#failures = new UnawaitedFailures(platform, options.onError, () => this.#lastFlush);
+    this.#failures = new UnawaitedFailures(platform, options.onError);
     this.#core = new ProducerCore(this.#client, this.#settings, {
       codec: codec.id,
       metrics: this.#metrics,
       hasPartitioner: options.partitioner !== undefined,
-      flush: () => this.flush(),
+      flush: () => this.#flush(),
       onBatchFailed: (batch, error) => this.#failures.batchFailed(batch, error),
     });
     ({ accumulator: this.#accumulator, sender: this.#sender, blocked: this.#blocked } = this.#core);
@@ -99,8 +102,8 @@ export class Producer<K = Data, V = Data> {
   /**
    * Sends a record. Resolves with its partition and offset when the broker has acknowledged it.
    *
-   * Records of a partition are written in the order of the calls. Awaiting each record is slow; instead keep the promises, or call `flush`
-   * at the end. The failure of a record that nobody awaits goes to `onError`.
+   * Records of a partition are written in the order of the calls. Awaiting each record is slow; instead await them together, or call `flush`
+   * at the end. A record that nobody awaits when it fails goes to `onError`.
    *
    * A signal ends the wait. A record that still waits for metadata or memory is then never sent; one that is in a batch may be written.
    *
@@ -170,21 +173,18 @@ export class Producer<K = Data, V = Data> {
     return this.#client.events.on(name, listener);
   }
 
-  /** Sends waiting records without regard to `lingerMs`. Resolves when all records sent before it are written or have failed; only a signal makes it reject. */
+  /**
+   * Sends waiting records without regard to `lingerMs`. Resolves when all records sent before it are written, or have failed and `onError`
+   * has finished with them. Only a signal makes it reject.
+   */
   flush(options?: SignalOptions): Promise<void> {
     if (options !== undefined) return withSignal('flush', options, () => this.flush());
-    const flush = this.#metrics
-      .flushing(() => this.#core.flush())
-      .finally(() => {
-        if (this.#lastFlush === flush) this.#lastFlush = null;
-      });
-    this.#lastFlush = flush;
-    return flush;
+    return this.#failures.afterFlush(this.#flush());
   }
 
   /**
    * Flushes, then closes the connections. Records without an outcome after `timeoutMs` or the signal fail. Default: they have until
-   * their `deliveryTimeoutMs`. An open transaction is aborted.
+   * their `deliveryTimeoutMs`. An open transaction is aborted. Resolves when `onError` has finished with all failures.
    */
   close(options: { timeoutMs?: number; signal?: AbortSignal | undefined } = {}): Promise<void> {
     checkOptionNames<typeof options>('close', options, { timeoutMs: {}, signal: {} }, '{ timeoutMs: 5000 }');
@@ -192,7 +192,7 @@ export class Producer<K = Data, V = Data> {
     const signal = checkSignal('close', options.signal);
     this.#closing ??= this.#close(options.timeoutMs);
     void this.#closing.finally(onAbort(signal, () => this.#hurry.abort()));
-    return this.#closing;
+    return this.#failures.afterClose(this.#closing);
   }
 
   /** Whether a broker responds, and no fatal error of a transaction has ended this producer. Resolves also if not. */
@@ -206,17 +206,23 @@ export class Producer<K = Data, V = Data> {
     await this.close();
   }
 
+  #flush(): Promise<void> {
+    return this.#metrics.flushing(() => this.#core.flush());
+  }
+
   async #close(timeoutMs: number | undefined): Promise<void> {
-    const { timers } = this.#client.platform;
+    const { timers, logger } = this.#client.platform;
     this.#core.isClosing = true;
-    const flushed = this.#core.transaction === null ? this.flush() : this.#core.transaction.abandon();
+    const flushed = this.#core.transaction === null ? this.#flush() : this.#core.transaction.abandon();
     const timer = timeoutMs === undefined ? null : timers.schedule(timeoutMs, () => this.#hurry.abort());
+    const slow = timeoutMs === undefined ? timers.schedule(SLOW_CLOSE_MS, () => logger.warn(SLOW_CLOSE), { keepAlive: false }) : null;
     await abortable(this.#hurry.signal, flushed).catch(() => {}); // only the end of the wait rejects
-    timer?.cancel();
+    slow?.cancel();
     const failure = new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'the producer was closed before the record was acknowledged');
     this.#blocked.drop(failure);
     this.#sender.stop(failure);
-    if (!this.#hurry.signal.aborted) await this.#metrics.finish();
+    if (!this.#hurry.signal.aborted) await abortable(this.#hurry.signal, this.#metrics.finish()).catch(() => {});
+    timer?.cancel();
     this.#client.close();
     this.#metrics.close();
   }

@@ -1,5 +1,6 @@
 /** Reports failed records whose promise nobody looked at: to `onError`, or to the log when there is none. */
 import type { Platform } from '@millrace/platform';
+import { MAX_WAIT_MS, OnErrorCalls } from './on-error-calls.js';
 import type { ProducerBatch } from './producer-batch.js';
 import type { Data, ProducerRecord, RecordMetadata } from './producer-record.js';
 import { PromiseOnDemand } from './record-promise.js';
@@ -13,6 +14,7 @@ export interface FailedRecords {
   readonly records: readonly (ProducerRecord & { value: Data })[];
 }
 
+/** `flush` and `close` wait for a promise that it returns. */
 export type OnError = (error: Error, failed: FailedRecords) => void;
 
 interface WatchedRecord {
@@ -25,41 +27,55 @@ interface FailedGroup {
   readonly topic: string;
   readonly partition: number | null;
   readonly watched: WatchedRecord[];
+  readonly resends: number;
 }
+
+/** A closed producer refuses every record, so an `onError` that always sends its records again would never end. */
+const MAX_RESENDS = 100;
 
 export class UnawaitedFailures {
   readonly #platform: Platform;
-  readonly #onError: OnError;
-  /** The flush that is under way, if any. */
-  readonly #flushing: () => Promise<void> | null;
+  readonly #onError: OnError | undefined;
+  readonly #calls: OnErrorCalls;
   /** Failures that are not reported yet. */
   readonly #groups: FailedGroup[] = [];
+  /** The reports that wait for the end of this turn. */
+  #planned = 0;
+  #isClosing = false;
 
-  constructor(platform: Platform, onError: OnError | undefined, flushing: () => Promise<void> | null) {
+  constructor(platform: Platform, onError: OnError | undefined) {
     this.#platform = platform;
-    this.#flushing = flushing;
-    this.#onError =
-      onError ??
-      ((error, { topic, partition, records }) =>
-        platform.logger.error('records were not written, and nobody awaited them', {
-          topic,
-          partition,
-          records: records.length,
-          error: error.message,
-        }));
+    this.#onError = onError;
+    this.#calls = new OnErrorCalls(platform);
+  }
+
+  /** Resolves when `work` has ended, the failures up to then are reported, and `onError` has finished with them. */
+  async afterFlush(work: Promise<void>): Promise<void> {
+    const isFromOnError = this.#calls.markCallers();
+    await work;
+    if (this.#planned > 0) await this.#endOfTurn();
+    await this.#calls.ended(this.#calls.running, isFromOnError, this.#platform.clock.monotonic() + MAX_WAIT_MS);
+  }
+
+  /** As `afterFlush`, and also for the records that `onError` sends meanwhile, which the closed producer refuses. */
+  async afterClose(work: Promise<void>): Promise<void> {
+    this.#isClosing = true;
+    const isFromOnError = this.#calls.markCallers();
+    await work;
+    const deadlineMs = this.#platform.clock.monotonic() + MAX_WAIT_MS;
+    await this.#endOfTurn();
+    let calls = this.#calls.running;
+    while (await this.#calls.ended(calls, isFromOnError, deadlineMs)) {
+      await this.#endOfTurn();
+      calls = this.#calls.running.filter((call) => call.resends > 0 && !(isFromOnError && call.isWaiting));
+      if (calls.length === 0 && this.#groups.every((group) => group.resends === 0)) return;
+    }
   }
 
   /** Reports the records of a failed batch that nobody awaits. */
   batchFailed(batch: ProducerBatch, error: Error): void {
-    this.#afterCallers(() => {
-      const records = batch.unawaitedRecords();
-      if (records.length > 0)
-        this.#onError(error, {
-          topic: batch.format.topic,
-          partition: batch.format.partition,
-          records: records as FailedRecords['records'],
-        });
-    });
+    const { topic, partition } = batch.format;
+    this.#plan(() => this.#report(error, { topic, partition, records: batch.unawaitedRecords() as FailedRecords['records'] }, 0));
   }
 
   /**
@@ -68,32 +84,48 @@ export class UnawaitedFailures {
    */
   watch(record: ProducerRecord, appended: Promise<readonly [Promise<RecordMetadata>]>): Promise<RecordMetadata> {
     const outcome = new PromiseOnDemand(() => appended.then(([pending]) => pending));
-    appended.catch((error: Error) => this.#add(error, { record, outcome }));
+    const resends = this.#isClosing ? 1 + (this.#calls.callers.at(-1)?.resends ?? -1) : 0;
+    appended.catch((error: Error) => this.#add(error, { record, outcome }, resends));
     return outcome;
   }
 
   /** Records that fail together share their error, and one report. */
-  #add(error: Error, { record, outcome }: WatchedRecord): void {
+  #add(error: Error, { record, outcome }: WatchedRecord, resends: number): void {
     const { topic, partition = null } = record;
     const same = this.#groups.find((group) => group.error === error && group.topic === topic && group.partition === partition);
     if (same !== undefined) {
       same.watched.push({ record, outcome });
       return;
     }
-    const group = { error, topic, partition, watched: [{ record, outcome }] };
+    const group = { error, topic, partition, resends, watched: [{ record, outcome }] };
     this.#groups.push(group);
-    this.#afterCallers(() => {
+    this.#plan(() => {
       this.#groups.splice(this.#groups.indexOf(group), 1);
       const records = group.watched.filter((watched) => !watched.outcome.isAwaited).map((watched) => watched.record);
-      if (records.length > 0) this.#onError(error, { topic, partition, records: records as FailedRecords['records'] });
+      this.#report(error, { topic, partition, records: records as FailedRecords['records'] }, resends);
     });
   }
 
-  /** Callers may first flush and then look at the promises that they kept. */
-  #afterCallers(report: () => void): void {
-    const atEndOfTurn = (): void => this.#platform.timers.soon(report);
-    const flushing = this.#flushing();
-    if (flushing === null) atEndOfTurn();
-    else void flushing.finally(atEndOfTurn);
+  /** The caller of `send` has until the end of the turn to await a record that failed at once. */
+  #plan(report: () => void): void {
+    this.#planned++;
+    this.#platform.timers.soon(() => {
+      this.#planned--;
+      report();
+    });
+  }
+
+  /** Resolves after the reports that are planned now, because `soon` keeps the order. */
+  #endOfTurn(): Promise<void> {
+    return new Promise((resolve) => this.#platform.timers.soon(resolve));
+  }
+
+  #report(error: Error, failed: FailedRecords, resends: number): void {
+    const { topic, partition, records } = failed;
+    const onError = this.#onError;
+    if (records.length === 0) return;
+    if (onError !== undefined && resends <= MAX_RESENDS) return this.#calls.run(resends, () => onError(error, failed));
+    const fields = { topic, partition, records: records.length, error: error.message };
+    this.#platform.logger.error('records were not written, and nobody awaited them', fields);
   }
 }

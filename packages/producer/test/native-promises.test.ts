@@ -12,44 +12,52 @@ const looks = [
   async (sent) => (await Promise.all([sent, sent]))[0],
 ];
 
-test.each(Array.from({ length: 30 }, (_, index) => index + 1))('each record has exactly one outcome, seed %d', async (seed) => {
-  const world = new ProducerWorld(seed, 2);
-  const { random } = world.simulation;
-  const [reported, rejected, ignored, written, later] = [[], [], [], [], []];
-  const onError = (_error, { records }) => void reported.push(...records.map(({ timestamp }) => timestamp));
-  const producer = world.producer({ batchSize: 400, onError });
-  const recordOf = (id) => ({ topic: 't', partition: id % 2, value: String(id), timestamp: id });
-  const senders = [
-    (id) => producer.send(recordOf(id)),
-    (id) => producer.send(recordOf(id)),
-    (id) => producer.send(recordOf(id), { signal: new AbortController().signal }),
-  ];
-  const ids = Array.from({ length: 200 }, (_, index) => index + 1);
-  await world.run(async () => {
-    await collect(producer);
-    world.fault = (bytes) =>
-      bytes.length > 300 ? ErrorCode.MESSAGE_TOO_LARGE : random.float() < 0.4 ? ErrorCode.INVALID_RECORD : undefined;
-    for (const id of ids) {
-      const sent = senders[random.below(senders.length)](id);
-      const look = () =>
-        looks[id % looks.length](sent).then(
-          (metadata) => written.push([id, metadata]),
-          () => rejected.push(id),
-        );
-      [look, () => later.push(look), () => ignored.push(id)][random.below(3)]();
-    }
-    await producer.flush();
-    await Promise.all(later.map((look) => look()));
-    await producer.close();
-    await new Promise((resolve) => world.simulation.after(10, resolve));
-  });
-  const failed = ids.filter((id) => !world.logs[id % 2].values.includes(String(id)));
-  expect(reported.toSorted((a, b) => a - b)).toEqual(failed.filter((id) => ignored.includes(id)));
-  expect(rejected.toSorted((a, b) => a - b)).toEqual(failed.filter((id) => !ignored.includes(id)));
-  expect(written.length + rejected.length + ignored.length).toBe(ids.length);
-  for (const [id, { partition, offset, timestamp }] of written)
-    expect([world.logs[partition].values[offset], timestamp]).toEqual([String(id), id]);
-});
+test.each(Array.from({ length: 30 }, (_, index) => index + 1))(
+  'each failure goes to its caller, or to onError if nobody has looked yet, seed %d',
+  async (seed) => {
+    const world = new ProducerWorld(seed, 2);
+    const { random } = world.simulation;
+    const [reported, rejected, ignored, written, later] = [[], [], [], [], []];
+    const late = [];
+    const onError = (_error, { records }) => void reported.push(...records.map(({ timestamp }) => timestamp));
+    const producer = world.producer({ batchSize: 400, onError });
+    const recordOf = (id) => ({ topic: 't', partition: id % 2, value: String(id), timestamp: id });
+    const senders = [
+      (id) => producer.send(recordOf(id)),
+      (id) => producer.send(recordOf(id)),
+      (id) => producer.send(recordOf(id), { signal: new AbortController().signal }),
+    ];
+    const ids = Array.from({ length: 200 }, (_, index) => index + 1);
+    await world.run(async () => {
+      await collect(producer);
+      world.fault = (bytes) =>
+        bytes.length > 300 ? ErrorCode.MESSAGE_TOO_LARGE : random.float() < 0.4 ? ErrorCode.INVALID_RECORD : undefined;
+      for (const id of ids) {
+        const sent = senders[random.below(senders.length)](id);
+        const look = () =>
+          looks[id % looks.length](sent).then(
+            (metadata) => written.push([id, metadata]),
+            () => rejected.push(id),
+          );
+        const lookLater = () => {
+          late.push(id);
+          later.push(look);
+        };
+        [look, lookLater, () => ignored.push(id)][random.below(3)]();
+      }
+      await producer.flush();
+      await Promise.all(later.map((look) => look()));
+      await producer.close();
+      await new Promise((resolve) => world.simulation.after(10, resolve));
+    });
+    const failed = ids.filter((id) => !world.logs[id % 2].values.includes(String(id)));
+    expect(reported.toSorted((a, b) => a - b)).toEqual(failed.filter((id) => ignored.includes(id) || late.includes(id)));
+    expect(rejected.toSorted((a, b) => a - b)).toEqual(failed.filter((id) => !ignored.includes(id)));
+    expect(written.length + rejected.length + ignored.length).toBe(ids.length);
+    for (const [id, { partition, offset, timestamp }] of written)
+      expect([world.logs[partition].values[offset], timestamp]).toEqual([String(id), id]);
+  },
+);
 
 test('collected promises need no wrapper, and their callbacks keep their async context', async () => {
   const world = new ProducerWorld(1);

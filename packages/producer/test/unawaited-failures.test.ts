@@ -86,7 +86,7 @@ test('logs the failure when there is no onError', async () => {
   expect(errors[0]).toContain('records were not written, and nobody awaited them (topic=t partition=0 records=3 error="Produce to t-0: ');
 });
 
-test('reports no failure that the caller handles, at once or after a flush, also of a batch that was split', async () => {
+test('reports no failure that the caller handles, at once or during a flush, also of a batch that was split', async () => {
   const world = new ProducerWorld(33);
   world.fault = (bytes) => (bytes.length > 200 ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.INVALID_RECORD);
   const reports: Report[] = [];
@@ -96,12 +96,53 @@ test('reports no failure that the caller handles, at once or after a flush, also
     await expect(producer.sendBatch('t', [{ value: 'x' }])).rejects.toThrow();
     const kept = Array.from({ length: 30 }, (_, index) => producer.send({ topic: 't', value: `kept ${index}` }));
     void producer.send({ topic: 't', value: 'not kept' });
-    await producer.flush();
-    expect((await Promise.allSettled(kept)).every(({ status }) => status === 'rejected')).toBe(true);
+    const [outcomes] = await Promise.all([Promise.allSettled(kept), producer.flush()]);
+    expect(outcomes.every(({ status }) => status === 'rejected')).toBe(true);
     await wait(world);
     await producer.close();
   });
   expect(reports.flatMap(({ failed }) => failed.records.map(({ value }) => textOf(value)))).toEqual(['not kept']);
+});
+
+const logOf = (world: ProducerWorld) => world.simulation.node('client').logger.lines.join('\n');
+
+test('logs a record that onError keeps sending to the closed producer', async () => {
+  const world = new ProducerWorld(35);
+  world.fault = () => ErrorCode.INVALID_RECORD;
+  const producer = world.producer({ onError: (_error, { records }) => void producer.send(records[0]) });
+  await world.run(async () => {
+    void producer.send({ topic: 't', value: 'x' });
+    await producer.close();
+    expect(logOf(world)).toMatch(/ERROR records were not written.*the producer is closed/);
+  });
+});
+
+test('stops waiting for an onError that waits for the caller of close', async () => {
+  const world = new ProducerWorld(36);
+  world.fault = () => ErrorCode.INVALID_RECORD;
+  let closing;
+  const producer = world.producer({ onError: () => closing });
+  await world.run(async () => {
+    void producer.send({ topic: 't', value: 'x' });
+    closing = producer.close();
+    await closing;
+  });
+  expect(logOf(world)).toContain('onError has not finished within 30000 ms');
+});
+
+test('warns of a close that waits in an outage, and ends it at timeoutMs', async () => {
+  const world = new ProducerWorld(37);
+  world.fault = () => ErrorCode.NOT_ENOUGH_REPLICAS;
+  const [patient, hurried] = [world.producer(), world.producer()];
+  await world.run(async () => {
+    for (const producer of [patient, hurried]) void producer.send({ topic: 't', value: 'x' });
+    await hurried.close({ timeoutMs: 15_000 });
+    expect(world.simulation.timeMs).toBeLessThan(15_100);
+    expect(logOf(world)).toContain('the producer was closed before the record was acknowledged');
+    expect(logOf(world)).not.toContain('close still waits');
+    await patient.close();
+  });
+  expect(logOf(world)).toContain('close still waits');
 });
 
 const unchanged = { serialize: (_topic, value) => value };
