@@ -35,7 +35,7 @@ import {
   type QuotaFilter,
 } from './client-quotas.js';
 import { createPartitions, type NewPartitions } from './create-partitions.js';
-import { createTopics, type NewTopic, type CreatedTopic } from './create-topics.js';
+import { createTopics, creationFailures, ensureTopics, type NewTopic, type CreatedTopic } from './create-topics.js';
 import {
   createDelegationToken,
   type DelegationToken,
@@ -138,6 +138,7 @@ export class Admin {
   /**
    * Creates topics. Resolves when the controller has created them; brokers may need a moment longer to know them.
    * `validateOnly` checks without creating. An existing topic has the error TOPIC_ALREADY_EXISTS.
+   * Any other failure of a topic is also logged, but does not reject: `ensureTopics` does.
    * If the quota for changes is used up, waits and tries again, unless `retryOnQuotaViolation` is false.
    */
   async createTopics(
@@ -146,7 +147,21 @@ export class Admin {
   ): Promise<CreatedTopic[]> {
     check.newTopics('createTopics: topics', topics);
     check.switches('validateOnly', 'retryOnQuotaViolation')('createTopics: options', options);
-    return this.#call(options, (context) => createTopics(context, topics, options));
+    const results = await this.#call(options, (context) => createTopics(context, topics, options));
+    if (options?.validateOnly === true) return results;
+    // A caller that ignores the result would not notice, and its next `send` could create the topic with the broker's defaults.
+    for (const error of creationFailures(results)) this.#context.client.platform.logger.warn(`a topic was not created: ${error.message}`);
+    return results;
+  }
+
+  /**
+   * Creates those of the topics that do not exist. An existing topic stays as it is, even if its partitions or configs differ.
+   * @throws KafkaError with the code of the first topic that could not be created, and the reasons of all. The other topics are created.
+   */
+  async ensureTopics(topics: readonly NewTopic[], options?: SignalOptions & QuotaOptions): Promise<void> {
+    check.newTopics('ensureTopics: topics', topics);
+    check.switches('retryOnQuotaViolation')('ensureTopics: options', options);
+    await this.#call(options, (context) => ensureTopics(context, topics, options));
   }
 
   /** Deletes topics, each given by its name or as `{ topicId }`. */

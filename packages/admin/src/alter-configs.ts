@@ -1,6 +1,7 @@
 import { incrementalAlterConfigsApi } from '@millrace/protocol/messages/incremental-alter-configs';
 import { itemError, type AdminContext, type ItemResult } from './admin-context.js';
 import { sendForResources, resourceTypeCode, resourceTypeName, type ConfigResource } from './config-resource.js';
+import { isUnsupported, replaceTopicConfigs } from './replace-topic-configs.js';
 
 const operations = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
 
@@ -20,6 +21,24 @@ export async function alterConfigs(
   resources: readonly ConfigChanges[],
   options: { validateOnly?: boolean } = {},
 ): Promise<(ConfigResource & ItemResult)[]> {
+  const validateOnly = options.validateOnly === true;
+  try {
+    return await alterIncrementally(context, resources, validateOnly);
+  } catch (error) {
+    // Brokers have passwords among their configs, which cannot be read and written back.
+    if (!isUnsupported(error) || resources.some(({ type }) => type !== 'topic')) throw error;
+  }
+  const results: (ConfigResource & ItemResult)[] = [];
+  for (const topic of resources)
+    results.push({ type: 'topic', name: topic.name, error: await replaceTopicConfigs(context, topic, validateOnly) });
+  return results;
+}
+
+async function alterIncrementally(
+  context: AdminContext,
+  resources: readonly ConfigChanges[],
+  validateOnly: boolean,
+): Promise<(ConfigResource & ItemResult)[]> {
   const all = await sendForResources(context, resources, incrementalAlterConfigsApi, (list) => ({
     resources: list.map(({ type, name, changes }) => ({
       resourceType: resourceTypeCode(type),
@@ -30,7 +49,7 @@ export async function alterConfigs(
         configOperation: operations[operation ?? (value === undefined || value === null ? 'delete' : 'set')],
       })),
     })),
-    validateOnly: options.validateOnly === true,
+    validateOnly,
   }));
   return all
     .flatMap((response) => response.responses)

@@ -1,5 +1,7 @@
 /** Versions of APIs, and levels of features (KIP-584): those that brokers support and those in force. */
-import type { VersionRange } from '@millrace/network-client';
+import { MILLRACE_VERSION } from '@millrace/config/internal/version';
+import { SupportedVersions, type VersionRange } from '@millrace/network-client';
+import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
 import { updateFeaturesApi, type UpdateFeaturesRequest } from '@millrace/protocol/messages/update-features';
 import { retry, sendToController, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
 
@@ -14,7 +16,11 @@ export interface FeatureMetadata {
 
 export async function describeFeatures(context: AdminContext, nodeId?: number): Promise<FeatureMetadata> {
   const view = await retry(context, 'Metadata', () => context.client.metadata.refresh());
-  const { supported } = await context.client.connection(nodeId ?? [...view.brokers.keys()][0]!);
+  // The connection may have begun with an older version of ApiVersions, whose response leaves out the features that can be disabled.
+  const software = { clientSoftwareName: 'millrace', clientSoftwareVersion: MILLRACE_VERSION };
+  const response = await context.client.send(nodeId ?? [...view.brokers.keys()][0]!, apiVersionsApi, software);
+  throwIfError(response.errorCode, 'ApiVersions');
+  const supported = new SupportedVersions(response);
   return {
     supported: supported.supportedFeatures,
     finalized: supported.finalizedFeatures,

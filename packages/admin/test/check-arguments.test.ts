@@ -27,6 +27,7 @@ const refusals: [string, unknown[], string][] = [
   ['unregisterBroker', [], 'unregisterBroker: brokerId: expected a whole number, but got undefined'],
   ['unregisterController', ['c'], "unregisterController: controllerId: expected a whole number, but got 'c'"],
   ['createTopics', [], "createTopics: topics: expected a list such as [{ topic: 'orders', partitions: 3 }], but got undefined"],
+  ['ensureTopics', [['abc']], 'ensureTopics: topics[0]: expected an object such as'],
   ['createTopics', [['abc']], "createTopics: topics[0]: expected an object such as { topic: 'orders', partitions: 3 }, but got 'abc'"],
   ['createTopics', [[{ topic: 't', numPartitions: 7 }]], "createTopics: topics[0]: unknown member 'numPartitions'; use 'partitions'"],
   [

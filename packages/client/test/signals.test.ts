@@ -21,6 +21,7 @@ const resource = { type: 'topic', name: 't' };
 /** The arguments before the options. */
 const adminCalls: Record<string, unknown[]> = {
   createTopics: [[{ topic: 't' }]],
+  ensureTopics: [[{ topic: 't' }]],
   deleteTopics: [['t']],
   listTopics: [],
   describeTopics: [null],

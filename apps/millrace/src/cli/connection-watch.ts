@@ -44,6 +44,8 @@ const CLOSED_WITH_TLS =
 
 /** A part of the client's warning. The broker responds to ApiVersions without a login, so it counts as reached. */
 const MISSING_LOGIN = 'If its listener needs a login';
+/** The start of the admin client's warning. Importing it would load that client for every tool. */
+const NOT_CREATED = 'a topic was not created';
 
 /** Watches the network of this machine. Warnings of the client go to standard error. */
 export function watchConnections(options: WatchOptions): ConnectionWatch {
@@ -211,6 +213,8 @@ export class ConnectionWatch {
     return {
       ...logger,
       warn: (message, fields) => {
+        // The tools print this error themselves.
+        if (message.startsWith(NOT_CREATED)) return;
         // Later, a broker that restarts could be the reason, and the tool must go on.
         if (!this.#isOverdue && message.includes(MISSING_LOGIN))
           this.#reject(new ToolError(`${message}, with sasl.mechanism and sasl.jaas.config in the file of --command-config.`));
