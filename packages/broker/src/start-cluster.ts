@@ -1,5 +1,5 @@
 /** Starts a whole cluster inside this process, in memory, for tests. */
-import { loadBrokerConfig, type SettingValues } from '@millrace/config';
+import { loadBrokerConfig, type Properties } from '@millrace/config';
 import { type LogLevel, nodeFiles, nodePlatform } from '@millrace/platform';
 import { memoryFiles, type MemoryFiles } from '@millrace/platform/memory';
 import type { RequestInterceptor } from './apis/handler.js';
@@ -21,9 +21,9 @@ export interface StartClusterOptions {
   /** The nodes are spread over these racks in turn. */
   racks?: readonly string[];
   /** Settings of all nodes by their Kafka names, such as `'num.partitions': 3`. */
-  properties?: SettingValues;
+  properties?: Properties;
   /** Settings of single nodes, by node ID. They replace `properties`. */
-  nodeProperties?: Readonly<Record<number, SettingValues>>;
+  nodeProperties?: Readonly<Record<number, Properties>> | ReadonlyMap<number, Properties>;
   /** Default 127.0.0.1. */
   host?: string;
   /** Default `error`, because the other nodes warn when a test stops one. */
@@ -137,14 +137,20 @@ function checkCount(name: string, value: number, min: number): void {
     throw new StartError(`startCluster: option '${name}' is ${value}, expected a whole number from ${min} to ${MAX_NODES}`);
 }
 
-function checkDetails({ racks, properties, nodeProperties = {} }: StartClusterOptions, nodeCount: number): void {
+function propertiesByNode({ nodeProperties = {} }: StartClusterOptions): Readonly<Record<number, Properties>> {
+  return Symbol.iterator in nodeProperties ? Object.fromEntries(nodeProperties) : nodeProperties;
+}
+
+function checkDetails(options: StartClusterOptions, nodeCount: number): void {
+  const { racks, properties } = options;
+  const nodeProperties = propertiesByNode(options);
   if (racks?.length === 0) throw new StartError("startCluster: option 'racks' is empty, expected at least one name");
   for (const id of Object.keys(nodeProperties)) {
     if (!(Number(id) >= 1 && Number(id) <= nodeCount))
       throw new StartError(`startCluster: option 'nodeProperties' has settings for node ${id}, but the nodes are 1 to ${nodeCount}`);
   }
   for (const settings of [properties, ...Object.values(nodeProperties)]) {
-    const name = ['log.dirs', 'log.dir', 'metadata.log.dir'].find((candidate) => settings?.[candidate] !== undefined);
+    const name = ['log.dirs', 'log.dir', 'metadata.log.dir'].find((candidate) => candidate in textsOf(settings ?? {}));
     if (name !== undefined)
       throw new StartError(
         `${name}: startCluster keeps its data in memory. Use \`millrace start --nodes\` for a cluster with directories.`,
@@ -185,7 +191,7 @@ class MemoryNode implements ClusterNode {
       'controller.quorum.election.timeout.ms': '40',
       'millrace.log.level': options.logLevel ?? 'error',
       ...textsOf(options.properties ?? {}),
-      ...textsOf(options.nodeProperties?.[member.id] ?? {}),
+      ...textsOf(propertiesByNode(options)[member.id] ?? {}),
       'log.dirs': DATA,
     };
   }

@@ -61,7 +61,16 @@ export {
   type SaslMechanismName,
   saslMechanisms,
 } from './sasl-settings.js';
-export { givenRecord, readSettings, settingTexts, type Given, type ReadSettings, type Settings, type SettingValues } from './settings.js';
+export {
+  givenRecord,
+  readSettings,
+  settingTexts,
+  type Given,
+  type Properties,
+  type ReadSettings,
+  type Settings,
+  type SettingValues,
+} from './settings.js';
 export {
   settingsTable,
   type Effect,

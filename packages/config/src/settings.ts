@@ -67,10 +67,17 @@ export function readSettings(table: SettingsTable, given: ReadonlyMap<string, Gi
 /** Settings by their Kafka names, as programs pass them. */
 export type SettingValues = Readonly<Record<string, string | number | boolean>>;
 
+/** The option `properties`: an object or a Map. */
+export type Properties = SettingValues | ReadonlyMap<string, string | number | boolean>;
+
 /** The values as text. @throws TypeError for a value of another type, which JavaScript callers can pass */
-export function settingTexts(values: SettingValues): Record<string, string> {
+export function settingTexts(values: Properties): Record<string, string> {
   const texts: Record<string, string> = {};
-  for (const [name, value] of Object.entries<unknown>(values)) {
+  // `instanceof` would miss a Map from Jest's sandbox.
+  const isMap = Object.prototype.toString.call(values) === '[object Map]';
+  const entries: Iterable<[unknown, unknown]> = isMap ? (values as ReadonlyMap<unknown, unknown>) : Object.entries(values);
+  for (const [name, value] of entries) {
+    if (typeof name !== 'string') throw new TypeError(`${String(name)} in properties: expected a string as the name of a setting`);
     if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean')
       throw new TypeError(
         `${name}=${isSecretSetting(name) ? '[hidden]' : String(value)} in properties: expected a string, a number or a boolean`,

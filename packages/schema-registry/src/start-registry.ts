@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { Admin } from '@millrace/admin';
-import { problemText } from '@millrace/config';
+import { problemText, settingTexts } from '@millrace/config';
 import type { SchemaRegistrySettings } from '@millrace/config/internal';
 import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
 import type { ClientOptions } from '@millrace/network-client';
@@ -74,7 +74,7 @@ function withBrokers({ bootstrapServers, properties, ...sources }: StartRegistry
     listeners: 'http://127.0.0.1:0',
     'millrace.log.level': 'warn',
   };
-  return { ...sources, properties: { ...embedded, ...properties } };
+  return { ...sources, properties: { ...embedded, ...settingTexts(properties ?? {}) } };
 }
 
 /** The Confluent release whose API is served. */

@@ -1,5 +1,5 @@
 /** A sink in a test. */
-import type { SettingValues } from '@millrace/config';
+import { settingTexts, type Properties } from '@millrace/config';
 import type { SinkConnector, SinkRecord } from '../connector.js';
 import { isRetriable } from '../errors.js';
 import { connectRecordOf } from '../worker/conversion.js';
@@ -23,10 +23,11 @@ const MAX_ATTEMPTS = 10;
 const REDELIVERY_MS = 1_000;
 
 /** Opens a sink with the settings of its connector. `topics` defaults to `test`. @throws ConfigError that names each wrong option */
-export async function testSink(connector: SinkConnector, settings: SettingValues, options: TestOptions = {}): Promise<SinkUnderTest> {
+export async function testSink(connector: SinkConnector, settings: Properties, options: TestOptions = {}): Promise<SinkUnderTest> {
+  const given = settingTexts(settings);
   const { config, conversion, progress, contextOf } = await testTask(
     connector,
-    { ...(!('topics.regex' in settings) && { topics: 'test' }), ...settings },
+    { ...(!('topics.regex' in given) && { topics: 'test' }), ...given },
     options,
   );
   const topic = config['topics']?.split(',')[0]?.trim() ?? 'test';
