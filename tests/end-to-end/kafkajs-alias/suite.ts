@@ -25,6 +25,11 @@ export function testAlias(packed: string, home: string, env: NodeJS.ProcessEnv):
   const project = join(home, 'orders');
   const run = async (command: string, ...args: string[]): Promise<string> =>
     (await promisify(execFile)(command, args, { cwd: project, env, timeout: 500_000 })).stdout;
+  const archive = (name: string): string =>
+    join(
+      packed,
+      readdirSync(packed).find((file) => new RegExp(`^millrace-${name}-\\d`).test(file))!,
+    );
   let broker;
   const printed = async (program: string, ...args: string[]) =>
     JSON.parse(await run(process.execPath, program, broker.bootstrapServers, ...args));
@@ -32,11 +37,6 @@ export function testAlias(packed: string, home: string, env: NodeJS.ProcessEnv):
   beforeAll(async () => {
     cpSync(join(root, 'examples/nestjs'), project, { recursive: true });
     cpSync(join(import.meta.dirname, 'programs'), project, { recursive: true });
-    const archive = (name: string): string =>
-      join(
-        packed,
-        readdirSync(packed).find((file) => new RegExp(`^millrace-${name}-\\d`).test(file))!,
-      );
     // The override is that of the docs. Without it, a library that depends on kafkajs itself could get the original.
     const { overrides } = JSON.parse(blockWith('docs/migrating-from-kafkajs.md', '"overrides"').code);
     const manifest = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));
@@ -65,6 +65,23 @@ export function testAlias(packed: string, home: string, env: NodeJS.ProcessEnv):
       ['orders.ts', 'orders.test.ts'].map((name) => readFileSync(join(project, 'src', name), 'utf8')),
     );
     expect(await run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
+  });
+
+  test('serve them in NestJS 12, which is made of ES modules', async () => {
+    const newer = join(home, 'orders-12');
+    cpSync(join(root, 'examples/nestjs'), newer, { recursive: true });
+    const inNewer = (...args: string[]) => promisify(execFile)('npm', args, { cwd: newer, env, timeout: 500_000 });
+    const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.6.3`);
+    await inNewer(
+      'install',
+      '--no-audit',
+      '--no-fund',
+      '--ignore-scripts',
+      `kafkajs@file:${archive('kafkajs')}`,
+      archive('broker'),
+      ...nest,
+    );
+    expect((await inNewer('test')).stdout).toMatch(/^\S+ pass 1$/m);
   });
 
   test.each(['commonjs', 'nodenext'])('compile a program with TypeScript 5 and the module setting %s', async (module) => {
