@@ -1,5 +1,5 @@
 /**
- * Runs the samples of the guides for cloud providers against servers on loopback. AWS's signer gets made-up credentials directly or from a
+ * Runs the samples of the guides for cloud providers against servers on loopback, each with the profile of its service. AWS's signer gets made-up credentials directly or from a
  * profile, so that its default chain, which can ask a metadata service, never runs.
  */
 import { execFile } from 'node:child_process';
@@ -10,11 +10,12 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { Kafka } from '@millrace/client';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { bundleProgram, type Program } from '../processes/program.js';
 import { Certificates, hasOpenssl } from './certificates.js';
 import { isSignedForMsk, startCloudFront, type CloudFront } from './cloud-front.js';
 import { blockWith, edited } from './samples/page-samples.js';
+import { profiles as services } from './service-profiles.js';
 
 const CONNECTION_STRING = 'Endpoint=sb://shop.example/;SharedAccessKeyName=send;SharedAccessKey=made+up/=';
 const SIGNER = `import { generateAuthTokenFromCredentialsProvider as sign } from 'aws-msk-iam-sasl-signer-js';
@@ -70,6 +71,7 @@ describe.skipIf(!hasOpenssl)('guides for cloud providers', () => {
     };
     for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
   });
+  beforeEach(() => front.imitate({}));
   afterAll(async () => {
     vi.unstubAllEnvs();
     issuer.close();
@@ -102,9 +104,11 @@ describe.skipIf(!hasOpenssl)('guides for cloud providers', () => {
     ['azure-event-hubs', 'OAUTHBEARER', bearer('https://shop.servicebus.windows.net/.default')],
   ])('%s with %s: the program writes a record, and a tool reads it', async (guide, mechanism, accepts) => {
     front.accepts = accepts;
+    front.imitate(services[guide]);
     const topic = `${guide}-${mechanism}`;
     await load(edited(sample(guide, `mechanism: '${mechanism}'`), { orders: topic }));
     const properties = accepts === iam ? mskProperties() : sample(guide, `mechanism=${mechanism}`);
+    front.imitate(services[guide]);
     const { stdout } = await tool(properties, 'console-consumer', '--topic', topic, '--from-beginning', '--max-messages', '1');
     expect(stdout).toBe('one lamp\n');
   });

@@ -81,7 +81,12 @@ export class ClusterLink {
       },
       String(clientId || 'kafkajs'),
     );
-    this.#settings = { ...settings, bootstrap: [], hooks: { authenticator, retryRule: this.retry, onQueue, onSent, onSettled } };
+    this.#settings = {
+      ...settings,
+      bootstrap: [],
+      usesTls: null,
+      hooks: { authenticator, retryRule: this.retry, onQueue, onSent, onSettled },
+    };
     onLink?.(this);
   }
 

@@ -7,6 +7,7 @@ import { decodeResponseHeader, ErrorCode, KafkaError, Reader, type Decoded } fro
 import { addressText, type BrokerAddress, type BrokerNode } from './address.js';
 import type { Api } from './api.js';
 import type { EventEmitter } from './client-events.js';
+import { clientWaits } from './client-throttling.js';
 import { hooksOf } from './connection-hooks.js';
 import { FrameReader } from './frame-reader.js';
 import { requestFrame } from './request-frame.js';
@@ -28,6 +29,8 @@ export interface ConnectionSettings {
   events?: EventEmitter;
   /** How to log in. Undefined or null: the broker must allow anonymous clients. */
   sasl?: SaslOptions | null;
+  /** As in `ClientSettings`. Undefined for the connections between nodes. */
+  usesTls?: boolean | null;
   traffic?: Traffic;
   /** Closes the connection after this long without a request. Undefined or -1: never. */
   connectionsMaxIdleMs?: number;
@@ -82,6 +85,7 @@ export class BrokerConnection {
   readonly #traffic: ConnectionTraffic | undefined;
   #supported: SupportedVersions | null = null;
   #correlationId = 0;
+  #hasSentOneWay = false;
   #timer: Timer | null = null;
   #timerDueMs = 0;
   #closed: Error | null = null;
@@ -212,6 +216,7 @@ export class BrokerConnection {
     if (held !== null) return new Promise<void>((resolve) => held.push(resolve)).then(() => this.sendOneWay(api, message, options));
     const version = this.supported.pick(api as Api<unknown, unknown>, this.where, options.maxVersion);
     const frame = requestFrame(api.request, versioned(message, version), version, this.#nextCorrelationId(), this.#settings.clientId);
+    this.#hasSentOneWay = true;
     const hasRoom = this.#socket.writeAll(frame);
     this.#lastUsedMs = this.#settings.platform.clock.monotonic();
     this.#traffic?.sent(sizeOf(frame));
@@ -336,6 +341,7 @@ export class BrokerConnection {
   }
 
   #receive(frame: Uint8Array, borrowed: boolean): void {
+    if (this.#hasSentOneWay && this.#isOfOneWay(frame)) return this.#traffic?.received(frame.length + SIZE_PREFIX_BYTES);
     const call = this.#inFlight[0];
     if (call === undefined) throw new RangeError('a response came without a request');
     const reader = new Reader(borrowed && call.api.keepsBytes ? copyOf(frame, call) : frame);
@@ -358,6 +364,12 @@ export class BrokerConnection {
     this.#writeWaiting();
   }
 
+  /** Azure Event Hubs responds to a Produce with acks=0 too. Closing the connection for that would lose the records behind it. */
+  #isOfOneWay(frame: Uint8Array): boolean {
+    const correlationId = new Reader(frame).readInt32();
+    return this.#inFlight.every((call) => call.correlationId !== correlationId);
+  }
+
   /** Ends a call with its response or its failure, and reports it to whoever observes requests. */
   #settle(call: Call, responseBytes: number, error: Error | null, response?: unknown): void {
     const { events, platform } = this.#settings;
@@ -371,7 +383,7 @@ export class BrokerConnection {
     const { throttleTimeMs = 0 } = response as { throttleTimeMs?: number };
     this.#lastUsedMs = platform.clock.monotonic();
     this.#traffic?.responded(api.name, this.#lastUsedMs - startedMs, throttleTimeMs);
-    if (throttleTimeMs > 0) this.#holdBack(this.#lastUsedMs, throttleTimeMs);
+    if (throttleTimeMs > 0 && clientWaits(api.name, version)) this.#holdBack(this.#lastUsedMs, throttleTimeMs);
     if (throttleTimeMs > 0 && events?.isObserved('throttle') === true)
       events.emit('throttle', { broker: this.where, api: api.name, throttleTimeMs });
     call.resolve(response);

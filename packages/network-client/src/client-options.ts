@@ -57,7 +57,7 @@ export interface ClientOptions {
   metadataMaxAgeMs?: number;
   /** The largest response accepted. Default 128 MiB. */
   maxResponseBytes?: number;
-  /** Any object with debug, info, warn and error (message, fields), such as `console`. Default: lines on standard error. */
+  /** Any object with debug, info, warn and error (message, fields), such as `console`, or a pino logger. Default: lines on standard error. */
   logger?: ClientLogger;
   /** The least severe level that is logged. Default 'warn'. */
   logLevel?: LogLevel;
@@ -83,6 +83,8 @@ export interface ClientSettings {
   bootstrap: readonly BrokerAddress[];
   clientId: string;
   sasl: SaslOptions | null;
+  /** Whether `securityProtocol` has TLS. Null if that option does not decide it, as with a gateway. */
+  usesTls?: boolean | null;
   requestTimeoutMs: number;
   connectTimeoutMs: number;
   connectTimeoutMaxMs?: number;
@@ -172,7 +174,7 @@ export const clientOptionTable: OptionTable<ClientOptions> = {
   logger: {
     type: 'ClientLogger',
     kafka: '–',
-    about: 'An object with `debug`, `info`, `warn` and `error`, such as `console`. Default: lines on standard error.',
+    about: 'An object with `debug`, `info`, `warn` and `error`, such as `console` or pino. Default: lines on standard error.',
   },
   logLevel: {
     type: "'debug' | 'info' | 'warn' | 'error' | 'silent'",
@@ -228,6 +230,7 @@ export function clientSettings(options: ClientOptions & ControllerOptions, defau
     bootstrap: servers === undefined ? [GATEWAY_BOOTSTRAP] : parseBootstrapServers(servers),
     clientId,
     sasl: loginOf(options),
+    usesTls: gateway === undefined ? protocolOf(options).endsWith('SSL') : null,
     requestTimeoutMs: number('requestTimeoutMs'),
     connectTimeoutMs: inBootstrap(connectTimeoutMs),
     ...(options.connectTimeoutMaxMs !== undefined && {

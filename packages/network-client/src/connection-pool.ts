@@ -4,9 +4,11 @@
  */
 import { NetworkError } from '@millrace/platform';
 import { Backoff, sleep, backoffMs } from '@millrace/platform/internal/waiting';
+import type { KafkaError } from '@millrace/protocol';
 import { addressText, type BrokerAddress, type BrokerNode } from './address.js';
 import type { BrokerConnection, ConnectionSettings } from './broker-connection.js';
-import { openConnection } from './open-connection.js';
+import { ClosedAtStart, openLike } from './open-connection.js';
+import { isRefusedLogin, LOGIN_BACKOFF_MS, temporaryRefusal, TOKEN_GRACE_MS } from './refused-logins.js';
 import { isRetriableFailure } from './retry.js';
 import type { SupportedVersions } from './supported-versions.js';
 import type { Traffic } from './traffic.js';
@@ -24,6 +26,8 @@ export interface PoolSettings extends Omit<ConnectionSettings, 'traffic'> {
 
 /** A broker that stops can close one connection before its first response, but hardly this many. */
 const UNSERVED_UNTIL_WARNING = 3;
+/** About a minute, with the default backoff. */
+const ATTEMPTS_BETWEEN_WARNINGS = 60;
 
 interface Entry {
   connection: BrokerConnection | null;
@@ -33,6 +37,10 @@ interface Entry {
   timeouts: number;
   /** How many connections in a row the broker closed after ApiVersions. */
   unserved: number;
+  /** How many connections in a row the broker closed before that. */
+  closedAtStart: number;
+  /** Since when the broker refuses the login; null if it does not. */
+  refusedSinceMs: number | null;
   notBeforeMs: number;
 }
 
@@ -65,7 +73,16 @@ export class ConnectionPool {
     const key = `${node.nodeId} ${addressText(node)} ${channel}`;
     let entry = this.#entries.get(key);
     if (entry === undefined) {
-      entry = { connection: null, opening: null, failures: 0, timeouts: 0, unserved: 0, notBeforeMs: 0 };
+      entry = {
+        connection: null,
+        opening: null,
+        failures: 0,
+        timeouts: 0,
+        unserved: 0,
+        closedAtStart: 0,
+        refusedSinceMs: null,
+        notBeforeMs: 0,
+      };
       this.#entries.set(key, entry);
     }
     if (entry.connection !== null) return entry.connection;
@@ -115,12 +132,17 @@ export class ConnectionPool {
       const traffic = this.#settings.trafficOf?.(channel);
       const { connectTimeoutMs: firstMs, connectTimeoutMaxMs = firstMs } = this.#settings;
       const connectTimeoutMs = backoffMs(entry.timeouts + 1, firstMs, connectTimeoutMaxMs);
-      const connection = await openConnection(node, { ...this.#settings, connectTimeoutMs, ...(traffic !== undefined && { traffic }) });
+      const connection = await openLike(this.#newest, node, {
+        ...this.#settings,
+        connectTimeoutMs,
+        ...(traffic !== undefined && { traffic }),
+      });
       if (this.#closed) {
         connection.close();
         throw new NetworkError('ECONNABORTED', `connecting to ${addressText(node)}: this client is closed`);
       }
-      entry.failures = entry.timeouts = 0;
+      entry.failures = entry.timeouts = entry.closedAtStart = 0;
+      entry.refusedSinceMs = null;
       entry.connection = connection;
       if (connection.supported.finalizedFeaturesEpoch >= (this.#newest?.finalizedFeaturesEpoch ?? -1)) this.#newest = connection.supported;
       const isFirst = !this.#hasConnected;
@@ -136,8 +158,10 @@ export class ConnectionPool {
     } catch (error) {
       if (error instanceof NetworkError && error.code === 'ETIMEDOUT') entry.timeouts++;
       this.#delayNext(entry);
-      if (!this.#closed) this.#onFailed(addressText(node), error as Error);
-      throw error;
+      const failure = isRefusedLogin(error) ? this.#onRefusedLogin(entry, error) : (error as Error);
+      if (!this.#closed) this.#onFailed(addressText(node), failure);
+      if (!this.#closed) this.#warnOfWrongProtocol(entry, addressText(node), failure);
+      throw failure;
     } finally {
       entry.opening = null;
     }
@@ -175,6 +199,25 @@ export class ConnectionPool {
     if (entry.unserved !== UNSERVED_UNTIL_WARNING) return;
     const advice = 'If its listener needs a login, use the security protocol SASL_PLAINTEXT or SASL_SSL';
     this.#settings.platform.logger.warn(`${where} closes each connection at the first request. ${advice}`);
+  }
+
+  #warnOfWrongProtocol(entry: Entry, broker: string, error: Error): void {
+    entry.closedAtStart = error instanceof ClosedAtStart ? entry.closedAtStart + 1 : 0;
+    if (error instanceof ClosedAtStart && entry.closedAtStart % ATTEMPTS_BETWEEN_WARNINGS === UNSERVED_UNTIL_WARNING)
+      this.#settings.platform.logger.warn(`${broker} closes each connection at once. ${error.advice}`);
+  }
+
+  /** Returns the failure for the caller, which is retriable if the next login may succeed. */
+  #onRefusedLogin(entry: Entry, refusal: KafkaError): Error {
+    const { platform, sasl } = this.#settings;
+    const nowMs = platform.clock.monotonic();
+    entry.refusedSinceMs ??= nowMs;
+    // The next login may have a new token, but it has the same password.
+    const isInGrace = this.#hasConnected && sasl?.mechanism === 'OAUTHBEARER' && nowMs < entry.refusedSinceMs + TOKEN_GRACE_MS;
+    const temporary = temporaryRefusal(refusal, isInGrace);
+    if (temporary === null) return refusal;
+    entry.notBeforeMs = Math.max(entry.notBeforeMs, nowMs + LOGIN_BACKOFF_MS * (1 + platform.random.float()));
+    return temporary;
   }
 
   #delayNext(entry: Entry): void {

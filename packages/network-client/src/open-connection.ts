@@ -1,6 +1,6 @@
 /** Connects to a broker, agrees on versions with it (KIP-35, KIP-511), and logs in. */
 import { MILLRACE_VERSION } from '@millrace/config/internal/version';
-import { NetworkError } from '@millrace/platform';
+import { NetworkError, type Connection } from '@millrace/platform';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import { addressText, type BrokerAddress } from './address.js';
@@ -11,21 +11,35 @@ import { SupportedVersions } from './supported-versions.js';
 
 /** Version 5 adds the expected cluster and node, which are unknown for a bootstrap address. */
 const FIRST_VERSION = 4;
+/** Azure Event Hubs resets the connection at version 4, where Kafka responds with the versions that it has. */
+const FALLBACK_VERSION = 3;
 const SOFTWARE_NAME = 'millrace';
 
+/** The connection ended in a way that a wrong `securityProtocol` would explain. A broker that is just stopping looks the same. */
+export class ClosedAtStart extends NetworkError {
+  readonly advice: string;
+
+  constructor(cause: NetworkError, advice: string) {
+    super(cause.code, `${cause.message}. ${advice}`, cause);
+    this.advice = advice;
+  }
+}
+
 /** @throws NetworkError if the connection fails, KafkaError if broker and client have no version in common or the login fails */
-export async function openConnection(address: BrokerAddress, settings: ConnectionSettings): Promise<BrokerConnection> {
-  const { network } = settings.platform;
-  const where = addressText(address);
-  const socket = await network
-    .connect({ host: address.host, port: address.port, timeoutMs: settings.connectTimeoutMs })
-    .catch((error: unknown) => {
-      const code = error instanceof NetworkError ? error.code : 'ECONNREFUSED';
-      throw new NetworkError(code, `connecting to ${where}: ${(error as Error).message}`, error);
-    });
-  const connection = new BrokerConnection(address, settings, socket);
+export function openConnection(address: BrokerAddress, settings: ConnectionSettings): Promise<BrokerConnection> {
+  return openLike(null, address, settings);
+}
+
+/** As `openConnection`, but it begins with a version that another connection to the cluster has found to be supported. */
+export async function openLike(
+  known: SupportedVersions | null,
+  address: BrokerAddress,
+  settings: ConnectionSettings,
+): Promise<BrokerConnection> {
+  const isClient = settings.usesTls !== undefined;
+  const hasOnlyOld = isClient && (known?.range(apiVersionsApi.key)?.max ?? FIRST_VERSION) < FIRST_VERSION;
+  const connection = await negotiated(address, settings, hasOnlyOld ? FALLBACK_VERSION : FIRST_VERSION);
   try {
-    connection.supported = new SupportedVersions(await negotiate(connection));
     const authenticator = settings.sasl ? authenticatorOf(settings.sasl, settings.platform) : hooksOf(settings)?.authenticator;
     if (authenticator) await keepLoggedIn(connection, authenticator, settings.platform);
     return connection;
@@ -35,12 +49,39 @@ export async function openConnection(address: BrokerAddress, settings: Connectio
   }
 }
 
-async function negotiate(connection: BrokerConnection): Promise<Decoded<ApiVersionsResponse>> {
+async function negotiated(address: BrokerAddress, settings: ConnectionSettings, version: number): Promise<BrokerConnection> {
+  const connection = new BrokerConnection(address, settings, await connect(address, settings));
+  try {
+    connection.supported = new SupportedVersions(await negotiate(connection, version));
+    return connection;
+  } catch (error) {
+    connection.close();
+    // Nodes talk only to other nodes, so they need neither the fallback nor the advice.
+    if (!(error instanceof NetworkError) || settings.usesTls === undefined) throw error;
+    if (error.code === 'ECONNRESET' && version > FALLBACK_VERSION) return negotiated(address, settings, FALLBACK_VERSION);
+    // A TLS listener closes the connection or sends an alert, which is not a valid frame.
+    const mayNeedTls = settings.usesTls === false && (error.code === 'ECONNRESET' || error.code === 'EPROTO');
+    throw mayNeedTls ? new ClosedAtStart(error, 'If the listener uses TLS, use the security protocol SSL or SASL_SSL') : error;
+  }
+}
+
+async function connect(address: BrokerAddress, { platform, connectTimeoutMs, usesTls }: ConnectionSettings): Promise<Connection> {
+  try {
+    return await platform.network.connect({ host: address.host, port: address.port, timeoutMs: connectTimeoutMs });
+  } catch (error) {
+    const code = error instanceof NetworkError ? error.code : 'ECONNREFUSED';
+    const failure = new NetworkError(code, `connecting to ${addressText(address)}: ${(error as Error).message}`, error);
+    if (usesTls !== true || code !== 'ECONNRESET') throw failure;
+    throw new ClosedAtStart(failure, 'If the listener does not use TLS, use the security protocol PLAINTEXT or SASL_PLAINTEXT');
+  }
+}
+
+async function negotiate(connection: BrokerConnection, version: number): Promise<Decoded<ApiVersionsResponse>> {
   const message = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: MILLRACE_VERSION };
-  let response = await connection.sendVersion(apiVersionsApi, message, FIRST_VERSION);
+  let response = await connection.sendVersion(apiVersionsApi, message, version);
   if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION) {
     const range = response.apiKeys.find((entry) => entry.apiKey === apiVersionsApi.key);
-    response = await connection.sendVersion(apiVersionsApi, message, Math.min(FIRST_VERSION, range?.maxVersion ?? 0));
+    response = await connection.sendVersion(apiVersionsApi, message, Math.min(version, range?.maxVersion ?? 0));
   }
   if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, `ApiVersions to ${connection.where}`);
   return response;

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { checkServerIdentity, connect, type ConnectionOptions } from 'node:tls';
 import { NetworkError } from '../network.js';
 import { networkFailure } from '../node/failures.js';
-import { sharedLookup } from '../node/name-lookups.js';
+import { addressOptions } from '../node/name-lookups.js';
 import type { HttpRequest, HttpTls } from './http-client.js';
 import { hostOf, portOf } from './proxies.js';
 
@@ -84,7 +84,7 @@ export class NodeRequests {
 
 /** Begins a request to the server at `peer`. Without `servername`, Node.js would check the certificate against the header `host`. */
 function begin(peer: URL, options: https.RequestOptions): ClientRequest {
-  const address = { host: hostOf(peer), port: portOf(peer), lookup: sharedLookup };
+  const address = { host: hostOf(peer), port: portOf(peer), ...addressOptions() };
   if (peer.protocol === 'http:') return http.request({ agent: false, ...address, ...options });
   return https.request({ agent: false, ...address, servername: serverNameOf(peer), ...options });
 }

@@ -87,6 +87,14 @@ export const sharedLookup: LookupFunction = (host, options, done) => {
 };
 
 /**
+ * The options with which a socket finds its address. If a name has several addresses, Node.js abandons each but the last after 250 ms. A
+ * distant broker needs longer, and the last address is often one of IPv6 that cannot be reached.
+ */
+export function addressOptions(timeoutMs: number = 10_000): { lookup: LookupFunction; autoSelectFamilyAttemptTimeout: number } {
+  return { lookup: sharedLookup, autoSelectFamilyAttemptTimeout: Math.round(Math.min(Math.max(timeoutMs / 4, 250), 10_000)) };
+}
+
+/**
  * Makes all sockets of this process share their lookups, also those of `fetch` and of other libraries, which have no option for it. It
  * wraps `dns.lookup`, so it is for the owner of the process to call, and never for a library.
  */

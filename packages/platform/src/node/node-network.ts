@@ -17,7 +17,7 @@ import {
 import type { Timers } from '../timers.js';
 import { descriptors } from './descriptors.js';
 import { networkFailure } from './failures.js';
-import { sharedLookup } from './name-lookups.js';
+import { addressOptions } from './name-lookups.js';
 import { NodeConnection, type Wire } from './node-connection.js';
 import type { SecureAcceptor } from './node-tls.js';
 
@@ -129,7 +129,7 @@ function connect(timers: Timers, reuseBuffer: boolean, options: ConnectOptions):
   const wire: Omit<Wire, 'socket'> = { reusesBuffer: reuseBuffer, deliver: notStarted };
   const socket = new net.Socket(socketOptions(wire));
   socket.pause();
-  socket.connect({ host, port, lookup: sharedLookup });
+  socket.connect({ host, port, ...addressOptions(options.timeoutMs) });
   return connected(timers, options, socket, 'connect', () => Object.assign(wire, { socket }));
 }
 
@@ -185,7 +185,7 @@ export function nodeNetwork(timers: Timers, options: NodeNetworkOptions = {}): N
     async connect(where) {
       if (where.tls === undefined) return connect(timers, reuseBuffer, where);
       const { secureClient, wireOf } = await import('./node-tls.js');
-      const socket = secureClient(where.host, where.port, where.tls);
+      const socket = secureClient(where.host, where.port, where.tls, where.timeoutMs);
       const reason = where.tls.cert === undefined ? {} : { silenceReason: CERTIFICATE_REFUSED };
       return connected(timers, where, socket, 'secureConnect', () => ({ ...wireOf(socket, reuseBuffer), ...reason }));
     },

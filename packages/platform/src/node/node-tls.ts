@@ -14,7 +14,7 @@ import {
 } from 'node:tls';
 import { NetworkError, TLS_FAILED, WRITE_HIGH_WATER_BYTES, type ListenerTls, type Tls } from '../network.js';
 import type { Timer, Timers } from '../timers.js';
-import { sharedLookup } from './name-lookups.js';
+import { addressOptions } from './name-lookups.js';
 import { plainAddress, type Wire } from './node-connection.js';
 import { tlsReason } from './tls-reasons.js';
 
@@ -53,12 +53,12 @@ function contextOptions({ clientCertificates: _clients, verifiesHostName: _names
 }
 
 /** Emits 'secureConnect' when the handshake has succeeded and the certificate of the server is accepted. */
-export function secureClient(host: string, port: number, tls: Tls): TLSSocket {
+export function secureClient(host: string, port: number, tls: Tls, timeoutMs?: number): TLSSocket {
   // The types of Node.js lack the last one.
   const options: ConnectionOptions & { highWaterMark: number } = {
     host,
     port,
-    lookup: sharedLookup,
+    ...addressOptions(timeoutMs),
     // The name selects a certificate of the server. TLS does not allow addresses there.
     ...(net.isIP(host) === 0 && { servername: host }),
     secureContext: contextOf(tls),
