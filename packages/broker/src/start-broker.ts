@@ -6,7 +6,7 @@ import {
   loadBrokerConfig,
   problemText,
   settingTexts,
-  type Properties,
+  type SettingsInput,
 } from '@millrace/config';
 import type { ProviderSources } from '@millrace/config/config-providers';
 import { furtherProcessesProblem } from '@millrace/config/internal/processes-folder';
@@ -29,7 +29,7 @@ export interface StartBrokerOptions {
   /** Default 0, for a free port: see `port` of the running broker. */
   port?: number;
   /** Settings by their Kafka names, such as `'num.partitions': 3`. They replace those of the options above. */
-  properties?: Properties;
+  properties?: SettingsInput;
   /** Settings as `key=value`. They replace `properties`. */
   overrides?: readonly string[];
   /** Default `warn`. The same as `millrace.log.level` in `properties`. */
@@ -149,7 +149,7 @@ export function providerSources(files: Files = nodeFiles()): ProviderSources {
 }
 
 /** The settings as text. @throws StartError */
-export function textsOf(properties: Properties): Record<string, string> {
+export function textsOf(properties: SettingsInput): Record<string, string> {
   try {
     return settingTexts(properties);
   } catch (error) {

@@ -1,5 +1,5 @@
 /** Starts a whole cluster inside this process, in memory, for tests. */
-import { loadBrokerConfig, type Properties } from '@millrace/config';
+import { loadBrokerConfig, type SettingsInput } from '@millrace/config';
 import { type LogLevel, nodeFiles, nodePlatform } from '@millrace/platform';
 import { memoryFiles, type MemoryFiles } from '@millrace/platform/memory';
 import type { RequestInterceptor } from './apis/handler.js';
@@ -21,9 +21,9 @@ export interface StartClusterOptions {
   /** The nodes are spread over these racks in turn. */
   racks?: readonly string[];
   /** Settings of all nodes by their Kafka names, such as `'num.partitions': 3`. */
-  properties?: Properties;
+  properties?: SettingsInput;
   /** Settings of single nodes, by node ID. They replace `properties`. */
-  nodeProperties?: Readonly<Record<number, Properties>> | ReadonlyMap<number, Properties>;
+  nodeProperties?: Readonly<Record<number, SettingsInput>> | ReadonlyMap<number, SettingsInput>;
   /** Default 127.0.0.1. */
   host?: string;
   /** Default `error`, because the other nodes warn when a test stops one. */
@@ -137,7 +137,7 @@ function checkCount(name: string, value: number, min: number): void {
     throw new StartError(`startCluster: option '${name}' is ${value}, expected a whole number from ${min} to ${MAX_NODES}`);
 }
 
-function propertiesByNode({ nodeProperties = {} }: StartClusterOptions): Readonly<Record<number, Properties>> {
+function propertiesByNode({ nodeProperties = {} }: StartClusterOptions): Readonly<Record<number, SettingsInput>> {
   return Symbol.iterator in nodeProperties ? Object.fromEntries(nodeProperties) : nodeProperties;
 }
 

@@ -66,7 +66,7 @@ export {
   readSettings,
   settingTexts,
   type Given,
-  type Properties,
+  type SettingsInput,
   type ReadSettings,
   type Settings,
   type SettingValues,

@@ -68,10 +68,10 @@ export function readSettings(table: SettingsTable, given: ReadonlyMap<string, Gi
 export type SettingValues = Readonly<Record<string, string | number | boolean>>;
 
 /** The option `properties`: an object or a Map. */
-export type Properties = SettingValues | ReadonlyMap<string, string | number | boolean>;
+export type SettingsInput = SettingValues | ReadonlyMap<string, string | number | boolean>;
 
 /** The values as text. @throws TypeError for a value of another type, which JavaScript callers can pass */
-export function settingTexts(values: Properties): Record<string, string> {
+export function settingTexts(values: SettingsInput): Record<string, string> {
   const texts: Record<string, string> = {};
   // `instanceof` would miss a Map from Jest's sandbox.
   const isMap = Object.prototype.toString.call(values) === '[object Map]';

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import type { TlsOptions } from 'node:tls';
 import { Admin } from '@millrace/admin';
-import { problemText, settingTexts, type Properties } from '@millrace/config';
+import { problemText, settingTexts, type SettingsInput } from '@millrace/config';
 import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import type { FastifyInstance } from 'fastify';
@@ -36,7 +36,7 @@ export interface StartWorkerOptions {
   /** Its name, for messages. */
   readonly file?: string;
   /** Settings that win over the file. */
-  readonly properties?: Properties;
+  readonly properties?: SettingsInput;
   /** Connectors besides those of `plugin.path`. */
   readonly connectors?: readonly Connector[];
   /** Converters besides those of Kafka and of `plugin.path`. */

@@ -1,5 +1,5 @@
 /** A sink in a test. */
-import { settingTexts, type Properties } from '@millrace/config';
+import { settingTexts, type SettingsInput } from '@millrace/config';
 import type { SinkConnector, SinkRecord } from '../connector.js';
 import { isRetriable } from '../errors.js';
 import { connectRecordOf } from '../worker/conversion.js';
@@ -23,7 +23,7 @@ const MAX_ATTEMPTS = 10;
 const REDELIVERY_MS = 1_000;
 
 /** Opens a sink with the settings of its connector. `topics` defaults to `test`. @throws ConfigError that names each wrong option */
-export async function testSink(connector: SinkConnector, settings: Properties, options: TestOptions = {}): Promise<SinkUnderTest> {
+export async function testSink(connector: SinkConnector, settings: SettingsInput, options: TestOptions = {}): Promise<SinkUnderTest> {
   const given = settingTexts(settings);
   const { config, conversion, progress, contextOf } = await testTask(
     connector,

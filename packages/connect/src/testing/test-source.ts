@@ -1,5 +1,5 @@
 /** A source in a test. A record counts as written, and its offset as stored, when the test takes it. */
-import type { Properties } from '@millrace/config';
+import type { SettingsInput } from '@millrace/config';
 import type { ConnectRecord, SourceConnector, SourcePosition, SourceRecord } from '../connector.js';
 import { jsonText, parseJson } from '@millrace/text';
 import { MemoryLog } from '../store/connect-log.js';
@@ -13,7 +13,7 @@ import { testTask, type TestOptions, type TestTask } from './test-task.js';
  */
 export async function testSource(
   connector: SourceConnector,
-  config: Properties,
+  config: SettingsInput,
   options: TestOptions & { readonly offsets?: readonly SourceOffset[] } = {},
 ): Promise<SourceUnderTest> {
   const offsets = new SourceOffsets(new MemoryLog());

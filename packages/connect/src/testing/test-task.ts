@@ -1,5 +1,5 @@
 /** Prepares a task as a worker does: validation, the division of work, options, converters and transformations. */
-import { settingTexts, type Properties } from '@millrace/config';
+import { settingTexts, type SettingsInput } from '@millrace/config';
 import { metricsRegistry, nodePlatform, type Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import type { Connector, TaskContext } from '../connector.js';
@@ -31,7 +31,7 @@ export interface TestTask {
 const worker = { 'key.converter': 'JsonConverter', 'value.converter': 'JsonConverter' };
 
 /** @throws ConfigError that names each wrong option */
-export async function testTask(connector: Connector, settings: Properties, options: TestOptions): Promise<TestTask> {
+export async function testTask(connector: Connector, settings: SettingsInput, options: TestOptions): Promise<TestTask> {
   const { task = 0, maxSleepMs = 10, platform = nodePlatform() } = options;
   const plugins = new Plugins([connector]);
   const given: Config = { name: 'test', ...settingTexts(settings), 'connector.class': connector.name };

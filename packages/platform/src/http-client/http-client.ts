@@ -94,7 +94,8 @@ export function reasonOfFetch(error: Error): Error {
 }
 
 async function completeResponse(response: Response, maxBytes: number): Promise<Response> {
-  if (response.body === null) return response;
+  // A replaced `fetch`, such as a mock or node-fetch, may return no web stream.
+  if (typeof response.body?.getReader !== 'function') return response;
   const reader = (response.body as ReadableStream<Uint8Array<ArrayBuffer>>).getReader();
   const chunks: Uint8Array<ArrayBuffer>[] = [];
   let bytes = 0;

@@ -8,7 +8,7 @@ import {
   settingTexts,
   type ConfigProblem,
   type Given,
-  type Properties,
+  type SettingsInput,
 } from '@millrace/config';
 import type { SchemaRegistrySettings } from '@millrace/config/internal';
 import { nodeFiles, type Files } from '@millrace/platform';
@@ -20,7 +20,7 @@ export interface SettingsSources {
   /** The file name for messages. */
   readonly file?: string;
   /** Settings by their names, such as `'kafkastore.timeout.ms': 500`. */
-  readonly properties?: Properties;
+  readonly properties?: SettingsInput;
   /** The process environment. Names that start with SCHEMA_REGISTRY_ are settings. `config.providers` read it too, or else `process.env`. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** `key=value` each. */
