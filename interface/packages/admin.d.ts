@@ -36,6 +36,7 @@ declare class Admin {
   createTopics(topics: readonly NewTopic[], options?: SignalOptions & QuotaOptions & {
     validateOnly?: boolean;
   }): Promise<CreatedTopic[]>;
+  ensureTopics(topics: readonly NewTopic[], options?: SignalOptions & QuotaOptions): Promise<void>;
   deleteTopics(topics: readonly (string | {
     readonly topicId: string;
   })[], options?: SignalOptions & QuotaOptions): Promise<DeletedTopic[]>;

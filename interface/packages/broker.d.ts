@@ -8,7 +8,7 @@ import { MetadataRecord } from '@millrace/metadata';
 import { NodeLoggerOptions } from '@millrace/platform';
 import { Platform } from '@millrace/platform';
 import { RecordHeader } from '@millrace/protocol';
-import { SettingValues } from '@millrace/config';
+import { SettingsInput } from '@millrace/config';
 import { Voter } from '@millrace/raft';
 interface AdvertisedListener {
   name: string;
@@ -145,7 +145,7 @@ interface StartBrokerOptions {
   directory?: string;
   host?: string;
   port?: number;
-  properties?: SettingValues;
+  properties?: SettingsInput;
   overrides?: readonly string[];
   logLevel?: LogLevel;
   platform?: Platform;
@@ -159,8 +159,8 @@ interface StartClusterOptions {
   nodes?: number;
   controllers?: number;
   racks?: readonly string[];
-  properties?: SettingValues;
-  nodeProperties?: Readonly<Record<number, SettingValues>>;
+  properties?: SettingsInput;
+  nodeProperties?: Readonly<Record<number, SettingsInput>> | ReadonlyMap<number, SettingsInput>;
   host?: string;
   logLevel?: LogLevel;
 }

@@ -224,6 +224,7 @@ interface Settings {
   listOrNull(name: string): readonly string[] | null;
   text(name: string): string | null;
 }
+type SettingsInput = SettingValues | ReadonlyMap<string, string | number | boolean>;
 type SettingsTable = ReadonlyMap<string, Setting>;
 interface SignedTokenRules {
   readonly kind: 'signed';
@@ -363,7 +364,7 @@ declare const schemaRegistrySettingGroups: readonly (readonly [
 declare const schemaRegistryTable: SettingsTable;
 declare const securityProtocols: readonly string[];
 declare function settingOfEnvironmentName(name: string): string;
-declare function settingTexts(values: SettingValues): Record<string, string>;
+declare function settingTexts(values: SettingsInput): Record<string, string>;
 declare function settingsMarkdown(settings: readonly Setting[], effectOf?: (name: string) => string): string;
 declare function settingsOfEnvironment(environment: Environment): Map<string, Given>;
 declare function settingsTable(...groups: readonly (readonly Setting[])[]): SettingsTable;
@@ -410,6 +411,7 @@ export type { SettingType };
 export type { SettingValue };
 export type { SettingValues };
 export type { Settings };
+export type { SettingsInput };
 export type { SettingsTable };
 export type { SignedTokenRules };
 export type { TokenRules };

@@ -7,7 +7,7 @@ import { Metrics } from '@millrace/platform';
 import { Platform } from '@millrace/platform';
 import { SettingType } from '@millrace/config';
 import { SettingValue } from '@millrace/config';
-import { SettingValues } from '@millrace/config';
+import { SettingsInput } from '@millrace/config';
 import { jsonText } from '@millrace/text';
 import { parseJson } from '@millrace/text';
 type Attributes = Readonly<Record<string, () => number | string>>;
@@ -282,7 +282,7 @@ type Stage = 'TRANSFORMATION' | 'KEY_CONVERTER' | 'VALUE_CONVERTER' | 'HEADER_CO
 interface StartWorkerOptions {
   readonly text?: string;
   readonly file?: string;
-  readonly properties?: SettingValues;
+  readonly properties?: SettingsInput;
   readonly connectors?: readonly Connector[];
   readonly converters?: readonly ConverterPlugin[];
   readonly start?: readonly Config[];
@@ -370,8 +370,8 @@ declare function simpleDateFormat(pattern: string, nowMs?: number): DateFormat;
 declare function startWorker(options: StartWorkerOptions): Promise<RunningWorker>;
 declare function startWorkerWithoutApi(options: StartWorkerOptions): Promise<Omit<RunningWorker, 'url'>>;
 declare function structOf(fields: Readonly<Record<string, Schema>>, properties?: Partial<Omit<Schema, 'type' | 'fields'>>): Schema;
-declare function testSink(connector: SinkConnector, settings: SettingValues, options?: TestOptions): Promise<SinkUnderTest>;
-declare function testSource(connector: SourceConnector, config: SettingValues, options?: TestOptions & {
+declare function testSink(connector: SinkConnector, settings: SettingsInput, options?: TestOptions): Promise<SinkUnderTest>;
+declare function testSource(connector: SourceConnector, config: SettingsInput, options?: TestOptions & {
   readonly offsets?: readonly SourceOffset[];
 }): Promise<SourceUnderTest>;
 declare function textOf(value: Data): string;

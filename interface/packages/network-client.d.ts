@@ -150,6 +150,7 @@ interface ClientSettings {
   bootstrap: readonly BrokerAddress[];
   clientId: string;
   sasl: SaslOptions | null;
+  usesTls?: boolean | null;
   requestTimeoutMs: number;
   connectTimeoutMs: number;
   connectTimeoutMaxMs?: number;
@@ -226,6 +227,7 @@ interface ConnectionSettings {
   maxResponseBytes: number;
   events?: EventEmitter;
   sasl?: SaslOptions | null;
+  usesTls?: boolean | null;
   traffic?: Traffic;
   connectionsMaxIdleMs?: number;
 }
@@ -422,6 +424,8 @@ interface OAuthLogin {
   readonly headerUrlencode?: boolean;
   readonly assertion?: OAuthAssertion | undefined;
   readonly extensions?: Readonly<Record<string, string>>;
+  readonly ssl?: SslOptions | undefined;
+  readonly proxy?: string | undefined;
   readonly timeoutMs?: number;
   readonly retryBackoffMs?: number;
   readonly retryBackoffMaxMs?: number;

@@ -197,9 +197,37 @@ interface Histogram {
   record(value: number): void;
   quantile(share: number): number;
 }
+interface HttpClient {
+  readonly fetch: (url: string, request?: HttpRequest) => Promise<Response>;
+}
+interface HttpClientOptions {
+  readonly tls?: HttpTls | undefined;
+  readonly proxy?: string | undefined;
+  readonly timeoutMs?: number | undefined;
+  readonly maxResponseBytes?: number | undefined;
+  readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+}
+interface HttpRequest {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | URLSearchParams;
+  readonly redirect?: 'follow' | 'error' | 'manual';
+  readonly signal?: AbortSignal | undefined;
+}
 interface HttpServer extends AsyncDisposable {
   readonly port: number;
   close(): Promise<void>;
+}
+interface HttpTls {
+  readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
+  readonly cert?: string | Uint8Array | undefined;
+  readonly key?: string | Uint8Array | undefined;
+  readonly pfx?: Uint8Array | undefined;
+  readonly passphrase?: string | undefined;
+  readonly minVersion?: 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3' | undefined;
+  readonly maxVersion?: 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3' | undefined;
+  readonly ciphers?: string | undefined;
+  readonly verifiesHostName?: boolean | undefined;
 }
 type Inode = FileInode | DirectoryInode;
 interface Life {
@@ -544,6 +572,9 @@ declare function browserPlatform(): Platform;
 declare function callTask<I, O>(task: Task<I, O>, input: I): Steps<O>;
 declare function countOf(name: string, of: Measurement): Readings;
 declare function gatewayNetwork(url: string, timers: Timers): Network;
+declare function httpClient(options?: HttpClientOptions): HttpClient;
+declare function httpClient_2(options?: HttpClientOptions): HttpClient;
+declare function isError(value: unknown): value is Error;
 declare function memoryFiles(options?: MemoryFilesOptions): MemoryFiles;
 declare function memoryLogger(clock: Clock, level?: LogLevel, limit?: number): MemoryLogger;
 declare function metricsRegistry(clock: Clock): Metrics;
@@ -589,7 +620,11 @@ export { GATEWAY_BOOTSTRAP };
 export { GATEWAY_MESSAGE_BYTES };
 export { GATEWAY_PROTOCOL };
 export type { Histogram };
+export type { HttpClient };
+export type { HttpClientOptions };
+export type { HttpRequest };
 export type { HttpServer };
+export type { HttpTls };
 export type { ListenOptions };
 export type { Listener };
 export type { ListenerTls };
@@ -621,6 +656,8 @@ export { WRITE_HIGH_WATER_BYTES };
 export { callTask };
 export { countOf };
 export { gatewayNetwork };
+export { httpClient };
+export { isError };
 export { metricsRegistry };
 export { nodeClock };
 export { nodeCompute };
@@ -651,6 +688,10 @@ export type { FileStat as './browser FileStat' };
 export type { Files as './browser Files' };
 export { GATEWAY_BOOTSTRAP as './browser GATEWAY_BOOTSTRAP' };
 export type { Histogram as './browser Histogram' };
+export type { HttpClient as './browser HttpClient' };
+export type { HttpClientOptions as './browser HttpClientOptions' };
+export type { HttpRequest as './browser HttpRequest' };
+export type { HttpTls as './browser HttpTls' };
 export type { ListenOptions as './browser ListenOptions' };
 export type { Listener as './browser Listener' };
 export type { ListenerTls as './browser ListenerTls' };
@@ -681,6 +722,8 @@ export { browserPlatform as './browser browserPlatform' };
 export { callTask as './browser callTask' };
 export { countOf as './browser countOf' };
 export { gatewayNetwork as './browser gatewayNetwork' };
+export { httpClient_2 as './browser httpClient' };
+export { isError as './browser isError' };
 export { metricsRegistry as './browser metricsRegistry' };
 export { runSteps as './browser runSteps' };
 export { sizeOf as './browser sizeOf' };

@@ -10,8 +10,8 @@ import { RuleSet } from '@millrace/schema';
 import { SchemaContent } from '@millrace/schema';
 import { SchemaReference } from '@millrace/schema';
 import { SchemaType } from '@millrace/schema';
-import { SettingValues } from '@millrace/config';
 import { Settings } from '@millrace/config';
+import { SettingsInput } from '@millrace/config';
 interface Association extends AssociationKey {
   readonly guid: string;
   readonly resourceId: string;
@@ -364,7 +364,7 @@ declare class SerialQueue {
 interface SettingsSources {
   readonly text?: string;
   readonly file?: string;
-  readonly properties?: SettingValues;
+  readonly properties?: SettingsInput;
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly overrides?: readonly string[];
 }
