@@ -4,8 +4,8 @@ import type { Correction } from '../comparison.js';
 import { defaultOf, type Field, type SerializerProgram, type SerializerResult } from '../serializer-programs.js';
 
 function isDefault(field: Field, value: unknown): boolean {
-  // In a union, a timestamp must be a Date, so the number 0 is no value of the field.
-  if (field.type === 'time' && field.isOptional) return false;
+  // A timestamp must be a Date, so the number 0 is no value of the field.
+  if (field.type === 'time') return false;
   return field.hasDefault && isDeepStrictEqual(value, defaultOf(field));
 }
 
