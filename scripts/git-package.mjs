@@ -1,46 +1,68 @@
 /**
  * The script `prepare`. When npm installs this repository from a git URL, it packs the root package. This fills its `dist` with an installation
- * of all our archives, and with a module for each of their exports.
+ * of all our packages, and with a module for each of their exports.
  */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { npm, root } from './prepare.mjs';
+import { buildPackages } from './build-packages.mjs';
+import { librariesOf, packagesOf } from './lock-file.mjs';
+import { root } from './prepare.mjs';
 import { publishedPackages } from './published-packages.mjs';
-import { pack } from './tarballs.mjs';
+import { publishedForms } from './tarballs.mjs';
 
 const dist = join(root, 'dist');
+/** npm takes longer to compress and unpack the source maps than the build takes. */
+const isSourceMap = (path) => /\.[cm]?[jt]s\.map$/.test(path);
 const startedIn = realpathSync(process.env['INIT_CWD'] ?? root);
 // npm also runs `prepare` after each installation within a clone, which needs none of this.
 if (!`${startedIn}${sep}`.startsWith(`${realpathSync(root)}${sep}`) || process.env['npm_command'] === 'pack') {
   // The flags of the user's npm, such as --global and --prefix, must not reach the npm that builds.
   for (const name of Object.keys(process.env))
-    if (/^npm_config_(global|location|prefix|local_prefix|omit|save.*|package|call|workspaces?)$/.test(name)) delete process.env[name];
-  await installArchives();
-  writeExports();
+    if (/^npm_config_(global|location|prefix|local_prefix|omit|save.*|package|call|workspaces?|allow_scripts)$/.test(name))
+      delete process.env[name];
+  const packages = publishedPackages();
+  await buildPackages(packages.map(({ manifest }) => manifest.name));
+  rmSync(dist, { recursive: true, force: true });
+  write('package.json', '{ "private": true, "type": "module" }\n');
+  await writePackages(packages);
+  copyLibraries(packages);
+  writeExports(packages);
 }
 
-async function installArchives() {
-  rmSync(dist, { recursive: true, force: true });
-  mkdirSync(dist);
-  writeFileSync(join(dist, 'package.json'), '{ "private": true, "type": "module" }\n');
-  const directory = mkdtempSync(join(tmpdir(), 'millrace-archives-'));
-  try {
-    const archives = (await pack(directory, { repository: null, isThin: true })).map(({ file }) => file);
-    const flags = ['--no-save', '--no-audit', '--no-fund', '--loglevel=error'];
-    await npm(['install', '--prefix', dist, ...flags, ...archives], { cwd: dist });
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+async function writePackages(packages) {
+  for (const { manifest, files } of await publishedForms(packages, null)) {
+    const directory = `node_modules/${manifest.name}`;
+    write(`${directory}/package.json`, JSON.stringify(manifest, null, 2));
+    // Only source maps point to the TypeScript sources.
+    const isUsed = (path) => !isSourceMap(path) && !/^src\/.*\.tsx?$/.test(path);
+    for (const [path, contents] of files) if (isUsed(path)) write(`${directory}/${path}`, contents);
   }
 }
 
-function writeExports() {
-  for (const { manifest } of publishedPackages()) {
+/** npm has installed them in the clone already, in the versions that the tests use. */
+function copyLibraries(packages) {
+  const workspaces = packages.map(({ path }) => path);
+  for (const path of librariesOf(packagesOf(join(root, 'package-lock.json')), workspaces)) {
+    const source = join(root, path);
+    // An optional library may be missing.
+    if (!existsSync(source)) continue;
+    const owner = packages.find((one) => path.startsWith(`${one.path}/`));
+    const target = owner === undefined ? path : path.replace(owner.path, `node_modules/${owner.manifest.name}`);
+    cpSync(source, join(dist, target), { recursive: true, filter: (file) => file !== join(source, 'node_modules') && !isSourceMap(file) });
+  }
+}
+
+function writeExports(packages) {
+  for (const { manifest } of packages) {
     const subpaths = Object.keys(manifest.exports ?? {}).filter((subpath) => !/\*|\.json$/.test(subpath));
     for (const specifier of subpaths.map((subpath) => `${manifest.name}${subpath.slice(1)}`)) {
-      const base = join(dist, 'exports', specifier.replace('@millrace/', ''));
-      mkdirSync(dirname(base), { recursive: true });
-      for (const ending of ['.js', '.d.ts']) writeFileSync(`${base}${ending}`, `export * from '${specifier}';\n`);
+      const base = `exports/${specifier.replace('@millrace/', '')}`;
+      for (const ending of ['.js', '.d.ts']) write(`${base}${ending}`, `export * from '${specifier}';\n`);
     }
   }
+}
+
+function write(path, contents) {
+  mkdirSync(dirname(join(dist, path)), { recursive: true });
+  writeFileSync(join(dist, path), contents);
 }

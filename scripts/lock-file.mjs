@@ -12,29 +12,38 @@ export function packagesOf(lockFile) {
  */
 export function selectedPackages(packages, selection) {
   const links = Object.keys(packages).filter((path) => packages[path].link === true);
+  const selected = selection === null ? ['', ...links] : links.filter((path) => selection.workspaces.includes(packages[path].resolved));
   const tools = (selection?.tools ?? []).map((name) => `node_modules/${name}`);
-  const paths = new Set(
-    selection === null ? ['', ...links] : links.filter((path) => selection.workspaces.includes(packages[path].resolved)),
-  );
-  for (const tool of tools) paths.add(tool);
+  const namesOf = (entry, path) => {
+    const names = Object.keys({ ...entry.dependencies, ...entry.optionalDependencies, ...entry.peerDependencies });
+    // Even without the development dependencies, npm installs those of them that another workspace needs at run time.
+    const isInstalled = (name) => selection?.isWithDev !== false || packages[find(name, path, packages)]?.dev !== true;
+    return [...names, ...Object.keys(entry.devDependencies ?? {}).filter(isInstalled)];
+  };
+  return reachable(packages, [...selected, ...tools], namesOf).filter((path) => path.includes('node_modules/'));
+}
+
+/** The paths of the third-party packages that these workspaces load at run time on this platform. */
+export function librariesOf(packages, workspaces) {
+  const namesOf = (entry) => {
+    const peers = Object.keys(entry.peerDependencies ?? {}).filter((name) => entry.peerDependenciesMeta?.[name]?.optional !== true);
+    return [...Object.keys({ ...entry.dependencies, ...entry.optionalDependencies }), ...peers];
+  };
+  return reachable(packages, workspaces, namesOf).filter((path) => path.includes('node_modules/') && packages[path].link !== true);
+}
+
+function reachable(packages, first, namesOf) {
+  const paths = new Set(first);
   // The set grows while it is read.
   for (const path of paths) {
     const entry = packages[path];
     if (entry.link === true) paths.add(entry.resolved);
-    const names = Object.keys({
-      ...entry.dependencies,
-      ...entry.optionalDependencies,
-      ...entry.peerDependencies,
-      ...entry.devDependencies,
-    });
-    for (const name of names) {
+    for (const name of namesOf(entry, path)) {
       const found = find(name, path, packages);
-      if (found === undefined || !fitsPlatform(packages[found])) continue;
-      const isOmitted = selection?.isWithDev === false && packages[found].dev === true && !path.includes('node_modules/');
-      if (!isOmitted) paths.add(found);
+      if (found !== undefined && fitsPlatform(packages[found])) paths.add(found);
     }
   }
-  return [...paths].filter((path) => path.includes('node_modules/'));
+  return [...paths];
 }
 
 /** Looks for a dependency as Node.js does: in the node_modules of the directory itself, then of those above. */

@@ -16,17 +16,13 @@ import { publishedFiles, writeTarball } from './tar-file.mjs';
 export async function pack(directory, { repository, isThin = false, isForRegistry = false, isNamedKafkajs = false, names = [] }) {
   const all = publishedPackages();
   const packages = names.length === 0 ? all : withDependencies(names, all);
-  const light = withDependencies(['@millrace/client'], all);
   mkdirSync(directory, { recursive: true });
   await buildPackages(packages.map(({ manifest }) => manifest.name));
   const isWanted = ({ manifest }) => isThin || names.length === 0 || names.includes(manifest.name);
   const nameOf = ({ name }) => (isNamedKafkajs && name === '@millrace/kafkajs' ? 'kafkajs' : name);
-  const scratch = mkdtempSync(join(tmpdir(), 'millrace-pack-'));
   const tarballs = [];
   await timed('Packing', async () => {
-    const staged = [];
-    for (const one of packages) staged.push(await stage(one, join(scratch, one.path), { repository, isLight: light.includes(one) }));
-    for (const one of staged) one.files = publishedFiles(one.directory, one.manifest);
+    const staged = await publishedForms(packages, repository);
     const wanted = staged.filter(isWanted);
     // A CommonJS package is one bundle already.
     const isModule = ({ manifest }) => manifest.type === 'module';
@@ -40,8 +36,27 @@ export async function pack(directory, { repository, isThin = false, isForRegistr
       writeTarball(file, { ...manifest, name }, files);
       tarballs.push({ name, version, file });
     }
-  }).finally(() => rmSync(scratch, { recursive: true, force: true }));
+  });
   return tarballs;
+}
+
+/** Returns `{ manifest, files, isBundle }` of each of these built packages, as its thin tarball has them. */
+export async function publishedForms(packages, repository) {
+  const light = withDependencies(['@millrace/client'], publishedPackages()).map(({ path }) => path);
+  const scratch = mkdtempSync(join(tmpdir(), 'millrace-pack-'));
+  try {
+    const forms = [];
+    for (const one of packages) {
+      const { directory, manifest, isBundle } = await stage(one, join(scratch, one.path), {
+        repository,
+        isLight: light.includes(one.path),
+      });
+      forms.push({ manifest, isBundle, files: publishedFiles(directory, manifest) });
+    }
+    return forms;
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
 }
 
 async function stage({ path, manifest }, directory, { repository, isLight }) {

@@ -7,7 +7,9 @@ export async function launch(program, packageName) {
   const places = [`../../apps/${program}/`, `../../dist/node_modules/${packageName}/`];
   const place = places.map((path) => new URL(path, import.meta.url)).find((url) => existsSync(url));
   if (place === undefined) {
-    console.error(`${program} is not built. An installation from a git URL must be allowed to run scripts.`);
+    console.error(
+      `${program} is not built. An installation from a git URL must be allowed to run scripts: add the URL to allowScripts in package.json, and install again.`,
+    );
     process.exit(1);
   }
   if (!existsSync(new URL(program === 'create-millrace-connector' ? 'dist/main.js' : `dist/${program}.js`, place))) {

@@ -147,9 +147,9 @@ describe('a fresh clone', { timeout: 1_800_000 }, () => {
     const started = start('npm', startArgs(data), clone);
     const address = await started.address;
     expect(started.output()).toMatch(
-      /Installing \d+ packages \(up to 25 MB to download, about 10 seconds\) …\n[^]*done in [\d.]+ s\nBuilding the broker …\n {2}done in [\d.]+ s\nMillrace is a Kafka broker/,
+      /Installing (\d+) packages …\n+added \1 packages in .*\n {2}done in [\d.]+ s\nBuilding the broker …\n {2}done in [\d.]+ s\nMillrace is a Kafka broker/,
     );
-    expect(readdirSync(join(clone, 'node_modules'))).not.toContain('typescript');
+    for (const unused of ['typescript', 'lmdb']) expect(readdirSync(join(clone, 'node_modules'))).not.toContain(unused);
     await tryTheGreeting(started, address, clone);
     // A terminal sends Ctrl-C to the whole group.
     process.kill(-(started.child.pid ?? 0), 'SIGINT');
@@ -211,6 +211,15 @@ describe('a fresh clone', { timeout: 1_800_000 }, () => {
       out: expect.stringMatching(/^.*\d+\.\d+\.\d+.*\n$/),
       err: expect.stringContaining('Building millrace-broker'),
     });
+  });
+
+  test('packs a client, for which it installs only a few packages and builds no server', async () => {
+    const { code, out } = await run('npm', ['run', '-s', 'pack', '--', join(home, 'client-only'), 'client'], clone);
+    expect(code).toBe(0);
+    const [, announced, added] = /Installing (\d+) packages …\n+added (\d+) packages/.exec(out) ?? [];
+    expect(announced).toBe(added);
+    expect(Number(added)).toBeLessThan(30);
+    expect(existsSync(join(clone, 'packages/broker/dist'))).toBe(false);
   });
 
   test('runs a benchmark, for which it installs the development tools', async () => {
@@ -515,13 +524,19 @@ describe('one archive', () => {
   });
 });
 
-// It installs the development tools twice more, and npm packs the whole installation, which takes longer than any other test.
+// It installs the development tools again, and npm packs the whole installation, which takes longer than any other test.
 if (byForm({ short: false, full: true }))
-  test('a git URL installs the programs and the libraries', async () => {
+  test('a git URL installs the programs and the libraries with npm 12 and the commands of the docs', async () => {
     const git = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
     for (const command of ['init -q', 'add -A', 'commit -qm all']) execFileSync('git', [...git, ...command.split(' ')], { cwd: clone });
+    const npm12 = emptyProject('npm-12');
+    expect(await run('npm', ['install', 'npm@12.2.2'], npm12)).toMatchObject({ code: 0 });
     const project = emptyProject('from-git');
-    expect(await run('npm', ['install', `git+file://${clone}`], project)).toMatchObject({ code: 0 });
+    const commands = blockWith('docs/installation.md', 'allowScripts').code.replaceAll('/path/to/millrace', clone);
+    const script = `PATH="${npm12}/node_modules/.bin:$PATH"; npm --version; ${commands.replace('npx millrace start', '')}`;
+    const installation = await run('sh', ['-ec', script], project);
+    expect(installation).toMatchObject({ code: 0, out: expect.stringMatching(/^12\./) });
+    expect(installation.err).not.toContain('allowScripts');
     const started = start('npx', ['millrace', ...startArgs(join(project, 'data')).filter((argument) => argument !== '--')], project);
     const address = await started.address;
     await tryTheGreeting(started, address, project);

@@ -24,11 +24,11 @@ test('follows the quorum and the in-sync replicas of a cluster, as its pages do'
     const response = await fetch(`http://127.0.0.1:${first!.running!.metricsPort}${path}`);
     return `${response.status} ${(await response.text()).trim()}`;
   };
-  const eventually = (read: () => Promise<string>) => expect.poll(read, { timeout: 60_000 });
+  const eventually = (read: () => Promise<string>) => expect.poll(read);
   await tool('topics', '--create', '--topic', 'orders', '--partitions', '1', '--replication-factor', '3');
   await eventually(() => tool('health')).toMatch(/^0 healthy: /);
   await eventually(() => tool('health', '--can-stop')).toBe('0 node 1 can stop');
-  for (const node of cluster.nodes) await expect.poll(() => ofController(node), { timeout: 60_000 }).toBe(0);
+  for (const node of cluster.nodes) await expect.poll(() => ofController(node)).toBe(0);
   await eventually(() => page('/can-stop')).toBe('200 can stop');
   await eventually(() => tool('health', '--can-stop', '9')).toBe(`1 do not stop: ${address}: the cluster has no running node 9`);
 
@@ -41,7 +41,7 @@ test('follows the quorum and the in-sync replicas of a cluster, as its pages do'
   second!.kill();
   await eventually(() => page('/ready')).toBe('503 not ready: the node has no contact with a leader of the quorum');
   await eventually(() => tool('health', '--timeout', '500')).toMatch(/^1 unhealthy: .*the broker reaches no leader of the quorum/);
-  await expect.poll(() => ofController(first), { timeout: 60_000 }).toBe(1);
+  await expect.poll(() => ofController(first)).toBe(1);
   expect(await page('/health')).toBe('200 healthy');
   first!.kill();
 });

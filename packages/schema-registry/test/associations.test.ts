@@ -508,7 +508,7 @@ test("is one's alone when two make associations of one name at the same time", a
       }),
     ),
   );
-  await vi.waitFor(() => expect(log.append).toHaveBeenCalled(), { timeout: 300_000 });
+  await expect.poll(() => log.append).toHaveBeenCalled();
   release();
   await others;
   expect((await both).map(({ status }) => status).toSorted((left, right) => left - right)).toEqual([200, 422]);
