@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { startBroker } from '@millrace/broker';
 import { startRegistry } from '@millrace/schema-registry';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { byForm } from '../../settings/seeds.js';
 import { blocksOf, blockWith } from '../samples/page-samples.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -67,7 +68,7 @@ export function testAlias(packed: string, home: string, env: NodeJS.ProcessEnv):
     expect(await run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
   });
 
-  test('serve them in NestJS 12, which is made of ES modules', async () => {
+  test.runIf(byForm({ short: false, full: true }))('serve them in NestJS 12, which is made of ES modules', async () => {
     const newer = join(home, 'orders-12');
     cpSync(join(root, 'examples/nestjs'), newer, { recursive: true });
     const inNewer = (...args: string[]) => promisify(execFile)('npm', args, { cwd: newer, env, timeout: 500_000 });
