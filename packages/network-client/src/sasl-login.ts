@@ -81,13 +81,15 @@ function checkedTokenLogin(given: GivenTokenLogin & { readonly mechanism: 'OAUTH
   if (!URL.canParse(tokenEndpointUrl)) throw new TypeError(`sasl.tokenEndpointUrl=${valueText(tokenEndpointUrl)}: expected a URL`);
   if (new URL(tokenEndpointUrl).password !== '')
     throw new TypeError('sasl.tokenEndpointUrl: expected a URL without a password. Use clientSecret');
-  if (given.ssl !== undefined) checkSslOptions(given.ssl, 'sasl.ssl');
+  // As for brokers, true stands for the certificate authorities that the runtime knows.
+  const ssl = typeof given.ssl === 'boolean' || given.ssl === null ? undefined : given.ssl;
+  if (ssl !== undefined) checkSslOptions(ssl, 'sasl.ssl');
   // This throws for an invalid proxy now, and not at the first connection.
   httpClient({ proxy: given.proxy });
   const needsSecret = !tokenEndpointUrl.startsWith('file:') && given.assertion === undefined;
   for (const name of ['clientId', 'clientSecret'] as const)
     if (needsSecret && typeof given[name] !== 'string') throw new TypeError(`sasl.${name}: expected a string`);
-  return given as OAuthLogin;
+  return { ...given, ...('ssl' in given && { ssl }) } as OAuthLogin;
 }
 
 /**

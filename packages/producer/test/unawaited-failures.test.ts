@@ -130,6 +130,26 @@ test('stops waiting for an onError that waits for the caller of close', async ()
   expect(logOf(world)).toContain('onError has not finished within 30000 ms');
 });
 
+test.each([
+  [
+    'throws',
+    (error) => {
+      throw error;
+    },
+  ],
+  ['rejects', (error) => Promise.reject(error)],
+])('logs the error of an onError that %s, and passes it on to the process', async (_, onError) => {
+  const world = new ProducerWorld(38);
+  world.fault = () => ErrorCode.INVALID_RECORD;
+  const producer = world.producer({ onError });
+  const story = world.run(async () => {
+    void producer.send({ topic: 't', value: 'x' });
+    await producer.close();
+  });
+  await expect(story).rejects.toThrow('Produce to t-0');
+  expect(logOf(world)).toContain('ERROR onError has failed');
+});
+
 test('warns of a close that waits in an outage, and ends it at timeoutMs', async () => {
   const world = new ProducerWorld(37);
   world.fault = () => ErrorCode.NOT_ENOUGH_REPLICAS;

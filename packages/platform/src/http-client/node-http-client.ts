@@ -7,7 +7,7 @@ import { proxyUrl, proxyVariable } from './proxies.js';
 
 /** Opens no connection, and needs no `close`. @throws TypeError for an invalid `proxy` */
 export function httpClient(options: HttpClientOptions = {}): HttpClient {
-  const given = options.proxy === undefined ? null : proxyUrl('proxy', options.proxy);
+  const given = options.proxy === undefined || options.proxy === '' ? null : proxyUrl('proxy', options.proxy);
   const proxyOf = (url: URL): URL | null => given ?? proxyOfEnvironment(url);
   let requests: Promise<NodeRequests> | null = null;
   const transport: HttpTransport = {
