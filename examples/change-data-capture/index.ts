@@ -25,7 +25,7 @@ const directory = mkdtempSync(join(tmpdir(), 'change-data-capture-'));
 const broker = await startBroker();
 const kafka = new Kafka({ clientId: 'price-watch', bootstrapServers: broker.bootstrapServers });
 const admin = kafka.admin();
-await admin.createTopics([{ topic: 'shop.public.products', partitions: 1 }]);
+await admin.ensureTopics([{ topic: 'shop.public.products', partitions: 1 }]);
 const worker = await startWorker({
   properties: {
     'bootstrap.servers': broker.bootstrapServers,

@@ -13,7 +13,7 @@ const broker = await startBroker();
 const { bootstrapServers } = broker;
 const kafka = new Kafka({ clientId: 'shop', bootstrapServers });
 const admin = kafka.admin();
-await admin.createTopics(['views', 'offers'].map((topic) => ({ topic, partitions: 2 })));
+await admin.ensureTopics(['views', 'offers'].map((topic) => ({ topic, partitions: 2 })));
 
 // 1. The stream processor. The key of a view is the customer, and its value is the product.
 const builder = new StreamsBuilder();

@@ -13,7 +13,7 @@ const broker = await startBroker();
 const kafka = new Kafka({ clientId: 'bank', bootstrapServers: broker.bootstrapServers, logLevel: 'silent' });
 const admin = kafka.admin();
 // The events are the only copy of the data, so they must never expire.
-await admin.createTopics([{ topic: events.name, partitions: 2, configs: { 'retention.ms': '-1' } }]);
+await admin.ensureTopics([{ topic: events.name, partitions: 2, configs: { 'retention.ms': '-1' } }]);
 
 /** Starts an instance of the service. Its commands must run one after the other. */
 async function startBank(name: string) {

@@ -11,7 +11,7 @@ const kafka = new Kafka({ clientId: 'messaging', bootstrapServers: broker.bootst
 
 // Each worker gets some of the partitions, so there must be at least one for each.
 const admin = kafka.admin();
-await admin.createTopics([{ topic: 'orders', partitions: 4 }]);
+await admin.ensureTopics([{ topic: 'orders', partitions: 4 }]);
 await admin.close();
 
 const handled = { packing: 0, mail: 0 };

@@ -29,7 +29,7 @@ const running = await startRegistry({ bootstrapServers });
 
 // 1. The topics. Streams does not start without its input.
 const admin = new Kafka({ bootstrapServers }).admin();
-await admin.createTopics([{ topic: 'orders' }, { topic: 'spending' }]);
+await admin.ensureTopics([{ topic: 'orders' }, { topic: 'spending' }]);
 await admin.close();
 
 // 2. The connectors. In production, `npx millrace-connect` runs them with the same settings.
