@@ -2,7 +2,7 @@
 import { runtime } from '#runtime';
 import type { AsyncContext } from './runtime/runtime.js';
 
-/** Null in a browser, which has no such context. */
-export function asyncContext<T>(): AsyncContext<T> | null {
+/** In a browser, the value is lost at the first await. */
+export function asyncContext<T>(): AsyncContext<T> {
   return runtime.asyncContext<T>();
 }

@@ -28,10 +28,10 @@ export class OnErrorCalls {
     return [...this.#running];
   }
 
-  /** The calls that the current code may be part of: one or none, but all in a browser, which has no asynchronous context. */
-  get callers(): OnErrorCall[] {
-    const context = this.#context;
-    return this.running.filter((call) => context === null || context.getStore() === call);
+  /** The call that the current code is part of. */
+  get caller(): OnErrorCall | null {
+    const call = this.#context.getStore();
+    return call !== undefined && this.#running.has(call) ? call : null;
   }
 
   /** An error of `onError` goes on to the process. It is also logged, because a program can exit as soon as `close` resolves. */
@@ -44,7 +44,7 @@ export class OnErrorCalls {
     this.#running.add(call);
     let result: unknown;
     try {
-      result = this.#context === null ? onError() : this.#context.run(call, onError);
+      result = this.#context.run(call, onError);
     } catch (error) {
       this.#end(call);
       fail(error);
@@ -56,11 +56,12 @@ export class OnErrorCalls {
   }
 
   /** Call it at the start of `flush` and `close`. Returns whether they were called from `onError`. */
-  markCallers(): boolean {
-    const { callers } = this;
-    for (const call of callers) call.isWaiting = true;
-    if (callers.length > 0) this.#changed.raise();
-    return callers.length > 0;
+  markCaller(): boolean {
+    const { caller } = this;
+    if (caller === null) return false;
+    caller.isWaiting = true;
+    this.#changed.raise();
+    return true;
   }
 
   /** Resolves with true when these calls have ended, or with false at the deadline. */
@@ -82,7 +83,7 @@ export class OnErrorCalls {
   #end(call: OnErrorCall): void {
     this.#running.delete(call);
     // In Node.js 20, an enabled context slows down every promise of the process.
-    if (this.#running.size === 0) this.#context?.disable();
+    if (this.#running.size === 0) this.#context.disable();
     this.#changed.raise();
   }
 }

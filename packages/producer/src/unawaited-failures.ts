@@ -51,7 +51,7 @@ export class UnawaitedFailures {
 
   /** Resolves when `work` has ended, the failures up to then are reported, and `onError` has finished with them. */
   async afterFlush(work: Promise<void>): Promise<void> {
-    const isFromOnError = this.#calls.markCallers();
+    const isFromOnError = this.#calls.markCaller();
     await work;
     if (this.#planned > 0) await this.#endOfTurn();
     await this.#calls.ended(this.#calls.running, isFromOnError, this.#platform.clock.monotonic() + MAX_WAIT_MS);
@@ -60,7 +60,7 @@ export class UnawaitedFailures {
   /** As `afterFlush`, and also for the records that `onError` sends meanwhile, which the closed producer refuses. */
   async afterClose(work: Promise<void>): Promise<void> {
     this.#isClosing = true;
-    const isFromOnError = this.#calls.markCallers();
+    const isFromOnError = this.#calls.markCaller();
     await work;
     const deadlineMs = this.#platform.clock.monotonic() + MAX_WAIT_MS;
     await this.#endOfTurn();
@@ -84,7 +84,7 @@ export class UnawaitedFailures {
    */
   watch(record: ProducerRecord, appended: Promise<readonly [Promise<RecordMetadata>]>): Promise<RecordMetadata> {
     const outcome = new PromiseOnDemand(() => appended.then(([pending]) => pending));
-    const resends = this.#isClosing ? 1 + (this.#calls.callers.at(-1)?.resends ?? -1) : 0;
+    const resends = this.#isClosing ? 1 + (this.#calls.caller?.resends ?? -1) : 0;
     appended.catch((error: Error) => this.#add(error, { record, outcome }, resends));
     return outcome;
   }

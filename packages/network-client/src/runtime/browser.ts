@@ -1,16 +1,34 @@
 /** Clients in a browser. */
 import { browserLogger, browserPlatform } from '@millrace/platform/browser';
 import { pbkdf2 } from '@millrace/protocol/sasl-clients';
-import type { Runtime } from './runtime.js';
+import type { AsyncContext, Runtime } from './runtime.js';
 
 export const runtime: Runtime = {
   hasTcp: false,
   platform: browserPlatform,
   logger: browserLogger,
   channel: () => ({ hasSubscribers: false, publish: () => {}, runStores: (_context, run) => run() }),
-  asyncContext: () => null,
+  asyncContext: synchronousContext,
   pathOfUrl: (fileUrl) => fileUrl,
   pbkdf2,
   loadKeyStores: () => Promise.reject(new TypeError('ssl: a browser has no key stores. Use a gateway with wss://')),
   signJwt: () => Promise.reject(new TypeError('sasl.assertion: a browser has no key files. Use oauthBearerProvider')),
 };
+
+/** A browser cannot follow a call through its awaits. */
+function synchronousContext<T>(): AsyncContext<T> {
+  let current: T | undefined;
+  return {
+    run(store, work) {
+      const outer = current;
+      current = store;
+      try {
+        return work();
+      } finally {
+        current = outer;
+      }
+    },
+    getStore: () => current,
+    disable: () => {},
+  };
+}

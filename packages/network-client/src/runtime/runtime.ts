@@ -25,7 +25,7 @@ export interface Runtime {
   /** The logger of a client without the option `logger`. */
   logger(clock: Clock, level: LogLevel): Logger;
   channel(name: string): DiagnosticsChannel;
-  asyncContext<T>(): AsyncContext<T> | null;
+  asyncContext<T>(): AsyncContext<T>;
   pathOfUrl(fileUrl: string): string;
   /** Salts a password for SCRAM. In Node.js it uses no other thread, which a simulation would not wait for. */
   readonly pbkdf2: typeof pbkdf2;
