@@ -15,7 +15,7 @@ export interface FailedRecords {
 }
 
 /** `flush` and `close` wait for a promise that it returns. */
-export type OnError = (error: Error, failed: FailedRecords) => void;
+export type OnError = (error: Error, failed: FailedRecords) => unknown;
 
 interface WatchedRecord {
   readonly record: ProducerRecord;
