@@ -57,7 +57,7 @@ interface OffsetSource {
   };
   consumedOffsets(): readonly OffsetToCommit[];
 }
-type OnError = (error: Error, failed: FailedRecords) => void;
+type OnError = (error: Error, failed: FailedRecords) => unknown;
 declare class OpenTransaction {
   constructor(requests: TransactionRequests, records: TransactionRecords);
   get transactionalId(): string;
