@@ -129,6 +129,16 @@ try {
   // Jest replaces require by one that cannot load ES modules. That of Node.js can, and throws any other error again.
   const { Module } = require('node:module');
   module.exports = { __esModule: true, ...new Module(__filename).require(require.resolve('${file}')) };
+  // The errors of that module have the Error of Node.js as their class. The code under test must still recognize them with instanceof.
+  const OuterError = require('node:vm').runInThisContext('Error');
+  if (Error !== OuterError && !Object.hasOwn(Error, Symbol.hasInstance)) {
+    Object.defineProperty(Error, Symbol.hasInstance, {
+      configurable: true,
+      value(value) {
+        return Function.prototype[Symbol.hasInstance].call(this, value) || (this === Error && value instanceof OuterError);
+      },
+    });
+  }
 }
 `;
 }

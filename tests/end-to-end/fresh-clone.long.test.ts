@@ -437,6 +437,7 @@ describe('the packages', { timeout: 1_800_000 }, () => {
         const producer = kafka.producer({ valueSerializer: { serialize: async (_topic, value) => Buffer.from(value) } });
         await producer.send({ topic: 'late', value: 'lamp' });
         await producer.close();
+        await expect(producer.send({ topic: 'late', value: 'closed' })).rejects.toBeInstanceOf(Error);
         const consumer = kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest' });
         consumer.subscribe({ pattern: /la.*/ });
         for await (const record of consumer) if (record.valueText === 'lamp') break;
