@@ -100,6 +100,13 @@ interface Entry {
   readonly bytes: Uint8Array;
   readonly timestamp: number;
 }
+interface FailedAttempt extends FailedRecord {
+  readonly attempts: number;
+  readonly canRetry: boolean;
+}
+type FailedAttemptHandler = {
+  handle(failed: FailedAttempt): FailedRecordResponse | 'retry';
+}['handle'];
 interface FailedRecord {
   readonly phase: 'deserialization' | 'processing' | 'production';
   readonly error: Error;
@@ -229,12 +236,8 @@ declare class KStream<K, V> {
   leftJoin<VOther, VOut>(other: KTable<K, VOther>, joiner: ((left: V, right: NoInfer<VOther> | null, key: K) => VOut) & NoPromise<VOut>, options?: Joined<K, V>): KStream<K, VOut>;
   leftJoin<KOther, VOther, VOut>(other: GlobalKTable<KOther, VOther>, selector: ((key: K, value: V) => KOther | null | undefined) & NoPromise<KOther>, joiner: ((left: V, right: NoInfer<VOther> | null, key: K, otherKey: NoInfer<KOther> | null) => VOut) & NoPromise<VOut>, options?: Named): KStream<K, VOut>;
   outerJoin<VOther, VOut>(other: KStream<K, VOther>, joiner: ((left: V | null, right: NoInfer<VOther> | null, key: K) => VOut) & NoPromise<VOut>, windows: JoinWindows, options?: StreamJoined<K, V, VOther>): KStream<K, VOut>;
-  process<KOut, VOut>(supplier: ProcessorSupplier<K, V, KOut, VOut>, options?: Concurrent & {
-    stores?: readonly string[];
-  }): KStream<KOut, VOut>;
-  processValues<VOut>(supplier: ProcessorSupplier<K, V, K, VOut>, options?: Concurrent & {
-    stores?: readonly string[];
-  }): KStream<K, VOut>;
+  process<KOut, VOut>(supplier: ProcessorSupplier<K, V, KOut, VOut>, options?: Processed): KStream<KOut, VOut>;
+  processValues<VOut>(supplier: ProcessorSupplier<K, V, K, VOut>, options?: Processed): KStream<K, VOut>;
 }
 declare class KTable<K, V> {
   readonly flow: Flow<K, V>;
@@ -352,6 +355,7 @@ interface NodeTraits {
   readonly changesValue?: boolean;
   readonly isMerge?: boolean;
   readonly concurrency?: number | undefined;
+  readonly buffers?: boolean | undefined;
   readonly streamOf?: readonly string[];
   readonly repartition?: Repartition;
   readonly acceptsNullKeys?: boolean;
@@ -388,6 +392,10 @@ declare class OptionUses {
 }
 type PartsOf<K, V, KOut> = <A>(combine: (left: A, right: A) => A) => MakeParts<K, V, KOut, A>;
 type Pipe = (record: WrittenRecord | Promise<WrittenRecord>) => Completion;
+interface Processed extends Concurrent {
+  stores?: readonly string[];
+  buffers?: boolean | undefined;
+}
 type ProcessingGuarantee = 'at_least_once' | 'exactly_once_v2';
 interface Processor<K = unknown, V = unknown> {
   process(record: StreamRecord<K, V>): unknown;
@@ -412,6 +420,7 @@ interface ProcessorNode {
   readonly stores: Set<string>;
   readonly supplier: ProcessorSupplier;
   readonly concurrency?: number;
+  readonly buffers?: boolean;
 }
 type ProcessorSupplier<KIn = unknown, VIn = unknown, KOut = unknown, VOut = unknown> = (context: ProcessorContext<KOut, VOut>) => Processor<KIn, VIn>;
 interface Produced<K, V> extends SinkOptions<K, V>, Named {
@@ -630,6 +639,8 @@ interface StoreContext {
   readonly journal?: {
     add(write: StoreWrite): void;
   } | null;
+  beforeWrite?(timestamp?: number): void;
+  onUse?(key: string | null, isWrite: boolean): void;
   onCache?(cache: StoreCache): void;
   entries(): Entries;
   log(key: Uint8Array, value: Uint8Array | null, timestamp: number, headers?: readonly RecordHeader[]): void;
@@ -652,6 +663,8 @@ interface StoreWrite {
 }
 interface StoredRecord {
   readonly timestamp: number;
+  readonly headers?: readonly RecordHeader[];
+  readonly isInput?: boolean;
   bytes(): {
     readonly key: Uint8Array | null;
     readonly value: Uint8Array | null;
@@ -700,7 +713,7 @@ interface StreamsOptions extends ClientOptions {
   numStandbyReplicas?: number;
   applicationServer?: string;
   metricsRecordingLevel?: RecordingLevel;
-  onFailedRecord?: FailedRecordHandler;
+  onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
@@ -759,7 +772,7 @@ interface TestDriverOptions {
   cacheMaxBytes?: number;
   commitsEachRecord?: boolean;
   onLateRecord?: LateRecordHandler;
-  onFailedRecord?: FailedRecordHandler | undefined;
+  onFailedRecord?: FailedAttemptHandler | undefined;
   deadLetterTopic?: string | undefined;
 }
 declare class TestInputTopic<K, V> {
@@ -840,6 +853,7 @@ declare class Topology {
   addSource<K, V>(name: string, topics: string | readonly string[] | TopicPattern, options?: SourceOptions<K, V>): this;
   addProcessor<KIn, VIn, KOut, VOut>(name: string, supplier: ProcessorSupplier<KIn, VIn, KOut, VOut>, ...parents: string[]): this;
   setConcurrency(processor: string, concurrency: number): this;
+  setBuffers(processor: string, buffers: boolean): this;
   addSink<K, V>(name: string, topic: string | TopicNameExtractor<K, V>, options: SinkOptions<K, V>, ...parents: string[]): this;
   addStateStore(store: StoreBuilder, ...processors: string[]): this;
   connectProcessorAndStateStores(processor: string, ...stores: string[]): this;
@@ -1002,6 +1016,8 @@ export type { Concurrent };
 export type { Consumed };
 export type { Duration };
 export type { EmitStrategy };
+export type { FailedAttempt };
+export type { FailedAttemptHandler };
 export type { FailedRecord };
 export type { FailedRecordHandler };
 export type { FailedRecordResponse };
@@ -1023,6 +1039,7 @@ export type { LateRecordHandler };
 export { Materialized };
 export type { Named };
 export type { NodeStatus };
+export type { Processed };
 export type { ProcessingGuarantee };
 export type { Processor };
 export type { ProcessorContext };

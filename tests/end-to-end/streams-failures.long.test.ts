@@ -209,7 +209,8 @@ test.each(['at_least_once', 'exactly_once_v2'] as const)(
     const program = (b: StreamsBuilder) =>
       b
         .stream<string, number>(input)
-        .toTable({ store: 'rows', caching: false })
+        .groupByKey()
+        .reduce((_old, value) => value, { store: 'rows', caching: false })
         .toStream()
         .to(output, { partitioner: (_topic, _key, value) => value });
     const app = application(program, { processingGuarantee, deadLetterTopic: dead });
@@ -220,3 +221,82 @@ test.each(['at_least_once', 'exactly_once_v2'] as const)(
     await expect.poll(() => values(output), patiently).toEqual([0]);
   },
 );
+
+test.each(['at_least_once', 'exactly_once_v2'] as const)(
+  'with %s, a missing key and a time in the future are skipped before the broker rejects their batch',
+  async (processingGuarantee) => {
+    const { input, output, dead, send, application, untilCommitted } = await scene({ outputConfig: { 'cleanup.policy': 'compact' } });
+    await send([1, 'no key', 2, 'future', 3]);
+    const timestampExtractor = ({ value }: { value: unknown }) => Date.now() + (value === 'future' ? 7_200_000 : 0);
+    const program = (b: StreamsBuilder) => {
+      const stream = b.stream(input, { timestampExtractor });
+      stream.groupByKey().windowedBy(TimeWindows.ofSize('1h')).count();
+      stream.selectKey((key, value) => (value === 'no key' ? null : key)).to(output);
+    };
+    await application(program, { processingGuarantee, deadLetterTopic: dead }).start();
+    await untilCommitted(5);
+    await expect.poll(() => values(output), patiently).toEqual([1, 2, 3]);
+    await expect
+      .poll(async () => (await read(dead)).map((record) => [record.valueText, headerText(record, 'replayable')]), patiently)
+      .toEqual([
+        ['"no key"', 'true'],
+        ['"future"', 'true'],
+      ]);
+  },
+);
+
+test.each([
+  [['no key'], ['no key'], []],
+  [[1, 'no key', 2], [], [expect.stringContaining('would lose good records')]],
+])('if only the broker rejects the batch %j, no good record is skipped', async (sent, skipped, expectedErrors) => {
+  const { input, output, dead, send, application, committed } = await scene({ outputConfig: { 'cleanup.policy': 'compact' } });
+  await send(sent);
+  const errors: string[] = [];
+  const program = (b: StreamsBuilder) =>
+    b
+      .stream(input)
+      .selectKey((key, value) => (value === 'no key' ? null : key))
+      .to(() => output);
+  await application(program, { deadLetterTopic: dead, commitIntervalMs: 1_000, onError: ({ message }) => errors.push(message) }).start();
+  await expect.poll(async () => errors.length + (await committed()), patiently).toBe(1);
+  expect([await values(dead), errors]).toEqual([skipped, expectedErrors]);
+});
+
+test.each(['at_least_once', 'exactly_once_v2'] as const)("with %s, 'retry' outlasts an outage", async (processingGuarantee) => {
+  const { input, output, dead, send, application, untilCommitted } = await scene();
+  await send(upTo(50));
+  let isDown = true;
+  const lookUp = async (n: unknown) => (isDown ? Promise.reject(new Error('the service is down')) : n);
+  const onFailedRecord: StreamsOptions['onFailedRecord'] = ({ attempts }) => {
+    if (attempts === 2) isDown = false;
+    return 'retry';
+  };
+  const program = (b: StreamsBuilder) => b.stream(input).mapValues(lookUp, { concurrency: 10 }).to(output);
+  await application(program, { processingGuarantee, deadLetterTopic: dead, onFailedRecord }).start();
+  await untilCommitted(50);
+  await expect.poll(() => values(output), patiently).toEqual(upTo(50));
+  expect([isDown, await values(dead)]).toEqual([false, []]);
+});
+
+test.each([true, false])('the last commit has what close() forwards after an await, and is made if that ends or not: %s', async (ends) => {
+  const { input, output, send, application, committed } = await scene();
+  await send([1]);
+  let isSeen = false;
+  const program = (b: StreamsBuilder) =>
+    b
+      .stream(input)
+      .process((context) => ({
+        process: () => (isSeen = true),
+        close: (async () => {
+          await new Promise((resolve) => setTimeout(resolve, 20));
+          context.forward({ key: 'k', value: 'closed', timestamp: 1, headers: [] });
+          if (!ends) await new Promise(() => {});
+        }) as () => void,
+      }))
+      .to(output);
+  const app = application(program, { commitIntervalMs: 60_000, stopTimeoutMs: ends ? 30_000 : 500 });
+  await app.start();
+  await expect.poll(() => isSeen, patiently).toBe(true);
+  await app.close();
+  expect([await values(output), await committed()]).toEqual([['closed'], 1]);
+});

@@ -9,7 +9,7 @@ const valuesOf = (driver, topic) =>
     .readKeyValues()
     .map(([, value]) => value);
 
-test.fails('an async function sees the changes of earlier calls to a shared object', async () => {
+test('an async function sees the changes of earlier calls to a shared object', async () => {
   const builder = new StreamsBuilder();
   builder
     .stream('accounts')
@@ -25,7 +25,7 @@ test.fails('an async function sees the changes of earlier calls to a shared obje
   expect(valuesOf(driver, 'calls')).toEqual([1, 2, 3]);
 });
 
-test.fails('without a dead letter, a failing member of a flatMap fails alone', () => {
+test('without a dead letter, a failing member of a flatMap fails alone', () => {
   const builder = new StreamsBuilder();
   builder
     .stream('lists')
@@ -37,7 +37,7 @@ test.fails('without a dead letter, a failing member of a flatMap fails alone', (
   expect(valuesOf(driver, 'words')).toEqual(['ONE', 'THREE']);
 });
 
-test.fails('a tombstone deletes its row although a reader of the table fails', () => {
+test('a tombstone deletes its row although a reader of the table fails', () => {
   const builder = new StreamsBuilder();
   builder
     .table('rows', { store: 'rows' })

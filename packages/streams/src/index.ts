@@ -1,6 +1,17 @@
 /** Kafka Streams; see README.md. */
 export { Materialized } from './dsl/options.js';
-export type { Concurrent, Consumed, Grouped, Joined, Named, Produced, Repartitioned, StreamJoined, TableJoined } from './dsl/options.js';
+export type {
+  Concurrent,
+  Consumed,
+  Grouped,
+  Joined,
+  Named,
+  Processed,
+  Produced,
+  Repartitioned,
+  StreamJoined,
+  TableJoined,
+} from './dsl/options.js';
 export { StreamsBuilder } from './dsl/streams-builder.js';
 export { BranchedKStream, type BranchOptions } from './dsl/branched-k-stream.js';
 export { KStream } from './dsl/k-stream.js';
@@ -60,7 +71,15 @@ export {
   type StreamsGroupProtocol,
   type StreamsOptions,
 } from './runtime/streams-options.js';
-export type { FailedRecord, FailedRecordHandler, FailedRecordResponse, LateRecord, LateRecordHandler } from './task/failed-record.js';
+export type {
+  FailedAttempt,
+  FailedAttemptHandler,
+  FailedRecord,
+  FailedRecordHandler,
+  FailedRecordResponse,
+  LateRecord,
+  LateRecordHandler,
+} from './failures/failed-record.js';
 export { StreamsError, TopologyError } from './streams-error.js';
 export { Topology } from './topology/topology.js';
 export type {

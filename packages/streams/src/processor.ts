@@ -29,13 +29,16 @@ export interface RecordContext {
 
 export interface StoredRecord {
   readonly timestamp: number;
+  readonly headers?: readonly RecordHeader[];
+  /** Whether it is the input record of its context, which a store has held back. */
+  readonly isInput?: boolean;
   bytes(): { readonly key: Uint8Array | null; readonly value: Uint8Array | null };
 }
 
 export interface Processor<K = unknown, V = unknown> {
   /** It may return a promise. The record is done when that has settled, and only then is its offset committed. */
   process(record: StreamRecord<K, V>): unknown;
-  /** Called before the last commit of the task, or after a failure. A promise is not awaited. */
+  /** Called before the last commit of the task, or after a failure. That commit waits for a promise, for at most `stopTimeoutMs`. */
   close?(): void;
 }
 

@@ -3,9 +3,10 @@
  * processed to its end before the next one. That happens before `pipeInput` returns, unless a function or a serde returns a promise: then await it.
  */
 import { checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { nodePlatform } from '@millrace/platform';
 import { SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';
 import { prepareSerdes } from './runtime/prepare-serdes.js';
-import { continuesAfter, deadLetterOf } from './runtime/record-failures.js';
+import { deadLetterOf, decisionOf } from './runtime/record-failures.js';
 import { streamsOptionTable } from './runtime/streams-options.js';
 import type { KeyValueStore, ValueAndTimestamp } from './state/key-value-store.js';
 import { DEFAULT_CACHE_MAX_BYTES, RecordCache } from './state/record-cache.js';
@@ -15,7 +16,7 @@ import type { VersionedKeyValueStore } from './state/versioned-store.js';
 import type { WindowStore } from './state/window-store.js';
 import { plainKeyValueStore, plainWindowStore } from './state/without-timestamps.js';
 import { StreamsError } from './streams-error.js';
-import type { FailedRecord, FailedRecordHandler, LateRecordHandler } from './task/failed-record.js';
+import type { FailedAttemptHandler, FailurePolicy, LateRecordHandler } from './failures/failed-record.js';
 import { StreamTask, topicName, type OutputRecord, type TaskOptions } from './task/stream-task.js';
 import { TestInputTopic, TestOutputTopic, type Completion, type WrittenRecord } from './test-topics.js';
 import type { SourceNode, Topology } from './topology/topology.js';
@@ -33,7 +34,7 @@ export interface TestDriverOptions {
   /** As in `StreamsOptions`. */
   onLateRecord?: LateRecordHandler;
   /** As in `StreamsOptions`. */
-  onFailedRecord?: FailedRecordHandler | undefined;
+  onFailedRecord?: FailedAttemptHandler | undefined;
   /** As in `StreamsOptions`. */
   deadLetterTopic?: string | undefined;
 }
@@ -80,7 +81,7 @@ export class TopologyTestDriver {
       );
       return [...topology.nodes.values()].filter((node) => members.has(node));
     };
-    const common: Omit<TaskOptions, 'nodes' | 'globalStores' | 'onFailed'> = {
+    const common: Omit<TaskOptions, 'nodes' | 'globalStores' | 'failures'> = {
       applicationId,
       taskId: '0_0',
       partition: 0,
@@ -97,13 +98,13 @@ export class TopologyTestDriver {
       ...common,
       nodes: nodesOf(true),
       globalStores: new Map(),
-      onFailed: this.#failureHandler(options, true),
+      failures: this.#failurePolicy(options, true),
     });
     this.#task = new StreamTask({
       ...common,
       nodes: nodesOf(false),
       globalStores: this.#globalTask.stores,
-      onFailed: this.#failureHandler(options, false),
+      failures: this.#failurePolicy(options, false),
     });
     for (const [task, isGlobal] of [[this.#globalTask, true] as const, [this.#task, false] as const]) {
       task.start();
@@ -201,13 +202,17 @@ export class TopologyTestDriver {
   }
 
   /** As in an application, the records of global tables make no dead letters. */
-  #failureHandler({ onFailedRecord, deadLetterTopic: topic }: TestDriverOptions, isGlobal: boolean): TaskOptions['onFailed'] {
-    if (onFailedRecord === undefined && topic === undefined) return null;
-    return (failed: FailedRecord) => {
-      if (!continuesAfter(failed, onFailedRecord)) return false;
-      if (topic !== undefined && !isGlobal)
-        this.#send({ topic, partition: undefined, timestamp: this.#wallClockTimeMs, ...deadLetterOf(failed) });
-      return true;
+  #failurePolicy({ onFailedRecord, deadLetterTopic }: TestDriverOptions, isGlobal: boolean): FailurePolicy | null {
+    if (onFailedRecord === undefined && deadLetterTopic === undefined) return null;
+    const topic = isGlobal ? undefined : deadLetterTopic;
+    return {
+      rollsBack: topic !== undefined,
+      decide: decisionOf(onFailedRecord),
+      onSkipped: (skipped) => {
+        if (topic !== undefined) this.#send({ topic, partition: undefined, timestamp: this.#wallClockTimeMs, ...deadLetterOf(skipped) });
+      },
+      // A test does not wait, but its timers must still get their turn.
+      backOff: () => new Promise((resolve) => nodePlatform().timers.soon(resolve)),
     };
   }
 

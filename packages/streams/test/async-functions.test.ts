@@ -14,7 +14,7 @@ import {
   type KeyValueStore,
   type KStream,
 } from '../src/index.js';
-import { runTask } from './run-task.js';
+import { runTask, skipping } from './run-task.js';
 
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
 type Loose = any;
@@ -299,7 +299,7 @@ describe('with several records at once', () => {
         .mapValues((n, key) => lookUp(key, () => fail(n)), options)
         .to('out');
     const onFailed = ({ offset, value, error }: FailedRecord) => failed.push(`${offset} ${String(value)} ${error.message}`) > 0;
-    const { written } = await runRandomly(program, inputOf(1, ['in']), 1, { onFailed });
+    const { written } = await runRandomly(program, inputOf(1, ['in']), 1, { failures: skipping(onFailed) });
     expect(written.length).toBe(196);
     expect(failed).toEqual([7, 57, 107, 157].map((n) => `${n} ${n} not ${n}`));
   });

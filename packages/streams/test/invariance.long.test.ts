@@ -1,6 +1,7 @@
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { compareRuns } from './invariance/compare-runs.js';
+import { compareWithModel } from './invariance/compare-with-model.js';
 
 test('promises, restarts, stores on disk, caches and skipped records do not change the results', async () => {
   const all = seeds({ short: 100, full: 5_000 });
@@ -14,4 +15,10 @@ test('promises, restarts, stores on disk, caches and skipped records do not chan
   expect(differences).toEqual([]);
   // Programs that write nothing prove nothing.
   expect(withResults).toBeGreaterThanOrEqual(Math.floor(0.9 * all.length));
+}, 3_600_000);
+
+test('values, skipped records, retries and dead letters follow a model of the rules', async () => {
+  const differences: string[] = [];
+  for (const seed of seeds({ short: 300, full: 5_000 })) differences.push(...(await compareWithModel(seed)));
+  expect(differences).toEqual([]);
 }, 3_600_000);

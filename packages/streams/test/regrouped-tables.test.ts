@@ -1,10 +1,10 @@
 /** A regrouped aggregate is right again when its bad rows are replaced, wherever they have failed, and with any cache. */
 import { seededRandom } from '@millrace/platform/simulated';
 import { seeds } from '@millrace/tests/settings/seeds.js';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { json, keyValueStore, StreamsBuilder, text } from '../src/index.js';
 import { Application } from './invariance/application.js';
-import { runTask } from './run-task.js';
+import { runTask, skipping } from './run-task.js';
 
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
 type Loose = any;
@@ -59,7 +59,7 @@ test('bad rows leave nothing behind in a regrouped aggregate', async () => {
     };
     const failing = [undefined, undefined, pick(places), pick(places)];
     const anyRow = () => sent(random.below(3), { group: pick(['a', 'a', 'b']), n: pick([1, 7, 50]), failsIn: pick(failing) });
-    await application.start(topology, { skips: true, cacheMaxBytes: pick([0, 200, 1_000_000]) });
+    await application.start(topology, { skips: true, rollsBack: pick([true, true, false]), cacheMaxBytes: pick([0, 200, 1_000_000]) });
     for (let commits = 0; commits < 8; commits++) {
       await application.pipe(Array.from({ length: 1 + random.below(3) }, anyRow));
     }
@@ -70,17 +70,33 @@ test('bad rows leave nothing behind in a regrouped aggregate', async () => {
   }
 }, 600_000);
 
-test.each(['mapper', 'selector', 'serializer'])('a restored value that fails in the %s does not block its row', (failsIn) => {
-  const builder: Loose = new StreamsBuilder();
-  builder
-    .table('in', { store: 'rows' })
-    .mapValues((row: Loose) => check('mapper', row))
-    .groupBy((_key: string, row: Loose) => ['a', check('selector', row)], { value: checking('serializer') })
-    .count();
-  const failed: number[] = [];
-  const { task, pipe, written } = runTask(builder.build(), { onFailed: ({ offset }) => failed.push(offset) > 0 });
-  task.stores.get('rows')!.restore(Buffer.from('k'), Buffer.from(JSON.stringify({ failsIn })), 0, []);
-  for (const row of [1, 2, { failsIn }, 3]) pipe('in', 'k', row, 0);
-  expect(written('test-rows-changelog').map(([row]) => row)).toEqual([1, 2, 3]);
-  expect(failed).toEqual([0, 2]);
+describe('after a restart, the update of a row whose value was skipped', () => {
+  const restarted = (failsIn: string, program: (rows: Loose) => unknown) => {
+    const builder = new StreamsBuilder();
+    program(builder.table('in', { store: 'rows' }));
+    const running = runTask(builder.build(), { failures: skipping() });
+    running.task.stores.get('rows')!.restore(Buffer.from('k'), Buffer.from(JSON.stringify({ failsIn })), 0, []);
+    return running;
+  };
+
+  test.each(['mapper', 'selector', 'serializer'])('stops the task if the %s needs the value that it has replaced', (failsIn) => {
+    const { pipe } = restarted(failsIn, (rows) =>
+      rows
+        .mapValues((row: Loose) => check('mapper', row))
+        .groupBy((_key: string, row: Loose) => ['a', check('selector', row)], { value: checking('serializer') })
+        .count(),
+    );
+    expect(() => pipe('in', 'k', 1, 0)).toThrow(/offset 0: a good update cannot be applied.*a bad value/);
+  });
+
+  test('passes a filter', () => {
+    const { pipe, written } = restarted('filter', (rows) =>
+      rows
+        .filter((_key: string, row: Loose) => check('filter', row) > 0)
+        .toStream()
+        .to('out'),
+    );
+    pipe('in', 'k', 1, 0);
+    expect(written('out')).toEqual([[1, 0]]);
+  });
 });

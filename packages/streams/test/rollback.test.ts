@@ -1,7 +1,7 @@
 /** A skipped record is rolled back in all operators of its task. */
 import { describe, expect, test } from 'vitest';
-import { bytes, json, keyValueStore, StreamsBuilder, text, TimeWindows, type FailedRecord } from '../src/index.js';
-import { runTask } from './run-task.js';
+import { bytes, json, keyValueStore, StreamsBuilder, text, TimeWindows } from '../src/index.js';
+import { runTask, skipping } from './run-task.js';
 
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
 type Loose = any;
@@ -22,14 +22,19 @@ const deduplicating = (context: Loose) => ({
     if (context.getStateStore('seen').putIfAbsent(record.key, record.value) === null) context.forward(record);
   },
 });
-const deduplicated = (stream: Loose, options = {}) => stream.processValues(deduplicating, { stores: ['seen'], ...options });
+const deduplicated = (stream: Loose, options = {}) => stream.processValues(deduplicating, { stores: ['seen'], buffers: false, ...options });
 
 function run(program: (stream: Loose) => unknown, options = {}) {
   const builder = new StreamsBuilder().addStateStore(keyValueStore({ name: 'seen', key: text(), value: json() }));
   program(builder.stream('in'));
-  const [failed, warnings]: [string[], string[]] = [[], []];
+  const failed: string[] = [];
+  const warnings: string[] = [];
+  const replayable: boolean[] = [];
   const running = runTask(builder.build(), {
-    onFailed: ({ offset, value }: FailedRecord) => failed.push(`${offset} ${String(value)}`) > 0,
+    failures: skipping(({ offset, value, isReplayable }) => {
+      failed.push(`${offset} ${String(value)}`);
+      replayable.push(isReplayable);
+    }),
     onMistake: (message) => warnings.push(message),
     ...options,
   });
@@ -42,7 +47,15 @@ function run(program: (stream: Loose) => unknown, options = {}) {
     for (const [, key, value, time = 0] of input.matchAll(/(\w+)=(\w+)(?:@(\d+))?/g)) running.add('in', key!, value, Number(time));
     for (work(); !task.isIdle; work()) await task.progress();
   };
-  return { ...running, failed, warnings, work, feed, values: (topic: string) => running.written(topic).map(([value]) => value) };
+  return {
+    ...running,
+    failed,
+    replayable,
+    warnings,
+    work,
+    feed,
+    values: (topic: string) => running.written(topic).map(([value]) => value),
+  };
 }
 
 test.each<[string, (stream: Loose) => unknown]>([
@@ -112,6 +125,12 @@ test('a result that waits keeps its bytes', async () => {
   expect(values('out')).toEqual([1, 2]);
 });
 
+const noting = (context: Loose) => ({
+  process(record: Loose) {
+    inStore(context).put('last', record.value);
+    context.forward(record);
+  },
+});
 const latest = (s: Loose) =>
   s
     .groupByKey()
@@ -123,7 +142,8 @@ test.each<[string, number, (stream: Loose, wait: (stream: Loose) => Loose) => Lo
   ['before a processor', 4, (s, wait) => deduplicated(wait(s))],
   ['after an aggregation', 4, (s, wait) => wait(latest(s))],
   ['after a processor with concurrency', 4, (s, wait) => wait(deduplicated(s, { concurrency: 4 }))],
-  ['after a processor that can use any key', 1, (s, wait) => wait(deduplicated(s))],
+  ['after a processor whose keys share no entry', 4, (s, wait) => wait(deduplicated(s))],
+  ['after a processor with an entry for all keys', 1, (s, wait) => wait(s.processValues(noting, { stores: ['seen'], buffers: false }))],
 ])('an async function %s gets %i keys at once', async (_name, expected, program) => {
   let [open, most] = [0, 0];
   const slow = async () => {
@@ -132,11 +152,42 @@ test.each<[string, number, (stream: Loose, wait: (stream: Loose) => Loose) => Lo
     open--;
   };
   const { feed, values, warnings } = run((s) => program(s, (stream) => stream.peek(slow, { concurrency: 4 })).to('out'));
-  await feed('a=1 b=2 c=3 d=4 e=5 f=6');
-  expect([most, values('out').join('')]).toEqual([expected, '123456']);
+  const letters = 'abcdefghijklmn';
+  await feed(letters.replace(/./g, '$&=$& '));
+  expect([most, values('out').join('')]).toEqual([expected, letters]);
   expect(warnings).toEqual(expected === 1 ? [expect.stringContaining('one record at a time')] : []);
 });
 
+test('a record is not rolled back after one with another key has read its write', async () => {
+  const byValue = (context: Loose) => ({
+    process(record: Loose) {
+      if (inStore(context).putIfAbsent(record.value, 1) === null) context.forward(record);
+    },
+  });
+  const { feed, replayable, values } = run((s) =>
+    s
+      .processValues(byValue, { stores: ['seen'], buffers: false })
+      .mapValues((value: string) => turn().then(() => good(value)), { concurrency: 4 }),
+  );
+  await feed('a=1 b=2 c=3 d=4 e=5 f=6 g=7 h=8 i=bad j=bad');
+  expect([replayable, values('test-seen-changelog').length]).toEqual([[false], 9]);
+});
+
+test('the write of a timer stays if the pending record fails', async () => {
+  let write = () => {};
+  const failing = (context: Loose) => {
+    write = () => inStore(context).put('timer', 1);
+    return { process: async ({ value }: Loose) => turn().then(() => good(value)) };
+  };
+  const { add, work, feed, values, replayable } = run((s) => s.process(failing, { stores: ['seen'] }));
+  add('in', 'k', 'bad', 0);
+  work();
+  write();
+  await feed('');
+  expect([values('test-seen-changelog'), replayable]).toEqual([[1], [false]]);
+});
+
+const undeclared = [expect.stringContaining('pass buffers: true or false')];
 const inStore = (context: Loose) => context.getStateStore('seen');
 const inVariable = () => {
   const map = new Map();
@@ -161,13 +212,13 @@ const each = (all: string[], emit: Loose) => all.forEach((value) => emit(value))
 describe.each([
   ['plain', good],
   ['async', (value: unknown) => turn().then(() => good(value))],
-])('a buffer before a %s function', (_name, check) => {
+])('an undeclared buffer before a %s function', (_name, check) => {
   test.each([inStore, inVariable])('loses only its bad members, which get the dead letters: %o', async (open) => {
     for (let pattern = 0; pattern < 64; pattern++) {
       const input = Array.from({ length: 6 }, (_, at) => ((pattern >> at) & 1 ? 'bad' : `v${at}`));
       const { feed, values, failed, warnings } = run((s) => buffered(s, open, each).mapValues(check).to('out'));
       await feed(input.map((value) => `k=${value}`).join(' '));
-      expect([values('out'), warnings]).toEqual([input.filter((value) => value !== 'bad'), []]);
+      expect([values('out'), warnings]).toEqual([input.filter((value) => value !== 'bad'), undeclared]);
       expect(failed.sort()).toEqual(input.flatMap((value, at) => (value === 'bad' ? `${at} "bad"` : [])));
     }
   });
@@ -183,28 +234,33 @@ describe.each([
   });
 
   test.each([[null], [[]]])('is not blocked by a list that it has replaced with %j', async (rest) => {
-    const { feed, values, failed, warnings } = run((s) =>
+    const { feed, values, failed, replayable } = run((s) =>
       buffered(s, inStore, (all, emit) => (emit(all), rest))
         .peek((_key: string, all: string[]) => check(all[1]))
         .to('out'),
     );
     await feed('k=a k=bad k=b k=c k=d k=e');
-    expect([values('out'), failed, warnings]).toEqual([[['c', 'd', 'e']], ['2 "b"'], [expect.stringContaining('skipped alone')]]);
+    expect([values('out'), failed, replayable]).toEqual([[['c', 'd', 'e']], ['2 "b"'], [false]]);
   });
 
   test.each([
-    [inStore, 'a b c', []],
-    [inVariable, 'a b bad', [expect.stringContaining('cannot be rolled back')]],
+    [inStore, 'a b c', [true]],
+    [inVariable, 'a b bad', [false]],
   ])('survives a record that fails on another branch: %o', async (open, out, expected) => {
-    const { feed, values, failed, warnings } = run((s) => [buffered(s, open, each).peek(turn).to('out'), s.mapValues(check)]);
+    const { feed, values, failed, replayable } = run((s) => [buffered(s, open, each).peek(turn).to('out'), s.mapValues(check)]);
     await feed('k=a k=b k=bad k=c');
-    expect([values('out').join(' '), failed, warnings]).toEqual([out, ['2 "bad"'], expected]);
+    expect([values('out').join(' '), failed, replayable]).toEqual([out, ['2 "bad"'], expected]);
   });
 
-  test('gets a warning if a rollback may have lost it', async () => {
-    const { feed, warnings } = run((s) => [buffered(s, inVariable, (all, emit) => emit(all.join())).to('out'), s.mapValues(check)]);
-    await feed('k=a k=b k=bad');
-    expect(warnings).toEqual([expect.stringContaining('keep them in a store')]);
+  test('stops the task if a rollback would lose it', async () => {
+    const { feed } = run((s) => [buffered(s, inVariable, (all, emit) => emit(all.join())).to('out'), s.mapValues(check)]);
+    await expect(feed('k=x k=y k=bad')).rejects.toThrow('a rollback would lose the records that');
+  });
+
+  test('has a dead letter that cannot be replayed if a rollback may have lost it', async () => {
+    const { feed, replayable } = run((s) => [buffered(s, inVariable, (all, emit) => emit(all.length)).to('out'), s.mapValues(check)]);
+    await feed('k=x k=y k=bad');
+    expect(replayable).toEqual([false]);
   });
 });
 
@@ -252,7 +308,7 @@ test('a follower that shares a store runs inside each forward', async () => {
 test('the handler can stop the task while a later record hangs', async () => {
   const check = async (_key: string, value: string) => (value === 'hangs' ? new Promise(() => {}) : good(value));
   const { feed, values } = run((s) => [deduplicated(s, { concurrency: 9 }).to('out'), s.foreach(check, { concurrency: 9 })], {
-    onFailed: () => false,
+    failures: { ...skipping(), decide: () => 'fail' },
   });
   await expect(feed('a=bad b=hangs')).rejects.toThrow('offset 0: a bad value');
   expect(values('out')).toEqual([]);
@@ -276,7 +332,7 @@ describe('held results', () => {
     expect(collector.count).toBe(20);
   });
 
-  test('take effect above 32 MiB, although their record can still fail', async () => {
+  test('take effect above 32 MiB, and then a failure of their record stops the task', async () => {
     const collector = counting();
     const sentEarly: number[] = [];
     const program = (s: Loose) => {
@@ -285,10 +341,10 @@ describe('held results', () => {
         .to('out', { value: bytes() });
       s.peek(() => sentEarly.push(collector.count)).mapValues(good);
     };
-    const { feed, failed, warnings } = run(program, { collector });
-    await feed('31=bad 40=bad');
-    expect([sentEarly, collector.count, failed.length]).toEqual([[0, 10], 41, 2]);
-    expect(warnings).toEqual([expect.stringContaining('cannot be rolled back')]);
+    const { feed, failed } = run(program, { collector });
+    await feed('31=bad 40=good');
+    expect([sentEarly, collector.count, failed.length]).toEqual([[0, 10], 41, 1]);
+    await expect(feed('41=bad')).rejects.toThrow('offset 2: a bad value; the record cannot be rolled back');
   });
 
   test('are sent in slices, and not after an abort', () => {

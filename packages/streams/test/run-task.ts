@@ -1,6 +1,7 @@
 /** Tasks as an application runs them, without brokers: with a clock of their own, restored state and records that fail. */
 import { bytes, type StateStore, type Topology, type TopologyTestDriver } from '../src/index.js';
 import { RecordCache } from '../src/state/record-cache.js';
+import type { FailurePolicy } from '../src/failures/failed-record.js';
 import { StreamTask, type OutputRecord, type TaskOptions } from '../src/task/stream-task.js';
 
 export interface RunningTask {
@@ -11,6 +12,11 @@ export interface RunningTask {
   pipe(topic: string, key: string, value: unknown, timestamp: number): void;
   /** The values that were written to a topic as JSON, with their times. */
   written(topic: string): [value: unknown, timestamp: number][];
+}
+
+/** Skips each failed record, as an application with a dead-letter topic does. */
+export function skipping(onSkipped: FailurePolicy['onSkipped'] = () => {}): FailurePolicy {
+  return { rollsBack: true, decide: () => 'continue', onSkipped, backOff: async () => {} };
 }
 
 /** Runs the first subtopology, with the state that `previous` has. Without other options, the clock stands still. */
@@ -32,7 +38,7 @@ export function runTask(topology: Topology, options: Partial<TaskOptions> = {}, 
     openEntries: null,
     systemTimeMs: () => 0,
     emitIntervalMs: 1_000,
-    onFailed: null,
+    failures: null,
     warn: () => {},
     ...options,
   });

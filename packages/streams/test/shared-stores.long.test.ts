@@ -3,7 +3,7 @@ import { seededRandom } from '@millrace/platform/simulated';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { json, keyValueStore, StreamsBuilder, text, type KeyValueStore, type StreamRecord } from '../src/index.js';
-import { runTask } from './run-task.js';
+import { runTask, skipping } from './run-task.js';
 
 test('a shared store and its changelog keep exactly the writes of the records that succeed', async () => {
   for (const seed of seeds({ short: 150, full: 5_000 })) {
@@ -33,7 +33,7 @@ test('a shared store and its changelog keep exactly the writes of the records th
       );
       streams.push(next);
     }
-    const { task, add, written } = runTask(builder.build(), { onFailed: () => true });
+    const { task, add, written } = runTask(builder.build(), { failures: skipping() });
     const expected: [id: string, timestamp: number][] = [];
     for (let time = 0; time < 12; time++) {
       const failsAt = random.below(7);

@@ -14,8 +14,8 @@ import {
   TopologyTestDriver,
 } from '../src/index.js';
 import { encodeOffsetMetadata, readOffsetMetadata } from '../src/runtime/offset-metadata.js';
-import { Kept } from '../src/task/kept-value.js';
-import { runTask } from './run-task.js';
+import { Snapshot } from '../src/task/snapshot.js';
+import { runTask, skipping } from './run-task.js';
 
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
 type Loose = any;
@@ -87,7 +87,7 @@ describe('a record that waits', () => {
     expect((await drive(program, 'a b c d')).out).toBe('ab cd');
   });
 
-  test('is the same object if nothing has changed it', async () => {
+  test('is the same object if a mapper has returned it', async () => {
     const tenant = { name: 'a' };
     const program: Program = (b) =>
       b
@@ -115,10 +115,10 @@ describe('a record that waits', () => {
       };
       return Object.assign(value, { self: value });
     };
-    const kept = new Kept(make());
-    expect(kept.take()).toBe(kept.original);
-    change(kept.original);
-    expect(kept.take()).toStrictEqual(make());
+    const original = make();
+    const kept = new Snapshot(original).keep(original);
+    change(original);
+    expect(kept).toStrictEqual(make());
   });
 
   test('keeps its place among the results of its input', async () => {
@@ -194,10 +194,7 @@ describe('a skipped record', () => {
       '1 2 3',
     ],
   ])('%s', async (_name, program, input, out) => {
-    const result = await drive(program, input);
-    expect(result.out).toBe(out);
-    // A change from a cache has no bytes.
-    expect(result.dead).toBe(out === '1 2 3' ? '' : 'bad');
+    expect(await drive(program, input)).toEqual({ out, dead: 'bad' });
   });
 
   test('does not undo the write of a concurrent call to the same key', async () => {
@@ -211,7 +208,7 @@ describe('a skipped record', () => {
     });
     const { task, pipe, written } = runTask(
       build((b) => withStore(b, open, { concurrency: 4 })),
-      { onFailed: () => true },
+      { failures: skipping() },
     );
     for (const [time, value] of ['a', 'bad', 'b', 'bad'].entries()) pipe('in', `k${time}`, value, time);
     while (task.step());
@@ -219,6 +216,15 @@ describe('a skipped record', () => {
     await turn();
     while (task.step());
     expect([(task.stores.get('own') as Loose).get('last'), written('test-own-changelog').join(' ')]).toEqual(['b', 'a,0 b,2']);
+  });
+
+  test('is not blamed for state that cannot be read', () => {
+    const { task, pipe } = runTask(
+      build((b) => b.stream('in').groupByKey().count({ store: 'counts' })),
+      { failures: skipping() },
+    );
+    task.stores.get('counts')!.restore(Buffer.from('k'), Buffer.from('{}'), 0, []);
+    expect(() => pipe('in', 'k', 1, 0)).toThrow('the state in test-counts-changelog cannot be read');
   });
 
   const failing = (error: Error) => ({
@@ -307,6 +313,20 @@ describe('outside of a turn', () => {
     expect([values(), task.isSettled]).toEqual([['opened', 'closed', 'opened', 'closed'], true]);
   });
 
+  test.each([true, false])('the last commit waits for the promise of close(), until it is told not to: %s', async (ends) => {
+    const close = async (store: Loose) => {
+      await (ends ? turn() : new Promise(() => {}));
+      store.put('k', 'closed');
+    };
+    const topology = build((b) => withStore(b, (store) => ({ process() {}, close: () => close(store) })));
+    const { task, written } = runTask(topology, { hasTurns: true });
+    task.closeProcessor();
+    expect([task.isSettled, task.isAwaitingClose]).toEqual([false, true]);
+    if (!ends) task.stopAwaitingClose();
+    while (!task.isIdle) if (!task.step()) await task.progress();
+    expect([written('test-own-changelog').map(([value]) => value), task.isSettled]).toEqual([ends ? ['closed'] : [], true]);
+  });
+
   test('a write of close() without a commit goes nowhere, and keeps the stores from being saved', () => {
     const { task, written } = runTask(
       build((b) => withStore(b, (store) => ({ process() {}, close: () => store.put('k', 1) }))),
@@ -322,7 +342,7 @@ describe('outside of a turn', () => {
     const warnings: string[] = [];
     const options = { collector: { send: () => null, partitionCount: () => 1 }, onMistake: (message: string) => warnings.push(message) };
     const [first, last] = [0, 1].map((partition) =>
-      runTask(topology, { ...options, partition, taskId: `0_${partition}`, onFailed: () => true }),
+      runTask(topology, { ...options, partition, taskId: `0_${partition}`, failures: skipping() }),
     );
     expect(warnings).toEqual([expect.stringContaining('returned the same processor for two tasks')]);
     first!.pipe('in', 'a', 'pass', 0);
@@ -330,26 +350,6 @@ describe('outside of a turn', () => {
     expect([...shared.store.all()]).toEqual([['b', 1]]);
     expect(() => first!.pipe('in', 'a', 'write', 0)).toThrow('store own of task 0_1 got a write of another task');
   });
-});
-
-test('a restored value that makes the update of its row fail gets one warning', () => {
-  const warnings: string[] = [];
-  const { task, pipe } = runTask(
-    build((b) =>
-      b
-        .table('in', { store: 'rows' })
-        .groupBy((_key: string, value: string) => ['all', good(value)])
-        .count(),
-    ),
-    { onFailed: () => true, onMistake: (message) => warnings.push(message) },
-  );
-  for (const value of ['a', 'bad', 'b']) pipe('in', 'new', value, 0);
-  expect(warnings).toEqual([]);
-  for (const key of ['one', 'two']) {
-    task.stores.get('rows')!.restore(Buffer.from(key), Buffer.from('"bad"'), 0, []);
-    pipe('in', key, 'a', 1);
-  }
-  expect(warnings).toEqual([expect.stringContaining('later tables can stay wrong')]);
 });
 
 test('the times of operators never make the metadata of an offset too large for the broker', () => {

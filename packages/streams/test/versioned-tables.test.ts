@@ -16,7 +16,7 @@ import {
   type VersionedKeyValueStore,
 } from '../src/index.js';
 import { planInternalTopics } from '../src/runtime/internal-topics.js';
-import { restore, runTask } from './run-task.js';
+import { restore, runTask, skipping } from './run-task.js';
 
 const versions = { historyRetention: '5m' } as const;
 
@@ -252,14 +252,15 @@ test('a record that cannot be joined after its grace period is skipped once, and
   };
   builder.stream<string, string>('left').join(table(builder, 'right'), joiner, { gracePeriod: GRACE_PERIOD }).to('out');
   const failed: FailedRecord[] = [];
-  const task = runTask(builder.build(), { onFailed: (one) => failed.push(one) > 0 });
+  const task = runTask(builder.build(), { failures: skipping((one) => failed.push(one)) });
   task.pipe('right', 'key', 'y', 0);
   for (const [time, value] of ['bad', 'good', 'later', 'last'].entries()) task.pipe('left', 'key', value, time * 4);
   expect(task.written('out')).toEqual([
     ['good-y', 4],
     ['later-y', 8],
   ]);
-  expect(failed).toMatchObject([{ topic: 'left', offset: 1, timestamp: 0, key: null, value: null }]);
+  expect(failed).toMatchObject([{ topic: 'left', offset: 1, timestamp: 0, key: Buffer.from('key') }]);
+  expect(String(Buffer.from(failed[0]!.value!))).toBe('"bad"');
 });
 
 test('an aggregation ignores changes of a versioned table that come late', () => {

@@ -4,6 +4,7 @@
  */
 import type { Random } from '@millrace/platform';
 import type { Libraries } from '../earlier-release.js';
+import { withCallsFailingAlone } from './calls-fail-alone.js';
 import { pick, withoutEach } from './comparison.js';
 
 type Kind = 'stream' | 'table';
@@ -21,6 +22,9 @@ export interface Step {
 export interface StreamsProgram {
   readonly skipping: 'none' | 'onFailedRecord' | 'deadLetterTopic';
   readonly hasCache: boolean;
+  /** These two are for corrections, which run them on 0.4. It copies no object with a private field. */
+  readonly callsFailAlone?: boolean;
+  readonly hasPrivateAccounts?: boolean;
   readonly steps: readonly Step[];
   readonly records: readonly { topic: string; key: string; value: { n: number } | null; timestamp: number }[];
 }
@@ -31,7 +35,8 @@ export interface StreamsResult {
   /** The rows of the table that is read from the topic `rows`. */
   rows: unknown[];
   stores: Record<string, unknown[]>;
-  failures: { phase: string; processor: string | null; topic: string | null; offset: number; message: string }[];
+  /** The handler's calls. With a dead-letter topic, the errors of its records: timing decides how many branches fail before a rollback. */
+  failures: string[];
   deadLetters: { key: string | null; value: string | null; headers: string[] }[];
   /** The index of the record that has stopped the program. */
   stoppedAt: number | null;
@@ -74,11 +79,11 @@ const operators = {
   flatMap: onStream(({ from, call }) => `${from}.flatMap(${call('key, value', `[0, 1, 2].map((i) => ['abc'[i], { n: value.n + i }])`)})`),
   sharedByMembers: onStream(
     (parts) =>
-      `${parts.from}.flatMapValues(({ n }) => [0, 1, 2].map(((account) => (i) => ({ account, n: n + i }))({ n }))).${spend(parts)}`,
+      `${parts.from}.flatMapValues(({ n }) => [0, 1, 2].map(((account) => (i) => ({ account, n: n + i }))(accountOf(n)))).${spend(parts)}`,
   ),
   sharedByRecords: onStream(
     (parts) =>
-      `${parts.from}.mapValues(((accounts) => ({ n }, key) => ({ account: (accounts[key] ??= { n: 0 }), n }))({})).${spend(parts)}`,
+      `${parts.from}.mapValues(((accounts) => ({ n }, key) => ({ account: (accounts[key] ??= accountOf(0)), n }))({})).${spend(parts)}`,
   ),
   repartition: onStream(({ from, name }) => `${from}.repartition({ name: '${name}' })`),
   runningSum: {
@@ -220,30 +225,70 @@ function failEvery(divisor: number, number: number): number {
   return number;
 }
 
+class PrivateAccount {
+  #n: number;
+
+  constructor(n: number) {
+    this.#n = n;
+  }
+
+  get n(): number {
+    return this.#n;
+  }
+
+  set n(n: number) {
+    this.#n = n;
+  }
+}
+
 const pause = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export async function runStreams({ streams }: Libraries, program: StreamsProgram): Promise<StreamsResult> {
   const result: StreamsResult = { outputs: {}, rows: [], stores: {}, failures: [], deadLetters: [], stoppedAt: null };
-  const builder = new streams.StreamsBuilder();
-  // oxlint-disable-next-line no-implied-eval -- the text is generated above
-  new Function('streams', 'builder', 'failEvery', 'pause', topologyText(program))(streams, builder, failEvery, pause);
-  const driver = new streams.TopologyTestDriver(builder.build(), {
+  const calls: string[] = [];
+  const accountOf = (n: number) => (program.hasPrivateAccounts === true ? new PrivateAccount(n) : { n });
+  const build = () => {
+    const builder = new streams.StreamsBuilder();
+    // oxlint-disable-next-line no-implied-eval -- the text is generated above
+    new Function('streams', 'builder', 'failEvery', 'pause', 'accountOf', topologyText(program))(
+      streams,
+      builder,
+      failEvery,
+      pause,
+      accountOf,
+    );
+    return builder.build();
+  };
+  const topology =
+    program.callsFailAlone === true ? withCallsFailingAlone(streams, program.skipping === 'deadLetterTopic', build) : build();
+  const driver = new streams.TopologyTestDriver(topology, {
     ...(!program.hasCache && { cacheMaxBytes: 0 }),
     ...(program.skipping === 'deadLetterTopic' && { deadLetterTopic: 'dead' }),
     ...(program.skipping !== 'none' && {
       onFailedRecord({ phase, processor: name, topic, offset, error }) {
-        result.failures.push({ phase, processor: name, topic, offset, message: error.message });
+        if (program.skipping === 'onFailedRecord') calls.push(`${phase} in ${name}, ${topic} at ${offset}: ${error.message}`);
         return 'continue';
       },
     }),
   });
   const outputs = program.steps.map(({ name }) => ({ name, topic: driver.createOutputTopic(name) }));
+  const dead = driver.createOutputTopic('dead', { value: streams.text() });
   for (const [index, { topic, key, value, timestamp }] of program.records.entries()) {
     try {
       await driver.createInputTopic(topic).pipeInput(key, value, timestamp);
     } catch {
       // An application commits nothing of the record that stops it.
       return { ...result, stoppedAt: index };
+    }
+    const letters = dead.readRecords().map(({ key, value, headers }) => {
+      const texts = Object.fromEntries(headers.map((header) => [header.key.replace('__streams.errors.', ''), String(header.value)]));
+      return { failure: `${texts.topic} at ${texts.offset}: ${texts.message} (${key}=${value})`, key, value, headers: Object.keys(texts) };
+    });
+    // The calls for one record fail in any order.
+    result.failures.push(...calls.splice(0).sort());
+    for (const { failure, ...letter } of letters.sort((one, other) => one.failure.localeCompare(other.failure, 'en'))) {
+      result.failures.push(failure);
+      result.deadLetters.push(letter);
     }
     for (const output of outputs)
       for (const record of output.topic.readRecords())
@@ -252,8 +297,6 @@ export async function runStreams({ streams }: Libraries, program: StreamsProgram
   result.rows = [...driver.getKeyValueStore('rows').all()];
   for (const { name, operator } of program.steps)
     if ('hasStore' in operators[operator]) result.stores[name] = [...driver.getKeyValueStore(name).all()];
-  for (const { key, value, headers } of driver.createOutputTopic('dead', { value: streams.text() }).readRecords())
-    result.deadLetters.push({ key, value, headers: headers.map((header) => header.key.replace('__streams.errors.', '')) });
   driver.close();
   return result;
 }

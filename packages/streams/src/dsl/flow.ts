@@ -29,6 +29,7 @@ export function addProcessor<KIn, VIn, KOut, VOut>(
     (topology, parents) => {
       topology.addProcessor(name, supplier, ...parents);
       if (traits.concurrency !== undefined) topology.setConcurrency(name, traits.concurrency);
+      if (traits.buffers !== undefined) topology.setBuffers(name, traits.buffers);
       for (const store of stores) {
         if (typeof store === 'string') topology.connectProcessorAndStateStores(name, store);
         else topology.addStateStore(store, name);

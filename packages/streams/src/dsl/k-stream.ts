@@ -30,6 +30,7 @@ import {
   type Joined,
   type Materialized,
   type Named,
+  type Processed,
   type Produced,
   type Repartitioned,
   type StreamJoined,
@@ -297,27 +298,33 @@ export class KStream<K, V> {
     });
   }
 
-  /** Processes the records with the Processor API. `stores` are the names of the state stores that the processor uses. */
-  process<KOut, VOut>(
-    supplier: ProcessorSupplier<K, V, KOut, VOut>,
-    options: Concurrent & { stores?: readonly string[] } = {},
-  ): KStream<KOut, VOut> {
+  /** Processes the records with the Processor API. */
+  process<KOut, VOut>(supplier: ProcessorSupplier<K, V, KOut, VOut>, options: Processed = {}): KStream<KOut, VOut> {
     const { graph, sources } = this.flow;
-    checkConcurrent('process()', options, { stores: {} });
+    checkConcurrent('process()', options, { stores: {}, buffers: {} });
     const name = options.name ?? graph.processorName('KSTREAM-PROCESSOR-');
-    const node = addProcessor(this.flow, name, custom(supplier), { concurrency: options.concurrency }, options.stores);
+    const node = addProcessor(
+      this.flow,
+      name,
+      custom(supplier),
+      { concurrency: options.concurrency, buffers: options.buffers },
+      options.stores,
+    );
     return new KStream<KOut, VOut>({ graph, name, node, key: undefined, value: undefined, sources }, true);
   }
 
   /** As `process`, but the processor must not change the key. Then no repartition is needed afterwards. */
-  processValues<VOut>(
-    supplier: ProcessorSupplier<K, V, K, VOut>,
-    options: Concurrent & { stores?: readonly string[] } = {},
-  ): KStream<K, VOut> {
+  processValues<VOut>(supplier: ProcessorSupplier<K, V, K, VOut>, options: Processed = {}): KStream<K, VOut> {
     const { graph, key, sources } = this.flow;
-    checkConcurrent('processValues()', options, { stores: {} });
+    checkConcurrent('processValues()', options, { stores: {}, buffers: {} });
     const name = options.name ?? graph.processorName('KSTREAM-PROCESSVALUES-');
-    const node = addProcessor(this.flow, name, custom(supplier), { concurrency: options.concurrency }, options.stores);
+    const node = addProcessor(
+      this.flow,
+      name,
+      custom(supplier),
+      { concurrency: options.concurrency, buffers: options.buffers },
+      options.stores,
+    );
     return new KStream<K, VOut>({ graph, name, node, key, value: undefined, sources }, this.#needsRepartition);
   }
 

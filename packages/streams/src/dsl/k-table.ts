@@ -213,7 +213,10 @@ export class KTable<K, V> {
       otherStores: stores,
     });
     const own = options.store === undefined ? [] : [tableStore(tableStoreOptions(graph, prefix, options, { key, value }))];
-    const node = addProcessor(this.flow, name, stores.length > 0 ? custom(operator.supplier) : operator.supplier, {}, [...stores, ...own]);
+    const node = addProcessor(this.flow, name, stores.length > 0 ? custom(operator.supplier) : operator.supplier, { buffers: false }, [
+      ...stores,
+      ...own,
+    ]);
     const inheritedHistoryMs = options.store === undefined ? this.historyMs : null;
     return new KTable<K, VOut>({ graph, name, node, key, value, sources }, operator, options, inheritedHistoryMs);
   }

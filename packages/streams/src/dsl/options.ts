@@ -22,6 +22,14 @@ export interface Concurrent extends Named {
   concurrency?: number | undefined;
 }
 
+/** For `process()` and `processValues()`. */
+export interface Processed extends Concurrent {
+  /** The names of the state stores that the processor uses. */
+  stores?: readonly string[];
+  /** Whether it forwards values of earlier records. If it does, a record that has reached it is never rolled back. */
+  buffers?: boolean | undefined;
+}
+
 export interface Consumed<K, V> extends SourceOptions<K, V>, Named {}
 
 export interface Produced<K, V> extends SinkOptions<K, V>, Named {}

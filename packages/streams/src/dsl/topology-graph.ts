@@ -18,6 +18,7 @@ export interface NodeTraits {
   readonly changesValue?: boolean;
   readonly isMerge?: boolean;
   readonly concurrency?: number | undefined;
+  readonly buffers?: boolean | undefined;
   /** A stream of these topics, or of this pattern as text. Two of the same topics become one. */
   readonly streamOf?: readonly string[];
   readonly repartition?: Repartition;

@@ -4,8 +4,9 @@ import type { ValueAndTimestamp } from '../state/key-value-store.js';
 import type { SessionStore } from '../state/session-store.js';
 import type { WindowReaders } from '../state/time-segments.js';
 import type { WindowStore } from '../state/window-store.js';
-import type { TaskContext } from '../task/stream-task.js';
+import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
 import type { SessionWindows, SlidingWindows, TimeWindows, UnlimitedWindows, Window, Windowed } from '../windows.js';
+import { storedContext } from './stored-record.js';
 import { changeForwarder, openTable, storeView, type Change, type TableOperator, type TableView } from './table.js';
 import { WindowWriter, type WindowChange } from './window-writer.js';
 
@@ -25,7 +26,10 @@ abstract class AggregateOperator<K, VIn, KOut, V> implements TableOperator<KOut,
     this.store = store;
   }
 
-  readonly supplier: ProcessorSupplier<K, VIn, KOut, Change<V>> = (context) => this.open(context as TaskContext<KOut, Change<V>>);
+  readonly supplier: ProcessorSupplier<K, VIn, KOut, Change<V>> = (context): TaskProcessor<K, VIn> => ({
+    ...this.open(context as TaskContext<KOut, Change<V>>),
+    reusesValues: true,
+  });
 
   sendOldValues(): boolean {
     this.sendsOldValues = true;
@@ -95,7 +99,8 @@ abstract class WindowAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Wind
     lengthMs: number,
   ): { values: WindowValues<K, V>; writer: WindowWriter<K, V> } {
     const values = context.getStateStore<WindowValues<K, V>>(this.store);
-    const forward = this.#emitStrategy === 'onWindowUpdate' ? changeForwarder(context, values, this.sendsOldValues) : null;
+    const forward =
+      this.#emitStrategy === 'onWindowUpdate' ? changeForwarder(context, values, this.sendsOldValues, ({ key }) => key) : null;
     const writer = new WindowWriter<K, V>(context, {
       store: this.store,
       write: ({ key, headers }, { window, newValue, oldValue, timestamp }) => {
@@ -195,7 +200,11 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     const sessions = context.getStateStore<SessionStore<K, V>>(this.store);
     const pass = (session: Windowed<K>, newValue: V | null, oldValue: V | null, headers: StreamRecord['headers']): void =>
       context.forward({ key: session, value: { newValue, oldValue, isLatest: true }, timestamp: session.window.end, headers });
-    const isCached = sessions.onFlush?.((...changed) => pass(...changed, context.recordContext.headers), this.sendsOldValues) ?? false;
+    const passFlushed = (session: Windowed<K>, value: V | null, oldValue: V | null): void => {
+      context.recordContext = storedContext(context, { store: this.store, key: session.key, value, timestamp: session.window.end });
+      pass(session, value, oldValue, context.recordContext.headers);
+    };
+    const isCached = sessions.onFlush?.(passFlushed, this.sendsOldValues) ?? false;
     const isFinal = this.#emitStrategy === 'onWindowClose';
     const aggregate = (record: StreamRecord<K, VIn>, closeMs: number): WindowChange<V>[] => {
       const { key, value, timestamp } = record;

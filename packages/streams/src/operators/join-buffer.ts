@@ -5,7 +5,7 @@ import { commonParts } from '../state/key-value-store.js';
 import type { Entry } from '../state/entries.js';
 import { plain } from '../state/key-value-store.js';
 import { KeyedStore } from '../state/keyed-store.js';
-import { keyText, type StateStore, type StoreBuilder, type StoreContext } from '../state/state-store.js';
+import { keyBytes, keyText, type StateStore, type StoreBuilder, type StoreContext } from '../state/state-store.js';
 import { StoredEntries } from '../state/stored-entries.js';
 import { intText, longText, textInt, textLong } from '../state/time-segments.js';
 import { milliseconds, type Duration } from '../windows.js';
@@ -47,9 +47,11 @@ export class JoinBuffer<K, V> extends KeyedStore<K, V> implements StateStore {
       // First, so that a record that cannot be joined does not come back.
       this.stored.write(() => this.#set(text, null));
       const { change, context } = decodeBuffered(bytes).buffered;
-      const [key, value] = [text.slice(9, -4), change.newValue!];
+      const key = text.slice(9, -4);
+      const value = change.newValue!;
+      const stored = { timestamp, headers: context.headers, isInput: true, bytes: () => ({ key: keyBytes(key), value }) };
       yield [
-        context,
+        { ...context, stored },
         () => ({ key: this.readKey(key), value: this.format.read({ bytes: value, timestamp }), timestamp, headers: context.headers }),
       ];
     }

@@ -1,10 +1,10 @@
 /**
- * The pairs of a join of streams. If one fails, either record can be the cause, so each pair is a unit of work and both records stay in
+ * The pairs of a join of streams. If one fails, either record can be the cause, so each pair is detached work and both records stay in
  * their stores. A failure of the joiner is charged to the partner if the new record has other results, and otherwise to the new record.
  */
 import { createHash } from 'node:crypto';
 import type { StreamRecord } from '../processor.js';
-import { errorOf, isSkippable } from '../task/failed-record.js';
+import { errorOf, isSkippable } from '../failures/failed-record.js';
 import type { TaskContext } from '../task/stream-task.js';
 import { storedContext, type RecordOfStore } from './stored-record.js';
 
@@ -32,7 +32,7 @@ export class JoinFailures {
       this.#charged.add(digest);
       return () => void this.#charged.delete(digest);
     });
-    context.unit(isCurrent ? context.recordContext : storedContext(context, record), () => {
+    context.detach(isCurrent ? context.recordContext : storedContext(context, record), () => {
       throw error;
     });
   }
@@ -73,7 +73,7 @@ export class Pairs<K, V, VOut> {
     onPaired?.(key, partnerTime);
     const context = this.#context;
     const pair = { key, value: result, timestamp: Math.max(timestamp, partnerTime), headers };
-    if (context.canSkip) context.unit(context.recordContext, () => context.forward(pair));
+    if (context.canSkip) context.detach(context.recordContext, () => context.forward(pair));
     else context.forward(pair);
   }
 

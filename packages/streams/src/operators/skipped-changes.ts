@@ -1,16 +1,19 @@
 /**
- * A change that comes from a cache, from `suppress` or from another task cannot be rolled back in its table. The table keeps a value that a
- * later operator has skipped, and sends it as the old value of the next change. That good change would fail too, and an aggregate would
+ * A table keeps a value that a later operator has skipped,
+ * and sends it as the old value of the next change. That good change would fail too, and an aggregate would
  * never lose the last value that it has added. So the operator remembers that value, and uses it instead.
  */
-import { inspect } from 'node:util';
-import type { ProcessorContext } from '../processor.js';
-import { keyText } from '../state/state-store.js';
-import { isSkippable } from '../task/failed-record.js';
+import type { ProcessorContext, StreamRecord } from '../processor.js';
+import { ProgramError } from '../streams-error.js';
+import { errorOf, isSkippable } from '../failures/failed-record.js';
+import { textOf } from '../failures/held-bytes.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
 
 /** Of one operator in one task, as text. */
 const MAX_REMEMBERED_BYTES = 1024 * 1024;
+
+const BAD_OLD_VALUE =
+  'a good update cannot be applied, because the previous value of its row was skipped, and what it replaced is no longer known. Let the function accept that value, or validate values before toTable() and reset the application';
 
 interface Values<V> {
   readonly newValue: V | null;
@@ -23,11 +26,12 @@ interface Replaced<V> {
   readonly bytes: number;
 }
 
-/** `useOld` calls the application's function as `processor` does for an old value. */
+/** `useOld` calls the application's function as `processor` does for an old value. `withoutOld` is for an operator that can do without it. */
 export function skippingChanges<K, V>(
   context: ProcessorContext<never, never>,
   useOld: (key: K, old: V) => unknown,
   processor: TaskProcessor<K, Values<V>>,
+  withoutOld?: (record: StreamRecord<K, Values<V>>) => void,
 ): TaskProcessor<K, Values<V>> {
   const taskContext = context as TaskContext<never, never>;
   if (!taskContext.canSkip) return processor;
@@ -66,18 +70,22 @@ export function skippingChanges<K, V>(
     while (isOverLimit()) recall(replaced.keys().next().value!);
   };
   const isOverLimit = (): boolean => allBytes > MAX_REMEMBERED_BYTES;
-  const failsForOld = (key: K, { oldValue }: Values<V>): boolean => {
+  const failsFor = (key: K, value: V | null): boolean => {
     try {
-      if (oldValue !== null) useOld(key, oldValue);
+      if (value !== null) useOld(key, value);
       return false;
     } catch {
-      if (!hasWarned)
-        taskContext.warn(
-          'the previous value of a row makes its update fail, so later tables can stay wrong: validate values before toTable()',
-        );
-      hasWarned = true;
       return true;
     }
+  };
+  /** The value that the operator has used for the row is unknown, so it cannot take that value back. */
+  const onBadOldValue = (key: K, { newValue }: Values<V>, error: unknown): void => {
+    if (!failsFor(key, newValue))
+      throw new ProgramError(`${BAD_OLD_VALUE}. Key ${textOf(key)}: ${errorOf(error).message}`, { cause: error });
+    // Another table can be the cause of both failures.
+    if (!hasWarned)
+      taskContext.warn('a row fails with its previous and its new value, so later tables can stay wrong: validate values before toTable()');
+    hasWarned = true;
   };
   return {
     ...processor,
@@ -89,27 +97,16 @@ export function skippingChanges<K, V>(
         return processor.process(record);
       } catch (error) {
         if (!isSkippable(error)) throw error;
-        // If the old value is the cause, restoring or remembering it would make all later changes of the key fail.
-        if (!value.isLatest || !failsForOld(key, record.value)) {
-          if (!taskContext.isDetached && processor.keepsWrites !== true) throw error;
-          if (value.isLatest && value.newValue !== null) remember(key, record.value);
-        }
-        if (taskContext.isDetached) throw error;
-        // In a unit of its own, the failure is reported and rolls nothing back.
-        return taskContext.unit(taskContext.recordContext, () => {
+        const isKept = taskContext.isDetached || processor.keepsWrites === true;
+        const hasBadOldValue = value.isLatest && failsFor(key, record.value.oldValue);
+        if (hasBadOldValue && withoutOld !== undefined) return withoutOld(record);
+        if (hasBadOldValue) onBadOldValue(key, record.value, error);
+        else if (isKept && value.isLatest && value.newValue !== null) remember(key, record.value);
+        if (!isKept) throw error;
+        return taskContext.detach(taskContext.recordContext, () => {
           throw error;
         });
       }
     },
   };
-}
-
-/** JSON comes first, because the value returns from a store, which leaves out the same things. */
-export function textOf(value: unknown): string {
-  if (value instanceof Uint8Array) return keyText(value);
-  try {
-    return JSON.stringify(value) ?? '';
-  } catch {
-    return inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
-  }
 }

@@ -3,7 +3,6 @@ import { isPromise } from '@millrace/config/internal/options';
 import { checkFunction } from '../arguments.js';
 import type { ProcessorContext, ProcessorSupplier, StreamRecord } from '../processor.js';
 import { Continuation, isDeclaredAsync, type CallOptions, type MaybePromise } from '../promises.js';
-import { Kept } from '../task/kept-value.js';
 import { Steps } from '../task/steps.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
 
@@ -30,8 +29,8 @@ export function calling<K, V, Result, KOut, VOut>({
       process: (record) => {
         const result = call(record.key, record.value, options);
         if (!isPromise(result)) return emit(context, record, result as Result);
-        const kept = callsAsyncFunction ? null : context.keep(record);
-        return result.then((awaited) => new Continuation(() => emit(context, kept?.() ?? record, awaited as Result)));
+        const kept = context.keep(record);
+        return result.then((awaited) => new Continuation(() => emit(context, kept, awaited as Result)));
       },
     };
   };
@@ -77,7 +76,7 @@ export function collected<T>(many: Many<T>): MaybePromise<Iterable<T>> {
 }
 
 async function collect<T>(many: AsyncIterable<T>): Promise<T[]> {
-  const all: Kept<T>[] = [];
-  for await (const one of many) all.push(new Kept(one));
-  return all.map((kept) => kept.take());
+  const all: T[] = [];
+  for await (const one of many) all.push(one);
+  return all;
 }

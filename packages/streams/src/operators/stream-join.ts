@@ -27,7 +27,10 @@ function joining<K, V>(
   return {
     process: (record) => {
       // A record that cannot be stored fails before its results reach functions with side effects.
-      if (context.canSkip && record.key !== null) context.bytesOf(store, record.key, record.value);
+      if (context.canSkip && record.key !== null) {
+        context.checkTime(store);
+        context.bytesOf(store, record.key, record.value);
+      }
       return new Steps(record, joinAndStore);
     },
   };
@@ -148,7 +151,7 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
         }
         for (const { value } of values) {
           const record = { store: stores[side], key, value, timestamp };
-          yield context.unit(storedContext(context, record), () => {
+          yield context.detach(storedContext(context, record), () => {
             let result: VOut;
             try {
               result = unpaired.isLeft ? join(key, value as VLeft, null) : join(key, null, value as VRight);

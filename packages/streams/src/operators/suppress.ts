@@ -5,7 +5,7 @@ import type { Serde } from '@millrace/serialization';
 import { checkChoice } from '../arguments.js';
 import { sortedByText } from '../state/sorted-map.js';
 import type { ProcessorSupplier, RecordContext } from '../processor.js';
-import { concat, ints, longs, now, viewOf, writeNow } from '../serdes.js';
+import { concat, ints, longs, viewOf, writeNow } from '../serdes.js';
 import type { ValueAndTimestamp } from '../state/key-value-store.js';
 import { commonParts } from '../state/key-value-store.js';
 import {
@@ -17,6 +17,7 @@ import {
   type StoreOptions,
   type StoreWrite,
 } from '../state/state-store.js';
+import { readStored } from '../state/stored-bytes.js';
 import { longText, textLong } from '../state/time-segments.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
 import { Steps, type Work } from '../task/steps.js';
@@ -121,12 +122,18 @@ export class SuppressBuffer<K, V> implements StateStore {
   first(): { key: K; change: Change<V>; context: RecordContext } {
     const first = this.#byTime.minKey()!;
     const { change, context } = this.#byTime.get(first)!;
-    const key = now(this.#key.deserializer.deserialize(this.#context.changelogTopic, keyBytes(first.slice(8))));
+    const key = readStored(this.#key, this.#context.changelogTopic, keyBytes(first.slice(8)));
     return { key, change: { newValue: this.#read(change.newValue), oldValue: this.#read(change.oldValue), isLatest: true }, context };
   }
 
+  /** A failure of that change is charged to its row. */
   get firstContext(): RecordContext {
-    return this.#byTime.get(this.#byTime.minKey()!)!.context;
+    const first = this.#byTime.minKey()!;
+    const { change, context } = this.#byTime.get(first)!;
+    return {
+      ...context,
+      stored: { timestamp: context.timestamp, bytes: () => ({ key: keyBytes(first.slice(8)), value: change.newValue }) },
+    };
   }
 
   removeFirst(): void {
@@ -211,7 +218,7 @@ export class SuppressBuffer<K, V> implements StateStore {
   }
 
   #read(bytes: Bytes): V | null {
-    return now(this.#value.deserializer.deserialize(this.#context.changelogTopic, bytes));
+    return readStored(this.#value, this.#context.changelogTopic, bytes);
   }
 }
 
@@ -305,7 +312,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
       };
       function* evict(): Work {
         while (isDue() || (whenFull === 'emit' && isFull())) {
-          yield context.unit(buffer.firstContext, emitFirst);
+          yield context.detach(buffer.firstContext, emitFirst);
           buffer.removeFirst();
         }
         if (isFull())

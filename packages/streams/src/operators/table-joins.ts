@@ -30,7 +30,7 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
     };
     function* joinDue(): Work {
       for (const [recordContext, read] of held!.take())
-        yield context.unit(recordContext, () => {
+        yield context.detach(recordContext, () => {
           const due = read();
           joinWith(keyOf(due.key, due.value) ?? null, due);
         });

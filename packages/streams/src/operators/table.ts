@@ -10,6 +10,7 @@ import type { VersionedKeyValueStore } from '../state/versioned-store.js';
 import { StreamsError } from '../streams-error.js';
 import type { TaskContext } from '../task/stream-task.js';
 import { skippingChanges } from './skipped-changes.js';
+import { storedContext } from './stored-record.js';
 
 /** A new value of a table. The old one is null if nobody needs it. */
 export interface Change<V> {
@@ -62,14 +63,23 @@ function change<K, V>(record: StreamRecord<K>, value: Change<V>, timestamp: numb
  */
 export function changeForwarder<K, V>(
   context: TaskContext<K, Change<V>>,
-  store: Pick<KeyValueStore<K, ValueAndTimestamp<V>>, 'onFlush'>,
+  store: Pick<KeyValueStore<K, ValueAndTimestamp<V>>, 'name' | 'onFlush'>,
   sendsOldValues: boolean,
+  rowKeyOf: (key: K) => unknown = (key) => key,
 ): (record: StreamRecord<K, Change<V>>) => void {
   const isCached =
     store.onFlush?.((key, newValue, oldValue) => {
       const { timestamp, headers } = context.recordContext;
       const value = { newValue: newValue?.value ?? null, oldValue: oldValue?.value ?? null, isLatest: true };
-      context.forward({ key, value, timestamp: newValue?.timestamp ?? timestamp, headers });
+      const record = { key, value, timestamp: newValue?.timestamp ?? timestamp, headers };
+      // The store restores the context after this call.
+      context.recordContext = storedContext(context, {
+        store: store.name,
+        key: rowKeyOf(key),
+        value: value.newValue,
+        timestamp: record.timestamp,
+      });
+      context.forward(record);
     }, sendsOldValues) ?? false;
   return isCached ? () => {} : (record) => context.forward(record);
 }
@@ -127,8 +137,8 @@ export class TableSource<K, V> implements TableOperator<K, V> {
     const context = given as TaskContext<K, Change<V>>;
     const table = openTable(context, this.isMaterialized ? this.#store : null, this.#sendsOldValues);
     return {
-      // A restore from the input topic would bring back a value that was rolled back.
-      keepsWrites: context.restoresFromSource(this.#store),
+      // A table follows its topic, whatever happens to its readers.
+      keepsWrites: true,
       process: (record) => {
         const { key, value } = record;
         if (key === null) return context.drop('the record of a table has no key');
@@ -171,6 +181,8 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
   readonly #store: string | null;
   readonly #otherStores: readonly string[];
   #sendsOldValues: boolean;
+  /** False if only the filter itself uses the old values. */
+  #hasReadersOfOldValues = false;
 
   constructor(parent: TableOperator<K, VIn>, open: TableFunction<K, VIn, V>, options: TableMapOptions) {
     const { isFilter, isParentVersioned, store, otherStores } = options;
@@ -198,10 +210,14 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
         table.update(record, newValue, oldValue, timestamp, value.isLatest);
       },
     };
-    return this.#sendsOldValues && this.#store === null ? skippingChanges(context, compute, processor) : processor;
+    if (!this.#sendsOldValues || this.#store !== null) return processor;
+    const withoutOld = (record: StreamRecord<K, Change<VIn>>): void =>
+      table.update(record, compute(record.key, record.value.newValue), null);
+    return skippingChanges(context, compute, processor, this.#hasReadersOfOldValues ? undefined : withoutOld);
   };
 
   sendOldValues(force: boolean): boolean {
+    this.#hasReadersOfOldValues = true;
     if (this.#store !== null || this.#parent.sendOldValues(force)) this.#sendsOldValues = true;
     return this.#sendsOldValues;
   }
@@ -274,6 +290,7 @@ export class TableAggregate<K, VIn, V> implements TableOperator<K, V> {
       return skippingChanges(context, subtractOld, {
         // The table is in another task, and no later change would make up for one that is rolled back here.
         keepsWrites: true,
+        reusesValues: true,
         process: (record) => {
           const { key, value, timestamp } = record;
           if (key === null) throw new StreamsError(`Record key for KTable aggregate operator with state ${store} should not be null.`);

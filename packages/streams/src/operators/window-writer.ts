@@ -73,6 +73,7 @@ export class WindowWriter<K, V> {
       if (!('late' in change)) this.#context.bytesOf(this.#options.store, record.key, change.newValue);
       return change;
     };
+    if (this.#context.canSkip) this.#context.checkTime(this.#options.store);
     const changes = this.#context.canSkip ? planned.map(checked) : planned;
     this.#close.ms = closeMs;
     return new Steps({ record, changes }, (steps) => this.#applyAll(steps));
@@ -108,7 +109,7 @@ export class WindowWriter<K, V> {
     const { headers } = context.recordContext;
     this.#nextEmit.ms = context.systemTimeMs + context.emitIntervalMs;
     for (const [key, { value, timestamp }] of final!.fetch(this.#firstUnsentMs, this.#close.ms - final!.lengthMs))
-      yield context.unit(storedContext(context, { store, key: key.key, value, timestamp }), () =>
+      yield context.detach(storedContext(context, { store, key: key.key, value, timestamp }), () =>
         context.forward({ key, value: { newValue: value, oldValue: null, isLatest: true }, timestamp, headers }),
       );
     const [{ closedMs }, { ms }] = [context, this.#close];

@@ -22,6 +22,7 @@ export class GlobalStores {
   constructor(topology: Topology, settings: StreamsSettings, options: ConsumerOptions, platform: Platform) {
     // Every instance reads these records at every start, so they do not go to the dead-letter topic.
     this.#failures = new RecordFailures(settings, platform, () => null);
+    const policy = this.#failures.policy(() => {});
     this.#slice = new TimeSlice(platform);
     const nodes = topology.subtopologies().flatMap((subtopology) => (subtopology.isGlobal ? subtopology.nodes : []));
     this.#topics = nodes.flatMap((node) => (node.kind === 'source' ? node.topics : []));
@@ -38,7 +39,7 @@ export class GlobalStores {
       openEntries: null,
       systemTimeMs: () => platform.clock.now(),
       emitIntervalMs: 0,
-      onFailed: this.#failures.canSkip ? (failed) => this.#failures.isSkipped(failed) : null,
+      failures: policy === null ? null : { ...policy, rollsBack: false },
       backOff: (error, attempts, signal) => this.#failures.backOff(error, attempts, signal),
       onMistake: (message, fields) => platform.logger.warn(message, fields),
       warn: (message, fields) => platform.logger.warn(message, fields),

@@ -13,7 +13,7 @@ import type { ReadOnlySessionStore } from '../state/session-store.js';
 import type { ReadOnlyVersionedKeyValueStore } from '../state/versioned-store.js';
 import type { ReadOnlyWindowStore } from '../state/window-store.js';
 import { StreamsError, TasksLost } from '../streams-error.js';
-import { errorOf } from '../task/failed-record.js';
+import { errorOf } from '../failures/failed-record.js';
 import { changelogName } from '../task/stream-task.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { GlobalStores } from './global-stores.js';

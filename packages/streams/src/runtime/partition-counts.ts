@@ -1,7 +1,7 @@
 /** The numbers of partitions that partitioners need. */
 import { Consumer } from '@millrace/consumer';
 import type { ClientOptions } from '@millrace/network-client';
-import { ClusterFailure } from '../task/failed-record.js';
+import { ClusterFailure } from '../failures/failed-record.js';
 
 /** A sink can choose any number of topics. */
 const MAX_TOPICS = 10_000;

@@ -4,7 +4,7 @@ import type { Platform } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
 import { immediate } from '../promises.js';
-import { isPassing, type FailedRecord, type FailedRecordHandler } from '../task/failed-record.js';
+import { isPassing, type FailedAttemptHandler, type FailurePolicy, type SkippedRecord } from '../failures/failed-record.js';
 import type { OutputRecord, RecordCollector } from '../task/stream-task.js';
 import type { StreamsSettings } from './streams-options.js';
 
@@ -16,6 +16,7 @@ export const recordCodes: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TIMESTAMP,
 ]);
 
+const HEADER_PREFIX = '__streams.errors.';
 /** A message can contain the whole record. */
 const MAX_ERROR_CHARACTERS = 4_000;
 const SHORT_ERROR_CHARACTERS = 200;
@@ -23,36 +24,41 @@ const FIRST_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 5_000;
 
 export class RecordFailures {
-  /** Whether a record can be skipped. Otherwise the first failure ends the application. */
-  readonly canSkip: boolean;
   readonly #settings: StreamsSettings;
   readonly #platform: Platform;
   readonly #send: RecordCollector['send'];
   #warnedAtMs = -Infinity;
 
   constructor(settings: StreamsSettings, platform: Platform, send: RecordCollector['send']) {
-    this.canSkip = settings.onFailedRecord !== null || settings.deadLetterTopic !== null;
     this.#settings = settings;
     this.#platform = platform;
     this.#send = send;
   }
 
-  isSkipped(failed: FailedRecord): boolean {
+  /** Null if the first failure ends the application. */
+  policy(onSkipped: () => void): FailurePolicy | null {
     const { onFailedRecord, deadLetterTopic } = this.#settings;
-    if (!this.canSkip || !continuesAfter(failed, onFailedRecord)) return false;
-    const { phase, taskId, processor, topic, partition, offset, error } = failed;
-    const fields = { phase, taskId, processor, topic, partition, offset, error: error.message };
-    this.#platform.logger.warn('skipped a record that cannot be processed', fields);
-    if (deadLetterTopic !== null) this.#sendDeadLetter(deadLetterTopic, failed);
-    return true;
+    if (onFailedRecord === null && deadLetterTopic === null) return null;
+    return {
+      rollsBack: deadLetterTopic !== null,
+      decide: decisionOf(onFailedRecord),
+      backOff: (error, attempts, signal) => this.backOff(error, attempts, signal, "onFailedRecord has returned 'retry'"),
+      onSkipped: (skipped) => {
+        const { phase, taskId, processor, topic, partition, offset, error } = skipped;
+        const fields = { phase, taskId, processor, topic, partition, offset, error: error.message };
+        this.#platform.logger.warn('skipped a record that cannot be processed', fields);
+        if (deadLetterTopic !== null) this.#sendDeadLetter(deadLetterTopic, skipped);
+        onSkipped();
+      },
+    };
   }
 
-  /** Waits before a serde tries again, or until the abort. */
-  backOff(error: Error, attempts: number, signal: AbortSignal): Promise<void> {
+  /** Waits before a serde or a call is tried again, or until the abort. */
+  backOff(error: Error, attempts: number, signal: AbortSignal, cause = 'a registry or a broker has failed'): Promise<void> {
     const { clock, logger, timers } = this.#platform;
     if (clock.monotonic() - this.#warnedAtMs >= MAX_BACKOFF_MS) {
       this.#warnedAtMs = clock.monotonic();
-      logger.warn('a record waits, because a registry or a broker has failed', { error: error.message });
+      logger.warn(`a record waits, because ${cause}`, { error: error.message });
     }
     return sleep(timers, backoffMs(attempts + 1, FIRST_BACKOFF_MS, MAX_BACKOFF_MS), { signal });
   }
@@ -70,13 +76,13 @@ export class RecordFailures {
   }
 
   /** A dead letter that is too large goes without its content. Its headers still say where the record is. */
-  #sendDeadLetter(topic: string, failed: FailedRecord): void {
+  #sendDeadLetter(topic: string, failed: SkippedRecord): void {
     // With the time of an old record, retention would delete it at once.
     const place = { topic, partition: undefined, timestamp: this.#platform.clock.now() };
     const { key } = failed;
     const whole: OutputRecord = { ...place, ...deadLetterOf(failed) };
     const sendShort = (): boolean => {
-      const headers = [...errorHeaders(failed, SHORT_ERROR_CHARACTERS), header('omitted', 'true')];
+      const headers = [...errorHeaders({ ...failed, isReplayable: false }, SHORT_ERROR_CHARACTERS), header('omitted', 'true')];
       this.#send({ ...place, key: key !== null && key.length <= SHORT_ERROR_CHARACTERS ? key : null, value: null, headers });
       return true;
     };
@@ -85,12 +91,14 @@ export class RecordFailures {
   }
 }
 
-export function continuesAfter(failed: FailedRecord, handler: FailedRecordHandler | null | undefined): boolean {
-  return (immediate('onFailedRecord', handler?.(failed)) ?? 'continue') === 'continue';
+export function decisionOf(handler: FailedAttemptHandler | null | undefined): FailedAttemptHandler {
+  return (failed) => immediate('onFailedRecord', handler?.(failed)) ?? 'continue';
 }
 
-export function deadLetterOf(failed: FailedRecord): Pick<OutputRecord, 'key' | 'value' | 'headers'> {
-  return { key: failed.key, value: failed.value, headers: [...failed.headers, ...errorHeaders(failed, MAX_ERROR_CHARACTERS)] };
+export function deadLetterOf(failed: SkippedRecord): Pick<OutputRecord, 'key' | 'value' | 'headers'> {
+  // A replayed record can fail again, and the header of its last dead letter would contradict the new one.
+  const headers = failed.headers.filter(({ key }) => key !== `${HEADER_PREFIX}replayable`);
+  return { key: failed.key, value: failed.value, headers: [...headers, ...errorHeaders(failed, MAX_ERROR_CHARACTERS)] };
 }
 
 /** The size of a batch with only this record. */
@@ -98,15 +106,17 @@ export function recordBytes({ key, value, headers }: OutputRecord): number {
   return BATCH_HEADER_BYTES + encodeRecordSize(key, value, headers);
 }
 
-/** Those of Kafka Streams (KIP-1034), and the time of the record. */
-function errorHeaders({ error, topic, partition, offset, timestamp }: FailedRecord, maxCharacters: number): RecordHeader[] {
+/** Those of Kafka Streams (KIP-1034), the time of the record, and whether it can be replayed. */
+function errorHeaders({ error, topic, partition, offset, timestamp, isReplayable }: SkippedRecord, maxCharacters: number): RecordHeader[] {
   const texts = { exception: error.name, message: error.message, stacktrace: error.stack ?? '' };
   return [
     ...Object.entries(texts).map(([name, text]) => header(name, String(text).slice(0, maxCharacters))),
-    ...Object.entries({ topic: topic ?? '', partition, offset, timestamp }).map(([name, part]) => header(name, String(part))),
+    ...Object.entries({ topic: topic ?? '', partition, offset, timestamp, replayable: isReplayable }).map(([name, part]) =>
+      header(name, String(part)),
+    ),
   ];
 }
 
 function header(name: string, text: string): RecordHeader {
-  return { key: `__streams.errors.${name}`, value: Buffer.from(text) };
+  return { key: HEADER_PREFIX + name, value: Buffer.from(text) };
 }

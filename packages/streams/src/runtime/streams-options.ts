@@ -4,7 +4,7 @@ import type { AutoOffsetReset, ConsumerOptions, TopicPartition } from '@millrace
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import type { ProducerOptions } from '@millrace/producer';
 import { DEFAULT_CACHE_MAX_BYTES } from '../state/record-cache.js';
-import type { FailedRecordHandler, LateRecordHandler } from '../task/failed-record.js';
+import type { FailedAttemptHandler, LateRecordHandler } from '../failures/failed-record.js';
 import { checkOffsetReset } from '../topology/topology.js';
 import { clientSettingsOf, type ClientSettings } from './client-options.js';
 
@@ -48,7 +48,7 @@ export interface StreamsOptions extends ClientOptions {
   numStandbyReplicas?: number;
   applicationServer?: string;
   metricsRecordingLevel?: RecordingLevel;
-  onFailedRecord?: FailedRecordHandler;
+  onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
@@ -146,10 +146,10 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
       "'DEBUG' and 'TRACE' add [metrics of stores and caches](../../docs/monitoring.md#metrics-of-kafka-streams), which cost time for each record.",
   },
   onFailedRecord: {
-    type: "(failed: FailedRecord) => 'continue' | 'fail'",
+    type: "(failed: FailedAttempt) => 'continue' | 'fail' | 'retry'",
     kafka: '*.exception.handler',
     about:
-      "Decides whether to skip a record that cannot be read, processed or written. Default: 'fail', or 'continue' with a `deadLetterTopic`.",
+      "Decides whether to skip or retry a record that cannot be read, processed or written. Default: 'fail', or 'continue' with a `deadLetterTopic`.",
   },
   deadLetterTopic: {
     type: 'string',
@@ -183,7 +183,7 @@ export interface StreamsSettings extends ClientSettings {
   readonly stateDir: string | null;
   readonly numStandbyReplicas: number;
   readonly applicationServer: string | null;
-  readonly onFailedRecord: FailedRecordHandler | null;
+  readonly onFailedRecord: FailedAttemptHandler | null;
   readonly deadLetterTopic: string | null;
   readonly onLateRecord: LateRecordHandler | undefined;
   readonly stopTimeoutMs: number;

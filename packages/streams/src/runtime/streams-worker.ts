@@ -126,7 +126,7 @@ export class StreamsWorker {
     this.#admin = new Admin(client);
     const transactionalId = isExactlyOnce ? `${applicationId}-${options.processId}-1` : null;
     const onProgress = (): void => this.#onProgress();
-    this.#output = new TaskOutput({ client, settings, transactionalId, platform, onChange: onProgress });
+    this.#output = new TaskOutput({ client, settings, topology, admin: this.#admin, transactionalId, platform, onChange: onProgress });
     const send = this.#output.send.bind(this.#output);
     this.#failures = new RecordFailures(settings, platform, send);
     this.#turns = new TaskTurns(platform.clock, this.#output, this.#consumer);
@@ -135,7 +135,8 @@ export class StreamsWorker {
       cache: new RecordCache(settings.cacheMaxBytes, EVICTED_CHANGES),
       collector: {
         send,
-        checkRecord: (record) => this.#output.checkRecord(record),
+        checkRecord: (record) => this.#output.rules.checkRecord(record),
+        checkTime: (topic, timestamp) => this.#output.rules.checkTime(topic, timestamp),
         partitionCount: (topic) => this.#partitionCounts.of(topic),
       },
       failures: this.#failures,
@@ -585,6 +586,13 @@ export class StreamsWorker {
       if (tasks.every(isSettled)) return;
       // The other half of the time for a stop is for the commit.
       const leftMs = startMs + Math.min(settings.stopTimeoutMs, (this.#stopDeadlineMs - startMs) / 2) - platform.clock.monotonic();
+      // A slow close() must not cost the last commit.
+      const slow = leftMs <= 0 ? tasks.find(({ task }) => task.isAwaitingClose) : undefined;
+      if (slow !== undefined) {
+        slow.task.stopAwaitingClose();
+        await this.#progress(LONGEST_POLL_MS);
+        continue;
+      }
       if (leftMs <= 0 && tasks.some(({ task }) => task.awaitedNodes.length > 0)) return;
       if (!(await this.#work(tasks, 'flush'))) await this.#progress(leftMs > 0 ? leftMs : LONGEST_POLL_MS);
     }

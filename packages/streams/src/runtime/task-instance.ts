@@ -7,7 +7,6 @@ import type { Platform } from '@millrace/platform';
 import type { StateDirectory, TaskState } from '../state/disk-state.js';
 import type { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
-import type { FailedRecord } from '../task/failed-record.js';
 import { changelogName, StreamTask, type RecordCollector } from '../task/stream-task.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { readOffsetMetadata } from './offset-metadata.js';
@@ -70,11 +69,6 @@ export class TaskInstance {
     this.metrics = metrics;
     this.idling = new TaskIdling(settings.maxTaskIdleMs, platform.clock);
     const { recordingLevel } = settings;
-    const onFailed = (failed: FailedRecord): boolean => {
-      const isSkipped = failures.isSkipped(failed);
-      if (isSkipped) metrics.dropped.record(1);
-      return isSkipped;
-    };
     this.task = new StreamTask({
       ...surroundings,
       applicationId: settings.applicationId,
@@ -83,7 +77,7 @@ export class TaskInstance {
       nodes,
       openEntries: state === null ? null : (store) => state.entries(store),
       systemTimeMs: () => platform.clock.now(),
-      onFailed: failures.canSkip ? onFailed : null,
+      failures: failures.policy(() => metrics.dropped.record(1)),
       onLate: settings.onLateRecord,
       onDropped: () => metrics.dropped.record(1),
       onMistake: (message, fields) => platform.logger.warn(message, { taskId: this.id, ...fields }),

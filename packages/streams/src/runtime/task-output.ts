@@ -1,12 +1,17 @@
 /** Writes the output of tasks, and commits it together with the offsets of their input. */
-import { checkedNumber } from '@millrace/config/internal/options';
+import type { Admin } from '@millrace/admin';
 import type { Consumer } from '@millrace/consumer';
 import { ErrorCode, KafkaError, type ClientOptions, type OffsetToCommit } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { Producer, type RecordMetadata, type Transaction } from '@millrace/producer';
+import { StreamsError } from '../streams-error.js';
 import type { OutputRecord } from '../task/stream-task.js';
-import { recordBytes, recordCodes } from './record-failures.js';
+import type { Topology } from '../topology/topology.js';
+import { recordCodes } from './record-failures.js';
 import type { StreamsSettings } from './streams-options.js';
+import { TopicRules } from './topic-rules.js';
+
+const batchCodes: ReadonlySet<number> = new Set([ErrorCode.INVALID_RECORD, ErrorCode.INVALID_TIMESTAMP]);
 
 /** More unwritten output would only make a commit wait longer. */
 const MAX_UNWRITTEN_BYTES = 8 * 1024 * 1024;
@@ -16,6 +21,8 @@ const RECORD_OVERHEAD_BYTES = 64;
 export interface OutputOptions {
   readonly client: ClientOptions;
   readonly settings: StreamsSettings;
+  readonly topology: Topology;
+  readonly admin: Admin;
   /** Null for at-least-once processing. */
   readonly transactionalId: string | null;
   readonly platform: Platform;
@@ -24,6 +31,7 @@ export interface OutputOptions {
 }
 
 export class TaskOutput {
+  readonly rules: TopicRules;
   readonly #producer: Producer;
   readonly #options: OutputOptions;
   readonly #maxUnwrittenBytes: number;
@@ -33,6 +41,8 @@ export class TaskOutput {
   /** The first record that could not be written. Without a transaction, nothing else would stop the commit. */
   #failure: Error | null = null;
   #refusals = 0;
+  /** By topic, how many records the broker has rejected in this turn. */
+  readonly #rejected = new Map<string, number>();
   /** Since the last flush began, and in flushes that have not ended. */
   #unflushedBytes = 0;
   #flushingBytes = 0;
@@ -41,6 +51,7 @@ export class TaskOutput {
     const { client, settings, transactionalId } = options;
     const { producer, transactionTimeoutMs, bufferMemory } = settings;
     this.#options = options;
+    this.rules = new TopicRules(options);
     this.#maxUnwrittenBytes = Math.min(bufferMemory, MAX_UNWRITTEN_BYTES);
     this.#producer = new Producer({
       lingerMs: 100,
@@ -48,7 +59,7 @@ export class TaskOutput {
       ...producer,
       onError: (error, records) => {
         this.#fail(error);
-        producer.onError?.(error, records);
+        return producer.onError?.(error, records);
       },
       ...(transactionalId === null ? {} : { transactionalId, transactionTimeoutMs }),
     });
@@ -70,6 +81,7 @@ export class TaskOutput {
 
   /** Must be awaited before tasks run. */
   async begin(): Promise<void> {
+    await this.rules.refresh();
     if (this.#options.transactionalId !== null) this.#transaction ??= await this.#producer.beginTransaction();
   }
 
@@ -80,7 +92,7 @@ export class TaskOutput {
     const written = { topic, partition, key, value, headers, timestamp: timestamp < 0 ? undefined : timestamp };
     const sent = (this.#transaction ?? this.#producer).send(written);
     // A transaction cannot go on without one of its records.
-    if (onRefused !== undefined && this.#transaction === null) sent.catch((error: Error) => this.#onFailed(error, onRefused));
+    if (onRefused !== undefined && this.#transaction === null) sent.catch((error: Error) => this.#onRejected(topic, error, onRefused));
     this.#unflushedBytes += RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
     for (const header of headers) this.#unflushedBytes += header.key.length + (header.value?.length ?? 0);
     if (2 * this.#unflushedBytes >= this.#maxUnwrittenBytes) void this.#flush();
@@ -132,22 +144,25 @@ export class TaskOutput {
     if (wasFull) this.#options.onChange();
   }
 
-  /** The producer would refuse it too, but later, and only by failing the transaction. @throws KafkaError or RangeError */
-  checkRecord(record: OutputRecord): void {
-    checkedNumber('partitioner: partition', record.partition ?? 0, 0);
-    const { maxRecordBytes } = this.#options.settings;
-    const bytes = recordBytes(record);
-    if (bytes > maxRecordBytes)
-      throw new KafkaError(
-        ErrorCode.MESSAGE_TOO_LARGE,
-        `a record of ${bytes} bytes for topic '${record.topic}' exceeds producer.maxRequestSize=${maxRecordBytes}`,
-      );
+  /** The broker rejects a batch for one invalid record. The others cannot be sent again, because later batches may have overtaken them. */
+  #onRejected(topic: string, error: Error, onRefused: (error: Error) => boolean): void {
+    this.#refusals++;
+    if (!(error instanceof KafkaError && batchCodes.has(error.code))) return this.#onFailed(error, onRefused);
+    const count = this.#rejected.get(topic) ?? 0;
+    this.#rejected.set(topic, count + 1);
+    if (count > 0) return;
+    // The records of a batch fail in the same turn.
+    this.#options.platform.timers.soon(() => {
+      if (this.#rejected.get(topic) === 1) this.#onFailed(error, onRefused);
+      else
+        this.#fail(new StreamsError(`${error.message} Skipping the batch would lose good records, so none is skipped`, { cause: error }));
+      this.#rejected.delete(topic);
+    });
   }
 
   #onFailed(error: Error, onRefused: (error: Error) => boolean): void {
     const isOfRecord =
       error instanceof KafkaError ? recordCodes.has(error.code) : error instanceof TypeError || error instanceof RangeError;
-    this.#refusals++;
     try {
       if (!isOfRecord || !onRefused(error)) this.#fail(error);
     } catch (ofHandler) {

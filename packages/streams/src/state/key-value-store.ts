@@ -1,6 +1,6 @@
 /** Stores with one value for each key, in the order of the keys' bytes. */
 import type { Serde } from '@millrace/serialization';
-import { now, writeNow } from '../serdes.js';
+import { writeNow } from '../serdes.js';
 import type { Entry } from './entries.js';
 import { KeyedStore } from './keyed-store.js';
 import {
@@ -12,6 +12,7 @@ import {
   type StoreOptions,
 } from './state-store.js';
 import { checkStoreOptions } from './store-options.js';
+import { readStored } from './stored-bytes.js';
 import { StoredEntries } from './stored-entries.js';
 
 export interface ValueAndTimestamp<V> {
@@ -60,15 +61,19 @@ class EntriesKeyValueStore<K, V> extends KeyedStore<K, V> implements KeyValueSto
   }
 
   get size(): number {
+    this.onUse(null, false);
     return this.stored.entries.size;
   }
 
   get(key: K): V | null {
-    return this.read(this.stored.get(this.keyText(key)));
+    const text = this.keyText(key);
+    this.onUse(text, false);
+    return this.read(this.stored.get(text));
   }
 
   put(key: K, value: V | null): void {
     const text = this.keyText(key);
+    this.onUse(text, true);
     const entry = this.entryOf(value);
     this.stored.write(() => this.stored.put(text, entry));
   }
@@ -90,6 +95,7 @@ class EntriesKeyValueStore<K, V> extends KeyedStore<K, V> implements KeyValueSto
   }
 
   *range(from: K | null, to: K | null): IterableIterator<[K, V]> {
+    this.onUse(null, false);
     // The smallest text after the last key.
     const high = to === null ? undefined : `${this.keyText(to)}\0`;
     for (const [text, entry] of this.stored.entries.scan(from === null ? undefined : this.keyText(from), high))
@@ -142,14 +148,14 @@ export function plain<V>(value: Serde<V>, context: StoreContext): EntryFormat<V>
   const { changelogTopic } = context;
   return {
     write: (data) => ({ bytes: writeNow(value, changelogTopic, data), timestamp: context.record.timestamp }),
-    read: ({ bytes }) => now(value.deserializer.deserialize(changelogTopic, bytes)),
+    read: ({ bytes }) => readStored(value, changelogTopic, bytes),
   };
 }
 
 export function timestamped<V>(value: Serde<V>, { changelogTopic }: StoreContext): EntryFormat<ValueAndTimestamp<V>> {
   return {
     write: (data) => ({ bytes: writeNow(value, changelogTopic, data.value), timestamp: data.timestamp }),
-    read: ({ bytes, timestamp }) => ({ value: now(value.deserializer.deserialize(changelogTopic, bytes)), timestamp }),
+    read: ({ bytes, timestamp }) => ({ value: readStored(value, changelogTopic, bytes), timestamp }),
   };
 }
 

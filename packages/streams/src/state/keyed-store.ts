@@ -1,9 +1,10 @@
 /** What the stores for keys, versions, windows and sessions have in common: how they write keys and values, and where they keep them. */
 import type { Serde } from '@millrace/serialization';
-import { now, writeNow } from '../serdes.js';
+import { writeNow } from '../serdes.js';
 import type { Entry } from './entries.js';
 import type { EntryFormat } from './key-value-store.js';
 import { keyBytes, keyText, type StoreContext, type StoreFlushListener } from './state-store.js';
+import { readStored } from './stored-bytes.js';
 import type { StoredEntries } from './stored-entries.js';
 
 export abstract class KeyedStore<K, V> {
@@ -50,14 +51,19 @@ export abstract class KeyedStore<K, V> {
   }
 
   protected readKey(text: string): K {
-    return now(this.#key.deserializer.deserialize(this.#changelogTopic, keyBytes(text)));
+    return readStored(this.#key, this.#changelogTopic, keyBytes(text));
   }
 
   protected entryOf(value: V | null): Entry | null {
-    if (value === null) return null;
-    const entry = this.format.write(value);
+    const entry = value === null ? null : this.format.write(value);
+    this.#context.beforeWrite?.(entry?.timestamp);
+    if (entry === null) return null;
     // A serde can return the caller's own bytes, which may change before the journal applies the write.
     return this.#context.journal ? { bytes: Buffer.from(entry.bytes), timestamp: entry.timestamp } : entry;
+  }
+
+  protected onUse(key: string | null, isWrite: boolean): void {
+    this.#context.onUse?.(key, isWrite);
   }
 
   protected read(entry: Entry | null | undefined): V | null {

@@ -26,6 +26,10 @@ export interface StoreContext {
   readonly cache: RecordCache;
   /** While it is set, stores pass their writes to it. It previews each at once, and again after it has undone an earlier write. */
   readonly journal?: { add(write: StoreWrite): void } | null;
+  /** Call it before a write changes anything. The default time is that of the record. @throws KafkaError if the changelog would reject it */
+  beforeWrite?(timestamp?: number): void;
+  /** A key-value store reports each key that is read or written. Null stands for a range. */
+  onUse?(key: string | null, isWrite: boolean): void;
   /** A store that has a cache passes it here, so that its task can flush, measure and close it. */
   onCache?(cache: StoreCache): void;
   /** Where the store keeps its content: in memory, or on disk with the option `stateDir`. */

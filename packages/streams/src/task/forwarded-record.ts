@@ -1,6 +1,7 @@
 /** Records that the processors of an application make themselves. */
 import { isDate, valueText } from '@millrace/config/internal/options';
-import type { RecordContext, StreamRecord } from '../processor.js';
+import { textOf } from '../failures/held-bytes.js';
+import type { RecordContext, StoredRecord, StreamRecord } from '../processor.js';
 
 export function isComplete({ key, timestamp, headers }: StreamRecord): boolean {
   return key !== undefined && Number.isSafeInteger(timestamp) && Array.isArray(headers);
@@ -22,4 +23,18 @@ export function completed(processor: string, record: Partial<StreamRecord>, curr
   if (!Number.isSafeInteger(timestamp)) throw refusal('a timestamp in milliseconds since the epoch', time);
   if (!Array.isArray(headers)) throw refusal('headers as a list of { key, value }', headers);
   return { key, value, timestamp, headers };
+}
+
+/** A result of a buffer or of a punctuator does not come from the current record, so its dead letter has the result itself. */
+export function resultContext(context: RecordContext, key: unknown, value: unknown): RecordContext {
+  const bytes = (): ReturnType<StoredRecord['bytes']> => ({
+    key: typeof key === 'string' ? Buffer.from(key) : bytesOf(key),
+    value: bytesOf(value),
+  });
+  return { ...context, stored: { timestamp: context.timestamp, headers: context.headers, bytes } };
+}
+
+function bytesOf(part: unknown): Uint8Array | null {
+  if (part === null || part === undefined) return null;
+  return Buffer.from(part instanceof Uint8Array ? part : textOf(part));
 }

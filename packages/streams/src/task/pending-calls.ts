@@ -4,10 +4,9 @@
  *
  * A promise that settles only ends its call. Results are passed on in `step`, when the runtime has time and room for output.
  */
-import type { RecordContext } from '../processor.js';
 import { keyText } from '../state/state-store.js';
-import type { TakenRecord } from './stream-time.js';
-import type { Unit } from './unit-of-work.js';
+import type { Frame } from './frame.js';
+import type { RunningNode } from './running-node.js';
 
 /** Results wait behind a slow call. A node has at most this many times its concurrency of started calls. */
 const STARTED_PER_RUNNING = 4;
@@ -19,6 +18,9 @@ const MAX_HELD_CALLS = 256;
 /** The key of punctuators, which never run together with another call of their node. */
 export const punctuators: unique symbol = Symbol('punctuators');
 
+/** A call whose promise resolves with this begins again. */
+export const again: unique symbol = Symbol('again');
+
 /**
  * A place in the depth-first order of a synchronous run, compared number by number. The last number counts the calls that have come from
  * this one, so what a call has still to do comes after them.
@@ -27,14 +29,14 @@ export type Position = number[];
 
 /** What one node does for one record. */
 export class Call {
-  readonly node: NodeCalls;
-  readonly context: RecordContext;
-  readonly taken: TakenRecord | null;
+  readonly node: RunningNode;
+  readonly frame: Frame;
   readonly work: () => unknown;
-  readonly unit: Unit | null;
   /** The key by which it waits for the writes of earlier units. */
-  lockKey: unknown = null;
-  position: Position = [];
+  readonly lockKey: unknown;
+  failedAttempts = 0;
+  /** Whether it has written or forwarded something, so that it cannot be retried. */
+  hasEffects = false;
   /** Null: the call need not wait for another one. */
   key: unknown = null;
   /** What the call has passed on before its turn. Its failure comes last. */
@@ -45,24 +47,29 @@ export class Call {
   isSettled = false;
   nextOfKey: Call | null = null;
 
-  constructor(node: NodeCalls, context: RecordContext, taken: TakenRecord | null, work: () => unknown, unit: Unit | null) {
+  /** `parent` is the frame of the work that it comes from. */
+  constructor(node: RunningNode, parent: Frame, work: () => unknown, lockKey: unknown) {
     this.node = node;
-    this.context = context;
-    this.taken = taken;
+    this.frame = { ...parent, position: nextIn(parent.position), lent: null, gathering: null, waits: 'if locked' };
     this.work = work;
-    this.unit = unit;
+    this.lockKey = lockKey;
+  }
+
+  get position(): Position {
+    return this.frame.position;
   }
 }
 
 export interface CallHost {
   /** Runs the work of a call, and returns its promise if it has one. */
   begin(call: Call): PromiseLike<unknown> | null;
-  /** `outcome` returns the result of that promise, or throws its error. */
-  end(call: Call, outcome: () => unknown): void;
+  /** `outcome` returns the result of that promise, or throws its error. Returns another promise if the call goes on waiting. */
+  end(call: Call, outcome: () => unknown): PromiseLike<unknown> | null;
   /** Runs an output or a step of a call. Returns undefined if it has failed and is skipped. */
   resume(call: Call, work: () => unknown): unknown;
   /** Whether the call must not begin yet, because earlier work that can still fail has written to its stores. */
   isLocked(call: Call): boolean;
+  onPending(call: Call): void;
   /** Called when the call has passed on all of its results. */
   onDone(call: Call): void;
   /** Called when a step may have become possible. */
@@ -75,7 +82,7 @@ export class NodeCalls {
   readonly concurrency: number;
   /** In the order of their records. */
   readonly started: Call[] = [];
-  /** Started calls whose key has become free. */
+  /** Started calls that can run: their key has become free, or they are retried. */
   readonly ready: Call[] = [];
   readonly keys: Map<unknown, { last: Call; count: number }> = new Map();
   /** Those from `nextHeld` on are not started yet. */
@@ -145,19 +152,19 @@ export class PendingCalls {
     return false;
   }
 
-  /** Adds a call that a later step starts. `parent` is the position of the work that it comes from. */
-  hold(call: Call, parent: Position, key: unknown): void {
+  /** Adds a call that a later step starts. */
+  hold(call: Call, key: unknown): void {
     const { held, nextHeld, concurrency } = call.node;
     if (concurrency > 1) call.key = identityOf(key);
-    this.#add(call, parent);
+    this.#add(call);
     let at = held.length;
     while (at > nextHeld && isBefore(call, held[at - 1]!.position)) at--;
     held.splice(at, 0, call);
   }
 
   /** Adds a call that has returned a promise, or was paused, while its node had no others. */
-  adopt(call: Call, parent: Position, promise: PromiseLike<unknown> | null): void {
-    this.#add(call, parent);
+  adopt(call: Call, promise: PromiseLike<unknown> | null): void {
+    this.#add(call);
     call.node.started.push(call);
     this.#await(call, promise);
   }
@@ -174,9 +181,8 @@ export class PendingCalls {
     return false;
   }
 
-  #add(call: Call, parent: Position): void {
-    call.position = nextIn(parent);
-    if (call.unit !== null) call.unit.open++;
+  #add(call: Call): void {
+    this.#host.onPending(call);
     call.node.size++;
     this.busy.add(call.node);
   }
@@ -216,7 +222,9 @@ export class PendingCalls {
     if (same === undefined) {
       if (call.key !== null) node.keys.set(call.key, { last: call, count: 1 });
       // A locked call does not hold up those with other keys.
-      return node.concurrency > 1 && this.#host.isLocked(call) ? void node.ready.push(call) : this.#run(call);
+      if (node.concurrency > 1 && this.#host.isLocked(call)) node.ready.push(call);
+      else this.#run(call);
+      return;
     }
     same.last.nextOfKey = call;
     same.last = call;
@@ -232,14 +240,14 @@ export class PendingCalls {
     if (promise === null) return this.#settle(node, call);
     node.hasAwaited = true;
     node.running++;
-    const end = (outcome: () => unknown): void => {
-      this.#host.end(call, outcome);
+    const end = (outcome: (() => unknown) | typeof again): void => {
+      if (outcome === again) node.ready.push(call);
+      else this.#await(call, this.#host.end(call, outcome));
       node.running--;
-      this.#settle(node, call);
       this.#host.onProgress();
     };
     Promise.resolve(promise).then(
-      (result) => end(() => result),
+      (result) => end(result === again ? again : () => result),
       (error: unknown) =>
         end(() => {
           throw error;

@@ -4,9 +4,9 @@
  */
 import { isDate, isPromise, valueText } from '@millrace/config/internal/options';
 import type { RecordHeader } from '@millrace/protocol';
+import { errorOf, serdeFailure, type Retry } from '../failures/failed-record.js';
 import { immediate } from '../promises.js';
 import type { SourceNode } from '../topology/topology.js';
-import { errorOf, serdeFailure, type Retry } from './failed-record.js';
 import { JavaHeap } from './java-heap.js';
 
 /** A record as it is in its topic. */
@@ -111,6 +111,19 @@ export class RecordQueues {
     if (wasEmpty) this.#findHead(queue);
   }
 
+  /** The record that `take` returns next. */
+  peek(): InputRecord | null {
+    return this.#filled.peek()?.head ?? null;
+  }
+
+  /** Reads that record again after `wait`. */
+  readAgain(wait: Promise<void>): void {
+    const queue = this.#filled.poll()!;
+    this.#readAfter(queue, queue.head!.raw, wait);
+    queue.head = null;
+    this.#reading.add(queue);
+  }
+
   take(): InputRecord | null {
     const queue = this.#filled.poll();
     if (queue === undefined) return null;
@@ -131,7 +144,10 @@ export class RecordQueues {
   #findHead(queue: Queue): void {
     for (; queue.next < queue.records.length; queue.next++, this.#size--) {
       const input = this.#readFirst(queue);
-      if (input === null) return void this.#reading.add(queue);
+      if (input === null) {
+        this.#reading.add(queue);
+        return;
+      }
       if (input.failure === null) extractTime(queue, input);
       if (input.failure === null && !(input.timestamp >= 0)) {
         this.#options.drop(input.raw, input.timestamp);
@@ -157,12 +173,14 @@ export class RecordQueues {
       queue.attempts = 0;
       return input;
     }
-    queue.ahead = [];
-    this.#readAhead(
-      queue,
-      waited.then(() => read(source, input.raw)),
-    );
+    this.#readAfter(queue, input.raw, waited);
     return null;
+  }
+
+  #readAfter(queue: Queue, raw: RawRecord, wait: Promise<void>): void {
+    const input = wait.then(() => read(queue.source, raw));
+    queue.ahead = [];
+    this.#readAhead(queue, input);
   }
 
   #readAhead(queue: Queue, input: InputRecord | Promise<InputRecord>): void {

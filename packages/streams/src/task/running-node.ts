@@ -1,14 +1,13 @@
 /** A node of a task, and how it depends on the others. */
 import type { AsyncLocalStorage } from 'node:async_hooks';
+import type { FailedRecord } from '../failures/failed-record.js';
+import type { SharedEntries } from '../failures/shared-entries.js';
+import { allKeys } from '../failures/unit-of-work.js';
 import type { StreamRecord } from '../processor.js';
 import { isOperator } from '../topology/suppliers.js';
 import type { Topology, TopologyNode } from '../topology/topology.js';
-import type { FailedRecord } from './failed-record.js';
-import type { Kept } from './kept-value.js';
 import { identityOf, NodeCalls, type Call } from './pending-calls.js';
-import { AbsorbedInputs } from './processor-call.js';
 import type { NodeObserver, TaskProcessor } from './task-options.js';
-import { allKeys } from './unit-of-work.js';
 
 /** Serializers with rules return a promise for each record. */
 const SINK_CONCURRENCY = 128;
@@ -21,26 +20,34 @@ export class RunningNode extends NodeCalls {
   readonly isConcurrent: boolean;
   /** Whether the application has written it with the Processor API. */
   readonly isCustom: boolean;
+  /** Whether it has the option `buffers: true`. */
+  readonly buffers: boolean;
   readonly stores: Set<string>;
   readonly parents: RunningNode[] = [];
   readonly children: RunningNode[] = [];
   processor: TaskProcessor = { process: () => {} };
   observer: NodeObserver | undefined = undefined;
-  /** Finds the call of a concurrent processor after an `await`. */
+  /** Finds the call of a processor after an `await`. */
   trace: AsyncLocalStorage<Call> | null = null;
   /** Whether its calls begin in a step of their own, when the function that has forwarded the record is done with it. */
   isAsync: boolean;
-  readonly absorbed: AbsorbedInputs = new AbsorbedInputs();
+  /** Whether it may change the objects that it has forwarded: a processor of the application, or an aggregate. */
+  reusesValues: boolean;
+  /** Whether its results can reach an async function. If it reuses values, it then forwards copies. */
+  hasAsyncFollower = false;
+  /** Runs around each of its calls that can be rolled back. */
+  aroundCall: ((record: StreamRecord, call: () => void) => void) | null = null;
   /** The names of this node and of those before it, if none of them has state or writes a repartition topic. Otherwise null. */
   statelessPath: ReadonlySet<string> | null = null;
   /** Its calls wait for the writes to these stores that can still be rolled back. */
   lockedStores: readonly string[] = [];
   /** Whether calls with different keys are independent. */
   isKeyed = false;
-  /** Whether something before it can keep the objects that it forwards, and change them during a call of this node. */
-  copiesInput = false;
-  /** The last record that had to wait for it. */
-  lastHeld: Kept<StreamRecord> | null = null;
+  /** Set if only its use of the stores shows whether they are. */
+  sharedEntries: SharedEntries | null = null;
+  /** For warnings, each of which is logged once. */
+  lastHeldValue: unknown = null;
+  hasReusedValue = false;
   hasStrayRecords = false;
 
   constructor(name: string, definition: TopologyNode | null) {
@@ -52,13 +59,25 @@ export class RunningNode extends NodeCalls {
     this.isConcurrent = concurrency > 1;
     this.isAsync = this.isConcurrent;
     this.isCustom = processor !== null && !isOperator(processor.supplier);
+    this.reusesValues = this.isCustom;
+    this.buffers = processor?.buffers === true;
     this.stores = new Set(processor?.stores);
+  }
+
+  /** Call it if the node's function is declared `async`, or has returned a promise. */
+  markAsync(): void {
+    for (const parent of this.parents) {
+      if (parent.hasAsyncFollower) continue;
+      parent.hasAsyncFollower = true;
+      if (!parent.reusesValues) parent.markAsync();
+    }
   }
 
   /** Objects that differ can be the same key for a serde, so the DSL's operators only tell simple keys apart. */
   lockKeyOf(key: unknown): unknown {
+    if (this.stores.size === 0) return null;
+    if (this.isConcurrent || this.sharedEntries !== null) return identityOf(key);
     if (!this.isKeyed) return allKeys;
-    if (this.isConcurrent) return identityOf(key);
     return typeof key === 'object' && key !== null ? allKeys : key;
   }
 }
@@ -82,7 +101,7 @@ export function relateNodes(nodes: readonly RunningNode[], { stores: builders, i
     );
     const path = [...reached([node], 'parents')];
     node.statelessPath = path.some(hasState) ? null : new Set(path.map(({ name }) => name));
-    node.copiesInput = node.parents.some((parent) => parent.isCustom || parent.copiesInput);
+    if (node.isAsync) node.markAsync();
     node.sharesStoresWithFollowers = node.isCustom && [...reached(node.children, 'children')].some((other) => sharesStore(node, other));
     node.isKeyed = node.isConcurrent || [...node.stores].every(isPlainTable);
     // A processor that shares a store with a follower relies on that follower not having to wait.

@@ -1,12 +1,13 @@
-/** The processor of a sink. In a task that skips records, its output waits in the journal until its unit of work has succeeded. */
+/** The processor of a sink. In a task that rolls records back, its output waits in the journal until its unit of work has succeeded. */
+import { errorOf, isSkippable } from '../failures/failed-record.js';
+import { rawInputOf } from '../failures/failure-handling.js';
+import { copyOf, sizeOf } from '../failures/held-bytes.js';
 import { skippingChanges } from '../operators/skipped-changes.js';
 import type { Change } from '../operators/table.js';
 import type { StreamRecord } from '../processor.js';
 import { Continuation, isDeclaredAsync } from '../promises.js';
 import type { SinkNode } from '../topology/topology.js';
-import { errorOf, isSkippable } from './failed-record.js';
 import { isChange } from './forwarded-record.js';
-import { copyOf, sizeOf } from './held-bytes.js';
 import type { NodeRunner } from './node-runner.js';
 import type { RunningNode } from './running-node.js';
 import type { SinkWriter, Written } from './sink-writer.js';
@@ -16,39 +17,49 @@ export function sinkProcessor(
   node: RunningNode,
   writer: SinkWriter,
   runner: NodeRunner,
-  { collector, onFailed }: TaskOptions,
+  options: TaskOptions,
+  signal: AbortSignal,
 ): TaskProcessor {
+  const { collector, failures: policy } = options;
+  const { cursor, failures, rollback } = runner;
   const sink = node.definition as SinkNode;
-  const sendNow = (record: OutputRecord): void => {
-    if (runner.isAborted) return;
-    collector.send(record);
+  const sendNow = (record: OutputRecord, onRefused?: (error: Error) => boolean): void => {
+    if (signal.aborted) return;
+    collector.send(record, onRefused);
     node.observer?.transferred(record);
   };
-  const hold = (given: OutputRecord): void => {
+  const sendSkippable = (given: OutputRecord): void => {
+    const origin = { record: cursor.frame.record, taken: cursor.frame.taken };
+    // The other results of the record are sent by then, so it can be neither rolled back nor retried.
+    const onRefused = (error: Error): boolean => {
+      const failed = { phase: node.phase, error, processor: sink.name, ...failures.originOf(origin) };
+      if (policy!.decide({ ...failed, attempts: 1, canRetry: false }) !== 'continue') return false;
+      policy!.onSkipped({ ...failed, isReplayable: false });
+      return true;
+    };
+    if (rollback === null) return sendNow(given, onRefused);
     const record = copyOf(given);
-    const failed = runner.failedRecord();
-    const onRefused = (error: Error): boolean => onFailed!({ phase: 'production', error, processor: sink.name, ...failed() });
     const apply = (): void => {
       try {
-        collector.send(record, onRefused);
-        node.observer?.transferred(record);
+        sendNow(record, onRefused);
       } catch (error) {
         if (!isSkippable(error) || !onRefused(errorOf(error))) throw error;
       }
     };
-    runner.write({ apply, bytes: sizeOf(record), sink: node });
+    rollback.write({ apply, bytes: sizeOf(record), sink: node });
   };
-  const sendOne = onFailed === null ? sendNow : hold;
+  const sendOne = (record: OutputRecord): void => (policy === null ? sendNow(record) : sendSkippable(record));
   const send = (written: Written): void => (Array.isArray(written) ? written.forEach(sendOne) : sendOne(written));
   const sendInTurn = (written: Written): void => {
-    if (onFailed !== null) for (const record of Array.isArray(written) ? written : [written]) collector.checkRecord?.(record);
+    if (policy !== null) for (const record of Array.isArray(written) ? written : [written]) collector.checkRecord?.(record);
     const call = runner.waitingCall(node);
-    return call === null ? send(written) : void call.outputs.push(() => send(written));
+    if (call === null) send(written);
+    else call.outputs.push(() => send(written));
   };
   return {
     callsAsyncFunction: [sink.key, sink.value].some(({ serializer }) => isDeclaredAsync(Reflect.get(serializer, 'serialize'))),
     process: (record) => {
-      const written = writer.write(record, record.headers.length === 0 ? null : runner.rawInput());
+      const written = writer.write(record, record.headers.length === 0 ? null : rawInputOf(cursor.frame));
       return written instanceof Promise ? written.then((ready) => new Continuation(() => sendInTurn(ready))) : sendInTurn(written);
     },
   };

@@ -1,12 +1,11 @@
 /** Turns the records of a sink into bytes, with their partition and the headers that their serializers add. */
 import { isPromise, valueText } from '@millrace/config/internal/options';
 import type { RecordHeader } from '@millrace/protocol';
+import { serdeFailure, type Retry } from '../failures/failed-record.js';
 import type { StreamRecord } from '../processor.js';
 import { immediate } from '../promises.js';
 import { innerUses } from '../serdes.js';
 import type { SinkNode } from '../topology/topology.js';
-import { serdeFailure, type Retry } from './failed-record.js';
-import { Kept } from './kept-value.js';
 import type { RawRecord } from './record-queues.js';
 import type { OutputRecord, RecordCollector } from './stream-task.js';
 
@@ -20,6 +19,8 @@ export interface SinkWriterOptions {
   readonly nameOnBrokers: (topic: string) => string;
   readonly collector: RecordCollector;
   readonly retry: Retry;
+  /** Returns a record that can wait. */
+  readonly keep: (record: StreamRecord) => StreamRecord;
 }
 
 const schemaIdHeaders = { key: '__key_schema_id', value: '__value_schema_id' } as const;
@@ -46,8 +47,8 @@ export class SinkWriter {
     const topic = this.#topic ?? this.#chooseTopic(record);
     const written = this.#writeTo(topic, record, input);
     if (!(written instanceof Promise)) return written;
-    const kept = new Kept(record);
-    return this.#retried(topic, written, () => this.#writeTo(topic, kept.take(), input));
+    const kept = this.#options.keep(record);
+    return this.#retried(topic, written, () => this.#writeTo(topic, kept, input));
   }
 
   #chooseTopic(record: StreamRecord): string {
@@ -72,10 +73,10 @@ export class SinkWriter {
   }
 
   #writeTo(topic: string, record: StreamRecord, input: RawRecord | null): Written | Promise<Written> {
-    if (this.#prepared?.has(topic) === false) return after(this.#prepare(topic), record, (kept) => this.#writeTo(topic, kept, input));
+    if (this.#prepared?.has(topic) === false) return this.#after(this.#prepare(topic), record, (kept) => this.#writeTo(topic, kept, input));
     const count = this.#sink.partitioner === undefined ? 0 : this.#options.collector.partitionCount(topic);
     if (typeof count === 'number') return this.#serialize(topic, count, record, input);
-    return after(count, record, (kept, known) => this.#serialize(topic, known, kept, input));
+    return this.#after(count, record, (kept, known) => this.#serialize(topic, known, kept, input));
   }
 
   #serialize(topic: string, partitionCount: number, record: StreamRecord, input: RawRecord | null): Written | Promise<Written> {
@@ -97,7 +98,7 @@ export class SinkWriter {
     };
     const key = sink.key.serializer.serialize(topic, record.key, pairs);
     if (isPromise(key))
-      return after<Bytes>(key, record, async (kept, bytes) =>
+      return this.#after<Bytes>(key, record, async (kept, bytes) =>
         complete(bytes, await sink.value.serializer.serialize(topic, kept.value, pairs)),
       );
     const value = sink.value.serializer.serialize(topic, record.value, pairs);
@@ -116,6 +117,15 @@ export class SinkWriter {
     }
   }
 
+  async #after<T>(
+    promise: PromiseLike<T>,
+    record: StreamRecord,
+    write: (kept: StreamRecord, result: T) => Written | Promise<Written>,
+  ): Promise<Written> {
+    const kept = this.#options.keep(record);
+    return write(kept, await promise);
+  }
+
   #innerUses(topic: string): ReturnType<typeof innerUses> {
     return [this.#sink.key, this.#sink.value].flatMap((serde) => innerUses(serde, topic));
   }
@@ -125,17 +135,6 @@ export class SinkWriter {
     if (this.#prepared!.size >= MAX_PREPARED_TOPICS) this.#prepared!.clear();
     this.#prepared!.add(topic);
   }
-}
-
-/** `write` gets the record as it is now. */
-async function after<T>(
-  promise: PromiseLike<T>,
-  record: StreamRecord,
-  write: (record: StreamRecord, result: T) => Written | Promise<Written>,
-): Promise<Written> {
-  const kept = new Kept(record);
-  const result = await promise;
-  return write(kept.take(), result);
 }
 
 function isSchemaId({ key }: RecordHeader): boolean {

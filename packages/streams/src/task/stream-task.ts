@@ -5,41 +5,39 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
-import { isPromise } from '@millrace/config/internal/options';
 import { checkChoice, checkFunction } from '../arguments.js';
+import { isPassing, type LateRecord, type Retry } from '../failures/failed-record.js';
+import { prepareRollback } from '../failures/prepare-rollback.js';
 import type { Punctuation, PunctuationType, RecordContext, StreamRecord } from '../processor.js';
 import { immediate, isDeclaredAsync } from '../promises.js';
-import { now, writeNow } from '../serdes.js';
+import { writeNow } from '../serdes.js';
 import { MemoryEntries } from '../state/entries.js';
 import type { StoreCache } from '../state/record-cache.js';
-import type { StateStore, StoreContext, StoreWrite } from '../state/state-store.js';
+import type { StateStore, StoreContext } from '../state/state-store.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
-import type { SinkNode, Topology, TopologyNode } from '../topology/topology.js';
+import type { SinkNode, TopologyNode } from '../topology/topology.js';
 import { milliseconds, type Duration } from '../windows.js';
-import { errorOf, isPassing, type LateRecord, type Retry } from './failed-record.js';
-import { Kept } from './kept-value.js';
-import { NodeRunner, noRecord } from './node-runner.js';
+import { noRecord } from './frame.js';
+import { NodeRunner } from './node-runner.js';
 import { OperatorTimes, revertible, type OperatorTime } from './operator-times.js';
-import type { Call, PendingCalls } from './pending-calls.js';
+import type { PendingCalls } from './pending-calls.js';
+import { ProcessorLifeCycle } from './processor-life-cycle.js';
 import { Punctuations } from './punctuations.js';
-import { RecordQueues, type InputRecord } from './record-queues.js';
-import { limitsConcurrency, relateNodes, RunningNode } from './running-node.js';
+import { RecordQueues, type InputRecord, type RawRecord } from './record-queues.js';
+import { relateNodes, RunningNode } from './running-node.js';
 import { repartitionSink, sinkProcessor } from './sink-processor.js';
 import { SinkWriter } from './sink-writer.js';
+import { Snapshot } from './snapshot.js';
+import { StoreAccess } from './store-access.js';
 import { StreamTime } from './stream-time.js';
 import type { OutputRecord, TaskContext, TaskOptions, TaskProcessor } from './task-options.js';
-import type { Unit } from './unit-of-work.js';
+import { changelogName, topicName } from './topic-names.js';
 
 export type * from './task-options.js';
+export { changelogName, topicName };
 
 /** Sends a change to its changelog, or returns a function that forwards a record. */
 type OutOfTurn = () => (() => void) | undefined;
-
-/** The tasks of one instance that have got a processor. */
-const owners = new WeakMap<object, readonly StreamTask[]>();
-
-const sharingMessage = (node: string): string =>
-  `the supplier of ${node} returned the same processor for two tasks: create a new one in each call`;
 
 export class StreamTask {
   readonly stores: Map<string, StateStore> = new Map();
@@ -62,9 +60,8 @@ export class StreamTask {
   #waiters: (() => void)[] = [];
   /** What suppliers and the timers of processors have written or forwarded. It waits for the next turn, which has a transaction. */
   readonly #outOfTurn: OutOfTurn[] = [];
-  /** The processors with a `close` that was not called yet, parents first. */
-  readonly #unclosed: RunningNode[] = [];
-  #closeFailure: Error | null = null;
+  readonly #processors: ProcessorLifeCycle;
+  readonly #failedReads = new WeakMap<RawRecord, number>();
   /** The cache that has passed on a change since the last record or punctuator. */
   #flushing: StoreCache | null = null;
   #phase: 'starting' | 'running' | 'closing' = 'starting';
@@ -88,11 +85,13 @@ export class StreamTask {
       onProgress,
     });
     this.#time = new StreamTime(this.queues);
-    this.#runner = new NodeRunner(options, this.#time, onProgress, (store, bytes) => this.#readValue(store, bytes));
+    this.#runner = new NodeRunner(options, this.#time, this.#aborting.signal, onProgress);
     this.#calls = this.#runner.calls;
+    this.#processors = new ProcessorLifeCycle(options, this.#runner, this.#aborting.signal);
     const stores = new Set(nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : [])));
     for (const name of stores) {
-      const [builder, context] = [topology.stores.get(name)!, this.#storeContext(name)];
+      const builder = topology.stores.get(name)!;
+      const context = this.#storeContext(name);
       this.stores.set(name, options.details?.buildStore(builder, context) ?? builder.build(context));
     }
   }
@@ -113,23 +112,19 @@ export class StreamTask {
       if (node.kind === 'processor') running.processor = immediate(`the supplier of ${node.name}`, node.supplier(this.#contextOf(running)));
       const process = (running.processor as { process?: unknown } | undefined)?.process;
       checkFunction(`process() of what the supplier of ${node.name} returned`, process);
-      const { processor, isCustom } = running;
-      if (isCustom) this.#warnIfShared(running);
-      if (processor.close !== undefined) this.#unclosed.push(running);
-      if (running.isConcurrent && processor.usesContinuations !== true) running.trace = new AsyncLocalStorage();
+      const { processor } = running;
+      this.#processors.onStarted(running);
       running.isAsync ||= processor.callsAsyncFunction ?? isDeclaredAsync(process);
+      running.reusesValues ||= processor.reusesValues === true;
+      const tracesWrites = this.#runner.rollback !== null && running.isAsync && running.stores.size > 0;
+      if ((running.isConcurrent || tracesWrites) && processor.usesContinuations !== true) running.trace = new AsyncLocalStorage();
     }
     this.#late.processor = { process: (record) => onLate?.(record as LateRecord) };
     this.#late.isAsync = isDeclaredAsync(onLate);
     relateNodes(nodes, topology);
     // Such a processor can rely on the work being done when its `forward` returns.
     if (nodes.some((node) => node.sharesStoresWithFollowers)) this.#runner.stepsAtOnce = Infinity;
-    if (this.#runner.journal !== null)
-      for (const { name } of nodes.filter(limitsConcurrency))
-        this.#options.onMistake?.(
-          'a processor with a store takes one record at a time, because a later async function can still fail: give it `concurrency` too if its keys are independent',
-          { processor: name },
-        );
+    if (this.#runner.rollback !== null) prepareRollback(nodes, this.#runner, this.#options);
     this.#phase = 'running';
   }
 
@@ -156,7 +151,7 @@ export class StreamTask {
   }
 
   get isAborted(): boolean {
-    return this.#runner.isAborted;
+    return this.#aborting.signal.aborted;
   }
 
   get canStep(): boolean {
@@ -165,7 +160,7 @@ export class StreamTask {
 
   /** Continues one pending call. Returns false if all wait. @throws StreamsError */
   step(): boolean {
-    return !this.isIdle && !this.#runner.isAborted && (this.#catchUp() || this.#runner.step());
+    return !this.isIdle && !this.isAborted && (this.#catchUp() || this.#runner.step());
   }
 
   /** Resolves when a promise of the task has settled, or after `abort`. */
@@ -176,11 +171,13 @@ export class StreamTask {
   /** Processes the next record, as far as that needs no waiting. Returns null if there is none. @throws StreamsError */
   process(): InputRecord | null {
     this.#catchUp();
-    const input = this.queues.take();
+    const input = this.queues.peek();
     if (input === null) return null;
+    const source = this.#sources.get(input.raw.topic)!;
     this.#isPunctuating = false;
     this.#flushing = null;
-    this.#runner.process(this.#sources.get(input.raw.topic)!, input);
+    if (input.failure !== null) this.#onUnreadable(source, input);
+    else this.#runner.process(source, this.queues.take()!);
     return input;
   }
 
@@ -189,7 +186,8 @@ export class StreamTask {
   }
 
   #isPunctuationDueAt(streamTimeMs: number): boolean {
-    const [stream, system] = [this.#streamTime.next, this.#systemTime.next];
+    const stream = this.#streamTime.next;
+    const system = this.#systemTime.next;
     return (stream !== null && stream <= streamTimeMs) || (system !== null && system <= this.#options.systemTimeMs());
   }
 
@@ -250,50 +248,62 @@ export class StreamTask {
 
   /** Gives up the pending calls. Whatever they still do is written nowhere, because it would be part of a later transaction. */
   abort(): void {
-    this.#runner.isAborted = true;
     this.#aborting.abort(new StreamsError(`task ${this.#options.taskId} has stopped`));
     this.#onProgress();
   }
 
   get hasUnclosedProcessors(): boolean {
-    return this.#unclosed.length > 0;
+    return this.#processors.hasUnclosed;
   }
 
-  /** Closes one processor, in a turn before the last commit. Its error waits for `close`, so that it does not prevent that commit. */
+  /** Closes one processor, in a turn before the last commit. Its error waits for `close`. */
   closeProcessor(): void {
-    const { name, processor } = this.#unclosed.shift()!;
-    const { onMistake } = this.#options;
-    this.#phase = 'closing';
-    this.#catchUp();
-    this.#runner.run(`close() of ${name}`, () => {
-      try {
-        const closed: unknown = processor.close?.();
-        // An unhandled rejection would end the process in the middle of a rebalance.
-        if (isPromise(closed) && onMistake !== undefined)
-          closed.then(undefined, (error: unknown) =>
-            onMistake('close() of a processor has failed', { processor: name, error: errorOf(error).message }),
-          );
-      } catch (error) {
-        this.#closeFailure ??= errorOf(error);
-      }
-    });
+    this.#closeNext(true);
+  }
+
+  get isAwaitingClose(): boolean {
+    return this.#processors.stopAwaiting !== null;
+  }
+
+  /** Lets the last commit go ahead without the promise of a processor's `close`. */
+  stopAwaitingClose(): void {
+    this.#processors.stopAwaiting?.();
   }
 
   /** @throws the first error of a processor's `close` */
   close(): void {
     // No commit follows, so what the remaining processors write must not become part of another task's transaction.
-    if (this.#options.hasTurns === true) this.#runner.isAborted = true;
-    while (this.hasUnclosedProcessors) this.closeProcessor();
+    if (this.#options.hasTurns === true) this.abort();
+    while (this.hasUnclosedProcessors) this.#closeNext(false);
     this.#runner.applyJournal(Infinity);
     this.abort();
     this.#hasLostChanges ||= this.hasCachedChanges;
     for (const { cache } of this.#caches) cache.close();
     for (const { trace } of this.#nodes.values()) trace?.disable();
-    if (this.#closeFailure !== null) throw this.#closeFailure;
+    if (this.#processors.failure !== null) throw this.#processors.failure;
   }
 
   readonly #retry: Retry = (error, attempts) =>
-    isPassing(error) && !this.#runner.isAborted ? (this.#options.backOff?.(error, attempts, this.#aborting.signal) ?? null) : null;
+    isPassing(error) && !this.isAborted ? (this.#options.backOff?.(error, attempts, this.#aborting.signal) ?? null) : null;
+
+  #onUnreadable(source: RunningNode, input: InputRecord): void {
+    const attempts = (this.#failedReads.get(input.raw) ?? 0) + 1;
+    this.#failedReads.set(input.raw, attempts);
+    let wait: Promise<void> | null = null;
+    try {
+      wait = this.#runner.onUnreadable(source, input, attempts);
+    } finally {
+      if (wait === null) this.queues.take();
+      else this.queues.readAgain(wait);
+    }
+    this.#runner.applyJournal();
+  }
+
+  #closeNext(awaits: boolean): void {
+    this.#phase = 'closing';
+    this.#catchUp();
+    this.#processors.closeNext(awaits);
+  }
 
   #onProgress(): void {
     this.#options.onProgress?.();
@@ -305,39 +315,20 @@ export class StreamTask {
 
   /** Does what has waited for a turn. Returns false if nothing has. */
   #catchUp(): boolean {
-    if (this.#outOfTurn.length === 0 || this.#runner.isAborted) return false;
+    if (this.#outOfTurn.length === 0 || this.isAborted) return false;
     // Changes come first, and in their order, so that those which the records cause cannot overtake them.
     const records = this.#outOfTurn.splice(0).flatMap((work) => work() ?? []);
-    for (const forward of records) this.#runner.run('a record from a supplier or a timer', forward);
+    for (const forward of records) forward();
     return true;
   }
 
   /** While a call is pending, the transaction is open and no commit begins. */
   get #isOutOfTurn(): boolean {
-    return this.#options.hasTurns === true && (this.#outOfTurn.length > 0 || (!this.#runner.isInside && this.#calls.isIdle));
+    return this.#options.hasTurns === true && (this.#outOfTurn.length > 0 || (!this.#runner.cursor.isInside && this.#calls.isIdle));
   }
 
   #inNextTurn(work: OutOfTurn): void {
-    if (!this.#runner.isAborted && this.#outOfTurn.push(work) === 1) this.#onProgress();
-  }
-
-  /** One object can only keep the context and the stores of one task. */
-  #warnIfShared({ name, processor, stores, children }: RunningNode): void {
-    const { collector, onMistake } = this.#options;
-    const others = (owners.get(processor) ?? []).filter(
-      (task) => task !== this && !task.#runner.isAborted && task.#options.collector === collector,
-    );
-    owners.set(processor, [...others, this]);
-    if (others.length > 0 && stores.size + children.length > 0) onMistake?.(sharingMessage(name), { processor: name });
-  }
-
-  /** Call it when a store of these nodes is written while this task has no record. @throws ProgramError if the record is another task's */
-  #checkWriter(store: string, users: readonly RunningNode[]): void {
-    for (const { name, processor } of users)
-      if (owners.get(processor)?.some((task) => task.#runner.record.metadata !== null) === true)
-        throw new ProgramError(
-          `store ${store} of task ${this.#options.taskId} got a write of another task, because ${sharingMessage(name)}`,
-        );
+    if (!this.isAborted && this.#outOfTurn.push(work) === 1) this.#onProgress();
   }
 
   #link(node: TopologyNode): void {
@@ -350,84 +341,73 @@ export class StreamTask {
   }
 
   #storeContext(name: string): StoreContext {
-    const { applicationId, topology, nodes, collector, partition, cache, openEntries, details } = this.#options;
+    const { applicationId, topology, collector, partition, cache, openEntries, details } = this.#options;
     const changelogTopic = changelogName(topology, applicationId, name);
     const isLogged = topology.stores.get(name)!.logging;
-    const users = nodes.flatMap((node) => (node.kind === 'processor' && node.stores.has(name) ? [this.#nodes.get(node.name)!] : []));
-    const runner = this.#runner;
-    // The async context shows whose code runs only for a concurrent processor. The others may be waiting for another record.
-    const awaitedCalls = (): Call[] => {
-      const calls = users.flatMap((user) => runner.awaitedCall(user) ?? []);
-      const traced = calls.find(({ node }) => node.concurrency > 1);
-      return traced === undefined ? calls : calls.filter(({ taken }) => taken === traced.taken);
-    };
-    const awaited = (): RecordContext | undefined => awaitedCalls()[0]?.context;
-    const writer = (): Unit | null => {
-      if (runner.isInside) return runner.unit;
-      // After an `await`, a write cannot be traced to one of two calls that both wait, only to a unit that contains both.
-      const units = awaitedCalls().map(({ unit }) => unit);
-      for (let outer = units[0] ?? null; outer !== null; outer = outer.parent)
-        if (outer.open > 0 && units.every((unit) => unit?.isIn(outer) === true)) return outer;
-      return null;
-    };
-    const journal = { add: (write: StoreWrite): void => runner.write(write, name, writer(), context.record) };
+    const users = [...this.#nodes.values()].filter(({ stores }) => stores.has(name));
+    const access = new StoreAccess(name, users, this.#runner);
     const send = (record: OutputRecord): undefined => {
       const sent = collector.send(record);
       if (openEntries !== null && sent !== null) this.#logged.set(name, sent);
     };
-    const context: StoreContext = {
-      get journal() {
-        return runner.journal !== null && (!runner.journal.isEmpty || writer() !== null) ? journal : null;
-      },
+    return {
       changelogTopic,
       cache,
+      get journal() {
+        return access.journal;
+      },
+      get record() {
+        return access.record;
+      },
+      set record(record) {
+        access.record = record;
+      },
       onCache: (own) => {
         this.#caches.push({ store: name, cache: own });
         details?.onCache(name, own);
       },
-      get record() {
-        return runner.record === noRecord ? (awaited() ?? noRecord) : runner.record;
+      beforeWrite: (timestamp) => {
+        if (this.#options.failures === null) return;
+        this.#checkTime(name, timestamp ?? access.record.timestamp);
+        access.onWrite();
       },
-      set record(record) {
-        runner.record = !runner.isInside && record === awaited() ? noRecord : record;
-      },
+      onUse: (key, isWrite) => users[0]?.sharedEntries?.onUse(key === null ? null : `${name} ${key}`, isWrite),
       entries: () => openEntries?.(name) ?? new MemoryEntries(),
       log: (key, value, timestamp, headers = []) => {
+        // The stores of an application only show their writes here.
+        if (this.#options.failures !== null) access.onWrite();
         if (!isLogged) return;
         const record = { topic: changelogTopic, partition, key, value, timestamp, headers };
-        if (this.#runner.isAborted) this.#hasLostChanges = true;
+        if (this.isAborted) this.#hasLostChanges = true;
         else if (this.#isOutOfTurn) this.#inNextTurn(() => send(record));
         else send(record);
-        if (runner.record === noRecord) this.#checkWriter(name, users);
+        if (this.#runner.cursor.frame.record === noRecord) this.#processors.checkWriter(name, users);
       },
     };
-    return context;
   }
 
-  /** Returns undefined for an entry that is not a value, such as one of an index. */
-  #readValue(store: string, bytes: Uint8Array): unknown {
-    const { topology, applicationId } = this.#options;
-    try {
-      return now(topology.stores.get(store)!.value!.deserializer.deserialize(changelogName(topology, applicationId, store), bytes));
-    } catch {
-      return undefined;
-    }
+  /** @throws KafkaError if the changelog of the store would reject this time */
+  #checkTime(store: string, timestamp: number): void {
+    const { topology, applicationId, collector } = this.#options;
+    if (topology.stores.get(store)!.logging) collector.checkTime?.(changelogName(topology, applicationId, store), timestamp);
   }
 
   #contextOf(node: RunningNode): TaskContext {
-    const { applicationId, taskId, topology, systemTimeMs, emitIntervalMs, globalStores, warn, onLate, onFailed } = this.#options;
+    const { applicationId, taskId, topology, systemTimeMs, emitIntervalMs, globalStores, warn, onLate, failures } = this.#options;
     const runner = this.#runner;
+    const { cursor, rollback } = runner;
+    const streamTimeMs = (): number => this.#time.of(runner.frameOf(node).taken);
     const { closedMs, stores: own } = this;
     const { stores } = node;
-    const metadata = (): RecordContext['metadata'] => (runner.awaitedCall(node)?.context ?? runner.record).metadata;
+    const metadata = (): RecordContext['metadata'] => runner.frameOf(node).record.metadata;
     const drop = (reason: string): void => warn(`skipped a record: ${reason}`, { taskId, processor: node.name, ...metadata() });
     const change: TaskContext['change'] = (store, preview) => {
-      const { unit } = runner;
-      if (onFailed === null) preview();
-      else runner.write({ preview }, store, store === null && unit?.node === node ? unit.parent : unit);
+      cursor.effects++;
+      if (rollback === null) preview();
+      else rollback.write({ preview }, store);
     };
     const timeOf = (store: string, time: OperatorTime): OperatorTime =>
-      onFailed === null ? time : revertible(time, (preview) => (runner.isInside ? change(store, preview) : void preview()));
+      rollback === null ? time : revertible(time, (preview) => (cursor.isInside ? change(store, preview) : void preview()));
     return {
       applicationId,
       taskId,
@@ -436,22 +416,22 @@ export class StreamTask {
       task: this,
       signal: this.#aborting.signal,
       get recordContext() {
-        return runner.record;
+        return cursor.frame.record;
       },
       set recordContext(context) {
-        runner.record = context;
+        cursor.frame.record = context;
       },
       get recordMetadata() {
         return metadata();
       },
       get streamTimeMs() {
-        return runner.streamTimeOf(node);
+        return streamTimeMs();
       },
       get systemTimeMs() {
         return systemTimeMs();
       },
       forward: (record, child) => {
-        if (runner.isInside || runner.awaitedCall(node) !== null) runner.forward(node, record, child);
+        if (cursor.isInside || runner.awaitedCall(node) !== null) runner.forward(node, record, child);
         else this.#forwardOutside(node, record, child);
       },
       getStateStore<Store>(name: string): Store {
@@ -478,42 +458,39 @@ export class StreamTask {
           taskId,
           processor: node.name,
           metadata: metadata(),
-          streamTimeMs: runner.streamTimeOf(node),
+          streamTimeMs: streamTimeMs(),
         };
+        cursor.effects++;
         runner.deliver(this.#late, late);
       },
       defer: (work) => {
-        if (runner.unit === null) this.#defer(node, work);
-        else if (!this.#deferred.has(work)) runner.write({ apply: () => this.#defer(node, work) });
+        if (cursor.frame.unit === null) this.#defer(node, work);
+        else if (!this.#deferred.has(work)) rollback!.write({ apply: () => this.#defer(node, work) });
       },
       committedTime: (store) => timeOf(store, this.#times.open(store)),
       localTime: (store, ms) => timeOf(store, { ms }),
       change,
-      restoresFromSource: (store) => topology.sourceChangelogs.has(store),
       get isDetached() {
-        return runner.unit?.node === node;
+        return cursor.frame.isDetached || cursor.frame.unit?.state !== 'tentative';
       },
       borrowStore<Store>(name: string): Store {
         stores.add(name);
         return this.getStateStore<Store>(name);
       },
-      canSkip: onFailed !== null,
+      canSkip: failures !== null,
+      checkTime: (store) => this.#checkTime(store, cursor.frame.record.timestamp),
       bytesOf: (store, key, value) => {
-        const [serdes, topic] = [topology.stores.get(store)!, changelogName(topology, applicationId, store)];
+        const serdes = topology.stores.get(store)!;
+        const topic = changelogName(topology, applicationId, store);
         return { key: writeNow(serdes.key!, topic, key), value: value === null ? null : writeNow(serdes.value!, topic, value) };
       },
-      unit: (recordContext, work) => {
-        const before = runner.record;
-        runner.record = recordContext;
-        runner.runUnit(node, work);
-        runner.record = before;
-      },
+      detach: (recordContext, work) => runner.detach(node, recordContext, work),
       keep: (value) => runner.keep(value),
     };
   }
 
   #onStrayRecord(node: RunningNode): void {
-    if (node.hasStrayRecords || this.#runner.isAborted) return;
+    if (node.hasStrayRecords || this.isAborted) return;
     node.hasStrayRecords = true;
     this.#options.onMistake?.(
       'forward() was called after its record was done, so a crash can lose the result: return the promise from process()',
@@ -524,18 +501,13 @@ export class StreamTask {
   /** The record comes from a supplier, from a timer, or from a cache that a query or an async processor has filled. */
   #forwardOutside(node: RunningNode, record: StreamRecord, child: string | undefined): void {
     const runner = this.#runner;
-    const context = runner.record;
+    const context = runner.cursor.frame.record;
     if (context === noRecord && this.#phase !== 'starting') this.#onStrayRecord(node);
-    if (this.#phase !== 'starting' && this.#options.hasTurns !== true) {
-      runner.run(`forward() of ${node.name}`, () => runner.forward(node, record, child));
-      runner.record = context;
-      return;
-    }
-    const kept = new Kept(record);
-    this.#inNextTurn(() => () => {
-      runner.record = context;
-      runner.forward(node, kept.take(), child);
-    });
+    const isAtOnce = this.#phase !== 'starting' && this.#options.hasTurns !== true;
+    const kept = isAtOnce ? record : new Snapshot(record).keep(record);
+    const forward = (): void => runner.run(`forward() of ${node.name}`, () => runner.forward(node, kept, child), context);
+    if (isAtOnce) forward();
+    else this.#inNextTurn(() => forward);
   }
 
   #schedule(node: RunningNode, interval: Duration, type: PunctuationType, punctuator: (timestamp: number) => unknown): Punctuation {
@@ -570,25 +542,16 @@ export class StreamTask {
   }
 
   #sinkProcessor(sink: SinkNode, node: RunningNode): TaskProcessor {
-    const { topology, applicationId, collector, onFailed } = this.#options;
+    const { topology, applicationId, collector, failures } = this.#options;
     const writer = new SinkWriter(sink, {
       nameOnBrokers: (topic) => topicName(topology, applicationId, topic),
       collector,
       retry: this.#retry,
+      keep: (record) => this.#runner.keep(record),
     });
-    const processor = sinkProcessor(node, writer, this.#runner, this.#options);
-    if (onFailed === null || typeof sink.topic !== 'string' || !topology.internalTopics.has(sink.topic)) return processor;
+    const processor = sinkProcessor(node, writer, this.#runner, this.#options, this.#aborting.signal);
+    if (failures === null || typeof sink.topic !== 'string' || !topology.internalTopics.has(sink.topic)) return processor;
     const topic = topicName(topology, applicationId, sink.topic);
     return repartitionSink(this.#contextOf(node), processor, (change) => writeNow(sink.value, topic, change));
   }
-}
-
-/** The name of a topic on the brokers: internal ones begin with the ID of the application. */
-export function topicName(topology: Topology, applicationId: string, topic: string): string {
-  return topology.internalTopics.has(topic) ? `${applicationId}-${topic}` : topic;
-}
-
-export function changelogName(topology: Topology, applicationId: string, store: string): string {
-  const source = topology.sourceChangelogs.get(store);
-  return source === undefined ? `${applicationId}-${store}-changelog` : topicName(topology, applicationId, source);
 }

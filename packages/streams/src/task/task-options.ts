@@ -1,12 +1,12 @@
 /** What a task gets from its runtime, and what its processors get from it. */
 import type { RecordHeader } from '@millrace/protocol';
+import type { FailurePolicy, LateRecordHandler } from '../failures/failed-record.js';
 import type { Processor, ProcessorContext, RecordContext, StoredRecord, StreamRecord } from '../processor.js';
 import type { Entries } from '../state/entries.js';
 import type { RecordCache, StoreCache } from '../state/record-cache.js';
 import type { StateStore, StoreBuilder, StoreContext } from '../state/state-store.js';
 import type { Topology, TopologyNode } from '../topology/topology.js';
 import type { Window } from '../windows.js';
-import type { FailedRecord, LateRecordHandler } from './failed-record.js';
 import type { OperatorTime } from './operator-times.js';
 
 /** A record that a task writes. */
@@ -26,8 +26,10 @@ export interface RecordCollector {
    * returns true to go on without it.
    */
   send(record: OutputRecord, onRefused?: (error: Error) => boolean): PromiseLike<{ readonly offset: number }> | null;
-  /** Refuses a result while its input record can still be rolled back. @throws KafkaError if it is too large, RangeError for an invalid partition */
+  /** Refuses what the broker would reject, while the input record can still be skipped. @throws KafkaError, or RangeError for a partition */
   checkRecord?(record: OutputRecord): void;
+  /** The same for the time of a change to a store. @throws KafkaError */
+  checkTime?(topic: string, timestamp: number): void;
   /** For partitioners. */
   partitionCount(topic: string): number | Promise<number>;
 }
@@ -71,8 +73,8 @@ export interface TaskOptions {
   readonly stepsAtOnce?: number;
   /** Whether the collector may only be used in the task's turns, because there can be a commit or no transaction in between. */
   readonly hasTurns?: boolean;
-  /** Returns true to skip a record that cannot be processed. Null: the first failure ends the task. */
-  readonly onFailed: ((failed: FailedRecord) => boolean) | null;
+  /** Null: the first failure ends the task. */
+  readonly failures: FailurePolicy | null;
   readonly onLate?: LateRecordHandler | undefined;
   /** Counts a record that went to `onLate`. */
   readonly onDropped?: () => void;
@@ -106,23 +108,20 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   borrowStore<Store>(name: string): Store;
   /** Whether the task goes on after a failure. */
   readonly canSkip: boolean;
-  /** Whether the current unit of work has begun at this node, so that a failure rolls nothing back before it. */
+  /** Whether a failure of the current call rolls nothing back. */
   readonly isDetached: boolean;
-  /** Whether the store is restored from an input topic, which also has the records that were skipped. */
-  restoresFromSource(store: string): boolean;
-  /**
-   * Changes state outside of the stores, under the lock of `store`. Without a store, it outlasts the failure of a detached node.
-   * `change` returns its undo, and can be called again after that.
-   */
+  /** Changes state outside of the stores, under the lock of `store`. `change` returns its undo, and can be called again after that. */
   change(store: string | null, change: () => () => void): void;
   /** As `committedTime`, but it is only rolled back, and not committed. */
   localTime(store: string, ms: number): OperatorTime;
+  /** @throws KafkaError if the changelog of the store would reject the time of the current record */
+  checkTime(store: string): void;
   /** Writes a key and a value with the serdes of a store. @throws what `put` would throw */
   bytesOf(store: string, key: unknown, value: unknown): ReturnType<StoredRecord['bytes']>;
-  /** Runs a part of the work as a unit of its own, which can be skipped alone. A failure is charged to the record of `recordContext`. */
-  unit(recordContext: RecordContext, work: () => void): void;
-  /** Returns a function that gives the value without the changes that earlier nodes make when their `forward` has returned. */
-  keep<T>(value: T): () => T;
+  /** Runs a part of the work in which a failure skips only its call. It is charged to the record of `recordContext`. */
+  detach(recordContext: RecordContext, work: () => void): void;
+  /** Returns a value that can wait, although a processor or an aggregate before this node goes on changing its objects. */
+  keep<T>(value: T): T;
   /** The same object for all processors of a task. */
   readonly task: object;
 }
@@ -132,6 +131,8 @@ export interface TaskProcessor<K = unknown, V = unknown> extends Processor<K, V>
   readonly usesContinuations?: boolean;
   /** Its function is declared `async`. */
   readonly callsAsyncFunction?: boolean;
-  /** Its writes and those before it must stay if a later node fails, so each child gets a unit of work of its own. */
+  /** Its writes and those before it must stay if a later node fails, so all work after it is detached. */
   readonly keepsWrites?: boolean;
+  /** The application's function can go on changing the objects that it forwards. */
+  readonly reusesValues?: boolean;
 }

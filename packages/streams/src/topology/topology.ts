@@ -71,6 +71,8 @@ export interface ProcessorNode {
   readonly supplier: ProcessorSupplier;
   /** How many records of a task it may work on at once. Default 1. */
   readonly concurrency?: number;
+  /** Whether it forwards values of earlier records. Undefined if it has not declared that. */
+  readonly buffers?: boolean;
 }
 
 export interface SinkNode {
@@ -174,6 +176,15 @@ export class Topology {
     const node = this.nodes.get(processor);
     if (node?.kind !== 'processor') throw new TopologyError(`Processor ${processor} is not added yet.`);
     this.nodes.set(processor, { ...node, concurrency: checkedNumber(`${processor}: concurrency`, concurrency, 1) });
+    return this;
+  }
+
+  /** Declares whether a processor forwards values of earlier records. If it does, a record that has reached it is never rolled back. */
+  setBuffers(processor: string, buffers: boolean): this {
+    const node = this.nodes.get(processor);
+    if (node?.kind !== 'processor') throw new TopologyError(`Processor ${processor} is not added yet.`);
+    if (typeof buffers !== 'boolean') throw new TypeError(`${processor}: buffers=${valueText(buffers)}: expected true or false`);
+    this.nodes.set(processor, { ...node, buffers });
     return this;
   }
 

@@ -1,17 +1,23 @@
 /** Runs the tasks of a topology as an application with exactly-once does, on topics in memory. The test decides when promises settle. */
 import type { Random } from '@millrace/platform';
-import type { FailedRecord, StateStore, Subtopology, Topology } from '../../src/index.js';
+import type { StateStore, Subtopology, Topology } from '../../src/index.js';
 import { encodeOffsetMetadata, readOffsetMetadata } from '../../src/runtime/offset-metadata.js';
 import type { StateDirectory, TaskState } from '../../src/state/disk-state.js';
 import { RecordCache } from '../../src/state/record-cache.js';
+import type { FailurePolicy } from '../../src/failures/failed-record.js';
 import type { RawRecord } from '../../src/task/record-queues.js';
 import { changelogName, StreamTask, topicName, type TaskOptions } from '../../src/task/stream-task.js';
 
 export type Sent = Omit<RawRecord, 'partition' | 'offset'>;
 
+/** A call that fails with this is retried. */
+export class Outage extends Error {}
+
 export interface Settings {
   readonly cacheMaxBytes: number;
   readonly skips: boolean;
+  /** False for an application that skips without a dead-letter topic. */
+  readonly rollsBack?: boolean;
   readonly directory?: StateDirectory | undefined;
   readonly task?: Partial<TaskOptions>;
 }
@@ -25,7 +31,7 @@ interface Running {
 export class Application {
   readonly topics = new Map<string, RawRecord[]>();
   readonly failures: string[] = [];
-  /** The records whose dead letter has their bytes, as `topic offset`. */
+  /** The records whose dead letter can be replayed, as `topic offset`. */
   readonly replayable = new Set<string>();
   readonly #random: Random;
   readonly #delayed: (() => void)[] = [];
@@ -97,7 +103,7 @@ export class Application {
       openEntries: state === null ? null : (store) => state.entries(store),
       systemTimeMs: () => 0,
       emitIntervalMs: 0,
-      onFailed: settings.skips ? this.#onFailed : null,
+      failures: settings.skips ? this.#policy(settings) : null,
       warn: () => {},
       ...settings.task,
     });
@@ -134,11 +140,17 @@ export class Application {
     }
   }
 
-  readonly #onFailed = ({ processor, topic, offset, value }: FailedRecord): boolean => {
-    this.failures.push(`${processor} ${topic} ${offset}`);
-    if (value !== null) this.replayable.add(`${topic} ${offset}`);
-    return true;
-  };
+  #policy({ rollsBack = true }: Settings): FailurePolicy {
+    return {
+      rollsBack,
+      decide: ({ error }) => (error instanceof Outage ? 'retry' : 'continue'),
+      backOff: this.delay,
+      onSkipped: ({ processor, topic, offset, isReplayable }) => {
+        this.failures.push(`${processor} ${topic} ${offset}`);
+        if (isReplayable) this.replayable.add(`${topic} ${offset}`);
+      },
+    };
+  }
 
   #changelog(store: string): RawRecord[] {
     return this.#log(changelogName(this.#topology, 'app', store));

@@ -23,6 +23,7 @@ interface Run extends Settings {
   /** A commit follows each list. */
   readonly input: readonly Sent[][];
   readonly isAsync?: boolean;
+  readonly hasOutages?: boolean;
   readonly restarts?: boolean;
   readonly isOnDisk?: boolean;
 }
@@ -50,6 +51,7 @@ export async function compareRuns(seed: number): Promise<Comparison> {
     input: committed(program.input, random),
     cacheMaxBytes: pick(random, [0, 0, NEVER_FULL]),
     skips: fails,
+    rollsBack: !fails || random.below(3) > 0,
     task,
   };
   const expected = await run(plain, random);
@@ -76,7 +78,7 @@ export async function compareRuns(seed: number): Promise<Comparison> {
 
   const sliced = { ...task, stepsAtOnce: pick(random, [0, 1, 32]) };
   const skips = fails || random.below(2) === 0;
-  await check('async', { isAsync: true, skips, task: sliced }, everything);
+  await check('async', { isAsync: true, skips, hasOutages: skips && random.below(2) === 0, task: sliced }, everything);
   // When a search for closed windows is due depends on the clock, which a restart changes.
   const unthrottled = task.emitIntervalMs === 0 ? expected : await run({ ...plain, task: {} }, random);
   const isOnDisk = seed % SEEDS_PER_DISK === 0;
@@ -148,9 +150,12 @@ export async function compareRuns(seed: number): Promise<Comparison> {
   return { differences, records: results(expected).length };
 }
 
-async function run({ build, input, isAsync, restarts, isOnDisk, ...settings }: Run, random: Random): Promise<Application> {
+async function run(
+  { build, input, isAsync, hasOutages = false, restarts, isOnDisk, ...settings }: Run,
+  random: Random,
+): Promise<Application> {
   const application = new Application(random);
-  const style = isAsync === true ? { async: { random, delay: application.delay } } : {};
+  const style = isAsync === true ? { async: { random, delay: application.delay }, hasOutages } : {};
   const path = isOnDisk === true ? mkdtempSync(join(tmpdir(), 'millrace-invariance-')) : null;
   const directory = path === null ? undefined : await StateDirectory.open(path, nodePlatform());
   let retention: number | undefined;

@@ -2,6 +2,7 @@
 import type { Random } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
 import * as streams from '../../src/index.js';
+import { Outage } from './application.js';
 
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
 type Loose = any;
@@ -19,6 +20,8 @@ export interface Style {
   readonly retention?: number | undefined;
   /** Functions of streams also fail for some ordinary values. */
   readonly fails?: boolean;
+  /** Async functions of streams sometimes fail once, and must be retried. */
+  readonly hasOutages?: boolean;
   /** Only those fail whose input does not depend on the cache. */
   readonly failsBeforeCaches?: boolean;
 }
@@ -74,6 +77,7 @@ export class RandomTopology {
       branches: multiplying(() => this.#branches(flow)),
       processor: () => this.#processor(flow),
       'async processor': () => this.#processor(this.#stateless(flow)),
+      'entries by value': () => this.#stateless(this.#entriesByValue(flow)),
       windows: multiplying(() => this.#windows(flow)),
       'join of streams': multiplying(() => this.#joinStreams(flow)),
       table: () => this.#changes(this.#afterTable(this.#table(flow))),
@@ -158,6 +162,22 @@ export class RandomTopology {
     const it = flow.it.processValues(supplier, { ...concurrent, stores: [name] });
     // The stream time comes from all inputs of a task, also from those that a later operator adds.
     return readsTime || punctuates ? { it, withCache: 'nothing', seesStored: true } : { ...flow, it };
+  }
+
+  /** A synchronous processor that writes entries of its record's key, and one for all keys from its first call on, or never. */
+  #entriesByValue(flow: Flow): Flow {
+    const name = this.#name('own');
+    const hasTotal = this.#pick([true, false]);
+    this.#builder.addStateStore(streams.keyValueStore({ name, key: streams.text(), value: serde(['serializers']) }));
+    const supplier = (context: Loose) => ({
+      process(record: Loose) {
+        const own = context.getStateStore(name);
+        const entry = hasTotal ? 'total' : `${record.key} ${record.value.n % 2}`;
+        own.put(entry, mix(record.value, own.get(entry)));
+        context.forward({ ...record, value: own.get(entry) });
+      },
+    });
+    return { ...flow, it: flow.it.processValues(supplier, { stores: [name], buffers: this.#pick([false, undefined]) }) };
   }
 
   #windows(flow: Flow): Flow {
@@ -276,10 +296,14 @@ export class RandomTopology {
   }
 
   /** The function and the options of its operator. */
-  #maybeAsync(call: (...all: Loose[]) => unknown): [Loose, { concurrency?: number }] {
-    const { async } = this.#style;
-    if (async === undefined || async.random.below(3) === 0) return [call, {}];
+  #maybeAsync(given: (...all: Loose[]) => unknown): [Loose, { concurrency?: number }] {
+    const { async, hasOutages } = this.#style;
+    if (async === undefined || async.random.below(3) === 0) return [given, {}];
     const { random, delay } = async;
+    const call = (...all: unknown[]) => {
+      if (hasOutages === true && random.below(5) === 0) throw new Outage();
+      return given(...all);
+    };
     const forms = [
       async (...all: unknown[]) => delay().then(() => call(...all)),
       (...all: unknown[]) => {
@@ -293,7 +317,8 @@ export class RandomTopology {
   /** A processor can return a second half of its work. An async one waits before either half. */
   #supplier(open: (context: Loose) => (record: Loose) => (() => void) | void): [Loose, object] {
     const { async } = this.#style;
-    const [form, options] = this.#maybeAsync(open);
+    const [form, concurrent] = this.#maybeAsync(open);
+    const options = { ...concurrent, buffers: this.#pick([false, undefined]) };
     const supplier = (context: unknown) => {
       const begin = open(context);
       if (async === undefined || form === open) return { process: (record: unknown) => void begin(record)?.() };

@@ -67,7 +67,7 @@ export function withTraps(topology: Topology, random: Random, { async }: Style):
       if (node.topics.some((topic) => topics.includes(topic))) lastParents.push(node.name);
     } else if (random.below(5) > 0 && (node.kind !== 'sink' || typeof node.topic === 'string')) continue;
     else if (node.kind === 'sink') {
-      const serialize = (topic: string, value: unknown, headers: Loose) => {
+      const serialize = (topic: string, value: unknown, headers: Loose = []) => {
         refuse(headers);
         return node.value.serializer.serialize(topic, value, headers);
       };

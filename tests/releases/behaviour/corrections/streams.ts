@@ -1,11 +1,6 @@
-/** The deliberate differences between today's Streams and that of earlier releases, and the known bugs. */
+/** The deliberate differences between today's Streams and that of earlier releases. */
 import type { Correction } from '../comparison.js';
 import { type StreamsProgram, type StreamsResult, withPlainFunctions } from '../streams-programs.js';
-
-/** Only these steps meet the bug of 0.4 with shared objects. The others stay async, because that decides the order in which failures are reported. */
-function withoutPrivateCopies(program: StreamsProgram): StreamsProgram {
-  return { ...program, steps: program.steps.map((step) => (step.operator.startsWith('shared') ? { ...step, concurrency: null } : step)) };
-}
 
 export const corrections: Correction<StreamsProgram, StreamsResult>[] = [
   {
@@ -15,27 +10,41 @@ export const corrections: Correction<StreamsProgram, StreamsResult>[] = [
     expected: (program, _earlier, run) => run('0.3', withPlainFunctions(program)),
   },
   {
-    why: 'A replayed dead letter was counted twice, because its record had left writes and results. It is rolled back as in 0.4, but not in a table.',
+    why: 'An async function got a private copy of a shared object. It gets the object itself.',
+    releases: ['0.4'],
+    covers: ({ steps }) => steps.some(({ operator, concurrency }) => operator.startsWith('shared') && concurrency !== null),
+    expected: (program, _earlier, run) => run('0.4', { ...program, hasPrivateAccounts: true }),
+  },
+  {
+    why: 'A replayed dead letter was counted twice, because its record had left writes and results. It is rolled back as in 0.4.',
     releases: ['0.3'],
     covers: ({ skipping }, { failures }) => skipping === 'deadLetterTopic' && failures.length > 0,
-    expected: async (program, { rows }, run) => ({ ...(await run('0.4', withoutPrivateCopies(program))), rows }),
+    expected: (program, _earlier, run) => run('0.4', { ...program, hasPrivateAccounts: true }),
   },
   {
-    why: 'Known bug: an async function gets a private copy of a shared object.',
-    releases: ['0.3'],
-    covers: ({ steps }) => steps.some(({ operator, concurrency }) => operator.startsWith('shared') && concurrency !== null),
-    expected: (program, _earlier, run) => run('0.4', program),
-  },
-  {
-    why: 'Known bug: without a dead letter, one failing call drops the other results of its record.',
-    releases: ['0.3'],
+    why: 'Without a dead letter, one failing call dropped the other results of its record. It fails alone, as in 0.3.',
+    releases: ['0.4'],
     covers: ({ skipping }, { failures }) => skipping === 'onFailedRecord' && failures.length > 0,
-    expected: async (program, { rows }, run) => ({ ...(await run('0.4', withoutPrivateCopies(program))), rows }),
+    expected: (program, _earlier, run) => run('0.3', withPlainFunctions(program)),
   },
   {
-    why: "Known bug: a reader's failure undoes an update or a tombstone of a table.",
-    releases: ['0.3'],
-    covers: ({ hasCache }, { failures }) => !hasCache && failures.some(({ topic }) => topic === 'rows'),
-    expected: (program, _earlier, run) => run('0.4', program),
+    why:
+      'After a table, a cache or a pair of a join, 0.4 rolled back work that no replay brings back, 0.3 lost the other pairs, and both ' +
+      'charged a change from a cache to an input record. Only the failing call is skipped, and it is charged to the row.',
+    releases: ['0.3', '0.4'],
+    covers: ({ skipping, steps }, { failures }) =>
+      skipping !== 'none' &&
+      failures.length > 0 &&
+      steps.some(({ operator }) => /^(toStream|joinStreams|joinTables|.*Count)$/.test(operator)),
+    expected: (program, _earlier, run) => run('0.4', { ...withPlainFunctions(program), callsFailAlone: true }),
+  },
+  {
+    why: 'A dead letter did not say whether it can be replayed.',
+    releases: ['0.3', '0.4'],
+    covers: (_program, { deadLetters }) => deadLetters.length > 0,
+    expected: (_program, earlier) => {
+      for (const { headers } of earlier.deadLetters) headers.push('replayable');
+      return earlier;
+    },
   },
 ];

@@ -3,6 +3,7 @@ import { isRetriableFailure } from '@millrace/network-client';
 import type { RecordHeader } from '@millrace/protocol';
 import { SerdeError } from '@millrace/serialization';
 import type { RecordMetadata, StreamRecord } from '../processor.js';
+import { unreadableChangelogOf } from '../state/stored-bytes.js';
 import { ProgramError } from '../streams-error.js';
 import type { Window } from '../windows.js';
 
@@ -13,20 +14,47 @@ export interface FailedRecord {
   readonly taskId: string;
   /** Null if the record could not be read. */
   readonly processor: string | null;
-  /** Where the record was read. Null in a punctuator, and for a record from the store of a window or of a join of streams. */
+  /** Where the record was read. Null for a row from a store, and for a result of a punctuator or of a processor that buffers. */
   readonly topic: string | null;
   readonly partition: number;
   readonly offset: number;
   readonly timestamp: number;
   readonly headers: readonly RecordHeader[];
-  /** As they were read, or as the store of a window or of a join of streams has them. Null for anything else that was held back. */
+  /** As they were read, or as their store has them. A result of a punctuator or of a processor that buffers is written as JSON. */
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
+}
+
+/** The record to which a failure is charged. */
+export type Origin = Omit<FailedRecord, 'phase' | 'error' | 'processor'>;
+
+export interface FailedAttempt extends FailedRecord {
+  /** How often this call has failed since its task started. */
+  readonly attempts: number;
+  /** False if the call has written to a store or has forwarded a result. Then 'retry' stops the application. */
+  readonly canRetry: boolean;
+}
+
+export interface SkippedRecord extends FailedRecord {
+  /** Whether it was rolled back whole, so that it can be written to its topic again. */
+  readonly isReplayable: boolean;
 }
 
 /** 'continue' skips the record. 'fail' stops the application. */
 export type FailedRecordResponse = 'continue' | 'fail';
 export type FailedRecordHandler = (failed: FailedRecord) => FailedRecordResponse;
+/** 'retry' repeats the call after a backoff. As a method, it can also be tested with a plain `FailedRecord`. */
+export type FailedAttemptHandler = { handle(failed: FailedAttempt): FailedRecordResponse | 'retry' }['handle'];
+
+/** What an application does about its failed records. */
+export interface FailurePolicy {
+  /** Whether input records are rolled back, because their dead letters can be replayed. */
+  readonly rollsBack: boolean;
+  readonly decide: FailedAttemptHandler;
+  readonly onSkipped: (skipped: SkippedRecord) => void;
+  /** Resolves when it is time for the next attempt, or after the abort. */
+  readonly backOff: (error: Error, attempts: number, signal: AbortSignal) => Promise<void>;
+}
 
 /** A record that came after its window had closed. With overlapping windows, it can still be in others. */
 export interface LateRecord extends StreamRecord {
@@ -92,6 +120,7 @@ export function isPassing(error: unknown): boolean {
 
 /** False for errors that any record would get. Skipping them would lose good records. */
 export function isSkippable(error: unknown): boolean {
+  if (unreadableChangelogOf(error) !== undefined) return false;
   if (error instanceof SerdeError) return error.isBadRecord;
   return !(error instanceof ProgramError || error instanceof ClusterFailure);
 }

@@ -4,9 +4,10 @@
  */
 import type { RecordContext } from '../processor.js';
 import type { StoreWrite } from '../state/state-store.js';
-import { isEarlier, type Position } from './pending-calls.js';
-import type { RunningNode } from './running-node.js';
-import type { Unit } from './unit-of-work.js';
+import type { Cursor } from '../task/frame.js';
+import { isEarlier, type Position } from '../task/pending-calls.js';
+import type { RunningNode } from '../task/running-node.js';
+import { allKeys, type Unit } from './unit-of-work.js';
 
 /** From this size on, the task takes no further record. */
 const FULL_BYTES = 8 * 1024 * 1024;
@@ -30,7 +31,7 @@ interface Entry {
 }
 
 export class WriteJournal {
-  readonly #scope: { record: RecordContext };
+  readonly #cursor: Cursor;
   /** Null stands for an entry that was applied or rolled back. The one at `#next` is never null. */
   readonly #entries: (Entry | null)[] = [];
   /** The units that have written to a store and have not ended. */
@@ -40,9 +41,8 @@ export class WriteJournal {
   #bytes = 0;
   #isApplying = false;
 
-  /** Stores read the current record from `scope`. */
-  constructor(scope: { record: RecordContext }) {
-    this.#scope = scope;
+  constructor(cursor: Cursor) {
+    this.#cursor = cursor;
   }
 
   /** The number of entries that were ever added. */
@@ -73,7 +73,7 @@ export class WriteJournal {
     this.#entries.push({ write, unit, record, bytes, undo });
     this.#bytes += bytes;
     if (unit === null || store === null) return;
-    if (unit.canRollBack) unit.call?.writes.push([store, write]);
+    if (unit.state === 'tentative') unit.observer?.onWrite(store, write);
     unit.onWritten(store);
     this.#writers.add(unit);
   }
@@ -88,8 +88,14 @@ export class WriteJournal {
   end(unit: Unit): void {
     const hasWritten = this.#writers.size > 0 && this.#writers.delete(unit);
     if (unit.isDiscarded) return this.#rollBack(unit);
-    const heir = hasWritten ? unit.handOverLocks() : null;
-    if (heir !== null) this.#writers.add(heir);
+    if (!hasWritten || unit.parent === null) return;
+    unit.handOverLocks(unit.parent);
+    this.#writers.add(unit.parent);
+  }
+
+  /** The units whose writes to the store can still be rolled back. */
+  writersOf(store: string): Unit[] {
+    return [...this.#writers].filter((unit) => unit.locks(store, allKeys));
   }
 
   /** Applies the oldest entries, as far as their units have succeeded. */
@@ -102,7 +108,7 @@ export class WriteJournal {
     while (this.mustShrink) {
       const oldest = this.#entries[this.#next]!;
       if (oldest.unit?.hasFailed === true) return;
-      oldest.unit?.keep();
+      oldest.unit?.keep('overflowed');
       this.#applyOldest();
     }
   }
@@ -111,18 +117,18 @@ export class WriteJournal {
     const { write, record } = this.#entries[this.#next]!;
     this.#remove(this.#next);
     this.#advance();
-    const before = this.#scope.record;
-    this.#scope.record = record;
+    const before = this.#cursor.frame.record;
+    this.#cursor.frame.record = record;
     this.#isApplying = true;
     write.apply?.();
     this.#isApplying = false;
-    this.#scope.record = before;
+    this.#cursor.frame.record = before;
   }
 
   /** Later writes of other units are undone too, and then repeated, because each remembers what it has replaced. */
   #rollBack({ firstEntry }: Unit): void {
     const entries = this.#entries;
-    const before = this.#scope.record;
+    const before = this.#cursor.frame.record;
     let first = Math.max(this.#next, firstEntry - this.#removed);
     while (first < entries.length && entries[first]?.unit?.isDiscarded !== true) first++;
     for (let at = entries.length - 1; at >= first; at--) entries[at]?.undo?.();
@@ -131,11 +137,11 @@ export class WriteJournal {
       if (entry?.write.sink !== undefined && entry.unit?.isDiscarded === true && entry.unit.spares(entry.write.sink)) entry.unit = null;
       if (entry?.unit?.isDiscarded === true) this.#remove(at);
       else if (entry) {
-        this.#scope.record = entry.record;
+        this.#cursor.frame.record = entry.record;
         entry.undo = entry.write.preview?.();
       }
     }
-    this.#scope.record = before;
+    this.#cursor.frame.record = before;
     this.#advance();
   }
 

@@ -1,5 +1,7 @@
 /** Serialized records that a task keeps in memory. */
-import type { OutputRecord } from './task-options.js';
+import { inspect } from 'node:util';
+import { keyText } from '../state/state-store.js';
+import type { OutputRecord } from '../task/task-options.js';
 
 type Serialized = Pick<OutputRecord, 'key' | 'value' | 'headers'>;
 
@@ -19,4 +21,14 @@ export function sizeOf({ key, value, headers }: Serialized): number {
     (sum, header) => sum + (header.key?.length ?? 0) + (header.value?.length ?? 0),
     (key?.length ?? 0) + (value?.length ?? 0),
   );
+}
+
+/** JSON comes first, because the value returns from a store, which leaves out the same things. */
+export function textOf(value: unknown): string {
+  if (value instanceof Uint8Array) return keyText(value);
+  try {
+    return JSON.stringify(value) ?? '';
+  } catch {
+    return inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
+  }
 }

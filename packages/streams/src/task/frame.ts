@@ -1,0 +1,111 @@
+/** Where a task is in its work. A call that must wait keeps its frame, and continues in it. */
+import { errorOf, isPassing, type Origin } from '../failures/failed-record.js';
+import type { Unit } from '../failures/unit-of-work.js';
+import type { RecordContext } from '../processor.js';
+import { unreadableChangelogOf } from '../state/stored-bytes.js';
+import { StreamsError, TasksLost } from '../streams-error.js';
+import type { Call, Position } from './pending-calls.js';
+import type { Snapshot } from './snapshot.js';
+import type { TakenRecord } from './stream-time.js';
+
+export const noRecord: RecordContext = { timestamp: -1, headers: [], metadata: null };
+
+export interface Frame {
+  record: RecordContext;
+  /** Null for work without an input record, such as that of a punctuator. */
+  readonly taken: TakenRecord | null;
+  readonly position: Position;
+  /** Null if the writes are never rolled back. */
+  readonly unit: Unit | null;
+  /** Whether a failure skips only its call. The writes still belong to `unit`. */
+  readonly isDetached: boolean;
+  /** What a processor or an aggregate has forwarded without a copy, and may change when its `forward` returns. */
+  readonly lent: Snapshot | null;
+  /** The call that runs now, if its results must wait for their turn. */
+  readonly gathering: Call | null;
+  /** 'never': a processor forwards to nodes that share its stores, and has waited for their locks. 'always': another call is interrupted. */
+  readonly waits: 'if locked' | 'never' | 'always';
+}
+
+/** The current frame of a task. */
+export class Cursor {
+  frame: Frame;
+  /** Counts forwards and writes. A call can only be retried if it has not changed this number. */
+  effects = 0;
+  /** An error that stops the task, and that the runtime has not got yet. A processor could catch it on its way. */
+  fatal: Error | null = null;
+  readonly #taskId: string;
+  readonly #root: Position = [0];
+  readonly #outside: Frame;
+
+  constructor(taskId: string) {
+    this.#taskId = taskId;
+    this.#outside = this.newFrame(noRecord);
+    this.frame = this.#outside;
+  }
+
+  /** False while a processor runs after an `await`, or in a timer of its own. */
+  get isInside(): boolean {
+    return this.frame !== this.#outside;
+  }
+
+  /** Returns a frame that comes after all earlier work of the task. */
+  newFrame(record: RecordContext, taken: TakenRecord | null = null): Frame {
+    return { record, taken, position: this.#root, unit: null, isDetached: false, lent: null, gathering: null, waits: 'if locked' };
+  }
+
+  within<T>(frame: Frame, work: () => T): T {
+    const outer = this.frame;
+    this.frame = frame;
+    try {
+      return work();
+    } finally {
+      this.frame = outer;
+    }
+  }
+
+  /** As `within`, for work that the runtime or a promise starts. `place` names it in errors. @throws StreamsError */
+  enter<T>(frame: Frame, work: () => T, place?: string): T {
+    const { metadata } = frame.record;
+    try {
+      return this.within(frame, work);
+    } catch (error) {
+      this.fatal = null;
+      throw this.taskError(place ?? placeOf(metadata), error);
+    }
+  }
+
+  /** Returns the error with which the task stops. After a passing failure, the tasks begin again from their last commit. */
+  taskError(place: string, error: unknown): StreamsError {
+    if (isTaskError(error)) return error;
+    const cause = errorOf(error);
+    const changelog = unreadableChangelogOf(cause);
+    const hint =
+      changelog === undefined ? '' : ` (the state in ${changelog} cannot be read: use the serde that wrote it, or rename the store)`;
+    const message = `task ${this.#taskId}, ${place}: ${cause.message}${hint}`;
+    const failure = isPassing(cause) ? new TasksLost(message, { cause }) : new StreamsError(message, { cause });
+    taskErrors.add(failure);
+    return failure;
+  }
+
+  /** Stops the task, also if a processor catches the error that this returns. */
+  stop(place: string, error: unknown): Error {
+    this.frame.unit?.stop();
+    this.fatal ??= this.taskError(place, error);
+    return this.fatal;
+  }
+}
+
+const taskErrors = new WeakSet<object>();
+
+/** Whether the error has its place already, and is on its way through the calls that have led to it. */
+export function isTaskError(error: unknown): error is StreamsError {
+  return taskErrors.has(error as object);
+}
+
+export function placeOf(place: Pick<Origin, 'topic' | 'partition' | 'offset'> | null): string {
+  if (place === null) return 'punctuator';
+  return place.topic === null
+    ? 'punctuator or stored record'
+    : `topic ${place.topic}, partition ${place.partition}, offset ${place.offset}`;
+}

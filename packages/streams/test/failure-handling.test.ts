@@ -1,0 +1,151 @@
+/** What `onFailedRecord` gets, and what a dead letter contains. */
+import { describe, expect, test } from 'vitest';
+import {
+  json,
+  keyValueStore,
+  SessionWindows,
+  StreamsBuilder,
+  Suppressed,
+  text,
+  TimeWindows,
+  TopologyTestDriver,
+  type FailedAttempt,
+  type TestDriverOptions,
+} from '../src/index.js';
+import { runTask } from './run-task.js';
+
+// oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
+type Loose = any;
+
+function build(program: (builder: Loose) => unknown) {
+  const builder = new StreamsBuilder().addStateStore(keyValueStore({ name: 'own', key: text(), value: json() }));
+  program(builder);
+  return builder.build();
+}
+
+function fail(): never {
+  throw new Error('it has failed');
+}
+
+async function drive(program: (builder: Loose) => unknown, options: TestDriverOptions, headers: Loose[] = []) {
+  const driver = new TopologyTestDriver(build(program), options);
+  await driver.createInputTopic('in').pipeInput('k', 'v', 5, headers);
+  return driver;
+}
+
+describe("'retry'", () => {
+  const failingTwice = () => {
+    let calls = 0;
+    return (value: unknown) => (calls++ < 2 ? fail() : value);
+  };
+  const flakySerde = (part: 'serializer' | 'deserializer', flaky: Loose) => {
+    const { serializer, deserializer } = json();
+    const serialize = (topic: string, value: unknown) => serializer.serialize(topic, part === 'serializer' ? flaky(value) : value);
+    const deserialize = (topic: string, bytes: Loose) => deserializer.deserialize(topic, part === 'deserializer' ? flaky(bytes) : bytes);
+    return { value: { serializer: { serialize }, deserializer: { deserialize } } };
+  };
+  const lookingUp = (flaky: Loose) => (context: Loose) => ({
+    async process(record: Loose) {
+      context.getStateStore('own').put(record.key, await flaky(record.value));
+      context.forward(record);
+    },
+  });
+  const first = (flaky: Loose) => (_key: string, value: string) => flaky(value);
+
+  describe.each([undefined, 'dead'])('with deadLetterTopic=%s', (deadLetterTopic) => {
+    test.each<[string, (builder: Loose, flaky: Loose) => Loose]>([
+      ['a deserializer', (b, flaky) => b.stream('in', flakySerde('deserializer', flaky)).to('out')],
+      ['a serializer', (b, flaky) => b.stream('in').to('out', flakySerde('serializer', flaky))],
+      [
+        'a processor',
+        (b, flaky) =>
+          b
+            .stream('in')
+            .process(lookingUp(flaky), { stores: ['own'] })
+            .to('out'),
+      ],
+      ['an aggregator', (b, flaky) => b.stream('in').groupByKey().aggregate(String, first(flaky)).toStream().to('out')],
+    ])('repeats %s, and counts its attempts', async (_name, program) => {
+      const seen: string[] = [];
+      const onFailedRecord = ({ attempts, canRetry, offset }: FailedAttempt) => {
+        seen.push(`${offset} ${attempts} ${canRetry}`);
+        return 'retry' as const;
+      };
+      const driver = await drive((b) => program(b, failingTwice()), { onFailedRecord, deadLetterTopic });
+      expect([driver.createOutputTopic('out').readKeyValues(), seen]).toEqual([[['k', 'v']], ['0 1 true', '0 2 true']]);
+    });
+
+    test.each<[string, (context: Loose, record: Loose) => void]>([
+      ['written', (context) => context.getStateStore('own').put('k', 1)],
+      ['forwarded', (context, record) => context.forward(record)],
+    ])('stops the application if the processor has %s something', async (_name, effect) => {
+      for (const waits of [false, true]) {
+        const failing = (context: Loose) => ({
+          async process(record: Loose) {
+            if (waits) await Promise.resolve();
+            effect(context, record);
+            fail();
+          },
+        });
+        const driven = drive((b) => b.stream('in').process(failing, { stores: ['own'] }), {
+          onFailedRecord: () => 'retry',
+          deadLetterTopic,
+        });
+        await expect(driven).rejects.toThrow(/cannot be called again.*it has failed/);
+      }
+    });
+  });
+});
+
+describe('a dead letter', () => {
+  const lettersOf = (driver: TopologyTestDriver) =>
+    driver
+      .createOutputTopic('dead')
+      .readRecords()
+      .map(({ key, value, headers }) => {
+        const texts = (name: string) =>
+          headers.filter((header) => header.key === `__streams.errors.${name}`).map((header) => String(header.value));
+        return `${key}=${String(value)} at ${texts('offset').join()}, replayable: ${texts('replayable').join()}`;
+      });
+  const latest = (grouped: Loose) => grouped.aggregate(String, (_key: string, value: string) => `${value}!`);
+  const groups = (b: Loose) => b.stream('in').groupByKey();
+  const shout = (_key: string, value: string) => `${value}!`;
+  const ticking = (context: Loose) => {
+    context.schedule(1, 'stream-time', () => context.forward({ key: 'k', value: 'v!' }));
+    return { process() {} };
+  };
+
+  test.each<[string, (builder: Loose) => Loose]>([
+    ['a cached table', (b) => latest(groups(b)).toStream()],
+    ['cached windows', (b) => latest(groups(b).windowedBy(TimeWindows.ofSize(9))).toStream()],
+    ['cached sessions', (b) => groups(b).windowedBy(SessionWindows.ofInactivityGap(9)).aggregate(String, shout, shout).toStream()],
+    ['suppress', (b) => latest(groups(b)).suppress(Suppressed.untilTimeLimit(0)).toStream()],
+    ['a punctuator', (b) => b.stream('in').process(ticking)],
+  ])('has the row after %s', async (_name, program) => {
+    const driver = await drive((b) => program(b).foreach(fail), { deadLetterTopic: 'dead' });
+    expect(lettersOf(driver)).toEqual(['k=v! at -1, replayable: false']);
+  });
+
+  test('says only once whether it can be replayed', async () => {
+    const stale = [{ key: '__streams.errors.replayable', value: Buffer.from('false') }];
+    const driver = await drive((b) => b.stream('in').foreach(fail), { deadLetterTopic: 'dead' }, stale);
+    expect(lettersOf(driver)).toEqual(['k=v at 0, replayable: true']);
+  });
+});
+
+test('a mapper whose object waits twice gets one warning', () => {
+  const reused = { n: 0 };
+  const warnings: string[] = [];
+  const topology = build((b) =>
+    b
+      .stream('in')
+      .flatMapValues(() => [reused, reused, reused])
+      .foreach(async () => {}),
+  );
+  runTask(topology, { onMistake: (message) => warnings.push(message) }).pipe('in', 'k', 1, 0);
+  expect(warnings).toEqual([expect.stringContaining('two records wait with the same object')]);
+});
+
+test('buffers must be true or false', () => {
+  expect(() => build((b) => b.stream('in').process(() => ({ process() {} }), { buffers: 'no' }))).toThrow('expected true or false');
+});
