@@ -11,7 +11,7 @@ import { writeInput } from './input.js';
 import { isBuilt, javaCommand, median, nodeCommand, run, shown, wholeNumber } from './runs.js';
 
 const programs = ['stateless', 'aggregate', 'windowed', 'joined'];
-const allRows = ['lookup', 'cache', 'disk', ...programs];
+const allRows = ['lookup', 'cache', 'skipping', 'disk', ...programs];
 const LOOKUP_RECORDS = 60_000;
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { keys: { type: 'string' }, only: { type: 'string' } } });
@@ -33,6 +33,7 @@ try {
   await writeInput(bootstrapServers, { events, keys, hasUsers: rows.includes('joined') });
   if (rows.includes('lookup')) await measureLookups();
   if (rows.includes('cache')) await measureCache();
+  if (rows.includes('skipping')) await measureSkipping();
   if (rows.includes('disk')) await measureDisk();
   if (java !== null) await compareWithJava(java);
 } finally {
@@ -53,6 +54,14 @@ async function measureCache(): Promise<void> {
     const [without, full] = [await runNode('cache.ts', cached, 0), await runNode('cache.ts', cached, Math.round(cached * 10.48576))];
     console.log(`| ${shown(cached)} | ${without.toFixed(1)} | ${full.toFixed(1)} | ${(full / without).toFixed(2)} |`);
   }
+}
+
+async function measureSkipping(): Promise<void> {
+  console.log('\n| a processor and a count, with | µs for each record | ratio |\n| --- | --- | --- |');
+  const times = new Map<string, number[]>(['none', 'onFailedRecord', 'deadLetterTopic'].map((option) => [option, []]));
+  for (let round = 0; round < rounds; round++) for (const [option, own] of times) own.push(await runNode('skipping.ts', option));
+  for (const [option, own] of times)
+    console.log(`| ${option} | ${median(own).toFixed(1)} | ${(median(own) / median(times.get('none')!)).toFixed(2)} |`);
 }
 
 async function measureDisk(): Promise<void> {
