@@ -45,12 +45,12 @@ export class Counting {
     this.#reader.assign(await this.#reader.partitionsFor(`${this.#id}-out`));
   }
 
-  async start(options: Partial<StreamsOptions> = {}, store = 'counts'): Promise<KafkaStreams> {
+  async start(options: Partial<StreamsOptions> = {}, logConfig: Record<string, string> = {}): Promise<KafkaStreams> {
     const builder = new StreamsBuilder();
     builder
       .stream<string, string>(`${this.#id}-in`)
       .groupBy((_key, word) => word)
-      .count({ store })
+      .count({ store: 'counts', logConfig })
       .toStream()
       .mapValues((count) => count)
       .to(`${this.#id}-out`);
@@ -137,14 +137,27 @@ export function testStreamsGroups(start: () => Promise<BrokerOfSuite>): void {
     await Promise.all([first.server.close(), second.server.close()]);
   });
 
-  test('continues where a classic group has stopped, and refuses another topology', async () => {
+  test('continues where a classic group has stopped', async () => {
     await begin('migrating');
     for (const groupProtocol of ['classic', 'streams', 'streams'] as const) {
       const app = await counting.start({ groupProtocol, processingGuarantee: 'at_least_once' });
       await counting.countRound();
       await app.close();
     }
-    await expect(counting.start({}, 'renamed')).rejects.toThrow(/group 'migrating': .*topology/i);
+  });
+
+  test('takes another topology when the last instance of the old one has left, and keeps offsets and state', async () => {
+    await begin('changing');
+    const old = await counting.start();
+    await counting.countRound();
+    const next = await counting.start({}, { 'delete.retention.ms': '999999999' });
+    await counting.countRound();
+    expect(() => next.keyValueStore('counts').get('mill')).toThrow('is waiting, because instances with another topology are running');
+    await old.close();
+    await counting.countRound();
+    await next.close();
+    await counting.start();
+    await counting.countRound();
   });
 
   test('keeps the tasks of a static member during its restart', async () => {

@@ -8,8 +8,8 @@ import { afterAll, expect, onTestFinished } from 'vitest';
 
 export const patiently = { timeout: 30_000, interval: 20 };
 
-export async function streamsSetup() {
-  const broker = await startBroker({ properties: { 'group.initial.rebalance.delay.ms': 0 } });
+export async function streamsSetup(properties = {}) {
+  const broker = await startBroker({ properties: { 'group.initial.rebalance.delay.ms': 0, ...properties } });
   const { bootstrapServers } = broker;
   const [admin, producer] = [new Admin({ bootstrapServers }), new Producer({ bootstrapServers, lingerMs: 0 })];
   afterAll(async () => {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodePlatform, type Platform } from '@millrace/platform';
@@ -103,13 +103,28 @@ test('refuses a second instance', async () => {
   await expect(StateDirectory.open(path, platform)).rejects.toThrow(`another instance uses '${path}'`);
 });
 
-test('deletes the state of a task that has not run here for the given time', async () => {
+test('reuses the space of stores that are dropped', async () => {
+  const sizes: number[] = [];
+  for (const name of ['first', 'second', 'third']) {
+    const task = directory.task('0_1', 1);
+    const entries = task.entries(name);
+    await task.begin(name, `${name}-log`, 0);
+    for (let key = 0; key < 2_000; key++) entries.set(String(key), entry('x'.repeat(500)));
+    await task.write();
+    await task.close();
+    sizes.push(statSync(join(path, '0_1/data.mdb')).size);
+    expect(await directory.stores('0_1')).toEqual([{ name, topicId: `${name}-log`, isEmpty: false }]);
+    await directory.dropStores('0_1', [name]);
+  }
+  expect(sizes[2]).toBeLessThan(1.2 * sizes[0]!);
+});
+
+test('tells the age of a task, and deletes it', async () => {
   const { task } = await open();
   await task.write();
   await task.close();
-  nowMs += DAY_MS + 60_000;
-  await directory.deleteIfOlder('0_1', 2 * DAY_MS);
-  expect(directory.taskIds()).toEqual(['0_1']);
-  await directory.deleteIfOlder('0_1', DAY_MS);
+  nowMs += 2 * DAY_MS;
+  expect(Math.round(directory.ageMs('0_1') / DAY_MS)).toBe(2);
+  await directory.delete('0_1');
   expect(directory.taskIds()).toEqual([]);
 });

@@ -1,12 +1,17 @@
 import type { GroupMember, TopicPartition } from '@millrace/consumer';
 import { expect, test } from 'vitest';
 import { taskAssignor } from '../src/runtime/task-assignor.js';
+import { layoutId } from '../src/runtime/task-layout.js';
 
-const assignor = taskAssignor({
+const layout = {
   groups: [
     { id: 0, topics: ['orders', 'users'], hasState: false },
     { id: 2, topics: ['repartition'], hasState: true },
   ],
+  parts: ['input users'],
+};
+const assignor = taskAssignor({
+  layout,
   standbyReplicas: 1,
   instance: () => ({ server: null, states: [] }),
   onPlan: () => {},
@@ -18,7 +23,11 @@ const counts = new Map([
 ]);
 
 function member(memberId: string, ownedPartitions: readonly TopicPartition[] = [], generation = 1): GroupMember {
-  return { memberId, groupInstanceId: null, topics: [...counts.keys()], ownedPartitions, generation };
+  return { memberId, groupInstanceId: null, topics: [...counts.keys()], ownedPartitions, generation, userData: dataOf({ layout }) };
+}
+
+function dataOf(fields: object): Buffer {
+  return Buffer.from(JSON.stringify({ server: null, states: [], ...fields }));
 }
 
 function text(assignment: Map<string, TopicPartition[]>): string[] {
@@ -54,7 +63,7 @@ test('believes the later generation if two members claim a task', () => {
 test('gives tasks without an owner to the members that have their state', () => {
   const withState = (memberId: string, ...states: string[]): GroupMember => ({
     ...member(memberId),
-    userData: Buffer.from(JSON.stringify({ server: `${memberId}:80`, states })),
+    userData: dataOf({ server: `${memberId}:80`, states, layout }),
   });
   const members = [withState('a', '2_3', '2_2'), withState('b', '2_0')];
   const assignment = assignor.assign(members, counts);
@@ -64,6 +73,7 @@ test('gives tasks without an owner to the members that have their state', () => 
   ]);
   const plans = assignor.assignmentData!(members, assignment, counts);
   expect(JSON.parse(Buffer.from(plans.get('a')!).toString())).toEqual({
+    layoutId: layoutId(layout),
     standby: ['2_0', '2_1'],
     taskCounts: { 0: 3, 2: 4 },
     instances: [
@@ -71,4 +81,34 @@ test('gives tasks without an owner to the members that have their state', () => 
       { server: 'b:80', active: ['0_1', '2_0', '2_1'], standby: ['2_2', '2_3'] },
     ],
   });
+});
+
+const otherLayout = { groups: [{ id: 0, topics: ['orders'], hasState: true }], parts: ['store sums'] };
+
+test('leaves all tasks to the topology that runs, also if the leader has another one', () => {
+  const members = [member('a'), { ...member('b'), userData: dataOf({ layout: otherLayout, isRunning: true }) }];
+  const assignment = assignor.assign(members, counts);
+  expect(text(assignment)).toEqual(['a: ', 'b: orders-0 orders-1 orders-2']);
+  expect(JSON.parse(Buffer.from(assignor.assignmentData!(members, assignment, counts).get('a')!).toString())).toMatchObject({
+    standby: [],
+    waitReason: 'instances with another topology are running: this topology adds input users; this topology lacks store sums',
+  });
+});
+
+test('begins no task while an instance with another topology has a partition', () => {
+  const other = { ...member('b', [{ topic: 'orders', partition: 0 }]), topics: ['orders'], userData: dataOf({}) };
+  expect(text(assignor.assign([member('a'), other], counts))).toEqual(['a: ', 'b: ']);
+});
+
+test('gives an instance that does not describe its topology all partitions of a number, or none', () => {
+  const undescribed = { ...member('b'), userData: dataOf({}) };
+  expect(text(assignor.assign([member('a'), undescribed], counts))).toEqual([
+    'a: orders-0 users-0 repartition-0 orders-2 users-2 repartition-2',
+    'b: orders-1 users-1 repartition-1 repartition-3',
+  ]);
+  const owner = member(
+    'a',
+    [0, 1, 2].map((partition) => ({ topic: 'repartition', partition })),
+  );
+  expect(text(assignor.assign([owner, undescribed], counts))[1]).toBe('b: repartition-3');
 });

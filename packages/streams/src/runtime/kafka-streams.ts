@@ -17,16 +17,19 @@ import { errorOf } from '../failures/failed-record.js';
 import { changelogName } from '../task/stream-task.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { GlobalStores } from './global-stores.js';
-import { changelogTopics, findTopics, prepareTopics } from './internal-topics.js';
+import { groupTopology } from './group-topology.js';
+import { findTopics, prepareTopics } from './internal-topics.js';
 import { LocalStore, type StorePartitions } from './local-store.js';
+import { deleteOldState } from './old-state.js';
 import { prepareSerdes } from './prepare-serdes.js';
 import { recordCodes } from './record-failures.js';
+import { isTopologyRefused, replaceTopology } from './replace-topology.js';
 import { keyValueView, sessionView, storeKind, versionedView, windowView, type StoreKind, type ViewedStore } from './store-views.js';
 import { StreamsMetrics, type WorkerMetrics } from './streams-metrics.js';
 import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings, type StreamsState } from './streams-options.js';
 import { StreamsWorker, type WorkerOptions } from './streams-worker.js';
-import { parseTaskId, type InstanceMetadata } from './task-assignor.js';
-import { describeSettings, maxAgeMsOf } from './topic-settings.js';
+import type { InstanceMetadata } from './task-assignor.js';
+import { warnOfMissingDeadLetterTopic, warnOfUnreadRepartitions, warnOfUnusedChangelogs, type TopicCheck } from './topic-warnings.js';
 import { nodeStatuses, type TopologyStatus } from './topology-status.js';
 
 export type { StreamsState };
@@ -94,6 +97,8 @@ export class KafkaStreams {
   #closing: Promise<boolean> | null = null;
   /** Why the last commit has failed. */
   #lastFailure: Error | null = null;
+  /** Why the instance begins no tasks during a deployment. */
+  #waitReason: string | null = null;
 
   /** Connects on `start`. @throws TypeError or RangeError naming the option that is wrong */
   constructor(topology: Topology, options: StreamsOptions) {
@@ -113,7 +118,8 @@ export class KafkaStreams {
   }
 
   /**
-   * Creates the internal topics and joins the group. Resolves when the first tasks run, with their state restored.
+   * Creates the internal topics and joins the group. Resolves when the first tasks run, with their state restored. It also
+   * resolves if the instance must wait for those of another topology, because a rolling deployment stops them only then.
    * @throws StreamsError if an input topic is missing or the topology does not fit the topics
    */
   async start(): Promise<void> {
@@ -176,7 +182,7 @@ export class KafkaStreams {
     if (isGlobal) return { partition: 0, active: this.#settings.applicationServer, standby: [], isLocal: true };
     const plan = this.#worker?.plan;
     const taskCount = plan?.taskCounts[id];
-    if (plan === undefined || taskCount === undefined) throw new StreamsError(`store ${store}: the application is ${this.#state}`);
+    if (plan === undefined || taskCount === undefined) throw this.#unavailable(store);
     const partition = partitionForKey(this.#keyBytes(store, key), taskCount);
     const task = `${id}_${partition}`;
     return {
@@ -317,13 +323,18 @@ export class KafkaStreams {
     if (worker !== null && isGlobal)
       return { readable: new Map([[0, this.#global!.stores.get(store)!]]), restoring: [], count: 1, isOtherwisePartitioned: false };
     const count = worker?.hasAssignment === true ? worker.plan.taskCounts[id] : undefined;
-    if (count === undefined) throw new StreamsError(`store ${store}: the application is ${this.#state}`);
+    if (count === undefined) throw this.#unavailable(store);
     return {
       readable: worker!.stores(store, includesStandbys),
       restoring: worker!.restoring(store),
       count,
       isOtherwisePartitioned: this.#otherwisePartitioned.has(id),
     };
+  }
+
+  #unavailable(store: string): StreamsError {
+    const isWaiting = this.#state === 'RUNNING' && this.#waitReason !== null;
+    return new StreamsError(`store ${store}: the application is ${isWaiting ? `waiting, because ${this.#waitReason}` : this.#state}`);
   }
 
   get #statePath(): string | null {
@@ -355,10 +366,13 @@ export class KafkaStreams {
 
   /** Gets ready what all workers share. */
   async #prepare(admin: Admin): Promise<PreparedTopology> {
-    const { applicationId, recordingLevel } = this.#settings;
+    const { applicationId, recordingLevel, deadLetterTopic } = this.#settings;
     if (this.#statePath !== null) this.#stateDirectory = await StateDirectory.open(this.#statePath, this.#platform);
     const prepared = await this.#prepareTopics(admin);
-    if (this.#stateDirectory !== null) await this.#deleteOldState(admin, this.#stateDirectory);
+    const check: TopicCheck = { admin, topology: prepared.topology, applicationId, logger: this.#platform.logger };
+    await this.#advise(warnOfUnusedChangelogs(check));
+    if (deadLetterTopic !== null) await this.#advise(warnOfMissingDeadLetterTopic(check, deadLetterTopic));
+    if (this.#stateDirectory !== null) await deleteOldState(check, this.#stateDirectory);
     await prepareSerdes(prepared.topology, applicationId);
     this.#stopping.signal.throwIfAborted();
     this.#global = new GlobalStores(this.topology, this.#settings, this.#client, this.#platform);
@@ -373,30 +387,14 @@ export class KafkaStreams {
     return prepared;
   }
 
-  /** Frees the disk of tasks whose stores would all be restored from the start, and that may never come back. */
-  async #deleteOldState(admin: Admin, directory: StateDirectory): Promise<void> {
-    const tasks = directory.taskIds().filter((task) => this.#isRestorable(task));
-    if (tasks.length === 0) return;
-    const changelogs = this.topology.subtopologies().map((one) => changelogTopics(this.topology, this.#settings.applicationId, one));
-    const described = await describeSettings(
-      admin,
-      changelogs.flat().map(({ topic }) => topic),
-    );
-    for (const task of tasks) {
-      const agesMs = (changelogs[parseTaskId(task).subtopology] ?? []).map(({ topic, configs }) =>
-        maxAgeMsOf(described.get(topic) ?? configs),
-      );
-      // A store that has missed no record is usable at any age, so a short retention is no reason to delete it here.
-      await directory.deleteIfOlder(task, Math.max(maxAgeMsOf(undefined), ...agesMs));
+  /** The application works without these checks, so their failure does not stop it. */
+  async #advise(check: Promise<void>): Promise<void> {
+    try {
+      await check;
+    } catch (error) {
+      if (!this.#stopping.signal.aborted)
+        this.#platform.logger.warn('cannot check the topics of the application', { error: errorOf(error).message });
     }
-  }
-
-  /** Whether all stores of a task have a changelog. Otherwise the disk has the only copy. */
-  #isRestorable(task: string): boolean {
-    const { topology } = this;
-    const { nodes = [] } = topology.subtopologies()[parseTaskId(task).subtopology] ?? {};
-    const stores = nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : []));
-    return stores.every((store) => topology.stores.get(store)!.logging || topology.sourceChangelogs.has(store));
   }
 
   /** Replaces the worker after errors of the cluster, and when other topics match a pattern. Its tasks begin again from what was committed. */
@@ -409,7 +407,7 @@ export class KafkaStreams {
         const prepared = isFirst ? first : await this.#withAdmin((admin) => this.#prepareTopics(admin));
         if (signal.aborted) break;
         this.#worker = this.#createWorker(prepared, metrics, onRunning);
-        await this.#worker.run();
+        await this.#runWorker(this.#worker, onRunning);
       } catch (error) {
         if (signal.aborted || !isTransient(error)) throw error;
         if (this.#state === 'RUNNING') this.#setState('REBALANCING');
@@ -418,6 +416,39 @@ export class KafkaStreams {
         await sleep(this.#platform.timers, 1_000);
       }
     }
+  }
+
+  async #runWorker(worker: StreamsWorker, onRunning: () => void): Promise<void> {
+    try {
+      await worker.run();
+    } catch (error) {
+      if (!isTopologyRefused(error)) throw error;
+      const { applicationId: groupId, replicationFactor } = this.#settings;
+      const replacement = {
+        groupId,
+        topology: groupTopology(this.topology, groupId, replicationFactor),
+        client: this.#client,
+        platform: this.#platform,
+        signal: this.#stopping.signal,
+        onWait: (reason: string): void => {
+          this.#onWait(reason);
+          this.#onWorkerState('RUNNING', onRunning);
+        },
+      };
+      if (!replacement.signal.aborted) await this.#withAdmin((admin) => replaceTopology({ ...replacement, admin }));
+    }
+  }
+
+  #onWorkerState(state: 'REBALANCING' | 'RUNNING', onRunning: () => void): void {
+    if (this.#state === 'REBALANCING' || this.#state === 'RUNNING') this.#setState(state);
+    if (state === 'RUNNING') onRunning();
+  }
+
+  #onWait(reason: string | null): void {
+    if (reason === this.#waitReason) return;
+    this.#waitReason = reason;
+    if (reason === null) this.#platform.logger.info('the group runs the topology of this instance');
+    else this.#platform.logger.warn('this instance begins no tasks until the instances with another topology have stopped', { reason });
   }
 
   #createWorker(prepared: PreparedTopology, metrics: WorkerMetrics, onRunning: () => void): StreamsWorker {
@@ -433,9 +464,11 @@ export class KafkaStreams {
       metrics,
       onRestore: (progress) => this.#options.onRestore?.(progress),
       isPaused: () => this.#isPaused,
-      onState: (state) => {
-        if (this.#state === 'REBALANCING' || this.#state === 'RUNNING') this.#setState(state);
-        if (state === 'RUNNING') onRunning();
+      onState: (state) => this.#onWorkerState(state, onRunning),
+      onWait: (reason) => this.#onWait(reason),
+      onTakeover: () => {
+        const check = { topology: prepared.topology, applicationId: this.#settings.applicationId, logger: this.#platform.logger };
+        void this.#advise(this.#withAdmin((admin) => warnOfUnreadRepartitions({ ...check, admin })));
       },
     });
   }

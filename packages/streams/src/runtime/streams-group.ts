@@ -1,16 +1,19 @@
 /** The side of an instance in a streams group (KIP-1071): it turns the coordinator's tasks into partitions and into a `TaskPlan`. */
 import type { StreamsGroupMember, StreamsGroupTasks, TopicPartition } from '@millrace/consumer';
+import { ErrorCode, KafkaError } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
 import { StreamsError, TasksLost } from '../streams-error.js';
 import type { Topology } from '../topology/topology.js';
 import { groupTopology } from './group-topology.js';
 import type { ChangelogPosition } from './restore.js';
 import { endpointOf, type StreamsSettings } from './streams-options.js';
-import { parseTaskId, type InstanceMetadata, type TaskGroup, type TaskPlan } from './task-assignor.js';
+import { parseTaskId, type InstanceMetadata, type TaskPlan } from './task-assignor.js';
+import { layoutId, type TaskLayout } from './task-layout.js';
 
 type Response = Parameters<StreamsGroupMember['onResponse']>[0];
 type Endpoint = NonNullable<Response['partitionsByUserEndpoint']>[number];
 
+const STALE_TOPOLOGY = 0;
 const MISSING_SOURCE_TOPICS = 1;
 const INCORRECTLY_PARTITIONED_TOPICS = 2;
 const MISSING_INTERNAL_TOPICS = 3;
@@ -28,7 +31,7 @@ export interface StreamsGroupOptions {
   readonly topology: Topology;
   readonly settings: StreamsSettings;
   readonly processId: string;
-  readonly groups: readonly TaskGroup[];
+  readonly layout: TaskLayout;
   /** The number of partitions of each topic that the tasks read. */
   readonly partitionCounts: ReadonlyMap<string, number>;
   readonly logger: Logger;
@@ -101,6 +104,7 @@ export class StreamsGroup implements StreamsGroupMember {
       // The next worker checks the topics, and says what to do. The coordinator may also be behind with its metadata.
       if (statusCode === MISSING_SOURCE_TOPICS || statusCode === INCORRECTLY_PARTITIONED_TOPICS)
         this.#options.onFailure(new TasksLost(message));
+      else if (statusCode === STALE_TOPOLOGY) this.#options.onFailure(new KafkaError(ErrorCode.STREAMS_TOPOLOGY_FENCED, message));
       else if (statusCode === SHUTDOWN_APPLICATION) this.#options.onFailure(new StreamsError(message));
       else if (statusCode !== ASSIGNMENT_DELAYED) logger.warn(message);
     }
@@ -109,7 +113,8 @@ export class StreamsGroup implements StreamsGroupMember {
   }
 
   #partitionsOf(task: string): TopicPartition[] {
-    const { groups, partitionCounts } = this.#options;
+    const { layout, partitionCounts } = this.#options;
+    const { groups } = layout;
     const { subtopology, partition } = parseTaskId(task);
     const topics = groups.find(({ id }) => id === subtopology)?.topics.filter((topic) => partition < partitionCounts.get(topic)!) ?? [];
     if (topics.length === 0) throw new TasksLost(`task ${task} reads partitions that were added after this instance joined its group`);
@@ -118,7 +123,7 @@ export class StreamsGroup implements StreamsGroupMember {
 
   #tasksOf(places: Endpoint['activePartitions']): Set<string> {
     return new Set(
-      this.#options.groups.flatMap(({ id, topics }) =>
+      this.#options.layout.groups.flatMap(({ id, topics }) =>
         places.flatMap(({ topic, partitions }) => (topics.includes(topic) ? partitions.map((partition) => `${id}_${partition}`) : [])),
       ),
     );
@@ -126,8 +131,14 @@ export class StreamsGroup implements StreamsGroupMember {
 
   #publishPlan(): void {
     if (this.#own === null) return;
-    const { groups, partitionCounts } = this.#options;
+    const { layout, partitionCounts } = this.#options;
+    const { groups } = layout;
     const counts = groups.map(({ id, topics }) => [id, Math.max(...topics.map((topic) => partitionCounts.get(topic)!))] as const);
-    this.#options.onPlan({ standby: this.#own.standby, instances: [this.#own, ...this.#others], taskCounts: Object.fromEntries(counts) });
+    this.#options.onPlan({
+      standby: this.#own.standby,
+      instances: [this.#own, ...this.#others],
+      taskCounts: Object.fromEntries(counts),
+      layoutId: layoutId(layout),
+    });
   }
 }

@@ -13,17 +13,19 @@ import type { StateStore } from '../state/state-store.js';
 import { TasksLost } from '../streams-error.js';
 import { changelogName, topicName } from '../task/stream-task.js';
 import type { SourceNode, Subtopology, Topology } from '../topology/topology.js';
-import { sourceTopics } from './internal-topics.js';
+import { reasonToWait } from './assignment-check.js';
 import { encodeOffsetMetadata } from './offset-metadata.js';
 import { PartitionCounts } from './partition-counts.js';
 import { RecordFailures } from './record-failures.js';
 import { resetOffsets } from './reset-offsets.js';
 import type { ChangelogPosition } from './restore.js';
+import type { InstanceData } from './running-layout.js';
 import { StreamsGroup } from './streams-group.js';
 import type { WorkerMetrics } from './streams-metrics.js';
 import type { RestoreProgress, StreamsSettings } from './streams-options.js';
-import { parseTaskId, taskAssignor, type InstanceData, type TaskGroup, type TaskPlan } from './task-assignor.js';
+import { parseTaskId, taskAssignor, type TaskPlan } from './task-assignor.js';
 import { TaskInstance, type TaskSurroundings } from './task-instance.js';
+import { layoutId, taskLayout, type TaskLayout } from './task-layout.js';
 import { TaskOutput } from './task-output.js';
 import { TaskTurns, type TurnMode } from './task-turns.js';
 import { watchTopics } from './topic-watch.js';
@@ -45,6 +47,10 @@ export interface WorkerOptions {
   /** The subtopologies with a record that is not in the partition that Kafka gives its key. The worker adds those that it notices. */
   readonly otherwisePartitioned: Set<number>;
   readonly onState: (state: 'REBALANCING' | 'RUNNING') => void;
+  /** Called after each assignment: why the instance begins no tasks, or null. */
+  readonly onWait: (reason: string | null) => void;
+  /** Called when the group has given its tasks to this topology, so that no other one runs. */
+  readonly onTakeover: () => void;
 }
 
 const LONGEST_POLL_MS = 100;
@@ -65,6 +71,7 @@ export class StreamsWorker {
   readonly #output: TaskOutput;
   readonly #failures: RecordFailures;
   readonly #subtopologies: readonly Subtopology[];
+  readonly #layout: TaskLayout;
   readonly #sources = new Map<string, SourceNode>();
   readonly #subtopologyOf = new Map<string, Subtopology>();
   readonly #tasks = new Map<string, TaskInstance>();
@@ -83,6 +90,9 @@ export class StreamsWorker {
   #commitDueMs: number | null = null;
   #hasWarned = false;
   #hasAssignment = false;
+  /** Why the instance has not begun the tasks of its last assignment. Their partitions are paused. */
+  #waitReason: string | null = null;
+  #hasTakenOver = false;
   #isStopping = false;
   #stopDeadlineMs: number = Infinity;
   #hasAbandoned = false;
@@ -95,11 +105,9 @@ export class StreamsWorker {
     const { topology, settings, client, platform } = options;
     const { applicationId, isExactlyOnce } = settings;
     this.#subtopologies = topology.subtopologies().filter(({ isGlobal }) => !isGlobal);
-    const groups = this.#subtopologies.map((subtopology): TaskGroup => {
-      const topics = sourceTopics(topology, applicationId, subtopology);
-      for (const topic of topics) this.#subtopologyOf.set(topic, subtopology);
-      return { id: subtopology.id, topics, hasState: subtopology.nodes.some((node) => node.kind === 'processor' && node.stores.size > 0) };
-    });
+    this.#layout = taskLayout(topology, applicationId);
+    for (const [index, { topics }] of this.#layout.groups.entries())
+      for (const topic of topics) this.#subtopologyOf.set(topic, this.#subtopologies[index]!);
     for (const source of topology.sources())
       for (const topic of source.topics) this.#sources.set(topicName(topology, applicationId, topic), source);
     const listener = settings.consumer.rebalanceListener;
@@ -107,7 +115,7 @@ export class StreamsWorker {
       ...client,
       ...settings.consumer,
       groupId: applicationId,
-      ...this.#groupOptions(groups),
+      ...this.#groupOptions(),
       rebalanceListener: {
         onAssigned: async (partitions) => {
           await this.#onAssigned(partitions);
@@ -443,30 +451,51 @@ export class StreamsWorker {
   }
 
   async #onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
+    const { settings, partitionCounts } = this.#options;
     this.#consumer.pause(partitions);
-    if (partitions.some(({ topic }) => !this.#subtopologyOf.has(topic))) {
-      // The leader of the group has found another topic that matches a pattern. The next worker finds it too.
-      this.#isStopping = true;
-      return;
-    }
+    // Another instance has found a topic that matches a pattern. The next worker finds it too.
+    if (partitions.some(({ topic }) => this.#isNewMatch(topic))) this.#isStopping = true;
+    if (this.#isStopping) return;
+    const known = partitions.filter(({ topic }) => this.#subtopologyOf.has(topic));
+    await resetOffsets(this.#surroundings, this.#consumer, this.#sources, known);
+    this.#waitReason = reasonToWait(this.#layout, this.#plan, this.#consumer.assignment(), partitionCounts);
+    if (this.#waitReason === null) this.#beginTasks();
+    await this.#changeStandbys();
+    const isOwnPlan = this.#plan.layoutId === layoutId(this.#layout);
+    // A static member joins without a rebalance, so the leader has not seen its topology.
+    if (this.#waitReason !== null && !isOwnPlan && !this.#hasAssignment && typeof settings.consumer.groupInstanceId === 'string')
+      this.#consumer.enforceRebalance('a static member has another topology');
+    const hasTakenOver = isOwnPlan && this.#waitReason === null;
+    if (hasTakenOver && !this.#hasTakenOver) this.#options.onTakeover();
+    this.#hasTakenOver = hasTakenOver;
+    this.#options.onWait(this.#waitReason);
+    this.#reportState();
+  }
+
+  #isNewMatch(topic: string): boolean {
+    if (this.#subtopologyOf.has(topic)) return false;
+    const sources = this.#options.topology.withTopics([topic]).sources();
+    return sources.some(({ pattern, topics }) => pattern !== null && topics.length > 0);
+  }
+
+  /** Gives each assigned partition to its task. */
+  #beginTasks(): void {
     const byTask = new Map<string, TopicPartition[]>();
-    for (const place of partitions) {
+    for (const place of this.#consumer.assignment()) {
+      if (this.#taskOf(place)?.partitions.some(({ topic }) => topic === place.topic) === true) continue;
       const id = this.#taskId(place);
       byTask.set(id, [...(byTask.get(id) ?? []), place]);
     }
-    await resetOffsets(this.#surroundings, this.#consumer, this.#sources, partitions);
     for (const [id, places] of byTask) {
       const present = this.#tasks.get(id);
       if (present !== undefined) {
-        // This instance has found another topic before the leader did. The task is the same.
+        // One of the task's topics has got more partitions.
         present.partitions = [...present.partitions, ...places];
         if (present.isRunning) this.#consumer.resume(places);
         continue;
       }
       this.#activate(places);
     }
-    await this.#changeStandbys();
-    this.#reportState();
   }
 
   /** `places` are the paused partitions of one task. */
@@ -485,7 +514,9 @@ export class StreamsWorker {
   }
 
   async #changeStandbys(): Promise<void> {
-    const planned = new Set(this.#plan.standby.filter((id) => !this.#tasks.has(id)));
+    const planned = new Set(
+      this.#waitReason === null ? this.#plan.standby.filter((id) => !this.#tasks.has(id) && this.#isStateful(id)) : [],
+    );
     for (const [id, standby] of this.#standbys) {
       if (planned.has(id)) continue;
       this.#standbys.delete(id);
@@ -504,28 +535,41 @@ export class StreamsWorker {
     }
   }
 
+  /** Whether this topology has such a task with stores. IDs from the disk or from a leader of version 0.4 can be of another one. */
+  #isStateful(taskId: string): boolean {
+    const { subtopology, partition } = parseTaskId(taskId);
+    const group = this.#layout.groups.find(({ id }) => id === subtopology);
+    return group?.hasState === true && group.topics.some((topic) => partition < this.#options.partitionCounts.get(topic)!);
+  }
+
   #fail(error: Error): void {
     this.#failure ??= error;
     this.#onProgress();
   }
 
-  #groupOptions(groups: readonly TaskGroup[]): Partial<ConsumerOptions> {
+  #groupOptions(): Partial<ConsumerOptions> {
+    const layout = this.#layout;
     const { settings, platform } = this.#options;
     const onPlan = (plan: TaskPlan): void => {
       this.#plan = plan;
     };
     if (settings.groupProtocol === 'classic') {
-      const instance = (): InstanceData => ({ server: settings.applicationServer, states: [...this.#positions().keys()] });
-      return { partitionAssignors: [taskAssignor({ groups, standbyReplicas: settings.numStandbyReplicas, instance, onPlan })] };
+      const instance = (): InstanceData => ({
+        server: settings.applicationServer,
+        states: [...this.#positions().keys()],
+        isRunning: this.#hasAssignment && this.#waitReason === null,
+      });
+      return { partitionAssignors: [taskAssignor({ layout, standbyReplicas: settings.numStandbyReplicas, instance, onPlan })] };
     }
     const callbacks = { onPlan, positions: () => this.#positions(), onFailure: (error: Error) => this.#fail(error) };
-    return { streamsGroup: new StreamsGroup({ ...this.#options, groups, logger: platform.logger, ...callbacks }) };
+    return { streamsGroup: new StreamsGroup({ ...this.#options, layout, logger: platform.logger, ...callbacks }) };
   }
 
   /** The tasks that can begin here without reading their whole changelogs. State on disk is not opened for this, and counts as offset 0. */
   #positions(): Map<string, ChangelogPosition> {
     const positions = new Map<string, ChangelogPosition>();
-    for (const id of this.#options.stateDirectory?.taskIds() ?? []) positions.set(id, { offset: 0, endOffset: null });
+    for (const id of this.#options.stateDirectory?.taskIds() ?? [])
+      if (this.#isStateful(id)) positions.set(id, { offset: 0, endOffset: null });
     for (const [id, standby] of this.#standbys) positions.set(id, standby.position);
     return positions;
   }

@@ -3,21 +3,16 @@
  * fair, because their state is there. One that moves is first given up by its owner (KIP-429). Standby tasks keep copies of the state.
  */
 import type { Assignor, GroupMember, TopicPartition } from '@millrace/consumer';
-
-/** What the tasks of a subtopology read. */
-export interface TaskGroup {
-  readonly id: number;
-  readonly topics: readonly string[];
-  readonly hasState: boolean;
-}
-
-/** What each instance tells the leader. */
-export interface InstanceData {
-  /** The option `applicationServer`. */
-  readonly server: string | null;
-  /** The tasks whose state the instance has: on disk, or as standby tasks. */
-  readonly states: readonly string[];
-}
+import {
+  instanceOf,
+  runningLayout,
+  sameTopics,
+  waitReasonOf,
+  type Instance,
+  type InstanceData,
+  type RunningLayout,
+} from './running-layout.js';
+import { layoutId, type TaskGroup, type TaskLayout } from './task-layout.js';
 
 /** An instance of the application. */
 export interface InstanceMetadata {
@@ -34,22 +29,26 @@ export interface TaskPlan {
   readonly instances: readonly InstanceMetadata[];
   /** The number of tasks of each subtopology. */
   readonly taskCounts: Readonly<Record<number, number>>;
+  /** The topology of the instance for which the plan was made. A leader of version 0.4 or earlier does not send it. */
+  readonly layoutId?: string;
+  /** Why the instance gets no new tasks. */
+  readonly waitReason?: string | undefined;
 }
 
 export interface TaskAssignorOptions {
-  readonly groups: readonly TaskGroup[];
+  readonly layout: TaskLayout;
   readonly standbyReplicas: number;
-  instance(): InstanceData;
+  instance(): Omit<InstanceData, 'layout'>;
   onPlan(plan: TaskPlan): void;
 }
 
-export function taskAssignor({ groups, standbyReplicas, instance, onPlan }: TaskAssignorOptions): Assignor {
+export function taskAssignor({ layout, standbyReplicas, instance, onPlan }: TaskAssignorOptions): Assignor {
   return {
     name: 'millrace-streams',
     isCooperative: true,
-    assign: (members, counts) => assign(groups, members, counts),
-    userData: () => Buffer.from(JSON.stringify(instance())),
-    assignmentData: (members, assignment, counts) => plans(groups, standbyReplicas, members, assignment, counts),
+    assign: (members, counts) => assign(layout, members.map(instanceOf), counts),
+    userData: () => Buffer.from(JSON.stringify({ ...instance(), layout })),
+    assignmentData: (members, assignment, counts) => plans(layout, standbyReplicas, members.map(instanceOf), assignment, counts),
     onAssignment: (data) => onPlan(JSON.parse(Buffer.from(data).toString()) as TaskPlan),
   };
 }
@@ -74,18 +73,43 @@ interface Share {
   tasks: Task[];
   /** Of all subtopologies so far. */
   total: number;
-  readonly partitions: TopicPartition[];
+  readonly assigned: Task[];
+}
+
+function assign(own: TaskLayout, all: readonly Instance[], counts: ReadonlyMap<string, number>): Map<string, TopicPartition[]> {
+  const running = runningLayout(own, all);
+  const owners = ownersOf(all);
+  const assignment = new Map(all.map(({ memberId }): [string, TopicPartition[]] => [memberId, []]));
+  for (const { memberId, assigned } of shareOut(assignedGroups(running), running.instances, counts, owners)) {
+    for (const { partitions } of assigned) {
+      const owned = partitions.filter((place) => ownerOf(place, owners) === memberId);
+      const free = partitions.filter((place) => ownerOf(place, owners) === null);
+      // A member gets the rest of a task at once, when the others have given up all of it.
+      const isComplete = owned.length + free.length === partitions.length && !running.isHandingOver;
+      assignment.get(memberId)!.push(...(isComplete ? partitions : owned));
+    }
+  }
+  return new Map([...assignment].toSorted(([left], [right]) => (left < right ? -1 : 1)));
+}
+
+/**
+ * An instance that does not describe its topology may join any of its topics, and runs whatever it gets. So while there is one, all
+ * partitions with the same number stay together.
+ */
+function assignedGroups({ layout, instances }: RunningLayout): readonly TaskGroup[] {
+  if (instances.every((instance) => instance.layout !== undefined)) return layout.groups;
+  return [{ id: 0, topics: layout.groups.flatMap(({ topics }) => topics), hasState: true }];
 }
 
 /** Every member gets its share of each subtopology, because their tasks differ in their work. */
-function assign(
+function shareOut(
   groups: readonly TaskGroup[],
-  members: readonly GroupMember[],
+  members: readonly Instance[],
   counts: ReadonlyMap<string, number>,
-): Map<string, TopicPartition[]> {
-  const owners = ownersOf(members);
+  owners: ReadonlyMap<string, GroupMember>,
+): Share[] {
   const shares = members
-    .map((member): Share => ({ memberId: member.memberId, states: new Set(dataOf(member).states), tasks: [], total: 0, partitions: [] }))
+    .map(({ memberId, states }): Share => ({ memberId, states: new Set(states), tasks: [], total: 0, assigned: [] }))
     .toSorted((left, right) => (left.memberId < right.memberId ? -1 : 1));
   const give = (share: Share, task: Task): void => {
     share.tasks.push(task);
@@ -112,44 +136,67 @@ function assign(
       give(least, most.tasks.splice(moved === undefined ? -1 : most.tasks.indexOf(moved), 1)[0]!);
       most.total--;
     }
-    for (const { memberId, tasks, partitions } of shares)
-      for (const task of tasks) if (task.owner === null || task.owner === memberId) partitions.push(...task.partitions);
+    for (const { tasks, assigned } of shares) assigned.push(...tasks);
   }
-  return new Map(shares.map(({ memberId, partitions }) => [memberId, partitions]));
+  return shares;
 }
 
 /** Chooses the standby tasks, which stay where a copy is if that is fair, and tells all members about each other. */
 function plans(
-  groups: readonly TaskGroup[],
+  own: TaskLayout,
   standbyReplicas: number,
-  members: readonly GroupMember[],
+  all: readonly Instance[],
   assignment: ReadonlyMap<string, readonly TopicPartition[]>,
   counts: ReadonlyMap<string, number>,
 ): Map<string, Uint8Array> {
-  const instances = members.map((member) => {
+  const running = runningLayout(own, all);
+  const { groups } = running.layout;
+  const placed = all.map((instance) => {
     const active = new Set<string>();
-    for (const { topic, partition } of assignment.get(member.memberId) ?? []) {
+    for (const { topic, partition } of assignment.get(instance.memberId) ?? []) {
       const group = groups.find(({ topics }) => topics.includes(topic));
       if (group !== undefined) active.add(`${group.id}_${partition}`);
     }
-    const { server, states } = dataOf(member);
-    return { memberId: member.memberId, server, states, active, standby: [] as string[] };
+    return { instance, active, standby: [] as string[] };
   });
+  // A task ID means nothing to an instance whose subtopologies are unknown.
+  const candidates = placed.filter(({ instance }) => instance.layout !== undefined && running.instances.includes(instance));
   for (const group of groups.filter(({ hasState }) => hasState)) {
     for (const { id } of tasksOf(group, counts, new Map())) {
-      const rank = ({ standby, states }: (typeof instances)[number]): number => standby.length - (states.includes(id) ? 1.5 : 0);
-      const others = instances.filter(({ active }) => !active.has(id)).toSorted((left, right) => rank(left) - rank(right));
+      const rank = ({ standby, instance }: (typeof placed)[number]): number => standby.length - (instance.states.includes(id) ? 1.5 : 0);
+      const others = candidates.filter(({ active }) => !active.has(id)).toSorted((left, right) => rank(left) - rank(right));
       for (const { standby } of others.slice(0, standbyReplicas)) standby.push(id);
     }
   }
   const taskCounts = Object.fromEntries(groups.map((group) => [group.id, tasksOf(group, counts, new Map()).length]));
-  const metadata = instances.map(({ server, active, standby }): InstanceMetadata => ({ server, active: [...active], standby }));
-  const planOf = (standby: readonly string[]): TaskPlan => ({ standby, instances: metadata, taskCounts });
-  return new Map(instances.map(({ memberId, standby }) => [memberId, Buffer.from(JSON.stringify(planOf(standby)))]));
+  const instances = placed.map(({ instance, active, standby }): InstanceMetadata => ({
+    server: instance.server,
+    active: [...active],
+    standby,
+  }));
+  const planOf = ({ instance, standby }: (typeof placed)[number]): TaskPlan => {
+    const { layout } = instance;
+    const id = layout === undefined ? '' : layoutId(layout);
+    const plan = { standby, instances, taskCounts, layoutId: id, waitReason: waitReasonOf(instance, running) };
+    return layout === undefined || running.instances.includes(instance) ? plan : renumbered(plan, groups, layout.groups);
+  };
+  return new Map(placed.map((one) => [one.instance.memberId, Buffer.from(JSON.stringify(planOf(one)))]));
 }
 
-function dataOf({ userData }: GroupMember): InstanceData {
-  return userData === undefined ? { server: null, states: [] } : (JSON.parse(Buffer.from(userData).toString()) as InstanceData);
+/** An instance that waits can forward queries for those of its subtopologies that read the same topics as a running one. */
+function renumbered(plan: TaskPlan, running: readonly TaskGroup[], own: readonly TaskGroup[]): TaskPlan {
+  const ids = new Map<number, number>();
+  for (const { id, topics } of own) {
+    const same = running.find((group) => sameTopics(group.topics, topics));
+    if (same !== undefined) ids.set(same.id, id);
+  }
+  const ownIds = (tasks: readonly string[]): string[] =>
+    tasks.map(parseTaskId).flatMap(({ subtopology, partition }) => (ids.has(subtopology) ? [`${ids.get(subtopology)}_${partition}`] : []));
+  return {
+    ...plan,
+    instances: plan.instances.map(({ server, active, standby }) => ({ server, active: ownIds(active), standby: ownIds(standby) })),
+    taskCounts: Object.fromEntries([...ids].map(([theirs, id]) => [id, plan.taskCounts[theirs]!])),
+  };
 }
 
 function byLoad(shares: readonly Share[]): Share[] {
@@ -168,11 +215,15 @@ function ownersOf(members: readonly GroupMember[]): Map<string, GroupMember> {
   return owners;
 }
 
+function ownerOf({ topic, partition }: TopicPartition, owners: ReadonlyMap<string, GroupMember>): string | null {
+  return owners.get(`${topic}-${partition}`)?.memberId ?? null;
+}
+
 function tasksOf({ id, topics }: TaskGroup, counts: ReadonlyMap<string, number>, owners: ReadonlyMap<string, GroupMember>): Task[] {
   const count = Math.max(0, ...topics.map((topic) => counts.get(topic) ?? 0));
   return Array.from({ length: count }, (_, partition): Task => {
     const partitions = topics.filter((topic) => partition < (counts.get(topic) ?? 0)).map((topic) => ({ topic, partition }));
-    const owner = partitions.map(({ topic }) => owners.get(`${topic}-${partition}`)).find((member) => member !== undefined);
-    return { id: `${id}_${partition}`, partitions, owner: owner?.memberId ?? null };
+    const owner = partitions.map((place) => ownerOf(place, owners)).find((memberId) => memberId !== null);
+    return { id: `${id}_${partition}`, partitions, owner: owner ?? null };
   });
 }

@@ -1,6 +1,7 @@
 /** State on disk. An application has a directory, and each task a directory in it (see task-state.ts). */
 import type { Files, Platform } from '@millrace/platform';
 import { StreamsError } from '../streams-error.js';
+import { dropStores, listStores, type StoredStore } from './stored-stores.js';
 import { runsPath, TaskState, type OpenDatabase, type RestoreMemory } from './task-state.js';
 
 export type { TaskState };
@@ -39,11 +40,24 @@ export class StateDirectory {
     }
   }
 
-  /** Deletes the state of a task that is not open, if it was not written for this time. */
-  async deleteIfOlder(taskId: string, maxAgeMs: number): Promise<void> {
+  /** The time since the state of a task was written. */
+  ageMs(taskId: string): number {
     const { files, clock } = this.#platform;
     const content = files.stat(`${this.path}/${taskId}/data.mdb`);
-    if (content !== null && content.modifiedMs < clock.now() - maxAgeMs) await files.removeDirectory(`${this.path}/${taskId}`);
+    return content === null ? 0 : clock.now() - content.modifiedMs;
+  }
+
+  /** The task must not be open, here and in the next two methods. */
+  stores(taskId: string): Promise<StoredStore[]> {
+    return listStores(this.#open, `${this.path}/${taskId}`);
+  }
+
+  dropStores(taskId: string, stores: readonly string[]): Promise<void> {
+    return dropStores(this.#open, `${this.path}/${taskId}`, stores);
+  }
+
+  delete(taskId: string): Promise<void> {
+    return this.#platform.files.removeDirectory(`${this.path}/${taskId}`);
   }
 
   /** The tasks whose state is here. */

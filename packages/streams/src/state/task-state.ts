@@ -2,8 +2,8 @@
  * The stores of a task on disk, in one LMDB environment. Changes wait in memory until they are committed in Kafka, and are then written with
  * the offsets of the changelogs. So after a crash only the rest of a changelog must be read.
  *
- * Long work is done in several transactions, so that heartbeats go on. None stays open across an `await`: lmdb-js commits such a
- * transaction early when another task opens a database, and its thread would keep `process.exit()` from ending the process.
+ * Long work is done in several transactions, so that heartbeats go on. All of them are synchronous: an asynchronous one runs on a thread of
+ * lmdb-js, which makes `process.exit()` hang or crash.
  */
 import { TimeSlice } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
@@ -67,7 +67,7 @@ export class TaskState {
     this.#memory = memory;
     this.#slice = new TimeSlice(platform);
     this.#root = open<Buffer, Buffer>({ path, maxDbs: TABLES_OF_STORE * storeCount + 1, ...binary });
-    this.#checkpoints = this.#root.openDB<Checkpoint, string>({ name: 'checkpoints', encoding: 'json', keyEncoding: 'ordered-binary' });
+    this.#checkpoints = openCheckpoints(this.#root);
     this.#writtenMs = platform.clock.monotonic();
   }
 
@@ -183,7 +183,7 @@ export class TaskState {
       await this.#writeInParts(store);
     }
     const tables = this.#tables().filter(hasChanges);
-    await this.#root.transaction(() => {
+    await this.#transact(() => {
       for (const table of tables) Array.from(table.write());
       for (const store of stores) {
         const position = store.position ?? noPosition;
@@ -211,6 +211,12 @@ export class TaskState {
     return names.map((name) => this.#databases.get(name)!);
   };
 
+  async #transact<Result>(work: () => Result): Promise<Result> {
+    const result = this.#root.transactionSync(work);
+    await this.#slice.next();
+    return result;
+  }
+
   #tables(): DiskTable[] {
     return [...this.#stores.values()].flatMap(({ tables }) => tables);
   }
@@ -228,7 +234,7 @@ export class TaskState {
     const other = this.#otherLayout(store, found);
     if (other !== null) {
       // An earlier attempt may have left entries.
-      if (store.size > 0) await this.#root.transaction(() => store.tables.forEach((table) => table.clear()));
+      if (store.size > 0) await this.#transact(() => store.tables.forEach((table) => table.clear()));
       for (const [key, entry] of other.scan(undefined, undefined)) {
         store.convert(key, entry, found);
         if (!this.#slice.isOver) continue;
@@ -251,7 +257,7 @@ export class TaskState {
   }
 
   async #replace(store: DiskStore, position: Position, obsolete: readonly DiskTable[]): Promise<void> {
-    await this.#root.transaction(() => {
+    await this.#transact(() => {
       for (const table of obsolete) table.clear();
       this.#checkpoints.putSync(store.name, store.checkpoint(position));
     });
@@ -265,7 +271,7 @@ export class TaskState {
   async #writeInParts({ tables }: DiskStore): Promise<void> {
     for (const table of tables.filter(hasChanges)) {
       const steps = table.write();
-      for (let isDone = false; !isDone;) isDone = await this.#root.transaction(() => this.#writePart(steps));
+      for (let isDone = false; !isDone;) isDone = await this.#transact(() => this.#writePart(steps));
       table.onWritten();
     }
   }
@@ -288,6 +294,10 @@ export class TaskState {
     for (const { file } of this.#runs.splice(0)) file.close();
     await this.#platform.files.removeDirectory(runsPath(this.#path));
   }
+}
+
+export function openCheckpoints(root: RootDatabase<Buffer, Buffer>): Database<Checkpoint, string> {
+  return root.openDB<Checkpoint, string>({ name: 'checkpoints', encoding: 'json', keyEncoding: 'ordered-binary' });
 }
 
 export function runsPath(taskPath: string): string {

@@ -1,0 +1,91 @@
+/** Warns about topics that an earlier topology has left behind, and about a dead-letter topic that is missing. */
+import type { Admin } from '@millrace/admin';
+import { ErrorCode, partitionKey, type TopicPartition } from '@millrace/network-client';
+import type { Logger } from '@millrace/platform';
+import { changelogName } from '../task/stream-task.js';
+import type { Topology } from '../topology/topology.js';
+import { sinkTopics, sourceTopics } from './internal-topics.js';
+
+export interface TopicCheck {
+  readonly admin: Admin;
+  readonly topology: Topology;
+  readonly applicationId: string;
+  readonly logger: Logger;
+}
+
+const changelogSuffix = /-changelog$/;
+const repartitionSuffix = /-repartition$|-subscription-(registration|response)(-\d+)?-topic$/i;
+
+/** A store that has got another name begins empty, and nothing else shows that. */
+export async function warnOfUnusedChangelogs(check: TopicCheck): Promise<void> {
+  const unused = await unusedTopics(check, changelogSuffix);
+  for (const topic of (await recordsLeft(check.admin, unused, new Map())).keys())
+    check.logger.warn(
+      'the topology does not use a changelog of this application, so its store was removed or begins empty under another name. To keep the state, give the store this name. Otherwise delete the topic when you need no rollback',
+      { topic, store: topic.slice(check.applicationId.length + 1).replace(changelogSuffix, '') },
+    );
+}
+
+/** Call it when no instance of another topology runs any more. */
+export async function warnOfUnreadRepartitions(check: TopicCheck): Promise<void> {
+  const { admin, applicationId, logger } = check;
+  const unused = await unusedTopics(check, repartitionSuffix);
+  if (unused.length === 0) return;
+  const offsets = await admin.listConsumerGroupOffsets(applicationId);
+  const committed = new Map(offsets.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]));
+  for (const [topic, lag] of await recordsLeft(admin, unused, committed))
+    logger.warn(
+      'the topology does not read a repartition topic of this application that has unprocessed records. To process them, run the topology that wrote them until its lag is 0',
+      { topic, lag },
+    );
+}
+
+/** It is no error, because the application works until a record fails. */
+export async function warnOfMissingDeadLetterTopic({ admin, logger }: TopicCheck, topic: string): Promise<void> {
+  const { error } = (await admin.describeTopics([topic]))[0]!;
+  if (error === null) return;
+  if (error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && (await createsTopics(admin))) return;
+  logger.warn('the deadLetterTopic is missing or not accessible, so the first failed record will block all commits. Create the topic', {
+    topic,
+    error: error.message,
+  });
+}
+
+/** False also if the application may not read the settings of brokers. */
+async function createsTopics(admin: Admin): Promise<boolean> {
+  const { brokers } = await admin.describeCluster();
+  const { configs } = (await admin.describeConfigs([{ type: 'broker', name: String(brokers[0]!.nodeId) }]))[0]!;
+  return configs.some(({ name, value }) => name === 'auto.create.topics.enable' && value === 'true');
+}
+
+async function unusedTopics({ admin, topology, applicationId }: TopicCheck, suffix: RegExp): Promise<string[]> {
+  const used = new Set([...topology.stores.keys()].map((store) => changelogName(topology, applicationId, store)));
+  for (const subtopology of topology.subtopologies()) {
+    for (const topic of sourceTopics(topology, applicationId, subtopology)) used.add(topic);
+    for (const topic of sinkTopics(topology, applicationId, subtopology)) used.add(topic);
+  }
+  const prefix = `${applicationId}-`;
+  const present = (await admin.listTopics()).map(({ topic }) => topic);
+  const unused = present.filter((topic) => topic.startsWith(prefix) && suffix.test(topic) && !used.has(topic));
+  if (unused.length === 0) return [];
+  // The topics of the application 'orders-eu' also begin with 'orders-'.
+  const others = (await admin.listGroups()).map(({ groupId }) => groupId).filter((groupId) => groupId.startsWith(prefix));
+  return unused.filter((topic) => !others.some((other) => topic.startsWith(`${other}-`)));
+}
+
+/** The number of offsets after the committed ones, for each topic that has any. */
+async function recordsLeft(admin: Admin, topics: readonly string[], committed: ReadonlyMap<string, number>): Promise<Map<string, number>> {
+  const left = new Map<string, number>();
+  if (topics.length === 0) return left;
+  const places = (await admin.describeTopics(topics)).flatMap(({ topic, partitions }) =>
+    partitions.map((_, partition): TopicPartition => ({ topic, partition })),
+  );
+  const earliest = await admin.listOffsets(places.map((place) => ({ ...place, at: 'earliest' })));
+  const starts = new Map(earliest.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]));
+  for (const { topic, partition, offset } of await admin.listOffsets(places.map((place) => ({ ...place, at: 'latest' })))) {
+    const key = partitionKey(topic, partition);
+    const count = offset - Math.max(starts.get(key)!, committed.get(key) ?? 0);
+    if (count > 0) left.set(topic, count + (left.get(topic) ?? 0));
+  }
+  return left;
+}
