@@ -23,7 +23,7 @@ import { TopicsLedger } from './topics-ledger.js';
 import { warmUp } from './warm-up.js';
 import { clientNode, go, isCalm, pause, pick } from './world.js';
 
-const oneNode: ClusterShape = { name: '1 node', nodes: [{ id: 1, isController: true, isBroker: true }], firstVoters: [1] };
+export const oneNode: ClusterShape = { name: '1 node', nodes: [{ id: 1, isController: true, isBroker: true }], firstVoters: [1] };
 const PARTITIONS = 2;
 const [input, output] = ['orders', 'revenue'];
 const CUSTOMERS = 5;
@@ -377,7 +377,7 @@ class StreamsStory {
   }
 }
 
-function propertiesOf(shape: ClusterShape, id: number, variant: number): Record<string, string> {
+export function propertiesOf(shape: ClusterShape, id: number, variant: number): Record<string, string> {
   const replicas = String(shape.nodes.length);
   const inSync = String(Math.min(2, shape.nodes.length));
   return {

@@ -1,0 +1,8 @@
+/** Rolling deployments between related topologies. `MILLRACE_SEED=n` runs one seed, to repeat a failure. */
+import { expect, test } from 'vitest';
+import { seeds } from '../settings/seeds.js';
+import { runDeployment } from './streams-deployments.js';
+
+test.each(seeds({ short: 16, full: 400 }))('no order is lost or joined without its table in deployment %i', async (seed) => {
+  expect(await runDeployment(seed)).toBeGreaterThanOrEqual(6);
+});

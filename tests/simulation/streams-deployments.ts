@@ -1,0 +1,302 @@
+/**
+ * Runs one seed of a rolling deployment of Kafka Streams: while orders arrive, the instances of one program are replaced by those of a
+ * related one. Some deployments are rolled back, halfway or at the end, and some instances are killed. The seed also chooses the group
+ * protocol, the guarantee, standby tasks and static membership. Like Kubernetes, the deployment waits for each new instance to start.
+ */
+import { Admin } from '@millrace/admin';
+import type { Platform, Random } from '@millrace/platform';
+import { seededRandom, Simulation, type SimulatedNode } from '@millrace/platform/simulated';
+import { Producer } from '@millrace/producer';
+import * as current from '@millrace/streams';
+import { BrokerHost } from './broker-host.js';
+import { bootstrapServersOf, hostOf } from './cluster-shape.js';
+import { transactionsOfLog, type TransactionalRecord } from './disk-image.js';
+import {
+  buildTopology,
+  COLLECTED,
+  customersOf,
+  inputs,
+  relatedPrograms,
+  RESULTS,
+  storeOf,
+  type Collected,
+  type Order,
+  type Pipeline,
+  type Program,
+  type Result,
+  type StreamsLibrary,
+} from './streams-programs.js';
+import { oneNode, propertiesOf } from './streams.js';
+import { warmUp } from './warm-up.js';
+import { pause } from './world.js';
+
+const APPLICATION = 'app';
+const KEYS = 6;
+const MAX_TIME_MS = 240_000;
+
+export interface DeploymentOptions {
+  /** An earlier release, which runs the first program. It cannot change the topology of a streams group, so the group is classic. */
+  readonly earlier?: StreamsLibrary;
+  /** Receives the log lines of all machines, to analyse a failure. */
+  readonly onEnd?: (lines: string[]) => void;
+}
+
+/** Returns the number of orders with a result. */
+export async function runDeployment(seed: number, options: DeploymentOptions = {}): Promise<number> {
+  await warmUp();
+  const story = new DeploymentStory(seed, options.earlier ?? null);
+  try {
+    return await story.run();
+  } catch (error) {
+    throw new Error(`MILLRACE_SEED=${seed}: ${(error as Error).message}\n  ${JSON.stringify(story.plan)}`, { cause: error });
+  } finally {
+    options.onEnd?.(story.logLines());
+  }
+}
+
+interface Plan {
+  readonly programs: readonly Program[];
+  readonly groupProtocol: current.StreamsGroupProtocol;
+  readonly processingGuarantee: current.ProcessingGuarantee;
+  readonly standbys: number;
+  readonly isStatic: boolean;
+  readonly partitions: number;
+  readonly instances: number;
+  readonly rollback: 'none' | 'halfway' | 'at the end';
+}
+
+interface Instance {
+  readonly node: SimulatedNode;
+  readonly app: current.KafkaStreams;
+  readonly version: number;
+}
+
+function randomPlan(random: Random, hasEarlier: boolean): Plan {
+  const rollback = (['none', 'none', 'halfway', 'at the end'] as const)[random.below(4)]!;
+  return {
+    programs: relatedPrograms(random),
+    groupProtocol: random.below(3) === 0 && !hasEarlier ? 'streams' : 'classic',
+    processingGuarantee: random.below(2) === 0 ? 'exactly_once_v2' : 'at_least_once',
+    standbys: random.below(2),
+    // A static member gets the assignment of the one that it replaces, and an earlier release runs that without a check.
+    isStatic: random.below(4) === 0 && !(hasEarlier && rollback !== 'none'),
+    partitions: 2 + random.below(2),
+    instances: 1 + random.below(3),
+    rollback,
+  };
+}
+
+class DeploymentStory {
+  readonly plan: Plan;
+  readonly #simulation: Simulation;
+  readonly #random: Random;
+  readonly #earlier: StreamsLibrary | null;
+  readonly #host: BrokerHost;
+  readonly #operator: Platform;
+  readonly #nodes: SimulatedNode[] = [];
+  readonly #instances: Instance[] = [];
+  /** The input topic of each order, by its ID. */
+  readonly #orders: string[] = [];
+  #phase = 'the topics are being created';
+  #isDeployed = false;
+  #isDone = false;
+  #failure: Error | null = null;
+
+  constructor(seed: number, earlier: StreamsLibrary | null) {
+    this.#simulation = new Simulation(seed);
+    this.#random = seededRandom(this.#simulation.random.uint32());
+    this.#earlier = earlier;
+    this.plan = randomPlan(this.#random, earlier !== null);
+    this.#host = new BrokerHost(this.#simulation, {
+      name: hostOf(1),
+      properties: { ...propertiesOf(oneNode, 1, 0), 'group.streams.num.standby.replicas': String(this.plan.standbys) },
+      observer: { onStarted: () => {} },
+      planRestart: () => {},
+      wrap: (platform) => platform,
+      initialVoters: 'standalone',
+    });
+    this.#operator = this.#simulation.node('operator').platform;
+  }
+
+  async run(): Promise<number> {
+    this.#host.start();
+    this.#operate().catch((error: Error) => this.#fail(error));
+    while (!this.#isDone) {
+      await this.#simulation.run({ maxTimeMs: 250 });
+      if (this.#failure !== null) throw this.#failure;
+      if (this.#simulation.timeMs > MAX_TIME_MS) throw new Error(`no end: ${this.#phase}`);
+    }
+    return this.#resultsById().size;
+  }
+
+  logLines(): string[] {
+    return [this.#host.node, ...this.#nodes].flatMap(({ name, logger }) => logger.lines.map((line) => `${name} ${line}`));
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error;
+  }
+
+  async #operate(): Promise<void> {
+    const { instances, rollback, partitions } = this.plan;
+    const client = { bootstrapServers: bootstrapServersOf(oneNode), platform: this.#operator };
+    const admin = new Admin(client);
+    const topics = [...inputs, ...inputs.map(customersOf), RESULTS, COLLECTED];
+    for (const { error } of await admin.createTopics(topics.map((topic) => ({ topic, partitions })))) if (error !== null) throw error;
+    const producer = new Producer(client);
+    const timestamp = this.#operator.clock.now();
+    const customers = Array.from({ length: KEYS }, (_, key) => ({ key: `k${key}`, value: '"gold"', timestamp: timestamp - 1_000 }));
+    for (const input of inputs) await producer.sendBatch(customersOf(input), customers);
+    const feeding = this.#feed(producer, timestamp);
+
+    for (let place = 0; place < instances; place++) this.#instances.push(await this.#start(place, 0));
+    await this.#rollOut(1, rollback === 'halfway' ? Math.ceil(instances / 2) : instances);
+    if (rollback !== 'none') await this.#rollOut(0, instances);
+    this.#isDeployed = true;
+    await feeding;
+
+    for (let missing = this.#missing(); missing !== null; missing = this.#missing()) {
+      this.#phase = missing;
+      await pause(this.#operator, 1_000);
+    }
+    this.#phase = 'the instances are closing';
+    await Promise.all(this.#instances.map(({ app }) => app.close()));
+    await Promise.all([producer.close(), admin.close()]);
+    const missing = this.#missing();
+    if (missing !== null) throw new Error(missing);
+    this.#isDone = true;
+  }
+
+  /** All orders have the same time, so that they are in one window. The last ones reach each key of each topic after the deployment. */
+  async #feed(producer: Producer, timestamp: number): Promise<void> {
+    const send = (topic: string, key: number): Promise<unknown> => {
+      const order: Order = { id: this.#orders.length };
+      this.#orders.push(topic);
+      return producer.send({ topic, key: `k${key}`, value: JSON.stringify(order), timestamp });
+    };
+    while (!this.#isDeployed) {
+      await Promise.all(inputs.map((input) => send(input, this.#random.below(KEYS))));
+      await pause(this.#operator, this.#random.below(600));
+    }
+    await Promise.all(inputs.flatMap((input) => Array.from({ length: KEYS }, (_, key) => send(input, key))));
+  }
+
+  /** Replaces instances in a random order, until `count` of them run this version. */
+  async #rollOut(version: number, count: number): Promise<void> {
+    const random = this.#random;
+    for (;;) {
+      await pause(this.#operator, random.below(2_500));
+      const old = this.#instances.filter((instance) => instance.version !== version);
+      if (this.#instances.length - old.length >= count) return;
+      const replaced = old[random.below(old.length)]!;
+      const place = this.#instances.indexOf(replaced);
+      const startsFirst = !this.plan.isStatic && random.below(3) > 0;
+      if (!startsFirst) await this.#stop(replaced);
+      this.#instances[place] = await this.#start(place, version);
+      if (!startsFirst) continue;
+      await pause(this.#operator, random.below(3_000));
+      await this.#stop(replaced);
+    }
+  }
+
+  async #stop({ node, app }: Instance): Promise<void> {
+    this.#phase = `${node.name} is closing`;
+    if (this.#random.below(4) > 0) return app.close();
+    node.crash({ powerLost: false });
+    // A streams group refuses the instance ID of a member whose session has not ended.
+    if (this.plan.isStatic && this.plan.groupProtocol === 'streams') await pause(this.#operator, 4_000);
+  }
+
+  async #start(place: number, version: number): Promise<Instance> {
+    const { programs, groupProtocol, processingGuarantee, standbys, isStatic } = this.plan;
+    const node = this.#simulation.node(`app${this.#nodes.length}-v${version}`);
+    this.#nodes.push(node);
+    this.#phase = `${node.name} is starting`;
+    const library = version === 0 ? (this.#earlier ?? current) : current;
+    const isClassic = groupProtocol === 'classic';
+    const app = new library.KafkaStreams(buildTopology(library, programs[version]!, version), {
+      applicationId: APPLICATION,
+      bootstrapServers: bootstrapServersOf(oneNode),
+      platform: node.platform,
+      groupProtocol,
+      processingGuarantee,
+      ...(isClassic && { numStandbyReplicas: standbys }),
+      commitIntervalMs: 100 + this.#random.below(600),
+      cacheMaxBytes: this.#random.below(2) * 10_000,
+      consumer: {
+        ...(isClassic && { sessionTimeoutMs: 3_000, heartbeatIntervalMs: 500 }),
+        ...(isStatic && { groupInstanceId: `host${place}` }),
+      },
+      producer: { transactionTimeoutMs: 3_000 },
+      onError: (error) => {
+        if (!node.crashed) this.#fail(error);
+      },
+    });
+    await app.start();
+    return { node, app, version };
+  }
+
+  /** What the last program has yet to write, or null. @throws Error for a wrong result */
+  #missing(): string | null {
+    const results = this.#resultsById();
+    for (const [id, found] of results) {
+      if (found.some(({ lacksCustomer }) => lacksCustomer)) throw new Error(`order ${id} was joined without its customer`);
+      if (found.length > 1 && this.#isExactlyOnce) throw new Error(`order ${id} has ${found.length} results`);
+    }
+    const collected = this.#collected();
+    for (const pipeline of this.plan.programs[this.#instances[0]!.version]!) {
+      const stranded = this.#stranded(pipeline);
+      for (const [id, input] of this.#orders.entries()) {
+        if (input !== pipeline.input) continue;
+        const found = results.get(id);
+        if (found === undefined && stranded.has(id)) continue;
+        if (found === undefined) return `order ${id} of ${input} has no result`;
+        const stores = found.map(({ version }) => this.plan.programs[version]!.find((one) => one.input === input)!.store);
+        if (pipeline.store === 'none' || stores.some((store) => store !== pipeline.store)) continue;
+        const times = collected.get(storeOf(pipeline))?.filter((one) => one === id).length ?? 0;
+        if (times === 0) return `order ${id} is not in the store ${storeOf(pipeline)}`;
+        if (times > 1 && this.#isExactlyOnce) throw new Error(`order ${id} is ${times} times in the store ${storeOf(pipeline)}`);
+      }
+    }
+    return null;
+  }
+
+  get #isExactlyOnce(): boolean {
+    return this.plan.processingGuarantee === 'exactly_once_v2';
+  }
+
+  /** Only the other program can read its repartition topic. Orders may stay there, if an instance has warned about that topic. */
+  #stranded({ input, isRepartitioned }: Pipeline): Set<number> {
+    const topic = `${APPLICATION}-${input}-repartition`;
+    const isUnwarnable = this.#earlier !== null && this.#instances[0]!.version === 0;
+    const hasWarned = this.logLines().some((line) => line.includes('unprocessed records') && line.includes(topic));
+    if (isRepartitioned || !(hasWarned || isUnwarnable)) return new Set();
+    return new Set(this.#read(topic).map(({ value }) => (JSON.parse(value) as Order).id));
+  }
+
+  #resultsById(): Map<number, Result[]> {
+    const results = new Map<number, Result[]>();
+    for (const { value } of this.#read(RESULTS)) {
+      const result = JSON.parse(value) as Result;
+      results.set(result.id, [...(results.get(result.id) ?? []), result]);
+    }
+    return results;
+  }
+
+  /** The IDs in the last values of each store. */
+  #collected(): Map<string, number[]> {
+    const values = this.#read(COLLECTED).map(({ value }) => JSON.parse(value) as Collected);
+    const last = new Map(values.map((value) => [`${value.store} ${value.key}`, value]));
+    const collected = new Map<string, number[]>();
+    for (const { store, ids } of last.values()) collected.set(store, [...(collected.get(store) ?? []), ...ids]);
+    return collected;
+  }
+
+  /** What a consumer with `read_committed` would get. */
+  #read(topic: string): TransactionalRecord[] {
+    const { running, node } = this.#host;
+    const partitions = [...running!.node.partitions.all()].filter((partition) => partition.topic === topic);
+    const records = partitions.flatMap(({ log }) => transactionsOfLog(node.disk, log));
+    return records.filter(({ outcome }) => outcome === 'committed');
+  }
+}
