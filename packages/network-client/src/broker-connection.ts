@@ -96,6 +96,7 @@ export class BrokerConnection {
   #throttle: Timer | null = null;
   #lastUsedMs: number;
   #idleTimer: Timer | null = null;
+  #maxIdleMs = -1;
   #wasIdle = false;
   /** What waits for the end of a login; null if there is none. */
   #held: (() => void)[] | null = null;
@@ -114,8 +115,7 @@ export class BrokerConnection {
       (size) => this.#inFlight[0]?.memory?.(size) ?? new Uint8Array(size),
     );
     this.#lastUsedMs = settings.platform.clock.monotonic();
-    const { connectionsMaxIdleMs: maxIdleMs = -1 } = settings;
-    if (maxIdleMs > 0) this.#idleTimer = settings.platform.timers.schedule(maxIdleMs, () => this.#closeIfIdle(), { keepAlive: false });
+    this.limitIdleTime(null);
     socket.start({
       onBytes: (view) => this.#onBytes(view),
       nextMemory: () => this.#frames.unfilled,
@@ -278,6 +278,14 @@ export class BrokerConnection {
     this.#socket.destroy();
   }
 
+  /** Replaces `connectionsMaxIdleMs`. Null restores it. */
+  limitIdleTime(maxIdleMs: number | null): void {
+    const { connectionsMaxIdleMs = -1, platform } = this.#settings;
+    this.#maxIdleMs = maxIdleMs ?? connectionsMaxIdleMs;
+    this.#idleTimer?.cancel();
+    if (this.#maxIdleMs > 0) this.#idleTimer = platform.timers.schedule(this.#maxIdleMs, () => this.#closeIfIdle(), { keepAlive: false });
+  }
+
   /** As `close`, but first gives written bytes a moment to leave: a Produce with acks=0 may be among them. */
   finish(): void {
     if (this.#closed !== null || this.#socket.bufferedBytes === 0) return this.close();
@@ -405,7 +413,8 @@ export class BrokerConnection {
 
   /** A load balancer forgets an idle connection without a word, and the next request would wait for its whole time-out. */
   #closeIfIdle(): void {
-    const { connectionsMaxIdleMs: maxIdleMs = -1, platform } = this.#settings;
+    const { platform } = this.#settings;
+    const maxIdleMs = this.#maxIdleMs;
     const isBusy = this.#inFlight.length + this.#waiting.length + this.#onDrain.length > 0 || this.#held !== null;
     const leftMs = isBusy ? maxIdleMs : Math.max(this.#lastUsedMs, this.#throttledUntilMs) + maxIdleMs - platform.clock.monotonic();
     this.#wasIdle = leftMs < 1;

@@ -56,6 +56,7 @@ export class ConnectionPool {
   #hasConnected = false;
   /** From the connection that knew the latest features of the cluster. */
   #newest: SupportedVersions | null = null;
+  #maxIdleMs: number | null = null;
   #closed = false;
 
   constructor(settings: PoolSettings) {
@@ -111,6 +112,12 @@ export class ConnectionPool {
     return this.#newest?.finalizedFeatures.get(feature)?.max ?? 0;
   }
 
+  /** Replaces `connectionsMaxIdleMs` for open and new connections, which keep the process alive. Null restores it. */
+  limitIdleTime(maxIdleMs: number | null): void {
+    this.#maxIdleMs = maxIdleMs;
+    for (const entry of this.#entries.values()) entry.connection?.limitIdleTime(maxIdleMs);
+  }
+
   [Symbol.dispose](): void {
     this.close();
   }
@@ -144,6 +151,7 @@ export class ConnectionPool {
       entry.failures = entry.timeouts = entry.closedAtStart = 0;
       entry.refusedSinceMs = null;
       entry.connection = connection;
+      if (this.#maxIdleMs !== null) connection.limitIdleTime(this.#maxIdleMs);
       if (connection.supported.finalizedFeaturesEpoch >= (this.#newest?.finalizedFeaturesEpoch ?? -1)) this.#newest = connection.supported;
       const isFirst = !this.#hasConnected;
       this.#onConnected(connection.where);
