@@ -22,6 +22,9 @@ export interface TransactionRecords {
   onAbortFailed(error: Error): void;
 }
 
+/** Calls `send` with the consumer's current member, and again if a rebalance has changed that and the consumer has kept its partition. */
+export type AsMember = (send: (member: Omit<ConsumerGroupMetadata, 'groupId'>) => Promise<void>) => Promise<void>;
+
 type State = 'open' | 'committing' | 'aborting' | 'ended';
 
 export class OpenTransaction {
@@ -107,7 +110,7 @@ export class OpenTransaction {
     this.#fail(contentFailure(cause, this.transactionalId));
   }
 
-  async sendOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void> {
+  async sendOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[], asMember: AsMember | null = null): Promise<void> {
     const refusal = this.refusal;
     if (refusal !== null) throw refusal;
     await this.#inOrder(async () => {
@@ -115,7 +118,8 @@ export class OpenTransaction {
       try {
         if (!this.#requests.usesVersion2) await this.#requests.addGroup(group.groupId);
         this.#isStarted = true;
-        await this.#requests.commitOffsets(group, offsets);
+        if (asMember === null) await this.#requests.commitOffsets(group, offsets);
+        else await asMember((member) => this.#requests.commitOffsets({ ...member, groupId: group.groupId }, offsets));
       } catch (error) {
         this.#noteStart(error);
         throw this.#fail(coordinatorFailure(error as Error, this.transactionalId));

@@ -35,6 +35,7 @@ import { captured, RecordSerializer } from './record-serializer.js';
 import { traceSend, withTraceHeaders } from './send-trace.js';
 import type { Sender } from './sender.js';
 import { keyBytes, valueBytes } from './text-bytes.js';
+import { TransactionQueue } from './transaction-queue.js';
 import { Transaction, withSignal } from './transaction.js';
 import { UnawaitedFailures } from './unawaited-failures.js';
 
@@ -58,6 +59,7 @@ export class Producer<K = Data, V = Data> {
   readonly #serializer: RecordSerializer;
   readonly #partitioner: Partitioner | undefined;
   readonly #core: ProducerCore;
+  readonly #transactions: TransactionQueue;
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
   #hasWarnedOfValue = false;
@@ -92,6 +94,7 @@ export class Producer<K = Data, V = Data> {
     });
     ({ accumulator: this.#accumulator, sender: this.#sender, blocked: this.#blocked } = this.#core);
     this.#partitioner = options.partitioner;
+    this.#transactions = new TransactionQueue(platform.timers, this.#settings.maxBlockMs);
     metadata.isUnused = (topic) => {
       const isUnused = this.#core.isUnused(topic);
       if (isUnused) this.#metrics.forget(topic);
@@ -127,6 +130,7 @@ export class Producer<K = Data, V = Data> {
   /**
    * Runs `work` in a transaction, and commits when it returns. If it throws or the commit fails, the transaction is aborted and the error
    * goes on to the caller. Requires the option `transactionalId`. A signal aborts the transaction, unless its commit has begun.
+   * Concurrent calls take turns, and wait at most `maxBlockMs` for theirs.
    * @throws what `work` throws; TransactionError, after which this producer can only be closed if `isFatal` is true
    */
   async transaction<Result>(work: (transaction: Transaction<K, V>) => Promise<Result> | Result, options?: SignalOptions): Promise<Result> {
@@ -135,10 +139,18 @@ export class Producer<K = Data, V = Data> {
         `transaction: expected a function such as async (txn) => { await txn.send(record); }, but got ${valueText(work)}; beginTransaction returns a transaction`,
       );
     const signal = signalOf('transaction', options);
+    return this.#transactions.run(signal, () => this.#transact(work, signal));
+  }
+
+  async #transact<Result>(
+    work: (transaction: Transaction<K, V>) => Promise<Result> | Result,
+    signal: AbortSignal | undefined,
+  ): Promise<Result> {
     const transaction = await this.beginTransaction({ signal });
     try {
       const result = await abortable(signal, Promise.resolve(work(transaction)));
-      if (transaction.isOpen) await transaction.commit({ signal });
+      // A record that nobody awaits may have ended the producer. The commit then rejects with that error.
+      if (transaction.isOpen || this.#core.transaction?.isFatal === true) await transaction.commit({ signal });
       return result;
     } finally {
       this.#core.leftOver = transaction[Symbol.asyncDispose]();

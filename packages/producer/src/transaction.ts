@@ -2,7 +2,7 @@
 import { checkedNumber, valueText } from '@millrace/config/internal/options';
 import { checkOffsets, partitionKey, type OffsetToCommit, type SignalOptions } from '@millrace/network-client';
 import { abortable, signalOf } from '@millrace/network-client/internal';
-import type { OpenTransaction } from './open-transaction.js';
+import type { AsMember, OpenTransaction } from './open-transaction.js';
 import type { Data, ProducerRecord, RecordMetadata, TopicRecord } from './producer-record.js';
 import type { ConsumerGroupMetadata } from './transaction-requests.js';
 
@@ -11,6 +11,8 @@ export interface OffsetSource {
   groupMetadata(): Omit<ConsumerGroupMetadata, 'groupId'> & { readonly groupId: string | null };
   /** The positions after all processed records. */
   consumedOffsets(): readonly OffsetToCommit[];
+  /** Binds offsets from a handler of `run` to the assignment of its records. Null for other callers. */
+  asHandlerMember?(offsets: readonly OffsetToCommit[]): AsMember | null;
 }
 
 /** How the transaction hands records to its producer. */
@@ -98,7 +100,9 @@ export class Transaction<K = Data, V = Data> {
       if (seen.has(key)) throw new TypeError(`sendOffsets: partition ${partition} of topic '${topic}' has two offsets`);
       seen.add(key);
     }
-    if (offsets.length > 0) await this.#open.sendOffsets({ groupId, ...member }, offsets as readonly OffsetToCommit[]);
+    if (offsets.length === 0) return;
+    const checked = offsets as readonly OffsetToCommit[];
+    await this.#open.sendOffsets({ groupId, ...member }, checked, isConsumer ? consumer.asHandlerMember?.(checked) : null);
   }
 }
 
