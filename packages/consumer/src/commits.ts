@@ -57,6 +57,8 @@ interface Waiting extends CommitCall {
 export class Commits {
   /** Whether this consumer keeps its offsets in the group. */
   isInUse: boolean;
+  /** The transactions of a run commit the offsets. An automatic commit could arrive after one of them, and undo it. */
+  isTransactional = false;
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
   readonly #source: CommitSource;
@@ -85,7 +87,7 @@ export class Commits {
 
   /** Commits if that is automatic, and if it is possible now. */
   async autoCommit(timeoutMs: number = this.#client.settings.requestTimeoutMs): Promise<void> {
-    if (!this.#settings.enableAutoCommit || this.#settings.groupId === null || this.#mustWait) return;
+    if (!this.#settings.enableAutoCommit || this.isTransactional || this.#settings.groupId === null || this.mustWait) return;
     const { platform, settings } = this.#client;
     this.#nextAutoCommitMs = platform.clock.monotonic() + this.#settings.autoCommitIntervalMs;
     await this.#commit(this.#source.consumed(), timeoutMs, true).catch((error: Error) => {
@@ -174,7 +176,7 @@ export class Commits {
   }
 
   async #commitOnce(client: NetworkClient, groupId: string, committer: Committer, offsets: readonly OffsetToCommit[]): Promise<void> {
-    if (this.#mustWait) throw new KafkaError(ErrorCode.REBALANCE_IN_PROGRESS, `commit: group '${groupId}' is rebalancing`);
+    if (this.mustWait) throw new KafkaError(ErrorCode.REBALANCE_IN_PROGRESS, `commit: group '${groupId}' is rebalancing`);
     // In a new generation another member may own the partitions and have committed more.
     const member = this.#renewed(committer);
     if (member === null) throw new KafkaError(ErrorCode.REBALANCE_IN_PROGRESS, `commit: group '${groupId}' has a new generation`);
@@ -197,7 +199,7 @@ export class Commits {
    * The broker would handle a commit only after the JoinGroup in flight, when the rebalance is over: it could undo a later commit. A member
    * that leaves commits what it gives up over another connection.
    */
-  get #mustWait(): boolean {
+  get mustWait(): boolean {
     const membership = this.#source.membership();
     return membership !== null && membership.isJoining && !membership.isReleasing;
   }

@@ -18,6 +18,8 @@ import type { PartitionState } from './partition-state.js';
 import { Poller } from './poller.js';
 import { Positions } from './positions.js';
 import { ProcessSpans } from './process-spans.js';
+import { Departure } from './run/departure.js';
+import { HandlerOffsets } from './run/handler-offsets.js';
 import { RunLoop } from './run/run-loop.js';
 import { SubscriptionState } from './subscription-state.js';
 
@@ -44,6 +46,8 @@ export class ConsumerCore {
   readonly subscription: SubscriptionState;
   readonly poller: Poller;
   readonly runs: RunLoop;
+  readonly handlerOffsets: HandlerOffsets;
+  readonly departure: Departure;
   readonly handed: HandedOut = new HandedOut(this.assigned);
   readonly slice: TimeSlice;
   readonly #client: NetworkClient;
@@ -90,6 +94,10 @@ export class ConsumerCore {
     const parts = { ...state, client, settings, polls, membership, isClosing: () => api.isClosing() };
     this.poller = new Poller(parts);
     this.runs = new RunLoop(parts, this.poller);
+    const { assigned, poller } = this;
+    this.handlerOffsets = new HandlerOffsets({ ...parts, assigned, consumed: () => this.consumed() });
+    const subscribed = (): GroupMembership | null => (subscription.kind === 'none' ? null : membership());
+    this.departure = new Departure({ ...parts, assigned, poller, membership: subscribed });
   }
 
   /** The positions after the records that are known to be processed. */
@@ -115,8 +123,11 @@ export class ConsumerCore {
 
   /** Finishes the records in progress and all commits, and leaves the group. */
   async leave(operation: GroupMembershipOperation): Promise<void> {
+    const departing = this.departure.cancel();
     try {
       await this.runs.release();
+      if (departing !== null) await departing;
+      if (this.departure.hasLeft) await this.departure.commitSought();
       if (this.subscription.kind === 'partitions') await this.commits.autoCommit();
       else await this.membership?.release();
     } catch (error) {
@@ -138,8 +149,10 @@ export class ConsumerCore {
       topics: () => this.groupTopics(),
       pattern: () => this.subscription.remotePattern,
       partitionCounts: (topics) => this.#partitionCounts(topics),
+      onAssigned: (states) => this.departure.onAssigned(states),
       beforeRevoke: async (states) => {
         await this.runs.release(states);
+        this.handlerOffsets.commitDue();
         await this.commits.autoCommit();
         await this.commits.flush();
       },

@@ -32,8 +32,11 @@ import { Lookups } from './lookups.js';
 import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
+import { RUN_HAS_ENDED } from './run/departure.js';
+import { outsideHandler, releaseHandlerContext } from './run/handler-calls.js';
 import { recordStrategy } from './run/record-strategy.js';
 import { runSettings, type RunOptions } from './run/run-options.js';
+import type { RunTransaction } from './run/run-transactions.js';
 import type { TopicPattern } from './subscription.js';
 
 /** How long `close` waits for the body of a `for await` loop. It cannot wait until the end, because the body may await `close`. */
@@ -97,7 +100,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   async unsubscribe(options?: SignalOptions): Promise<void> {
     await abortable(
       signalOf('unsubscribe', options),
-      this.#unsubscribe().finally(() => this.#core.handed.dropUnassigned()),
+      outsideHandler(() => this.#unsubscribe()).finally(() => this.#core.handed.dropUnassigned()),
     );
   }
 
@@ -105,6 +108,9 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const { kind } = this.#core.subscription;
     this.#core.subscription.replaceBy('none');
     this.#core.poller.lastMember = null;
+    const departing = this.#core.departure.cancel();
+    if (departing !== null) await departing;
+    this.#core.departure.forget();
     if (this.#core.membership === null || kind === 'partitions') return this.#core.assigned.clear();
     try {
       await this.#core.membership.release();
@@ -127,19 +133,28 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#core.changed.raise();
   }
 
-  /** The partitions assigned now. */
+  /** The partitions assigned now. After a run, they are those that it had, until the consumer has joined its group again. */
   assignment(): TopicPartition[] {
-    return [...this.#core.assigned.values()].map(({ topic, partition }) => ({ topic, partition }));
+    return [...this.#partitions.values()].map(({ topic, partition }) => ({ topic, partition }));
   }
 
   /**
    * The ID and generation of this member in its group. After the group went on without this member, they stay the same until it has joined
-   * again: the coordinator then refuses its offsets, but would accept offsets of a transaction without a member.
+   * again: the coordinator then refuses its offsets, but would accept offsets of a transaction without a member. A handler that has lost
+   * its partition gets the member that had it.
    */
   groupMetadata(): Committer & { readonly groupId: string | null } {
+    const { handlerOffsets } = this.#core;
+    const call = handlerOffsets.calls.current;
+    if (call !== undefined && handlerOffsets.isLost(call)) return { groupId: this.#settings.groupId, ...call.member };
     const { committer } = this.#core.commits;
     const member = committer.generation < 0 ? (this.#core.poller.lastMember ?? committer) : committer;
     return { groupId: this.#settings.groupId, ...member };
+  }
+
+  /** For `sendOffsets` of a transaction: binds offsets from a handler of `run` to the assignment of its records. Null for other callers. */
+  asHandlerMember(offsets: readonly OffsetToCommit[]): ((send: (member: Committer) => Promise<void>) => Promise<void>) | null {
+    return this.#core.handlerOffsets.asMember(offsets);
   }
 
   /**
@@ -162,7 +177,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       if (!first.has(key)) first.set(key, record);
     }
     for (const [key, record] of first)
-      if (this.#core.assigned.has(key)) this.#sought(record, 'rewind').seek(record.offset, record.leaderEpoch);
+      if (this.#partitions.has(key)) this.#sought(record, 'rewind').seek(record.offset, record.leaderEpoch);
     this.#core.changed.raise();
   }
 
@@ -201,31 +216,34 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /**
    * Calls `eachMessage` or `eachBatch` for the records, until `stop`, `close` or its signal. The records of a partition are processed in
    * order, or with `recordsConcurrentlyProcessed` those of a key. Only processed records are committed. Heartbeats and rebalances go on.
+   * At the end the consumer leaves its group.
    * @returns a promise that resolves after the stop. It rejects if a record fails for good and there is no dead-letter topic
    */
-  async run(options: RunOptions): Promise<void> {
+  async run<Transaction extends RunTransaction = never>(options: RunOptions<Transaction>): Promise<void> {
     this.#ensureOpen('run');
-    const settings = runSettings(options);
+    const settings = runSettings(options as unknown as RunOptions); // only the lanes add `transaction` to the argument of a handler
     if (this.#core.runs.runner !== null) throw new TypeError('run: this consumer is running already');
     if (this.#core.subscription.kind === 'none') throw new TypeError('run: subscribe to topics or assign partitions first');
+    if (settings.transaction !== undefined) this.#ensureExactlyOnce();
     this.#ensureFree('run');
     settings.signal?.throwIfAborted();
-    this.#readOn();
     this.#core.subscription.setRetryTopics(settings);
+    this.#readOn();
     const parts = { settings, consumerSettings: this.#settings, consumer: this, platform: this.#client.platform };
     const polls = { timeoutMs: LONGEST_SLEEP_MS, maxRecords: this.#settings.maxPollRecords, signal: settings.signal };
     try {
       await this.#core.runs.run(recordStrategy(this.#core, parts), polls);
     } finally {
+      releaseHandlerContext();
       // Programs stop their broker, or exit, after this: the offsets must be committed by then.
       await this.#closing;
     }
   }
 
-  /** Ends `run`: resolves when the records in progress are processed, or abandoned after `stopTimeoutMs`. Do not await it in `eachMessage`. */
+  /** Ends `run`: resolves when the records in progress are processed, or abandoned after `stopTimeoutMs`. */
   async stop(options?: SignalOptions): Promise<void> {
     const signal = signalOf('stop', options);
-    await abortable(signal, this.#core.runs.stop());
+    await abortable(signal, this.#awaitEnd(this.#core.runs.stop()));
   }
 
   /** Ends the poll under way, or the next one, at once. */
@@ -235,7 +253,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   /**
    * Commits these offsets, or the positions after all polled records. @throws KafkaError; after REBALANCE_IN_PROGRESS,
-   * ILLEGAL_GENERATION and UNKNOWN_MEMBER_ID the partitions may belong to another member
+   * ILLEGAL_GENERATION and UNKNOWN_MEMBER_ID the partitions may belong to another member. In a handler of `run`, it waits for a rebalance,
+   * and without offsets it also commits the handler's records once they are processed.
    */
   commit(options?: SignalOptions): Promise<void>;
   commit(offsets?: readonly OffsetToCommit[], options?: SignalOptions): Promise<void>;
@@ -246,7 +265,12 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const offsets = hasOnlyOptions ? undefined : (first as readonly OffsetToCommit[] | undefined);
     if (offsets !== undefined) checkOffsets('commit', offsets);
     const signal = signalOf('commit', hasOnlyOptions ? first : second);
-    await abortable(signal, this.#core.commits.commit(offsets ?? this.#acceptedOffsets(), signal));
+    const { commits, departure, handlerOffsets, runs } = this.#core;
+    if (commits.isTransactional && runs.runner !== null) throw new TypeError('commit: the transactions of this run commit the offsets');
+    const call = handlerOffsets.calls.current;
+    if (call === undefined && departure.hasLeft) return abortable(signal, departure.commit(offsets, signal));
+    if (call !== undefined && offsets === undefined) call.wantsCommit = !this.#settings.enableAutoCommit;
+    await abortable(signal, handlerOffsets.commit(call, offsets ?? this.#acceptedOffsets(), signal));
   }
 
   /** The committed offsets of these partitions. Those without one are left out. */
@@ -263,7 +287,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       signal?.throwIfAborted();
       const state = this.#state(partition, 'position');
       if (state.hasPosition) return state.position;
-      this.#core.positions.find();
+      this.#core.positions.find(state);
       const leftMs = deadlineMs - this.#client.platform.clock.monotonic();
       if (leftMs <= 0)
         throw new KafkaError(
@@ -355,22 +379,39 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   /** Commits if `enableAutoCommit` is on, leaves the group unless the member is static, and disconnects. */
   close(options: ConsumerCloseOptions = {}): Promise<void> {
-    this.#closing ??= this.#close(...closeSettings(options));
+    this.#closing ??= outsideHandler(() => this.#close(...closeSettings(options)));
     void this.#closing.finally(onAbort(checkSignal('close', options?.signal), () => this.#hurry.abort()));
-    return this.#closing;
+    return this.#awaitEnd(this.#closing);
   }
 
-  /** Whether a broker responds, and a consumer with a subscription is a member of its group. Resolves also if not. */
+  /** Whether a broker responds, no run has ended, and a consumer with a subscription is a member of its group. Resolves also if not. */
   health(options: HealthOptions = {}): Promise<Health> {
-    return checkHealth(this.#client, options, () =>
-      this.#core.groupTopics() !== null && this.#core.membership!.generation < 0
-        ? [`the consumer is not a member of group '${this.#settings.groupId}'`]
-        : [],
-    );
+    return checkHealth(this.#client, options, () => {
+      if (this.#core.departure.hasRunEnded) return [RUN_HAS_ENDED];
+      const isOutside = this.#core.groupTopics() !== null && this.#core.membership!.generation < 0;
+      return isOutside ? [`the consumer is not a member of group '${this.#settings.groupId}'`] : [];
+    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  get #partitions(): ReadonlyMap<string, PartitionState> {
+    const { assigned, departure } = this.#core;
+    return assigned.size > 0 ? assigned : departure.former;
+  }
+
+  /** A handler that goes on before the end may exit the process, so the processed records are committed first. */
+  #awaitEnd(ended: Promise<void>): Promise<void> {
+    return this.#core.handlerOffsets.calls.awaitEnd(ended, () => this.#core.commits.autoCommit());
+  }
+
+  #ensureExactlyOnce(): void {
+    if (this.#core.subscription.kind === 'partitions')
+      throw new TypeError('run: transaction needs subscribe, because only a group fences a consumer that has lost its partitions');
+    if (!this.#settings.readCommitted)
+      throw new TypeError("run: transaction needs a consumer with isolationLevel: 'read_committed', or it would process aborted records");
   }
 
   #newFeed(): RecordFeed {
@@ -395,6 +436,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   #readOn(): void {
+    this.#core.departure.onRead();
+    this.#core.commits.isTransactional = false;
     this.#core.spans.endAll();
     const doubt = this.#core.handed.readOn();
     if (doubt === undefined || this.#hasWarnedOfDoubt || !this.#settings.enableAutoCommit) return;
@@ -442,7 +485,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   #state(partition: TopicPartition, what: string): PartitionState {
     checkPartition(what, partition);
-    const state = this.#core.assigned.get(partitionKey(partition.topic, partition.partition));
+    const state = this.#partitions.get(partitionKey(partition.topic, partition.partition));
     if (state === undefined) throw new TypeError(`${what}: ${partitionText(partition)} is not assigned to this consumer`);
     return state;
   }
@@ -452,6 +495,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const state = this.#state(partition, what);
     this.#core.handed.forget(state);
     this.#core.runs.runner?.onSeek(state);
+    this.#core.departure.onSeek(state);
     state.finished = null;
     return state;
   }

@@ -24,7 +24,8 @@ export { shareRunOptionTable, type ShareProcessing, type ShareRunOptions } from 
 export type { AcknowledgeType } from './share/acquired-records.js';
 export type { AcknowledgementResult } from './share/share-source.js';
 export type { DeadLetterOptions, DeadLetterRecord, RecordOrigin, RetryTopic } from './run/dead-letter.js';
-export { runOptionTable, type BatchProcessing, type MessageProcessing, type RunOptions } from './run/run-options.js';
+export { runOptionTable, type BatchProcessing, type InTransaction, type MessageProcessing, type RunOptions } from './run/run-options.js';
+export type { HandlerTransaction, RunTransaction, TransactionalProducer } from './run/run-transactions.js';
 export type { TopicPattern } from './subscription.js';
 export type { ClientOptions, CommittedOffset, OffsetResponse, OffsetToCommit, TopicPartition } from '@millrace/network-client';
 export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';

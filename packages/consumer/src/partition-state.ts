@@ -33,6 +33,8 @@ export class PartitionState {
   topicId: string | null = null;
   /** Where to begin if the position is not known; null: at the committed offset. */
   reset: AutoOffsetReset | null = null;
+  /** The partition at the end of this consumer's last run, until the first position is known. */
+  former: PartitionState | null = null;
   /** Replaces the option `autoOffsetReset` for this partition. */
   ownReset: 'earliest' | 'latest' | null = null;
   /** The position comes from an offset that the group has committed, and has not been reset since. */
@@ -133,6 +135,13 @@ export class PartitionState {
     this.seek(offset, leaderEpoch);
     this.minLeaderEpoch = leaderEpoch;
     this.beganAtCommitted = true;
+  }
+
+  /** Goes on where the last run has ended. */
+  continueFrom({ position, positionEpoch, topicId, finished }: PartitionState): void {
+    this.seek(position, positionEpoch);
+    this.topicId = topicId;
+    this.finished = finished;
   }
 
   /** Forgets the position: it is looked up again by `reset`. */

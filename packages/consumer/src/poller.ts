@@ -94,6 +94,16 @@ export class Poller {
     if (dueInMs() < 1 && !this.#parts.isClosing()) await this.poll({ timeoutMs: 0, maxRecords: 0, signal }, () => {});
   }
 
+  /** Changes the membership outside of a poll. It comes after the step under way, and the next poll waits for it. */
+  betweenSteps(change: () => Promise<void>): Promise<void> {
+    const changing: Promise<void> = Promise.resolve(this.#stepping)
+      .catch(() => {}) // the poll that began the step was aborted, and the trace has the error
+      .then(change)
+      .finally(() => this.#endStep(changing));
+    this.#stepping = changing;
+    return changing;
+  }
+
   wakeup(): void {
     this.#isWoken = true;
     this.#parts.changed.raise();
@@ -128,16 +138,20 @@ export class Poller {
 
   /** An aborted poll leaves its step of a rebalance running, and the next poll waits for that. */
   #step(membership: GroupMembership): Promise<void> {
-    this.#stepping ??= membership
+    if (this.#stepping !== null) return this.#stepping;
+    const stepping: Promise<void> = membership
       .step()
       .catch((error: unknown) => {
         this.#parts.rebalanceTrace.fail(error);
         throw error;
       })
-      .finally(() => {
-        this.#stepping = null;
-        this.#parts.handed.dropUnassigned();
-      });
-    return this.#stepping;
+      .finally(() => this.#endStep(stepping));
+    this.#stepping = stepping;
+    return stepping;
+  }
+
+  #endStep(step: Promise<void>): void {
+    if (this.#stepping === step) this.#stepping = null;
+    this.#parts.handed.dropUnassigned();
   }
 }

@@ -26,6 +26,7 @@ export class Positions {
   readonly #retryTopics: ReadonlySet<string>;
   readonly #isAdded: (state: PartitionState) => boolean;
   readonly #inLookup = new Set<PartitionState>();
+  readonly #former = new WeakSet<PartitionState>();
   #failure: Error | null = null;
 
   constructor(
@@ -46,8 +47,11 @@ export class Positions {
     this.#isAdded = isAdded;
   }
 
-  /** Starts a lookup of the missing positions. @throws the error of an earlier lookup, if a retry would not help */
-  find(): void {
+  /**
+   * Starts a lookup of the missing positions. `wanted` may be a partition of a run that has ended.
+   * @throws the error of an earlier lookup, if a retry would not help
+   */
+  find(wanted?: PartitionState): void {
     if (this.#failure !== null) {
       const failure = this.#failure;
       this.#failure = null;
@@ -55,6 +59,10 @@ export class Positions {
     }
     const missing: PartitionState[] = [];
     for (const state of this.#assigned.withoutPosition) if (!this.#inLookup.has(state)) missing.push(state);
+    if (wanted?.isAssigned === false && !this.#inLookup.has(wanted)) {
+      this.#former.add(wanted);
+      missing.push(wanted);
+    }
     if (missing.length === 0) return;
     for (const state of missing) this.#inLookup.add(state);
     this.#find(missing)
@@ -81,6 +89,12 @@ export class Positions {
     for (const state of states) {
       if (!this.#isStillMissing(state) || state.reset !== null) continue;
       const offset = committed.get(state.key);
+      const { former } = state;
+      state.former = null;
+      if (former !== null && this.#isCurrent(former.position, offset)) {
+        state.continueFrom(former);
+        continue;
+      }
       if (offset !== undefined) state.startAtCommitted(offset.offset, offset.leaderEpoch);
       // A record can be written to a retry topic before a member has its partition. It must not be skipped.
       else if (this.#retryTopics.has(state.topic)) state.resetTo('earliest');
@@ -95,6 +109,12 @@ export class Positions {
         ErrorCode.OFFSET_OUT_OF_RANGE,
         `${partitionText(without)} has no committed offset, and autoOffsetReset is 'none'`,
       );
+  }
+
+  /** Another member or a reset may have changed the offset since the last run. Only manual commits can lag behind a run. */
+  #isCurrent(position: number, committed: CommittedOffset | undefined): boolean {
+    if (committed === undefined) return true;
+    return this.#settings.enableAutoCommit ? committed.offset === position : committed.offset <= position;
   }
 
   async #committed(groupId: string, states: PartitionState[]): Promise<CommittedOffset[]> {
@@ -147,7 +167,7 @@ export class Positions {
   }
 
   #isStillMissing(state: PartitionState): boolean {
-    return !state.hasPosition && state.isAssigned;
+    return !state.hasPosition && (state.isAssigned || this.#former.has(state));
   }
 }
 

@@ -17,6 +17,8 @@ export interface Letter extends Omit<LetterParts, 'headers'> {
   /** Added headers that say where the original is, and why it failed. */
   readonly origin: Readonly<Record<string, unknown>>;
   readonly reason: Readonly<Record<string, unknown>>;
+  /** The part of `origin` that is left out last. */
+  readonly essential?: Readonly<Record<string, unknown>>;
 }
 
 /** An error can quote the whole record. */
@@ -34,7 +36,7 @@ export async function sendWhatFits(
   send: (parts: LetterParts) => Promise<unknown>,
   needsValue: boolean = false,
 ): Promise<string | null> {
-  const { key, value, headers, prefix, origin, reason } = letter;
+  const { key, value, headers, prefix, origin, reason, essential } = letter;
   const added = (texts: Letter['origin'], maxLength: number = MAX_TEXT_LENGTH): RecordHeader[] =>
     Object.entries(texts).map(([name, text]) => ({ key: prefix + name, value: encoder.encode(shortened(textOf(text), maxLength)) }));
   const whole = (omitted: string, more: RecordHeader[]): [string, LetterParts] => [omitted, { key, value, headers: [...headers, ...more] }];
@@ -47,6 +49,7 @@ export async function sendWhatFits(
     () => whole('', added({ ...origin, ...reason })),
     () => whole('long texts of the error', [...added(origin), ...added(reason, SHORT_TEXT_LENGTH)]),
     () => whole('the error', added(origin)),
+    ...(essential === undefined ? [] : [() => whole('the error and most of the origin', added(essential))]),
     () => whole('the error and the origin', []),
     ...(needsValue ? [] : [() => part('value', key, headers), () => part('key, value, headers', key && new Uint8Array(0), [])]),
   ];
@@ -77,7 +80,7 @@ function shortened(text: string, maxLength: number): string {
 }
 
 /** The errors of other Kafka clients have Kafka's code too. */
-function isTooLarge(error: unknown): boolean {
+export function isTooLarge(error: unknown): boolean {
   const code = (error as { readonly code?: unknown } | null)?.code;
   return code === ErrorCode.MESSAGE_TOO_LARGE || code === ErrorCode.RECORD_LIST_TOO_LARGE;
 }

@@ -3,18 +3,21 @@ import { partitionKey, type NetworkClient, type TopicPartition } from '@millrace
 import type { RebalanceMetrics } from '../consumer-metrics.js';
 import type { RebalanceListener } from '../consumer-options.js';
 import { PartitionState } from '../partition-state.js';
+import type { MembershipOwner } from './group-membership.js';
 
 export class AssignedPartitions {
   readonly #client: NetworkClient;
   readonly #listener: RebalanceListener;
   readonly #states: Map<string, PartitionState>;
+  readonly #owner: MembershipOwner;
   readonly #metrics: RebalanceMetrics;
 
-  constructor(client: NetworkClient, listener: RebalanceListener, states: Map<string, PartitionState>, metrics: RebalanceMetrics) {
+  constructor(client: NetworkClient, listener: RebalanceListener, states: Map<string, PartitionState>, owner: MembershipOwner) {
     this.#client = client;
     this.#listener = listener;
     this.#states = states;
-    this.#metrics = metrics;
+    this.#owner = owner;
+    this.#metrics = owner.metrics;
   }
 
   states(): PartitionState[] {
@@ -38,6 +41,7 @@ export class AssignedPartitions {
       this.#states.set(partitionKey(topic, partition), new PartitionState(topic, partition));
       this.#client.metadata.watch(topic);
     }
+    this.#owner.onAssigned(added.map(({ topic, partition }) => this.#states.get(partitionKey(topic, partition))!));
     const names = added.map(({ topic, partition }) => ({ topic, partition }));
     await this.#metrics.measure(this.#metrics.assignedMs, () => this.#listener.onAssigned?.(names));
   }

@@ -55,6 +55,7 @@ export class ClassicMembership implements GroupMembership {
   #join: Promise<void> | null = null;
   #outcome: JoinOutcome | null = null;
   #isReleasing = false;
+  #isLost = false;
   #joinedTopics: readonly string[] = [];
   /** The last assignment. Sticky assignors need it even after its partitions were given up for a rebalance. */
   #last: { readonly partitions: readonly TopicPartition[]; readonly generation: number } = { partitions: [], generation: -1 };
@@ -66,7 +67,7 @@ export class ClassicMembership implements GroupMembership {
     this.#client = client;
     this.#settings = settings;
     this.#groupId = groupId;
-    this.#partitions = new AssignedPartitions(client, settings.rebalanceListener, assigned, owner.metrics);
+    this.#partitions = new AssignedPartitions(client, settings.rebalanceListener, assigned, owner);
     this.#changed = changed;
     this.#owner = owner;
     this.#isCooperative = settings.assignors.every((assignor) => assignor.isCooperative);
@@ -99,6 +100,12 @@ export class ClassicMembership implements GroupMembership {
     return this.#member.isJoining;
   }
 
+  /** A join that was prepared before the loss can bring a new generation, so the generation alone does not show it. */
+  get isLost(): boolean {
+    this.#isLost ||= this.#member.takeLost();
+    return this.#isLost;
+  }
+
   get isReleasing(): boolean {
     return this.#isReleasing;
   }
@@ -106,7 +113,7 @@ export class ClassicMembership implements GroupMembership {
   async step(): Promise<void> {
     this.#member.ensureNotFenced();
     this.#lastPollMs = this.#client.platform.clock.monotonic();
-    if (this.#member.takeLost()) {
+    if (this.#takeLost()) {
       this.#last = { partitions: [], generation: -1 };
       await this.#partitions.lose();
     }
@@ -154,7 +161,7 @@ export class ClassicMembership implements GroupMembership {
     this.#isReleasing = true;
     try {
       await this.#owner.beforeRevoke(states);
-      await (this.#member.takeLost() ? this.#partitions.lose() : this.#partitions.revoke(states));
+      await (this.#takeLost() ? this.#partitions.lose() : this.#partitions.revoke(states));
     } finally {
       this.#isReleasing = false;
     }
@@ -167,6 +174,12 @@ export class ClassicMembership implements GroupMembership {
 
   stop(): void {
     this.#member.stop();
+  }
+
+  #takeLost(): boolean {
+    const isLost = this.#member.takeLost() || this.#isLost;
+    this.#isLost = false;
+    return isLost;
   }
 
   #isPolled(): boolean {

@@ -16,6 +16,8 @@ export interface GroupMembership {
   readonly committer: Committer;
   /** The coordinator holds a request of this member until the rebalance ends, and reads nothing behind it. */
   readonly isJoining: boolean;
+  /** The group went on without this member. Its partitions stay assigned until the next `step`, but may belong to others. */
+  readonly isLost: boolean;
   /** `release` is under way. The partitions are still this member's, even if it is joining. */
   readonly isReleasing: boolean;
   /** Does what can be done now. Call again when something has changed. @throws KafkaError, and what the rebalance listener throws */
@@ -57,6 +59,8 @@ export interface MembershipOwner {
   pattern(): string | null;
   /** How many partitions these topics have now. */
   partitionCounts(topics: readonly string[]): Promise<ReadonlyMap<string, number>>;
+  /** Called for new partitions, before the rebalance listener. */
+  onAssigned(partitions: readonly PartitionState[]): void;
   /** Called before partitions are given up: ends their processing and commits, if that is automatic. Never throws. */
   beforeRevoke(partitions: readonly PartitionState[]): Promise<void>;
   readonly metrics: RebalanceMetrics;

@@ -25,7 +25,7 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
     this.settings = settings;
     this.groupId = groupId;
     this.owner = owner;
-    this.partitions = new AssignedPartitions(client, settings.rebalanceListener, assigned, owner.metrics);
+    this.partitions = new AssignedPartitions(client, settings.rebalanceListener, assigned, owner);
     this.member = new HeartbeatMember(client, {
       groupId,
       groupInstanceId: settings.groupInstanceId,
@@ -45,6 +45,11 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
 
   get generation(): number {
     return this.member.epoch;
+  }
+
+  /** It joins again only after `step` has dropped the partitions. */
+  get isLost(): boolean {
+    return this.generation < 0;
   }
 
   get committer(): Committer {

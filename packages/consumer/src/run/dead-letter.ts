@@ -1,4 +1,5 @@
 /** Records that could not be processed, as they are written to a retry topic or a dead-letter topic. */
+import { isError } from '@millrace/platform';
 import type { RecordHeader } from '@millrace/protocol';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { textOf, type Letter } from '../send-what-fits.js';
@@ -60,9 +61,11 @@ export function historyOf(record: ConsumerRecord): RecordHistory {
   const attempts = number('attempts');
   const own = headers.filter(({ key }) => !key.startsWith(HEADER_PREFIX));
   const isComplete = origin.topic !== '' && !Number.isNaN(origin.partition + origin.offset + origin.timestamp + attempts);
+  // A record that was too large for the other headers has kept this one.
+  const hasOnlyAttempts = origin.topic === '' && attempts > 0;
   return isComplete
     ? { origin, timestamp: BigInt(text('timestamp')), attempts, headers: own }
-    : { origin: record, timestamp: record.exactTimestamp, attempts: 0, headers: own };
+    : { origin: record, timestamp: record.exactTimestamp, attempts: hasOnlyAttempts ? attempts : 0, headers: own };
 }
 
 /** The texts of the headers that say what happened. */
@@ -76,13 +79,13 @@ export function failureContext(
     origin: { topic, partition, offset, timestamp: String(timestamp), attempts },
     reason: {
       ...(groupId === null ? {} : { group: groupId }),
-      exception: error instanceof Error ? error.name : typeof error,
+      exception: isError(error) ? error.name : typeof error,
       message: errorText(error),
-      ...(error instanceof Error && error.stack !== undefined ? { stacktrace: error.stack } : {}),
+      ...(isError(error) && error.stack !== undefined ? { stacktrace: error.stack } : {}),
     },
   };
 }
 
 export function errorText(error: unknown): string {
-  return textOf(error instanceof Error ? error.message : error);
+  return textOf(isError(error) ? error.message : error);
 }

@@ -6,7 +6,7 @@ import type { ConsumerRecord } from '../consumer-record.js';
 import { FinishedRecords, MAX_SCATTERED, MAX_SPAN } from './finished-records.js';
 import { KeyQueue, type Chain } from './key-queue.js';
 import type { Task } from './lane.js';
-import { RecordLane } from './record-lane.js';
+import { RecordLane, type LaneCall } from './record-lane.js';
 
 export class KeyLane extends RecordLane {
   readonly #memory = this.runner.heldByKey!;
@@ -41,7 +41,9 @@ export class KeyLane extends RecordLane {
   nextTask(): Task | null {
     const chain = this.#nextChain();
     this.#admitPolls();
-    return chain === null ? null : () => this.#process(chain);
+    if (chain === null) return null;
+    const abort = new AbortController();
+    return this.taskOf(abort, (call) => this.#process(chain, call, abort));
   }
 
   override onEnd(): void {
@@ -87,10 +89,9 @@ export class KeyLane extends RecordLane {
     return result;
   }
 
-  async #process(chain: Chain): Promise<void> {
-    const { slice } = this.run;
+  async #process(chain: Chain, call: LaneCall, abort: AbortController): Promise<void> {
+    const { slice, offsets } = this.run;
     const retries = this.newRetries();
-    const abort = new AbortController();
     this.#aborts.add(abort);
     try {
       for (let hasMore = true; hasMore;) {
@@ -101,12 +102,13 @@ export class KeyLane extends RecordLane {
         if (this.state.isPaused) return void this.#paused.push(chain);
         this.highestBegun = Math.max(this.highestBegun, offset);
         try {
-          await this.eachMessage(record, retries, abort.signal);
+          await this.eachMessage(record, retries, call);
         } catch (error) {
-          if (!(await this.recover(record, retries, error))) continue;
+          if (!(await this.recover(record, retries, error, call))) continue;
         }
         if (this.isOver) return;
         hasMore = this.#freeing(() => this.#queue.advance(chain));
+        offsets.onProcessed(call);
         this.#admitPolls();
       }
     } finally {

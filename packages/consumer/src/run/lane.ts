@@ -21,6 +21,8 @@ export abstract class Lane {
   stopOffset: number = Infinity;
   /** Abandoned or complete: a call that is still running no longer counts. */
   isOver = false;
+  /** It has ended without waiting for its calls, so their records are processed again. */
+  isAbandoned = false;
   readonly #seeks: number;
 
   constructor(runner: Runner, state: PartitionState) {

@@ -2,7 +2,7 @@
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Task } from './lane.js';
-import { RecordLane, type RunParts } from './record-lane.js';
+import { RecordLane, type LaneCall, type RunParts } from './record-lane.js';
 
 export class OrderedLane extends RecordLane {
   readonly #records: readonly ConsumerRecord[];
@@ -20,11 +20,11 @@ export class OrderedLane extends RecordLane {
   }
 
   get isDone(): boolean {
-    return this.#next >= this.#records.length || this.state.isPaused;
+    return this.#next >= this.#records.length || this.state.isPaused || !this.state.isAssigned;
   }
 
   nextTask(): Task | null {
-    return this.running > 0 || this.delay !== null ? null : () => this.#process();
+    return this.running > 0 || this.delay !== null ? null : this.taskOf(this.#abort, (call) => this.#process(call));
   }
 
   override onEnd(): void {
@@ -32,35 +32,38 @@ export class OrderedLane extends RecordLane {
     if (this.firstUnprocessed !== undefined) this.#abort.abort();
   }
 
-  async #process(): Promise<void> {
-    const { slice, settings } = this.run;
-    const { signal } = this.#abort;
+  async #process(call: LaneCall): Promise<void> {
+    const { slice, settings, offsets } = this.run;
     const retries = this.newRetries();
     while (!this.isDone && !this.isStopping) {
       const record = this.firstUnprocessed!;
       if (this.postponeUntilDue(record)) return;
       try {
         if (slice.isOver) await slice.next();
-        else if (settings.eachMessage === undefined) await this.#eachBatch(signal);
+        else if (settings.eachMessage === undefined) await this.#eachBatch(call);
         else {
-          await this.eachMessage(record, retries, signal);
+          await this.eachMessage(record, retries, call);
           this.#next++;
         }
       } catch (error) {
         // With resolveOffset, the call may have got further than its first record.
-        if (await this.recover(this.firstUnprocessed ?? record, retries, error)) this.#next++;
+        if (await this.recover(this.firstUnprocessed ?? record, retries, error, call)) this.#next++;
       }
+      offsets.onProcessed(call);
     }
   }
 
-  async #eachBatch(signal: AbortSignal): Promise<void> {
+  async #eachBatch(call: LaneCall): Promise<void> {
     const { topic, partition } = this.state;
     const { eachBatch } = this.run.settings;
     const messages = this.#records.slice(this.#next);
     const resolveOffset = (offset: number): void => {
+      if (this.run.transactions !== null)
+        throw new TypeError('resolveOffset: cannot be used with transaction, which commits the whole batch or nothing');
       while (this.firstUnprocessed !== undefined && this.firstUnprocessed.offset <= offset) this.#next++;
     };
-    await this.run.spans.around(messages, () => eachBatch!({ topic, partition, signal, pause: this.pause, messages, resolveOffset }));
+    const processing = { topic, partition, signal: call.signal, pause: this.pause, messages, resolveOffset };
+    await this.run.spans.around(messages, () => this.callHandler(call, this.#records.at(-1)!, eachBatch!, processing));
     this.#next = this.#records.length;
   }
 }

@@ -1,15 +1,21 @@
 /** Calls the application for records of one partition, and decides what follows a failure: a retry, another topic, or the end of the run. */
+import type { Committer } from '@millrace/network-client';
 import type { TimeSlice } from '@millrace/network-client/internal';
 import type { LogFields, Platform } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/internal/waiting';
+import type { Commits } from '../commits.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { sendWhatFits } from '../send-what-fits.js';
 import { errorText, failureContext, historyOf, HEADER_PREFIX, type DeadLetterRecord } from './dead-letter.js';
-import { HandlerRetries, Lane } from './lane.js';
+import type { Departure } from './departure.js';
+import { verdictOn } from './failure-policy.js';
+import type { HandlerCall, HandlerOffsets } from './handler-offsets.js';
+import { HandlerRetries, Lane, type Task } from './lane.js';
 import type { RunSettings } from './run-options.js';
+import type { HandlerTransaction, RunTransactions } from './run-transactions.js';
 import type { Runner } from './runner.js';
 
 /** What the lanes of one `consumer.run` share. */
@@ -21,22 +27,48 @@ export interface RunParts {
   readonly platform: Platform;
   readonly slice: TimeSlice;
   readonly spans: ProcessSpans;
+  readonly commits: Commits;
+  readonly departure: Departure;
+  readonly offsets: HandlerOffsets;
+  readonly transactions: RunTransactions | null;
+}
+
+/** The calls that one task makes, one after the other. */
+export class LaneCall implements HandlerCall {
+  readonly state: PartitionState;
+  readonly member: Committer;
+  readonly signal: AbortSignal;
+  wantsCommit = false;
+  readonly #lane: Lane;
+
+  constructor(lane: Lane, member: Committer, signal: AbortSignal) {
+    this.#lane = lane;
+    this.state = lane.state;
+    this.member = member;
+    this.signal = signal;
+  }
+
+  get isAbandoned(): boolean {
+    return this.#lane.isAbandoned;
+  }
 }
 
 export abstract class RecordLane extends Lane {
   protected readonly run: RunParts;
   /** The index of the topic in `retryTopics`; -1 for other topics. */
   readonly #stage: number;
+  readonly #member: Committer;
   protected readonly pause: () => () => void;
 
   constructor(run: RunParts, state: PartitionState) {
     super(run.runner, state);
     this.run = run;
+    this.#member = run.commits.committer;
     this.#stage = run.settings.retryTopics.findIndex(({ topic }) => topic === state.topic);
     // The application keeps the result while the partition is paused, so it must not refer to this lane and its records.
     this.pause = () => {
       run.consumer.pause([state]);
-      return () => run.consumer.resume(state.isAssigned ? [state] : []);
+      return () => run.consumer.resume(run.departure.isKept(state) ? [state] : []);
     };
   }
 
@@ -55,43 +87,68 @@ export abstract class RecordLane extends Lane {
     return leftMs > 0;
   }
 
+  protected taskOf(abort: AbortController, process: (call: LaneCall) => Promise<void>): Task {
+    const call = new LaneCall(this, this.#member, abort.signal);
+    return () => this.run.offsets.calls.run(call, () => process(call));
+  }
+
+  /** Calls the application for records that end with `last`, in a transaction if the run has them. */
+  protected callHandler<Given extends object>(
+    call: LaneCall,
+    last: ConsumerRecord,
+    handler: (given: Given) => unknown,
+    given: Given,
+  ): unknown {
+    const { transactions } = this.run;
+    if (transactions === null) return handler(given);
+    return transactions.around(call, last, call.signal, (transaction) => handler({ ...given, transaction }));
+  }
+
   protected newRetries(): HandlerRetries {
     const { retries, retryBackoffMs, retryBackoffMaxMs } = this.run.settings;
     const backoff = new Backoff(this.run.platform.random, retryBackoffMs, retryBackoffMaxMs);
     return new HandlerRetries({ retries, afterFailures: (failures) => backoff.afterFailures(failures) });
   }
 
-  protected eachMessage(message: ConsumerRecord, retries: HandlerRetries, signal: AbortSignal): unknown {
+  protected eachMessage(message: ConsumerRecord, retries: HandlerRetries, call: LaneCall): unknown {
+    const { signal } = call;
     const { spans } = this.run;
     const { eachMessage } = this.run.settings;
     const { topic, partition } = message;
     const history = this.#stage < 0 ? null : historyOf(message);
     const attempt = (history?.attempts ?? 0) + retries.failuresAt(message.offset) + 1;
     const processing = { topic, partition, signal, pause: this.pause, message, attempt, origin: history?.origin ?? message };
-    return spans.isOn ? spans.around([message], () => eachMessage!(processing)) : eachMessage!(processing);
+    if (!spans.isOn) return this.callHandler(call, message, eachMessage!, processing);
+    return spans.around([message], () => this.callHandler(call, message, eachMessage!, processing));
   }
 
   /**
    * Waits for the next attempt, or returns true if the record has gone to another topic. The task keeps its place among the running ones
    * meanwhile, so an outage does not use up the retries of all other records. @throws if the record has nowhere to go
    */
-  protected async recover(record: ConsumerRecord, retries: HandlerRetries, error: unknown): Promise<boolean> {
+  protected async recover(record: ConsumerRecord, retries: HandlerRetries, error: unknown, call: LaneCall): Promise<boolean> {
     const { offset } = record;
-    if (!this.isStopping) {
+    const isEnding = (): boolean => this.isStopping || this.run.offsets.isLost(call);
+    if (!isEnding()) {
       const waitMs = retries.fail(offset);
       const failures = retries.failuresAt(offset);
-      if (waitMs === null || isFinal(error)) {
-        await this.#giveUp(record, error, failures).catch((failure: unknown) => {
+      if (waitMs === null || verdictOn(error) !== 'retry') {
+        try {
+          await this.#giveUp(record, error, failures, call);
+          return true;
+        } catch (failure) {
+          // The next owner of a lost partition gets the record again.
+          const isLost = this.run.offsets.isLost(call);
           this.runner.stop(this, offset);
+          if (isLost) return false;
           throw failure;
-        });
-        return true;
+        }
       }
       this.run.platform.logger.warn('processing a record failed, trying again', fieldsOf(record, error, failures));
       await this.runner.stopped.until(() => this.isStopping, waitMs);
     }
     // The failed record stays unprocessed, so the commit ends there anyway.
-    if (this.isStopping) this.runner.stop(this, offset);
+    if (isEnding()) this.runner.stop(this, offset);
     return false;
   }
 
@@ -101,16 +158,17 @@ export abstract class RecordLane extends Lane {
   }
 
   /** Moves the record to the next retry topic, or to the dead-letter topic. It counts as processed only when it is written there. */
-  async #giveUp(record: ConsumerRecord, error: unknown, failures: number): Promise<void> {
+  async #giveUp(record: ConsumerRecord, error: unknown, failures: number, call: LaneCall): Promise<void> {
     const { deadLetter, retryTopics } = this.run.settings;
     const { logger, clock } = this.run.platform;
     const fields = fieldsOf(record, error, failures);
+    const verdict = verdictOn(error);
     // A dead letter that is written to its own topic would come back without end.
-    if (deadLetter === undefined || deadLetter.topic === record.topic) {
+    if (deadLetter === undefined || deadLetter.topic === record.topic || verdict === 'fatal') {
       logger.error('a record could not be processed', fields);
       throw error;
     }
-    const retry = isFinal(error) ? undefined : retryTopics[this.#stage + 1];
+    const retry = verdict === 'bad record' ? undefined : retryTopics[this.#stage + 1];
     const history =
       this.#stage < 0 ? { origin: record, timestamp: record.exactTimestamp, attempts: 0, headers: record.headers } : historyOf(record);
     const context = failureContext({ ...history, attempts: history.attempts + failures }, this.run.consumerSettings.groupId, error);
@@ -118,26 +176,33 @@ export abstract class RecordLane extends Lane {
     const sendTo = (topic: string) => (parts: Omit<DeadLetterRecord, 'topic' | 'timestamp'>) => {
       // The delay of a retry and the retention count from now. With the time of its original, an old record would be deleted at once.
       const copy = { topic, ...parts, timestamp: clock.now() };
-      return this.run.spans.resume(record, () =>
-        typeof deadLetter.producer === 'function' ? deadLetter.producer(copy) : deadLetter.producer.send(copy),
-      );
+      return this.run.spans.resume(record, () => this.#write(copy, record, call));
     };
-    if (retry !== undefined) logger.warn('processing a record failed, writing it to a retry topic', { ...fields, retryTopic: retry.topic });
-    // A retry needs the whole record.
-    if (retry === undefined || (await sendWhatFits(letter, sendTo(retry.topic), true)) === null) {
-      const where = { ...fields, deadLetterTopic: deadLetter.topic };
-      logger.error('a record could not be processed, writing it to the dead-letter topic', where);
-      const omitted = await sendWhatFits(letter, sendTo(deadLetter.topic));
-      if (omitted !== '') logger.error('a dead letter was too large, and is written in part', { ...where, omitted });
+    if (retry !== undefined) {
+      const where = { ...fields, retryTopic: retry.topic };
+      logger.warn('processing a record failed, writing it to a retry topic', where);
+      // A retry needs the whole record.
+      const omitted = await sendWhatFits({ ...letter, essential: { attempts: context.origin['attempts'] } }, sendTo(retry.topic), true);
+      if (omitted === '') return;
+      if (omitted !== null) return logger.warn('a record was too large for its retry topic, and lacks headers', { ...where, omitted });
     }
+    const where = { ...fields, deadLetterTopic: deadLetter.topic };
+    logger.error('a record could not be processed, writing it to the dead-letter topic', where);
+    const omitted = await sendWhatFits(letter, sendTo(deadLetter.topic));
+    if (omitted !== '') logger.error('a dead letter was too large, and is written in part', { ...where, omitted });
+  }
+
+  /** With transactions, the offset of the original needs one too. It includes the copy if that has the same producer. */
+  #write(copy: DeadLetterRecord, original: ConsumerRecord, call: LaneCall): Promise<unknown> {
+    const { transactions, settings } = this.run;
+    const { producer } = settings.deadLetter!;
+    const send = (): Promise<unknown> => (typeof producer === 'function' ? producer(copy) : producer.send(copy));
+    if (transactions === null) return send();
+    const sendIn = (transaction: HandlerTransaction): Promise<unknown> => transaction.send(copy as never);
+    return transactions.around(call, original, call.signal, Object.is(producer, settings.transaction) ? sendIn : send);
   }
 }
 
 function fieldsOf({ topic, partition, offset }: ConsumerRecord, error: unknown, failures: number): LogFields {
   return { topic, partition, offset, failures, error: errorText(error) };
-}
-
-/** A repetition cannot help if the error says so. `KafkaError`, `SerdeError` and the errors of kafkajs have `retriable`. */
-export function isFinal(error: unknown): boolean {
-  return typeof error === 'object' && error !== null && 'retriable' in error && error.retriable === false;
 }

@@ -6,14 +6,28 @@ import { HeldMemory } from './key-queue.js';
 import { OrderedLane } from './ordered-lane.js';
 import type { RunParts } from './record-lane.js';
 import type { RunStrategy } from './run-loop.js';
+import { RunTransactions } from './run-transactions.js';
 import { Runner } from './runner.js';
 
-export function recordStrategy(core: ConsumerCore, parts: Omit<RunParts, 'runner' | 'slice' | 'spans'>): RunStrategy {
-  const { recordsConcurrentlyProcessed, partitionsConcurrentlyProcessed, stopTimeoutMs } = parts.settings;
+export function recordStrategy(
+  core: ConsumerCore,
+  parts: Pick<RunParts, 'settings' | 'consumerSettings' | 'consumer' | 'platform'>,
+): RunStrategy {
+  const { recordsConcurrentlyProcessed, partitionsConcurrentlyProcessed, stopTimeoutMs, transaction } = parts.settings;
   const isByKey = recordsConcurrentlyProcessed > 1;
   const runner = new Runner(parts.platform, isByKey ? recordsConcurrentlyProcessed : partitionsConcurrentlyProcessed, stopTimeoutMs);
   if (isByKey) runner.heldByKey = new HeldMemory();
-  const run: RunParts = { ...parts, runner, slice: core.slice, spans: core.spans };
+  const { slice, spans, commits, departure, handlerOffsets: offsets } = core;
+  const transactions = transaction === undefined ? null : new RunTransactions(transaction, offsets, parts.consumerSettings.groupId);
+  commits.isTransactional = transactions !== null;
+  commits.isInUse ||= commits.isTransactional;
+  transactions?.fencePredecessor().catch((error: unknown) => {
+    // A shutdown may have closed the producer.
+    if (core.runs.isEnding) return;
+    runner.failure = { error };
+    runner.onProgress();
+  });
+  const run: RunParts = { ...parts, runner, slice, spans, commits, departure, offsets, transactions };
   return {
     runner,
     onRecords(records) {
@@ -26,5 +40,15 @@ export function recordStrategy(core: ConsumerCore, parts: Omit<RunParts, 'runner
       }
       runner.start();
     },
+    onRound() {
+      runner.abandonUnassigned();
+      offsets.commitDue();
+      return true;
+    },
+    onEnding() {
+      for (const lane of runner.lanes.values()) runner.stop(lane, lane.highestBegun);
+    },
+    onReleased: async () => offsets.commitDue(),
+    onEnded: () => departure.afterRun(),
   };
 }

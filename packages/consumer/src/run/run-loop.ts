@@ -18,6 +18,10 @@ export interface RunStrategy {
   readonly onPollFailure?: (error: unknown) => Promise<void>;
   /** Called when the lanes of these partitions, or of all, have ended, and before the partitions are given up. */
   onReleased?(states?: readonly PartitionState[]): Promise<void>;
+  /** Called in the turn of a stop or a failure, while the poll still has to return. */
+  onEnding?(): void;
+  /** Called when the lanes have ended, unless the consumer closes. Default: an automatic commit. */
+  onEnded?(): Promise<void>;
 }
 
 /** How long a run that its signal has ended waits for its last commit. The commit goes on, and `close` waits for it. */
@@ -29,6 +33,7 @@ export class RunLoop {
   #strategy: RunStrategy | null = null;
   #running: Promise<void> = Promise.resolve();
   #isStopping = false;
+  #hasBegunEnd = false;
 
   constructor(parts: PollParts, poller: Poller) {
     this.#parts = parts;
@@ -50,9 +55,10 @@ export class RunLoop {
     const { runner } = strategy;
     this.#strategy = strategy;
     this.#isStopping = false;
+    this.#hasBegunEnd = false;
     this.#poller.onRound = strategy.onRound;
     fetcher.memory.runner = runner;
-    runner.onProgress = () => (runner.failure === null ? changed.raise() : this.#poller.wakeup());
+    runner.onProgress = () => (runner.failure === null ? changed.raise() : this.#beginEnd(strategy));
     const forgetSignal = onAbort(settings.signal, () => void this.stop());
     const running = this.#drive(strategy, settings).finally(() => {
       this.#strategy = fetcher.memory.runner = null;
@@ -65,7 +71,7 @@ export class RunLoop {
   stop(): Promise<void> {
     if (this.#strategy !== null) {
       this.#isStopping = true;
-      this.#poller.wakeup();
+      this.#beginEnd(this.#strategy);
     }
     return this.#running;
   }
@@ -74,6 +80,13 @@ export class RunLoop {
   async release(states?: readonly PartitionState[]): Promise<void> {
     await this.runner?.release(states);
     await this.#strategy?.onReleased?.(states);
+  }
+
+  #beginEnd(strategy: RunStrategy): void {
+    this.#poller.wakeup();
+    if (this.#hasBegunEnd || strategy !== this.#strategy) return;
+    this.#hasBegunEnd = true;
+    strategy.onEnding?.();
   }
 
   async #drive(strategy: RunStrategy, settings: PollSettings): Promise<void> {
@@ -87,14 +100,14 @@ export class RunLoop {
       if (settings.signal?.aborted !== true || error !== settings.signal.reason) throw error;
     } finally {
       await this.release();
-      if (!this.#parts.isClosing()) await this.#commit(settings.signal);
+      if (!this.#parts.isClosing()) await this.#commit(strategy, settings.signal);
     }
     if (runner.failure !== null) throw runner.failure.error;
   }
 
-  async #commit(signal: AbortSignal | undefined): Promise<void> {
+  async #commit(strategy: RunStrategy, signal: AbortSignal | undefined): Promise<void> {
     const { commits, client } = this.#parts;
-    const committed = commits.autoCommit();
+    const committed = strategy.onEnded?.() ?? commits.autoCommit();
     await abortable(signal, committed).catch(() => waitForFarewell(client.platform.timers, committed, ABORTED_COMMIT_WAIT_MS));
   }
 }

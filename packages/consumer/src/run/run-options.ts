@@ -12,6 +12,7 @@ import { checkSignal } from '@millrace/network-client/internal';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { ensureTopic } from '../subscription.js';
 import type { DeadLetterOptions, RecordOrigin, RetryTopic } from './dead-letter.js';
+import type { HandlerTransaction, RunTransaction, TransactionalProducer } from './run-transactions.js';
 
 /** The part of the arguments that `eachMessage` and `eachBatch` share. */
 export interface Processing {
@@ -38,10 +39,17 @@ export interface BatchProcessing extends Processing {
   resolveOffset(offset: number): void;
 }
 
+/** What the option `transaction` adds to the argument of a handler. */
+export type InTransaction<Transaction extends RunTransaction> = [Transaction] extends [never]
+  ? unknown
+  : { readonly transaction: HandlerTransaction<Transaction> };
+
 /** Either `eachMessage` or `eachBatch` is required. Defaults and meanings are in `runOptionTable`. */
-export interface RunOptions {
-  eachMessage?: (processing: MessageProcessing) => unknown;
-  eachBatch?: (processing: BatchProcessing) => unknown;
+export interface RunOptions<Transaction extends RunTransaction = never> {
+  eachMessage?: (processing: MessageProcessing & InTransaction<Transaction>) => unknown;
+  eachBatch?: (processing: BatchProcessing & InTransaction<Transaction>) => unknown;
+  /** A producer with a `transactionalId`. Each call of the handler runs in a transaction that also commits the offsets of its records. */
+  transaction?: TransactionalProducer<Transaction>;
   /** Default 1. */
   partitionsConcurrentlyProcessed?: number;
   /** Default 1. Above that, only records with the same key in the same partition stay in order. */
@@ -72,6 +80,11 @@ export const runOptionTable: OptionTable<RunOptions> = {
     type: '(processing) => Promise<void>',
     about: 'Called for each batch of records of one partition, in place of `eachMessage`.',
   },
+  transaction: {
+    type: 'Producer',
+    about:
+      'Runs each call in a transaction that also commits its offsets: [exactly once](../../docs/guides/consuming.md#process-each-record-exactly-once).',
+  },
   partitionsConcurrentlyProcessed: {
     type: 'number',
     default: 1,
@@ -94,7 +107,7 @@ export const runOptionTable: OptionTable<RunOptions> = {
     type: 'number',
     default: 5,
     about:
-      'The maximum number of retries of a failed handler call. An error with `retriable: false`, such as a `SerdeError` for corrupt data, is not retried.',
+      'The maximum number of retries of a failed handler call. Your own errors with `retriable: false`, and a `SerdeError` for corrupt data, are not retried.',
   },
   retryBackoffMs: { type: 'number', default: 300, about: 'The backoff before the first retry. It doubles with each failure.' },
   retryBackoffMaxMs: { type: 'number', default: 30_000, about: 'The maximum of this exponential backoff.' },
@@ -127,6 +140,7 @@ const kafkajsOptions = {
 export interface RunSettings {
   eachMessage: RunOptions['eachMessage'];
   eachBatch: RunOptions['eachBatch'];
+  transaction: TransactionalProducer | undefined;
   partitionsConcurrentlyProcessed: number;
   recordsConcurrentlyProcessed: number;
   readAheadBytes: number;
@@ -170,6 +184,7 @@ export function runSettings(options: RunOptions): RunSettings {
   return {
     eachMessage,
     eachBatch,
+    transaction: checkedTransaction(options),
     partitionsConcurrentlyProcessed: number('partitionsConcurrentlyProcessed'),
     recordsConcurrentlyProcessed,
     readAheadBytes: number('readAheadBytes'),
@@ -181,6 +196,18 @@ export function runSettings(options: RunOptions): RunSettings {
     deadLetter,
     signal: checkSignal('run', options.signal),
   };
+}
+
+function checkedTransaction(options: RunOptions): TransactionalProducer | undefined {
+  const { transaction, retryTopics = [], deadLetter } = options;
+  if (transaction === undefined) return undefined;
+  if (typeof transaction?.transaction !== 'function')
+    throw new TypeError(`run: transaction: expected a Producer with a transactionalId, got ${valueText(transaction)}`);
+  for (const name of ['partitionsConcurrentlyProcessed', 'recordsConcurrentlyProcessed'] as const)
+    if ((options[name] ?? 1) > 1) throw new TypeError(`run: ${name} cannot be used with transaction: a producer has one at a time`);
+  if (retryTopics.length > 0 && !Object.is(deadLetter?.producer, transaction))
+    throw new TypeError('run: with transaction, retryTopics needs the same producer in deadLetter, or a retry could be written twice');
+  return transaction;
 }
 
 function checkedRetryTopics({ retryTopics = [], deadLetter }: RunOptions): RetryTopic[] {

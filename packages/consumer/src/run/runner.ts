@@ -159,6 +159,7 @@ export class Runner implements MemoryUser {
       if (lane.isOver) continue;
       const { topic, partition } = lane.state;
       this.#platform.logger.warn('gave up a partition while a record was being processed', { topic, partition });
+      lane.isAbandoned = true;
       this.#end(lane);
     }
     this.start();

@@ -25,6 +25,7 @@ import {
   TimeSlice,
   waitForFarewell,
 } from '@millrace/network-client/internal';
+import type { Timer } from '@millrace/platform';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { closeTimeoutMs, pollSettings, type CloseOptions, type PollOptions } from '../call-options.js';
@@ -33,12 +34,15 @@ import { ConsumerRecords, type ConsumerRecord, type PollProgress } from '../cons
 import { HeartbeatMember, type PartitionAssignment, type TopicIdPartitions } from '../group/heartbeat-member.js';
 import { TopicNames } from '../group/topic-names.js';
 import { ProcessSpans } from '../process-spans.js';
+import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departure.js';
+import { HandlerCalls, releaseHandlerContext } from '../run/handler-calls.js';
 import { ensureTopics } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
+import { deliveryLimit } from './delivery-limit.js';
 import { shareConsumerSettings, type ShareConsumerOptions, type ShareConsumerSettings } from './share-consumer-options.js';
-import { ShareFetcher } from './share-fetcher.js';
-import { ShareRunner, type ShareRunOptions } from './share-runner.js';
+import { ShareFetcher, type Delivery } from './share-fetcher.js';
+import { ShareRunner, type ShareCall, type ShareRunOptions } from './share-runner.js';
 import type { AcknowledgementResult } from './share-source.js';
 
 /** The longest wait inside `poll`. Each round shows that the consumer still polls. */
@@ -72,7 +76,10 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   #isPolling = false;
   #isWoken = false;
   #runner: ShareRunner | null = null;
+  readonly #calls: HandlerCalls<ShareCall>;
   #running: Promise<void> = Promise.resolve();
+  /** Set from the end of a run until the consumer reads again. It leaves the group when it fires. */
+  #departure: Timer | null = null;
   #isStopping = false;
   #hasRenewals = false;
   #lastSendMs = 0;
@@ -103,6 +110,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#client.metadata.isUnused = (topic) => !this.#topics.includes(topic) && !this.assignment().some((each) => each.topic === topic);
     this.#changed = new ChangeSignal(this.#client.platform.timers);
     this.#spans = new ProcessSpans(this.#client, groupId);
+    this.#calls = new HandlerCalls(this.#client.platform.timers);
     this.#slice = new TimeSlice(this.#client.platform);
     this.#refresher = new TopicRefresher(this.#client, this.#changed, () => this.#topics);
     this.#names = new TopicNames(this.#client, this.#changed);
@@ -239,26 +247,30 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   /**
    * Calls `eachMessage` for the records until `stop` or `close`, and acknowledges them. Locks are renewed while records are processed.
-   * @returns a promise that resolves after the stop
+   * @returns a promise that resolves after the stop. Five seconds later the consumer leaves its group, unless it reads again
    */
   async run(options: ShareRunOptions): Promise<void> {
     this.#ensureReady('run');
     this.#endPolled();
     const signal = checkSignal('run', options?.signal);
     signal?.throwIfAborted();
-    const runner = new ShareRunner(
-      options,
-      this.#client.platform,
-      this.#spans,
-      ({ topic, partition, offset }, type) => this.#fetcher.acknowledge(topic, partition, offset, type),
-      this.#changed,
-    );
+    const runner = new ShareRunner(options, {
+      platform: this.#client.platform,
+      spans: this.#spans,
+      changed: this.#changed,
+      calls: this.#calls,
+      deliveryLimit: () => deliveryLimit(this.#client, this.#settings.groupId),
+      isStopping: () => this.#isStopping || this.#closing !== null,
+    });
     this.#runner = runner;
     this.#isStopping = false;
     const forgetSignal = onAbort(signal, () => void this.stop());
     const running = this.#run(runner).finally(() => {
       this.#runner = null;
       forgetSignal();
+      releaseHandlerContext();
+      // Each release counts as a delivery, so the fetched records are kept for a run or poll that follows at once.
+      if (this.#closing === null) this.#departure = this.#client.platform.timers.schedule(LEAVE_DELAY_MS, () => void this.#leaveAfterRun());
     });
     this.#running = running.catch(() => {}); // the caller of run gets the error
     try {
@@ -268,13 +280,13 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     }
   }
 
-  /** Ends `run`: resolves when the records in progress are processed, or released after `stopTimeoutMs`. Do not await it in `eachMessage`. */
+  /** Ends `run`: resolves when the records in progress are processed, or released after `stopTimeoutMs`. */
   async stop(options?: SignalOptions): Promise<void> {
     const signal = signalOf('stop', options);
     if (this.#runner === null) return;
     this.#isStopping = true;
     this.wakeup();
-    await abortable(signal, this.#running);
+    await abortable(signal, this.#awaitEnd(this.#running));
   }
 
   /** Ends the poll under way, or the next one, at once. */
@@ -287,18 +299,39 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   close(options: CloseOptions = {}): Promise<void> {
     this.#closing ??= this.#close(closeTimeoutMs(options));
     void this.#closing.finally(onAbort(checkSignal('close', options?.signal), () => this.#hurry.abort()));
-    return this.#closing;
+    return this.#awaitEnd(this.#closing);
   }
 
-  /** Whether a broker responds, and a consumer with a subscription is a member of its group. Resolves also if not. */
+  /** Whether a broker responds, no run has ended, and a consumer with a subscription is a member of its group. Resolves also if not. */
   health(options: HealthOptions = {}): Promise<Health> {
-    return checkHealth(this.#client, options, () =>
-      this.#topics.length > 0 && this.#member.epoch < 0 ? [`the consumer is not a member of group '${this.#settings.groupId}'`] : [],
-    );
+    return checkHealth(this.#client, options, () => {
+      if (this.#departure !== null) return [RUN_HAS_ENDED];
+      return this.#topics.length > 0 && this.#member.epoch < 0 ? [`the consumer is not a member of group '${this.#settings.groupId}'`] : [];
+    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  /** A handler that goes on before the end may exit the process, so the acknowledgements are sent first. */
+  #awaitEnd(ended: Promise<void>): Promise<void> {
+    return this.#calls.awaitEnd(ended, () => this.#fetcher.send());
+  }
+
+  async #leaveAfterRun(): Promise<void> {
+    this.#fetcher.releaseUnread();
+    this.#fetcher.assigned = [];
+    this.#followed = null;
+    this.#client.pool.limitIdleTime(IDLE_AFTER_RUN_MS);
+    await Promise.all([this.#fetcher.close(), this.#member.leave()]);
+  }
+
+  #cancelDeparture(): void {
+    if (this.#departure === null) return;
+    this.#departure.cancel();
+    this.#departure = null;
+    this.#client.pool.limitIdleTime(null);
   }
 
   async #commit(options: SignalOptions | undefined): Promise<AcknowledgementResult[]> {
@@ -372,6 +405,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   /** Keeps the membership, and follows the assignment. @throws KafkaError if the coordinator refuses the member */
   #step(): void {
+    this.#cancelDeparture();
     this.#client.checkBootstrap();
     if (this.#member.takeLost()) this.#followed = null;
     if (this.#topics.length > 0) this.#member.join();
@@ -403,11 +437,13 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   async #run(runner: ShareRunner): Promise<void> {
-    const next = (): ConsumerRecord | undefined => (runner.isFull || this.#slice.isOver ? undefined : this.#fetcher.next());
+    const next = (): Delivery | undefined =>
+      runner.isFull || runner.isEnding || this.#slice.isOver ? undefined : this.#fetcher.nextDelivery();
     try {
-      while (!this.#isStopping && this.#closing === null) {
+      while (!runner.isEnding) {
         this.#step();
-        for (let record = next(); record !== undefined; record = next()) runner.start(record);
+        for (let delivery = next(); delivery !== undefined; delivery = next()) runner.start(delivery);
+        if (runner.isEnding) break;
         if (runner.isFull) this.#sendSometimes();
         else this.#fetcher.fetch();
         this.#renewSometimes();
@@ -424,6 +460,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       await stopped;
       await this.#fetcher.send();
     }
+    if (runner.failure !== null) throw runner.failure.error;
   }
 
   /** Records that wait for their turn are renewed too. */
@@ -457,6 +494,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   async #close(timeoutMs: number): Promise<void> {
+    this.#cancelDeparture();
     this.#changed.raise();
     await waitForFarewell(this.#client.platform.timers, this.#farewell(), timeoutMs, this.#hurry.signal);
     this.#member.stop();

@@ -19,6 +19,11 @@ interface Buffered {
   records: FetchedRecords;
 }
 
+export interface Delivery {
+  readonly record: ConsumerRecord;
+  readonly acquired: AcquiredRecords;
+}
+
 export class ShareFetcher {
   /** The partitions assigned to this consumer. */
   assigned: readonly TopicPartition[] = [];
@@ -96,6 +101,15 @@ export class ShareFetcher {
       this.#buffer.shift();
     }
     return undefined;
+  }
+
+  /**
+   * As `next`, with the acquisition to acknowledge the record in. After a lost session the same offset can be delivered again while its first
+   * handler still runs, so the offset alone does not say which delivery is meant.
+   */
+  nextDelivery(): Delivery | undefined {
+    const record = this.next();
+    return record === undefined ? undefined : { record, acquired: this.#buffer[0]!.acquired };
   }
 
   /** Returns up to `maxRecords` records that are here. @throws as `next` does; the records before a damaged batch are returned first */

@@ -1,12 +1,15 @@
 /** Processes the records of a share group for `ShareConsumer.run`: several at a time, and in no order. */
 import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
 import type { ChangeSignal } from '@millrace/network-client/internal';
-import type { Platform } from '@millrace/platform';
+import type { LogFields, Platform } from '@millrace/platform';
+import { Backoff } from '@millrace/platform/internal/waiting';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { errorText } from '../run/dead-letter.js';
-import { isFinal } from '../run/record-lane.js';
+import { verdictOn } from '../run/failure-policy.js';
+import type { HandlerCalls } from '../run/handler-calls.js';
 import type { AcknowledgeType } from './acquired-records.js';
+import type { Delivery } from './share-fetcher.js';
 
 export interface ShareProcessing {
   readonly message: ConsumerRecord;
@@ -19,6 +22,10 @@ export interface ShareRunOptions {
   eachMessage: (processing: ShareProcessing) => unknown;
   /** Default 1. */
   recordsConcurrentlyProcessed?: number;
+  /** Default 600. */
+  retryBackoffMs?: number;
+  /** Default 30000. */
+  retryBackoffMaxMs?: number;
   /** Default 15000. */
   stopTimeoutMs?: number;
   /** Ends the run as `stop` does. */
@@ -28,10 +35,15 @@ export interface ShareRunOptions {
 export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   eachMessage: {
     type: '(processing) => Promise<void>',
-    about:
-      "Called for each record. The record is accepted when the promise resolves, and released if it rejects: it is then redelivered, up to the delivery limit. An error with `retriable: false` rejects the record permanently. The result 'release' or 'reject' does the same without an error.",
+    about: "Called for each record. Its result 'release' or 'reject' has the effect of an error, or of one with `retriable: false`.",
   },
   recordsConcurrentlyProcessed: { type: 'number', default: 1, min: 1, about: 'The number of records processed concurrently.' },
+  retryBackoffMs: {
+    type: 'number',
+    default: 600,
+    about: 'How long a failed record is held before its release. It doubles with each delivery.',
+  },
+  retryBackoffMaxMs: { type: 'number', default: 30_000, about: 'The maximum of this exponential backoff.' },
   stopTimeoutMs: {
     type: 'number',
     default: 15_000,
@@ -40,34 +52,49 @@ export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   signal: { type: 'AbortSignal', about: 'Ends the run as `stop` does.' },
 };
 
+export interface ShareCall extends Delivery {
+  readonly abort: AbortController;
+  isAbandoned: boolean;
+}
+
+/** What the runner needs from its consumer. */
+export interface ShareRunParts {
+  readonly platform: Platform;
+  readonly spans: ProcessSpans;
+  readonly changed: ChangeSignal;
+  readonly calls: HandlerCalls<ShareCall>;
+  /** Never rejects. */
+  deliveryLimit(): Promise<number>;
+  /** `stop` or `close` has been called. */
+  isStopping(): boolean;
+}
+
+/** A limit that was read is used for this long. */
+const LIMIT_MAX_AGE_MS = 60_000;
+
 export class ShareRunner {
+  /** The error that has ended the run. */
+  failure: { readonly error: unknown } | null = null;
   readonly #eachMessage: ShareRunOptions['eachMessage'];
   readonly #limit: number;
   readonly #stopTimeoutMs: number;
-  readonly #platform: Platform;
-  readonly #spans: ProcessSpans;
-  readonly #acknowledge: (record: ConsumerRecord, type: AcknowledgeType) => void;
-  readonly #changed: ChangeSignal;
-  readonly #running = new Map<ConsumerRecord, AbortController>();
+  readonly #backoff: Backoff;
+  readonly #parts: ShareRunParts;
+  readonly #running = new Set<ShareCall>();
+  #hasStopped = false;
+  #deliveryLimit: { readonly value: Promise<number>; readonly untilMs: number } | null = null;
 
   /** @throws TypeError or RangeError naming the option */
-  constructor(
-    options: ShareRunOptions,
-    platform: Platform,
-    spans: ProcessSpans,
-    acknowledge: (record: ConsumerRecord, type: AcknowledgeType) => void,
-    changed: ChangeSignal,
-  ) {
+  constructor(options: ShareRunOptions, parts: ShareRunParts) {
     checkOptions('run', options, shareRunOptionTable);
     if (typeof options.eachMessage !== 'function')
       throw new TypeError(`run: eachMessage: expected a function, got ${valueText(options.eachMessage)}`);
+    const number = (name: keyof ShareRunOptions): number => numberOption(shareRunOptionTable, options, name);
     this.#eachMessage = options.eachMessage;
-    this.#limit = numberOption(shareRunOptionTable, options, 'recordsConcurrentlyProcessed');
-    this.#stopTimeoutMs = numberOption(shareRunOptionTable, options, 'stopTimeoutMs');
-    this.#platform = platform;
-    this.#spans = spans;
-    this.#acknowledge = acknowledge;
-    this.#changed = changed;
+    this.#limit = number('recordsConcurrentlyProcessed');
+    this.#stopTimeoutMs = number('stopTimeoutMs');
+    this.#backoff = new Backoff(parts.platform.random, number('retryBackoffMs'), number('retryBackoffMaxMs'));
+    this.#parts = parts;
   }
 
   get isIdle(): boolean {
@@ -78,39 +105,76 @@ export class ShareRunner {
     return this.#running.size >= this.#limit;
   }
 
-  start(record: ConsumerRecord): void {
-    const abort = new AbortController();
-    this.#running.set(record, abort);
-    void this.#process(record, abort.signal).then((type) => this.#end(record, type));
+  get isEnding(): boolean {
+    return this.#hasStopped || this.failure !== null || this.#parts.isStopping();
+  }
+
+  start({ record, acquired }: Delivery): void {
+    const call = { record, acquired, abort: new AbortController(), isAbandoned: false };
+    this.#running.add(call);
+    void this.#parts.calls.run(call, () => this.#process(call)).then((type) => this.#end(call, type));
   }
 
   /** Waits for the calls in progress, at most `stopTimeoutMs`, and releases the records of the others. */
   async stop(): Promise<void> {
-    await this.#changed.until(() => this.isIdle, this.#stopTimeoutMs);
-    for (const [record, abort] of [...this.#running]) {
-      abort.abort();
-      this.#end(record, 'release');
+    this.#hasStopped = true;
+    this.#parts.changed.raise();
+    await this.#parts.changed.until(() => this.isIdle, this.#stopTimeoutMs);
+    for (const call of [...this.#running]) {
+      call.isAbandoned = true;
+      call.abort.abort();
+      this.#end(call, 'release');
     }
   }
 
-  async #process(record: ConsumerRecord, signal: AbortSignal): Promise<AcknowledgeType> {
+  async #process({ record, abort }: ShareCall): Promise<AcknowledgeType> {
     try {
-      const result = await this.#spans.around([record], () => this.#eachMessage({ message: record, signal }));
-      return result === 'release' || result === 'reject' ? result : 'accept';
+      const result = await this.#parts.spans.around([record], () => this.#eachMessage({ message: record, signal: abort.signal }));
+      if (result !== 'release') return result === 'reject' ? result : 'accept';
+      await this.#beforeRelease(record, null);
     } catch (error) {
-      const { topic, partition, offset, deliveryCount } = record;
-      const fields = { topic, partition, offset, deliveryCount, error: errorText(error) };
-      this.#platform.logger.warn(
-        isFinal(error) ? 'a record could not be processed, rejecting it' : 'processing a record failed, releasing it',
+      const verdict = this.isEnding ? 'retry' : verdictOn(error);
+      if (verdict === 'bad record') {
+        this.#parts.platform.logger.error('a record could not be processed, rejecting it', fieldsOf(record, errorText(error)));
+        return 'reject';
+      }
+      if (verdict === 'fatal') this.failure = { error };
+      await this.#beforeRelease(record, errorText(error));
+    }
+    return 'release';
+  }
+
+  /** The call keeps its place among the running ones during the backoff, so an outage does not use up the deliveries of all other records. */
+  async #beforeRelease(record: ConsumerRecord, error: string | null): Promise<void> {
+    const { platform, changed } = this.#parts;
+    const deliveryCount = record.deliveryCount!;
+    const fields = fieldsOf(record, error);
+    // Kafka allows no limit below two.
+    if (deliveryCount > 1 && deliveryCount >= (await this.#readDeliveryLimit())) {
+      platform.logger.error(
+        'a record failed at its last delivery, so the broker discards it or writes it to the dead-letter queue',
         fields,
       );
-      return isFinal(error) ? 'reject' : 'release';
+      return;
     }
+    if (error !== null) platform.logger.warn('processing a record failed, releasing it', fields);
+    await changed.until(() => this.isEnding, this.#backoff.afterFailures(deliveryCount));
   }
 
-  #end(record: ConsumerRecord, type: AcknowledgeType): void {
-    if (!this.#running.delete(record)) return;
-    this.#acknowledge(record, type);
-    this.#changed.raise();
+  #readDeliveryLimit(): Promise<number> {
+    const nowMs = this.#parts.platform.clock.monotonic();
+    if (this.#deliveryLimit === null || nowMs >= this.#deliveryLimit.untilMs)
+      this.#deliveryLimit = { value: this.#parts.deliveryLimit(), untilMs: nowMs + LIMIT_MAX_AGE_MS };
+    return this.#deliveryLimit.value;
   }
+
+  #end(call: ShareCall, type: AcknowledgeType): void {
+    if (!this.#running.delete(call)) return;
+    call.acquired.acknowledge(call.record.offset, type);
+    this.#parts.changed.raise();
+  }
+}
+
+function fieldsOf({ topic, partition, offset, deliveryCount }: ConsumerRecord, error: string | null): LogFields {
+  return { topic, partition, offset, deliveryCount, ...(error !== null && { error }) };
 }

@@ -191,7 +191,7 @@ export class ShareSource {
       return null;
     });
     if (response === null) return results;
-    if (isLast) this.#session.end();
+    if (isLast) this.#endSession();
     else this.#continues(response);
     const { errorCode: code, errorMessage: message } = response;
     const refused = refusedIn(response);

@@ -1,0 +1,166 @@
+/**
+ * Offsets that a handler commits, directly or in a transaction, belong to the assignment under which its records were fetched. They wait
+ * for a rebalance while the member keeps the partition, and are fenced once it is lost. The broker alone cannot do that: a member that has
+ * joined again has a valid generation, whichever partitions it had before.
+ */
+import { partitionKey, partitionText, type Committer, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
+import type { ChangeSignal } from '@millrace/network-client/internal';
+import { sleep } from '@millrace/platform/internal/waiting';
+import { ErrorCode, KafkaError } from '@millrace/protocol';
+import type { Assignment } from '../assignment.js';
+import type { Commits } from '../commits.js';
+import type { ConsumerSettings } from '../consumer-options.js';
+import type { GroupMembership } from '../group/group-membership.js';
+import type { PartitionState } from '../partition-state.js';
+import { LONGEST_SLEEP_MS } from '../poller.js';
+import { HandlerCalls } from './handler-calls.js';
+
+/** The records of one partition that a handler has got. A partition that is assigned again has another `state`. */
+export interface HandlerCall {
+  readonly state: PartitionState;
+  /** The member when the records were polled. */
+  readonly member: Committer;
+  readonly isAbandoned: boolean;
+  /** The handler has called `commit()`, which could not include the records that it is still processing. */
+  wantsCommit: boolean;
+}
+
+/** Sends offsets as the current member, and again as its successor if a rebalance came in between. */
+export type AsMember = (send: (member: Committer) => Promise<void>) => Promise<void>;
+
+export interface HandlerOffsetsParts {
+  readonly client: NetworkClient;
+  readonly settings: ConsumerSettings;
+  readonly assigned: Assignment;
+  readonly changed: ChangeSignal;
+  readonly commits: Commits;
+  membership(): GroupMembership | null;
+  consumed(): OffsetToCommit[];
+}
+
+const generationCodes: ReadonlySet<number> = new Set([
+  ErrorCode.REBALANCE_IN_PROGRESS,
+  ErrorCode.ILLEGAL_GENERATION,
+  ErrorCode.UNKNOWN_MEMBER_ID,
+  ErrorCode.STALE_MEMBER_EPOCH,
+]);
+
+export class HandlerOffsets {
+  readonly calls: HandlerCalls<HandlerCall>;
+  readonly #parts: HandlerOffsetsParts;
+  /** The offsets after the records whose handlers have called `commit()` and then succeeded. */
+  readonly #due = new Map<PartitionState, { readonly call: HandlerCall; readonly offset: OffsetToCommit }>();
+  /** A commit that has waited sends these in place of its own, or it would undo the commits that have overtaken it. */
+  readonly #latest = new WeakMap<PartitionState, OffsetToCommit>();
+
+  constructor(parts: HandlerOffsetsParts) {
+    this.#parts = parts;
+    this.calls = new HandlerCalls(parts.client.platform.timers);
+  }
+
+  /** Another call may be processing the same records, here or in another member. */
+  isLost({ state, isAbandoned }: HandlerCall): boolean {
+    return isAbandoned || !state.isAssigned || this.#parts.membership()?.isLost === true;
+  }
+
+  /** Without a call, this is an ordinary commit. */
+  commit(call: HandlerCall | undefined, offsets: readonly OffsetToCommit[], signal?: AbortSignal): Promise<void> {
+    const { assigned, commits } = this.#parts;
+    if (call !== undefined && this.isLost(call)) return Promise.reject(fenced(call));
+    const states = offsets.map(({ topic, partition }) => assigned.get(partitionKey(topic, partition)));
+    for (const [index, state] of states.entries()) {
+      if (state === undefined) continue;
+      this.#latest.set(state, offsets[index]!);
+      this.#due.delete(state);
+    }
+    if (call === undefined) return commits.commit(offsets, signal);
+    const afterWait = (): OffsetToCommit[] =>
+      states.flatMap((state, index) => {
+        if (state === undefined) return offsets[index]!;
+        return state.isAssigned ? this.#latest.get(state)! : [];
+      });
+    return this.#whileAssigned(call, signal, (hasWaited) => commits.commit(hasWaited ? afterWait() : offsets, signal));
+  }
+
+  /** Null if the offsets do not come from a handler. */
+  asMember(offsets: readonly OffsetToCommit[], caller: HandlerCall | undefined = this.calls.current): AsMember | null {
+    const isOf = ({ state }: HandlerCall): boolean =>
+      offsets.some(({ topic, partition }) => topic === state.topic && partition === state.partition);
+    // A queue in the application can lose the context. The offsets may then be those of a lost call, and a duplicate cannot be undone.
+    const suspect = caller !== undefined && isOf(caller) ? undefined : this.calls.running.find((one) => isOf(one) && this.isLost(one));
+    const call = suspect ?? caller;
+    if (call === undefined) return null;
+    return (send) => this.#whileAssigned(call, undefined, () => this.#sendAsMember(send));
+  }
+
+  /** Call when the records of a call count as processed. */
+  onProcessed(call: HandlerCall): void {
+    if (!call.wantsCommit) return;
+    call.wantsCommit = false;
+    if (this.isLost(call)) return;
+    const { state } = call;
+    const offset = this.#parts.consumed().find(({ topic, partition }) => topic === state.topic && partition === state.partition);
+    if (offset !== undefined) this.#due.set(state, { call, offset });
+  }
+
+  /** Polls call this, so that a handler that commits each record does not send two requests for it. */
+  commitDue(): void {
+    const { client, commits, settings } = this.#parts;
+    if (this.#due.size === 0 || commits.mustWait) return;
+    for (const { call, offset } of this.#due.values()) {
+      this.commit(call, [offset]).catch((error: Error) =>
+        client.platform.logger.warn('offsets could not be committed', { group: settings.groupId, error: error.message }),
+      );
+    }
+    this.#due.clear();
+  }
+
+  async #sendAsMember(send: (member: Committer) => Promise<void>): Promise<void> {
+    const member = this.#parts.commits.committer;
+    try {
+      await send(member);
+    } catch (error) {
+      if (error instanceof KafkaError && generationCodes.has(error.code)) await this.#onRefused(error.code, member);
+      throw error;
+    }
+  }
+
+  /** The producer has sent the request, so the membership has not seen its error. */
+  async #onRefused(errorCode: number, member: Committer): Promise<void> {
+    const membership = this.#parts.membership();
+    if (membership === null || membership.isJoining || membership.generation !== member.generation) return;
+    // In a transaction, brokers report a stale member epoch as ILLEGAL_GENERATION.
+    const isEpoch = errorCode === ErrorCode.ILLEGAL_GENERATION && this.#parts.settings.groupProtocol === 'consumer';
+    await membership.onOffsetError(isEpoch ? ErrorCode.STALE_MEMBER_EPOCH : errorCode, member);
+  }
+
+  /** The first attempt begins in the same turn, so commits that nobody awaits keep their order. */
+  async #whileAssigned(call: HandlerCall, signal: AbortSignal | undefined, attempt: (hasWaited: boolean) => Promise<void>): Promise<void> {
+    const { client, settings, commits, changed } = this.#parts;
+    const { clock, timers } = client.platform;
+    let deadlineMs = Infinity;
+    for (let hasWaited = false; ; hasWaited = true) {
+      signal?.throwIfAborted();
+      if (this.isLost(call)) throw fenced(call);
+      if (commits.mustWait && !client.isClosed) {
+        await changed.wait(LONGEST_SLEEP_MS, signal);
+        continue;
+      }
+      try {
+        return await attempt(hasWaited);
+      } catch (error) {
+        deadlineMs = Math.min(deadlineMs, clock.monotonic() + settings.defaultApiTimeoutMs);
+        const isRebalance = error instanceof KafkaError && generationCodes.has(error.code) && this.#parts.membership() !== null;
+        if (!isRebalance || this.isLost(call) || client.isClosed || clock.monotonic() >= deadlineMs) throw error;
+        await sleep(timers, client.settings.retryBackoffMs);
+      }
+    }
+  }
+}
+
+function fenced({ state }: HandlerCall): KafkaError {
+  return new KafkaError(
+    ErrorCode.ILLEGAL_GENERATION,
+    `the offsets are not committed: this consumer gave up ${partitionText(state)} while the handler was running`,
+  );
+}
