@@ -89,6 +89,25 @@ const readings = {
   'run, and retry': (reading: Reading) => handle(reading, { retries: 1 }),
   'run with dead letters': (reading: Reading) => handle(reading, { retries: 0, deadLetter: reading.deadLetter }),
   'run until a failure': (reading: Reading) => handle(reading, { retries: 0 }).catch(() => {}),
+  async 'run again after a failure'(reading: Reading) {
+    await handle(reading, { retries: 0 }).catch(() => handle(reading, {}));
+  },
+  async 'run, commit, seek back and poll'(reading: Reading) {
+    const { consumer, see } = reading;
+    await handle(reading, { retries: 1 });
+    await consumer.commit();
+    consumer.seekToBeginning(consumer.assignment());
+    for (;;) {
+      for (const record of await consumer.poll({ timeoutMs: 100 })) {
+        see(record);
+        if (isLast(record)) return;
+      }
+    }
+  },
+  async 'run, and seek back before the close'(reading: Reading) {
+    await handle(reading, { retries: 1 });
+    reading.consumer.seek(reading.consumer.assignment()[0]!, 0);
+  },
 };
 
 export function generateClients(random: Random): ClientProgram {

@@ -1,0 +1,366 @@
+/** The life of `run` on a broker in virtual time: its end, what works after it, and the commits of its handlers. */
+import type { RunningBroker } from '@millrace/broker';
+import { Kafka, type Consumer, type ConsumerOptions, type ShareConsumer } from '@millrace/client';
+import type { Simulation } from '@millrace/platform/simulated';
+import { describe, expect, test } from 'vitest';
+import { bootstrapServers, protocols, withBroker } from './recipes/deployment.js';
+
+const first = { topic: 't', partition: 0 };
+
+/** A broker whose topic `t` has 20 records in partition 0. */
+class Scene {
+  readonly simulation: Simulation;
+  readonly broker: RunningBroker;
+  readonly kafka: Kafka;
+  readonly #options: Partial<ConsumerOptions>;
+
+  constructor(simulation: Simulation, broker: RunningBroker, options: Partial<ConsumerOptions>) {
+    this.simulation = simulation;
+    this.broker = broker;
+    this.#options = options;
+    this.kafka = new Kafka({ bootstrapServers, platform: simulation.node('client').platform });
+  }
+
+  get log(): readonly string[] {
+    return this.simulation.node('client').logger.lines;
+  }
+
+  consumer(options: Partial<ConsumerOptions> = {}): Consumer {
+    const consumer = this.kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest', ...this.#options, ...options });
+    consumer.subscribe('t');
+    return consumer;
+  }
+
+  async worker(configs: Record<string, string> = {}): Promise<ShareConsumer> {
+    const changes = Object.entries({ 'share.auto.offset.reset': 'earliest', ...configs }).map(([name, value]) => ({ name, value }));
+    await this.kafka.admin().alterConfigs([{ type: 'group', name: 'g', changes }]);
+    const worker = this.kafka.shareConsumer({ groupId: 'g' });
+    worker.subscribe('t');
+    return worker;
+  }
+
+  /** Runs until this offset, and returns the processed ones. */
+  async runUntil(consumer: Consumer, last: number): Promise<number[]> {
+    const offsets: number[] = [];
+    await consumer.run({
+      eachMessage: ({ message }) => {
+        offsets.push(message.offset);
+        if (message.offset === last) void consumer.stop();
+      },
+    });
+    return offsets;
+  }
+
+  async committed(): Promise<number | undefined> {
+    const offsets = await this.kafka.admin().listConsumerGroupOffsets('g');
+    return offsets.find(({ partition }) => partition === 0)?.offset;
+  }
+
+  async values(topic: string): Promise<(string | null)[]> {
+    return (await this.broker.readRecords({ topic })).map(({ valueText }) => valueText);
+  }
+
+  wait(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.simulation.after(delayMs, resolve));
+  }
+
+  async until(isSo: () => boolean): Promise<void> {
+    const endMs = this.simulation.timeMs + 60_000;
+    while (!isSo()) {
+      expect(this.simulation.timeMs, String(isSo)).toBeLessThan(endMs);
+      await this.wait(100);
+    }
+  }
+}
+
+const numbers = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index);
+const twenty = numbers(0, 20).map(String);
+
+function inScene(options: Partial<ConsumerOptions>, story: (scene: Scene) => Promise<void>): Promise<void> {
+  return withBroker(1, async (simulation, broker) => {
+    const scene = new Scene(simulation, broker, options);
+    await scene.kafka.admin().createTopics(['t', 'out', 'dead'].map((topic) => ({ topic, partitions: 1 })));
+    await scene.kafka.producer().sendBatch(
+      't',
+      twenty.map((value) => ({ value })),
+    );
+    await story(scene);
+  });
+}
+
+describe.each(Object.entries(protocols))('with the %s protocol', (_name, protocol) => {
+  test.each([true, false])('an ended run leaves its group, closes its connections and says so: enableAutoCommit=%s', (enableAutoCommit) =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit });
+      let connections = 0;
+      consumer.on('connect', () => connections++);
+      consumer.on('disconnect', () => connections--);
+      expect(await scene.runUntil(consumer, 9)).toEqual(numbers(0, 10));
+      await consumer.commit();
+      expect((await consumer.health()).problems).toEqual(['the run has ended']);
+      const endedMs = scene.simulation.timeMs;
+      const next = scene.consumer();
+      expect(await scene.runUntil(next, 14)).toEqual(numbers(10, 15));
+      expect(scene.simulation.timeMs - endedMs).toBeLessThan(enableAutoCommit ? 3_000 : 9_000);
+      await scene.wait(2_000);
+      expect(connections).toBe(0);
+      await consumer.commit();
+      expect(await scene.committed()).toBe(15);
+      expect(await scene.runUntil(consumer, 19)).toEqual(numbers(15, 20));
+    }),
+  );
+
+  test('commit, seek, pause, position and poll work long after a run', () =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit: false });
+      const runAndWait = async (last: number): Promise<number[]> => {
+        const offsets = await scene.runUntil(consumer, last);
+        await scene.wait(7_000);
+        return offsets;
+      };
+      await runAndWait(4);
+      expect(await runAndWait(9)).toEqual(numbers(5, 10));
+      await consumer.commit();
+      expect([await scene.committed(), await consumer.position(first), consumer.assignment()]).toEqual([10, 10, [first]]);
+      consumer.seekToBeginning();
+      expect(await consumer.position(first)).toBe(0);
+      expect(await runAndWait(2)).toEqual([0, 1, 2]);
+      consumer.seek(first, 17);
+      consumer.pause([first]);
+      expect((await consumer.poll({ timeoutMs: 8_000 })).count).toBe(0);
+      consumer.resume([first]);
+      expect((await consumer.poll()).records.map(({ offset }) => offset)).toEqual([17, 18, 19]);
+      expect((await consumer.health()).isHealthy).toBe(true);
+    }));
+
+  test('a late commit of new offsets says why a group with other members refuses it', () =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit: false });
+      await scene.runUntil(consumer, 9);
+      void scene.consumer({ enableAutoCommit: false }).run({ eachMessage: () => {} });
+      await scene.wait(12_000);
+      await expect(consumer.commit()).rejects.toThrow("this consumer left group 'g' when its run ended");
+    }));
+
+  test('a handler that has lost its partition is fenced, although its member has got it back', () =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit: false });
+      const producer = scene.kafka.producer({ transactionalId: 'p' });
+      const offsets = [{ ...first, offset: 1 }];
+      const outcomes: string[] = [];
+      let calls = 0;
+      void consumer.run({
+        eachBatch: async () => {
+          if (++calls > 1) return consumer.commit();
+          await scene.broker.faults.evictMember({ groupId: 'g' });
+          await scene.until(() => calls > 1);
+          for (const commit of [
+            () => consumer.commit(offsets),
+            () => producer.transaction((txn) => txn.sendOffsets(consumer, offsets)),
+            () => producer.transaction((txn) => txn.sendOffsets({ ...consumer.groupMetadata(), groupId: 'g' }, offsets)),
+          ])
+            outcomes.push(
+              await commit().then(
+                () => 'committed',
+                (error: Error) => error.name,
+              ),
+            );
+        },
+      });
+      await scene.until(() => outcomes.length === 3);
+      expect(outcomes).toEqual([
+        'ILLEGAL_GENERATION',
+        'ILLEGAL_GENERATION',
+        expect.stringMatching(/^(UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION)$/),
+      ]);
+      expect(await scene.committed()).toBe(20);
+    }));
+
+  test.each(['commit', 'transaction'])('a %s of a handler that keeps its partition succeeds during rebalances', (kind) =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit: false });
+      const producer = scene.kafka.producer({ transactionalId: 'p' });
+      scene.broker.faults.inject({ api: 'JoinGroup', delayMs: 1_500 });
+      scene.broker.faults.inject({ api: 'AddOffsetsToTxn', delayMs: 300 });
+      const done: number[] = [];
+      const running = consumer.run({
+        retries: 0,
+        eachMessage: async ({ message: { offset } }) => {
+          // A member for another topic changes the generation, and takes no partition.
+          if (offset % 5 === 1) {
+            const other = scene.consumer();
+            other.subscribe('out');
+            void other.run({ eachMessage: () => {} });
+          }
+          await scene.wait(700);
+          const offsets = [{ ...first, offset: offset + 1 }];
+          await (kind === 'commit' ? consumer.commit(offsets) : producer.transaction((txn) => txn.sendOffsets(consumer, offsets)));
+          done.push(offset);
+          if (offset === 19) void consumer.stop();
+        },
+      });
+      await running;
+      expect(done).toEqual(numbers(0, 20));
+      expect(scene.log.filter((line) => line.includes('WARN'))).toEqual([]);
+    }),
+  );
+});
+
+test('close commits a seek that came after the run', () =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer();
+    await scene.runUntil(consumer, 9);
+    consumer.seek(first, 3);
+    await consumer.close();
+    expect(await scene.committed()).toBe(3);
+  }));
+
+test.each([
+  ['succeeds', 6],
+  ['fails', 5],
+])('commit() in a handler includes its record only if the handler then %s', (outcome, committed) =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer({ enableAutoCommit: false });
+    await consumer.run({
+      eachMessage: async ({ message }) => {
+        await consumer.commit();
+        if (message.offset < 5) return;
+        void consumer.close();
+        if (outcome === 'fails') throw new Error('no');
+      },
+    });
+    expect(await scene.committed()).toBe(committed);
+  }),
+);
+
+test.each(['close', 'stop'] as const)('a handler can await %s, and its record is committed', (method) =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer();
+    let calledMs = 0;
+    await consumer.run({
+      eachMessage: async ({ message }) => {
+        await scene.wait(10);
+        calledMs = scene.simulation.timeMs;
+        if (message.offset === 5) await consumer[method]();
+      },
+    });
+    expect(scene.simulation.timeMs - calledMs).toBeLessThan(2_000);
+    expect(await scene.committed()).toBe(6);
+  }),
+);
+
+test('a retry that is too large for all its headers keeps its attempts, and is logged', () =>
+  inScene({}, async (scene) => {
+    await scene.kafka.producer().send({ topic: 't', value: 'x'.repeat(1_000) });
+    const consumer = scene.consumer();
+    const attempts: number[] = [];
+    await consumer.run({
+      retryTopics: [{ topic: 'out', delayMs: 0 }],
+      deadLetter: { topic: 'dead', producer: scene.kafka.producer({ maxRequestSize: 1_130 }) },
+      eachMessage: ({ message, attempt }) => {
+        if (message.value!.length < 1_000) return;
+        if (attempts.push(attempt) === 1) throw new Error('no');
+        void consumer.stop();
+      },
+    });
+    expect(attempts).toEqual([1, 2]);
+    expect(scene.log.join()).toContain('too large for its retry topic');
+  }));
+
+describe('the option transaction', () => {
+  const committedOnly = { isolationLevel: 'read_committed' } as const;
+
+  test('discards the results of a failed call, and commits past a dead letter of another producer', () =>
+    inScene(committedOnly, async (scene) => {
+      void scene.consumer().run({
+        transaction: scene.kafka.producer({ transactionalId: 'p' }),
+        retries: 1,
+        deadLetter: { topic: 'dead', producer: scene.kafka.producer() },
+        eachMessage: async ({ message, attempt, transaction }) => {
+          await transaction.send({ topic: 'out', value: message.value });
+          if (message.offset === 19 || (message.offset === 3 && attempt === 1)) throw new Error('no');
+        },
+      });
+      await scene.broker.waitForConsumed({ groupId: 'g', topic: 't' });
+      expect([await scene.values('out'), await scene.values('dead')]).toEqual([twenty.slice(0, 19), ['19']]);
+    }));
+
+  test('ends the run without a dead letter when the producer is fenced', () =>
+    inScene(committedOnly, async (scene) => {
+      const running = scene.consumer().run({
+        transaction: scene.kafka.producer({ transactionalId: 'p' }),
+        deadLetter: { topic: 'dead', producer: scene.kafka.producer() },
+        eachMessage: async ({ message, transaction }) => {
+          if (message.offset === 3) await scene.kafka.producer({ transactionalId: 'p' }).transaction(() => {});
+          void transaction.send({ topic: 'out', value: message.value });
+        },
+      });
+      await expect(running).rejects.toMatchObject({ isFatal: true });
+      expect([await scene.values('out'), await scene.values('dead'), await scene.committed()]).toEqual([['0', '1', '2'], [], 3]);
+    }));
+
+  test('rejects what it cannot process exactly once', () =>
+    inScene(committedOnly, async (scene) => {
+      const transaction = scene.kafka.producer({ transactionalId: 'p' });
+      const plain = scene.kafka.producer();
+      const eachMessage = (): void => {};
+      const run = (options: object, consumer = scene.consumer()) => consumer.run({ transaction, eachMessage, ...options });
+      await expect(run({ transaction: 'p' })).rejects.toThrow('run: transaction: expected a Producer');
+      await expect(run({ transaction: plain })).rejects.toThrow('transactionalId is required');
+      await expect(run({ recordsConcurrentlyProcessed: 2 })).rejects.toThrow('a producer has one at a time');
+      await expect(run({}, scene.consumer({ isolationLevel: 'read_uncommitted' }))).rejects.toThrow("isolationLevel: 'read_committed'");
+      const retryTopics = [{ topic: 'out', delayMs: 1 }];
+      await expect(run({ retryTopics, deadLetter: { topic: 'dead', producer: plain } })).rejects.toThrow('needs the same producer');
+      const resolving = scene.consumer().run({ transaction, retries: 0, eachBatch: (batch) => batch.resolveOffset(0) });
+      await expect(resolving).rejects.toThrow('resolveOffset: cannot be used with transaction');
+      const consumer = scene.consumer();
+      await expect(run({ retries: 0, eachMessage: () => consumer.commit() }, consumer)).rejects.toThrow('the transactions of this run');
+    }));
+});
+
+test('concurrent transactions of one producer all commit', () =>
+  inScene({}, async (scene) => {
+    const producer = scene.kafka.producer({ transactionalId: 'p' });
+    await Promise.all(twenty.map((value) => producer.transaction((txn) => txn.send({ topic: 'out', value }))));
+    expect(await scene.values('out')).toEqual(twenty);
+  }));
+
+describe('a share worker', () => {
+  test('waits longer after each delivery, and logs an error at the last one of its group', () =>
+    inScene({}, async (scene) => {
+      const worker = await scene.worker({ 'share.delivery.count.limit': '3' });
+      const timesMs: number[] = [];
+      void worker.run({
+        retryBackoffMs: 2_000,
+        eachMessage: ({ message }) => {
+          if (message.offset !== 7) return;
+          timesMs.push(scene.simulation.timeMs);
+          throw new Error('no');
+        },
+      });
+      await scene.broker.waitForConsumed({ groupId: 'g', topic: 't' });
+      expect(timesMs).toHaveLength(3);
+      expect(timesMs[1]! - timesMs[0]!).toBeGreaterThan(1_600);
+      expect(timesMs[2]! - timesMs[1]!).toBeGreaterThan(3_200);
+      expect(scene.log.filter((line) => line.includes('ERROR'))).toEqual([
+        expect.stringMatching(/last delivery.*offset=7 deliveryCount=3/),
+      ]);
+    }));
+
+  test('hands its records on after an awaited stop, and can run again', () =>
+    inScene({}, async (scene) => {
+      const worker = await scene.worker();
+      const done: number[] = [];
+      const runUntil = (count: number): Promise<void> =>
+        worker.run({ eachMessage: ({ message }) => (done.push(message.offset) === count ? worker.stop() : undefined) });
+      let connections = 0;
+      worker.on('connect', () => connections++);
+      worker.on('disconnect', () => connections--);
+      await runUntil(5);
+      expect((await worker.health()).problems).toEqual(['the run has ended']);
+      await scene.wait(7_000);
+      expect([connections, worker.assignment()]).toEqual([0, []]);
+      await runUntil(20);
+      expect(done).toEqual(numbers(0, 20));
+    }));
+});
