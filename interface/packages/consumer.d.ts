@@ -65,12 +65,13 @@ declare class Consumer implements AsyncIterable<ConsumerRecord> {
   groupMetadata(): Committer & {
     readonly groupId: string | null;
   };
+  asHandlerMember(offsets: readonly OffsetToCommit[]): ((send: (member: Committer) => Promise<void>) => Promise<void>) | null;
   consumedOffsets(): OffsetToCommit[];
   rewind(records: Iterable<ConsumerRecord>): void;
   poll(options?: PollOptions): Promise<ConsumerRecords>;
   [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void>;
   records(options?: SignalOptions): AsyncGenerator<ConsumerRecord, void, void>;
-  run(options: RunOptions): Promise<void>;
+  run<Transaction extends RunTransaction = never>(options: RunOptions<Transaction>): Promise<void>;
   stop(options?: SignalOptions): Promise<void>;
   wakeup(): void;
   commit(options?: SignalOptions): Promise<void>;
@@ -195,6 +196,14 @@ interface GroupMember {
 }
 type GroupMembershipOperation = 'default' | 'leave_group' | 'remain_in_group';
 type GroupProtocol = 'classic' | 'consumer';
+type HandlerTransaction<Transaction extends RunTransaction = RunTransaction> = Pick<Transaction, 'send' | 'sendBatch'>;
+type InTransaction<Transaction extends RunTransaction> = [
+  Transaction
+] extends [
+  never
+] ? unknown : {
+  readonly transaction: HandlerTransaction<Transaction>;
+};
 type IsolationLevel = 'read_uncommitted' | 'read_committed';
 interface MessageProcessing extends Processing {
   readonly message: ConsumerRecord;
@@ -247,9 +256,10 @@ interface RetryTopic {
   readonly topic: string;
   readonly delayMs: number;
 }
-interface RunOptions {
-  eachMessage?: (processing: MessageProcessing) => unknown;
-  eachBatch?: (processing: BatchProcessing) => unknown;
+interface RunOptions<Transaction extends RunTransaction = never> {
+  eachMessage?: (processing: MessageProcessing & InTransaction<Transaction>) => unknown;
+  eachBatch?: (processing: BatchProcessing & InTransaction<Transaction>) => unknown;
+  transaction?: TransactionalProducer<Transaction>;
   partitionsConcurrentlyProcessed?: number;
   recordsConcurrentlyProcessed?: number;
   readAheadBytes?: number;
@@ -260,6 +270,12 @@ interface RunOptions {
   retryTopics?: readonly RetryTopic[];
   deadLetter?: DeadLetterOptions;
   signal?: AbortSignal | undefined;
+}
+interface RunTransaction {
+  send(record: never, options?: SignalOptions): Promise<unknown>;
+  sendBatch(topic: string, records: never, options?: SignalOptions): Promise<unknown>;
+  sendOffsets(source: never): Promise<void>;
+  commit(): Promise<void>;
 }
 type ShareAcknowledgementMode = 'implicit' | 'explicit';
 type ShareAcquireMode = 'batch_optimized' | 'record_limit';
@@ -306,6 +322,8 @@ interface ShareProcessing {
 interface ShareRunOptions {
   eachMessage: (processing: ShareProcessing) => unknown;
   recordsConcurrentlyProcessed?: number;
+  retryBackoffMs?: number;
+  retryBackoffMaxMs?: number;
   stopTimeoutMs?: number;
   signal?: AbortSignal | undefined;
 }
@@ -323,6 +341,9 @@ interface StreamsGroupTasks {
 }
 interface TopicPattern {
   readonly pattern: RegExp | string;
+}
+interface TransactionalProducer<Transaction extends RunTransaction = RunTransaction> {
+  transaction(work: (transaction: Transaction) => Promise<void>, options?: SignalOptions): Promise<unknown>;
 }
 declare const acknowledgeTypes: {
   readonly accept: 1;
@@ -361,8 +382,10 @@ export { ErrorCode };
 export type { GroupMember };
 export type { GroupMembershipOperation };
 export type { GroupProtocol };
+export type { HandlerTransaction };
 export type { Health };
 export type { HealthOptions };
+export type { InTransaction };
 export type { IsolationLevel };
 export { KafkaError };
 export type { MessageProcessing };
@@ -375,6 +398,7 @@ export type { RebalanceListener };
 export type { RecordOrigin };
 export type { RetryTopic };
 export type { RunOptions };
+export type { RunTransaction };
 export type { ShareAcknowledgementMode };
 export type { ShareAcquireMode };
 export { ShareConsumer };
@@ -386,6 +410,7 @@ export type { StreamsGroupMember };
 export type { StreamsGroupTasks };
 export type { TopicPartition };
 export type { TopicPattern };
+export type { TransactionalProducer };
 export { assignors };
 export { consumerOptionTable };
 export { PROTOCOL_TYPE as consumerProtocolType };

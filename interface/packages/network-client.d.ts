@@ -62,6 +62,7 @@ declare class BrokerConnection {
   measureLogin<T>(isRenewal: boolean, logIn: () => Promise<T>): Promise<T>;
   [Symbol.dispose](): void;
   close(reason?: Error): void;
+  limitIdleTime(maxIdleMs: number | null): void;
   finish(): void;
 }
 interface BrokerNode extends BrokerAddress {
@@ -215,6 +216,7 @@ declare class ConnectionPool {
   failures(address: BrokerAddress): number;
   get bootstrapMs(): number;
   finalizedLevel(feature: string): number;
+  limitIdleTime(maxIdleMs: number | null): void;
   [Symbol.dispose](): void;
   close(): void;
 }

@@ -21,6 +21,7 @@ import { Writable } from 'node:stream';
 import { bytes } from '@millrace/serialization';
 import { json } from '@millrace/serialization';
 import { text } from '@millrace/serialization';
+type AsMember = (send: (member: Omit<ConsumerGroupMetadata, 'groupId'>) => Promise<void>) => Promise<void>;
 interface BatchFormat {
   readonly topic: string;
   readonly partition: number;
@@ -56,6 +57,7 @@ interface OffsetSource {
     readonly groupId: string | null;
   };
   consumedOffsets(): readonly OffsetToCommit[];
+  asHandlerMember?(offsets: readonly OffsetToCommit[]): AsMember | null;
 }
 type OnError = (error: Error, failed: FailedRecords) => unknown;
 declare class OpenTransaction {
@@ -71,7 +73,7 @@ declare class OpenTransaction {
   get obstacle(): Error;
   admits(queue: PartitionQueue): boolean;
   fail(cause: Error): void;
-  sendOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void>;
+  sendOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[], asMember?: AsMember | null): Promise<void>;
   commit(): Promise<void>;
   abort(): Promise<void>;
   forceAbort(): Promise<void>;
