@@ -3,6 +3,8 @@ export const SKIP_DAMAGED_SETTING = 'millrace.log.skip.damaged.offsets';
 /** Read-only entries that DescribeConfigs has for a broker while it has such offsets. */
 export const DAMAGED_OFFSETS_ENTRY = 'millrace.log.damaged.offsets';
 export const UNREPAIRABLE_OFFSETS_ENTRY = 'millrace.log.unrepairable.offsets';
+/** The same for replicas that cannot append because their disk is full, such as `orders-0`. */
+export const UNWRITABLE_PARTITIONS_ENTRY = 'millrace.log.unwritable.partitions';
 
 export interface PartitionOffsets {
   readonly topic: string;
@@ -32,4 +34,9 @@ export function reportedDamage(
       .flatMap((text) => parseOffsetRange(text) ?? [])
       .map((range) => ({ ...range, isUnrepairable: key === UNREPAIRABLE_OFFSETS_ENTRY })),
   );
+}
+
+/** The names of the partitions that a broker has described as unwritable. */
+export function reportedUnwritable(entries: readonly { readonly name: string; readonly value: string | null }[]): string[] {
+  return entries.find(({ name }) => name === UNWRITABLE_PARTITIONS_ENTRY)?.value?.split(',') ?? [];
 }

@@ -1,4 +1,5 @@
 /** What the broker needs to find and repair damage. It is not part of the public interface. */
+export { topicsWithReserve } from './directory/disk-space.js';
 export { DAMAGE_FOUND_METRIC } from './log/log-damage.js';
 export { JobAborted } from './log/log-removals.js';
 export { LogScrubber } from './repair/log-scrubber.js';

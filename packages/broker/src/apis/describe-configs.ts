@@ -9,7 +9,12 @@ import {
   describeGroup,
   describeTopic,
 } from '@millrace/config';
-import { DAMAGED_OFFSETS_ENTRY, formatOffsetRange, UNREPAIRABLE_OFFSETS_ENTRY } from '@millrace/config/internal';
+import {
+  DAMAGED_OFFSETS_ENTRY,
+  formatOffsetRange,
+  UNREPAIRABLE_OFFSETS_ENTRY,
+  UNWRITABLE_PARTITIONS_ENTRY,
+} from '@millrace/config/internal';
 import { checkTopicName } from '@millrace/controller';
 import { ConfigResourceType, machinesByBroker } from '@millrace/metadata';
 import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol';
@@ -128,19 +133,22 @@ function machineEntries({ image }: NodeServices, keys: readonly string[] | null)
   return [{ ...report, typeCode: configTypeCodes.STRING, name: MACHINES_ENTRY, value }];
 }
 
-/** Kafka's protocol has no field for damage, so a broker reports it as read-only entries that every admin client can show. */
+/** Kafka's protocol has no field for the health of replicas, so a broker reports it as read-only entries that every admin client can show. */
 function damageEntries({ partitions }: NodeServices): ConfigDescription[] {
   const damaged = [...partitions.all()].filter(({ log }) => log.damage.needsRepair);
   const entries = {
     [DAMAGED_OFFSETS_ENTRY]: damaged.flatMap((partition) =>
-      partition.log.damage.ranges.flatMap((range) => (partition.hasLost(range) ? [] : offsetsOf(partition, range))),
+      partition.log.damage.ranges.flatMap((range) => (partition.hasLost(range) ? [] : formatOffsetRange(offsetsOf(partition, range)))),
     ),
-    [UNREPAIRABLE_OFFSETS_ENTRY]: damaged.flatMap((partition) => partition.lostOffsets.map((range) => offsetsOf(partition, range))),
+    [UNREPAIRABLE_OFFSETS_ENTRY]: damaged.flatMap((partition) =>
+      partition.lostOffsets.map((range) => formatOffsetRange(offsetsOf(partition, range))),
+    ),
+    [UNWRITABLE_PARTITIONS_ENTRY]: [...partitions.all()].filter(({ isUnwritable }) => isUnwritable).map(({ name }) => name),
   };
   const common = { ...report, typeCode: configTypeCodes.LIST };
   return Object.entries(entries)
-    .filter(([, ranges]) => ranges.length > 0)
-    .map(([name, ranges]) => ({ ...common, name, value: ranges.slice(0, MAX_REPORTED_RANGES).map(formatOffsetRange).join(',') }));
+    .filter(([, items]) => items.length > 0)
+    .map(([name, items]) => ({ ...common, name, value: items.slice(0, MAX_REPORTED_RANGES).join(',') }));
 }
 
 /** Kafka parses IDs as integers, so `01` is valid. */

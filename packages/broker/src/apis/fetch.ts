@@ -18,6 +18,7 @@ import {
   recordProgress,
   releaseReads,
 } from '../replication/read-partitions.js';
+import { reportedHealth } from '../replication/replica-health.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
 
 export const fetch: AnyHandler = handler(fetchApi, {
@@ -206,6 +207,7 @@ function isEnough(reads: readonly PartitionRead[], enough: number): boolean {
 function openSession(node: BrokerServices, request: Decoded<FetchRequest>, context: RequestContext): FetchContext {
   // If a partition is named twice, the last entry counts, in the place of the first, as in Kafka. Otherwise it would be sent twice.
   const partitions = new Map<string, FetchPartition>();
+  const unfit = reportedHealth(request);
   for (const topic of request.topics) {
     for (const requested of topic.partitions) {
       partitions.set(`${topic.topicId}/${topic.topic}/${requested.partition}`, {
@@ -218,6 +220,7 @@ function openSession(node: BrokerServices, request: Decoded<FetchRequest>, conte
         currentLeaderEpoch: Math.max(-1, requested.currentLeaderEpoch),
         lastFetchedEpoch: requested.lastFetchedEpoch,
         logStartOffset: requested.logStartOffset,
+        health: unfit?.get(`${topic.topicId}/${requested.partition}`),
         lastHighWatermark: -1,
         lastLogStartOffset: -1,
         place: 0,

@@ -2,10 +2,7 @@
  * How the controller and a leader agree on a planned election: in a tagged field of BrokerHeartbeat, which Apache Kafka ignores. The response
  * names the partitions and a ticket. A request has the ticket for which the broker is ready, or 0.
  */
-import type { UnknownTag } from '@millrace/protocol';
-
-/** Far above the tags that Kafka assigns. */
-const HANDOVER_TAG = 19_794;
+import { HANDOVER_TAG, type Tagged } from './tagged-fields.js';
 
 export interface Leadership {
   readonly topicId: string;
@@ -17,10 +14,6 @@ export interface Handover {
   /** The metadata offset at which the controller asked. */
   readonly ticket: number;
   readonly leaderships: readonly Leadership[];
-}
-
-export interface Tagged {
-  readonly unknownTags?: UnknownTag[] | undefined;
 }
 
 export function handoverTag(value: number | Handover): Tagged {

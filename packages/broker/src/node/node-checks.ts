@@ -28,10 +28,26 @@ export function nodeChecks(node: NodeServices, isRunning: () => boolean, compani
 }
 
 /** For a node that has started and does not stop. */
-export function readinessProblem({ quorum, image, nodeId, dynamicConfig }: NodeServices): string | null {
+export function readinessProblem(node: NodeServices): string | null {
+  const { quorum, image, nodeId, dynamicConfig } = node;
   if (quorum.msWithoutLeader > 0) return 'the node has no contact with a leader of the quorum';
   if (quorum.isWaitingForRoom) return 'the disk of the metadata log is full';
-  return dynamicConfig.broker.isBroker && image.brokers.get(nodeId)?.fenced !== false ? 'the broker is fenced' : null;
+  return dynamicConfig.broker.isBroker && image.brokers.get(nodeId)?.fenced !== false ? 'the broker is fenced' : whyBrokerIsUnfit(node);
+}
+
+/**
+ * A broker that leads an unfit replica stays ready, because no other one could take over. Otherwise a cluster whose disks are all full would
+ * leave its load balancer, and nobody could read or delete its records. A failed directory does not count, because only a restart brings it back.
+ */
+function whyBrokerIsUnfit({ partitions, image, nodeId }: NodeServices): string | null {
+  const unfit = [...partitions.all()].filter(({ health, isOffline }) => health !== 'fit' && !isOffline);
+  if (unfit.some(({ isLeader }) => isLeader)) return null;
+  const replaced = unfit.find(({ topicId, index }) => {
+    const registration = image.partition(topicId, index);
+    return registration !== undefined && registration.leader >= 0 && !registration.isr.includes(nodeId);
+  });
+  if (replaced === undefined) return null;
+  return `the replica of ${replaced.name} ${replaced.health === 'cannotAppend' ? 'cannot append, because its disk is full' : 'is damaged'}`;
 }
 
 /** Leaves out partitions without a leader, which nobody can copy, and replicas that a reassignment adds, on which nothing relies yet. */

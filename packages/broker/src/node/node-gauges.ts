@@ -69,6 +69,7 @@ function addBrokerMetrics(node: BrokerServices, isIdle: () => number, state: () 
     PartitionCount: ofPartitions(() => true),
     LeaderCount: ofPartitions((partition) => partition.isLeader),
     OfflineReplicaCount: ofPartitions((partition) => partition.log.failure !== null),
+    UnwritableReplicaCount: ofPartitions((partition) => partition.isUnwritable),
     UnderReplicatedPartitions: ofPartitions((partition) => partition.isUnderReplicated),
     UnderMinIsrPartitionCount: ofPartitions((partition) => partition.isUnderMinIsr),
     AtMinIsrPartitionCount: ofPartitions((partition) => partition.isAtMinIsr),

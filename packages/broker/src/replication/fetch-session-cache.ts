@@ -6,6 +6,7 @@
 import type { Random } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { QuietPartitions } from './quiet-partitions.js';
+import type { ReplicaHealth } from './replica-health.js';
 
 /** min.incremental.fetch.session.eviction.ms in Kafka. */
 export const MIN_EVICTION_MS = 120_000;
@@ -28,6 +29,8 @@ export interface FetchPartition {
   currentLeaderEpoch: number;
   lastFetchedEpoch: number;
   logStartOffset: number;
+  /** Of a follower's replica. Undefined if it is fit. */
+  health?: ReplicaHealth | undefined;
   lastHighWatermark: number;
   lastLogStartOffset: number;
   /** Partitions of a session are read in this order. */
@@ -218,6 +221,7 @@ function update(session: FetchSession, request: FetchMetadata): void {
       known.currentLeaderEpoch = requested.currentLeaderEpoch;
       known.lastFetchedEpoch = requested.lastFetchedEpoch;
       known.logStartOffset = requested.logStartOffset;
+      known.health = requested.health;
     }
   }
   for (const key of request.forgotten.map(keyOf)) {

@@ -2,6 +2,8 @@
  * The leader's view of the replicas of its partition: the progress of each follower, the in-sync set, and the change of this set that was
  * requested from the controller (KIP-497). Has no clock and sends nothing: callers pass the time and carry out the returned changes.
  */
+import assert from 'node:assert';
+import { isHealthier, type ReplicaHealth } from './replica-health.js';
 
 /** The progress of a follower, according to its Fetch requests. */
 export interface FollowerProgress {
@@ -15,6 +17,8 @@ export interface FollowerProgress {
   leaderEndOffset: number;
   /** -1 if the request did not have it. */
   brokerEpoch: number;
+  /** Fit until the follower reports otherwise, which one of Apache Kafka never does. */
+  health: ReplicaHealth;
 }
 
 /** The state of a partition in the metadata. */
@@ -31,6 +35,7 @@ export class InSyncReplicas {
   #assignment: ReplicaAssignment;
   /** The requested in-sync set, as long as the controller may still apply it. */
   #pending: readonly number[] | null = null;
+  #hasUnfitFollower = false;
 
   /** @param now monotonic time; members of the in-sync set count as caught up at this time */
   constructor(nodeId: number, assignment: ReplicaAssignment, now: number) {
@@ -55,6 +60,10 @@ export class InSyncReplicas {
 
   get hasPendingChange(): boolean {
     return this.#pending !== null;
+  }
+
+  get hasUnfitFollower(): boolean {
+    return this.#hasUnfitFollower;
   }
 
   follower(id: number): FollowerProgress | undefined {
@@ -130,8 +139,32 @@ export class InSyncReplicas {
     return keep.length === this.#assignment.isr.length ? null : keep;
   }
 
+  /** Call this with each fetch of a follower. */
+  recordHealth(id: number, health: ReplicaHealth): void {
+    const progress = this.#followers.get(id);
+    if (progress === undefined || progress.health === health) return;
+    progress.health = health;
+    this.#hasUnfitFollower = [...this.#followers.values()].some((follower) => follower.health !== 'fit');
+  }
+
+  /** Whether at least `minIsr` healthier replicas are in sync. Such a replica must not be, because it would only delay the others. */
+  isDispensable(id: number, ownHealth: ReplicaHealth, minIsr: number): boolean {
+    const health = this.#healthOf(id, ownHealth);
+    if (health === 'fit') return false;
+    return this.#assignment.isr.filter((other) => isHealthier(this.#healthOf(other, ownHealth), health)).length >= minIsr;
+  }
+
+  /** Returns the in-sync set without its dispensable followers, or null if it has none. */
+  withoutUnfit(ownHealth: ReplicaHealth, minIsr: number): readonly number[] | null {
+    const keep = this.#assignment.isr.filter((id) => id === this.#nodeId || !this.isDispensable(id, ownHealth, minIsr));
+    return keep.length === this.#assignment.isr.length ? null : keep;
+  }
+
   /** Call this when the set is requested from the controller. */
   request(isr: readonly number[]): void {
+    // The high watermark would stop waiting for the members of the earlier request, which the controller may still apply.
+    assert(this.#pending === null, 'an in-sync set is requested while another request is pending');
+    assert(isr.length > 0 && isr.every((id) => this.all.includes(id)), 'a requested in-sync set must consist of replicas');
     this.#pending = isr;
   }
 
@@ -146,6 +179,10 @@ export class InSyncReplicas {
     if (progress === undefined) return;
     progress.lastCaughtUpMs = -Infinity;
     progress.lastFetchMs = -1;
+  }
+
+  #healthOf(id: number, ownHealth: ReplicaHealth): ReplicaHealth {
+    return id === this.#nodeId ? ownHealth : (this.#followers.get(id)?.health ?? 'fit');
   }
 
   #offsetOf(id: number, ownOffset: number): number {
@@ -163,6 +200,7 @@ export class InSyncReplicas {
         lastCaughtUpMs: isr.includes(id) ? now : -Infinity,
         leaderEndOffset: -1,
         brokerEpoch: -1,
+        health: 'fit',
       });
     }
     for (const id of this.#followers.keys()) if (!replicas.includes(id)) this.#followers.delete(id);

@@ -1,7 +1,8 @@
 /** Prepares the partitions of this broker for the elections that the controller announces, and for its own shutdown. */
 import type { Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
-import { type Handover, handoverOf, handoverTag, type Tagged } from '../metadata/handover-tags.js';
+import { type Handover, handoverOf, handoverTag } from '../metadata/handover-tags.js';
+import type { Tagged } from '../metadata/tagged-fields.js';
 import { HANDOVER_HOLD_MS } from './handover-gate.js';
 import type { Partitions } from './partitions.js';
 

@@ -2,6 +2,7 @@
  * A replica of a partition on this node. The metadata say whether it is the leader or a follower. The leader accepts appends, tracks the
  * followers and advances the high watermark. A follower appends the records of its fetcher and truncates its log where the leader's differs.
  */
+import assert from 'node:assert';
 import type { PartitionRegistration } from '@millrace/metadata';
 import type { Clock } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
@@ -12,6 +13,8 @@ import { type CopyVerdict, FollowerCopies } from './follower-copies.js';
 import { HANDOVER_HOLD_MS, HandoverGate } from './handover-gate.js';
 import { InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
 import type { IsrChange } from './isr-changes.js';
+import { healthOf, type ReplicaHealth } from './replica-health.js';
+import { Resignation } from './resignation.js';
 
 /** Is called when a reader may find more than before, or when the role of the partition has changed. */
 export interface DataWaiter {
@@ -41,8 +44,6 @@ const failedLog: AppendResult = {
 };
 const resigning: AppendResult = { ...failedLog, errorMessage: 'The replica is damaged and hands over its leadership.' };
 const NO_LEADER = -1;
-/** A leader with a full disk or damage hands over if all other in-sync replicas fetch within this time after it has refused an append. */
-const HAND_OVER_WINDOW_MS = 2000;
 /** Tombstones stay for this long after another replica has read from this one to repair itself. */
 const REPAIR_HOLD_MS = 30_000;
 const MAX_SUSPECTED_BYTES = 65_536;
@@ -60,8 +61,7 @@ export class Partition {
   /** The offset of the last response with records, for each follower and for all consumers together. */
   readonly #sentOffsets = new Map<number | null, number>();
   #repairHold: LogCopy | null = null;
-  /** Until then a damaged leader refuses the records of clients, so that its followers catch up and one of them can take over. */
-  #resigningUntilMs = 0;
+  readonly #resignation: Resignation;
   readonly #committedWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
   readonly #writtenWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
   readonly #gate: HandoverGate;
@@ -76,10 +76,6 @@ export class Partition {
   #addingReplicas: readonly number[] = [];
   /** Whether a reassignment removes this replica. */
   #isLeaving = false;
-  /** When this node last asked for another leader. */
-  #handedOverMs = -Infinity;
-  /** When this leader refused the append that began the last window for a hand-over. */
-  #refusedMs = -Infinity;
   #isClosed = false;
   #log: Log;
 
@@ -90,6 +86,7 @@ export class Partition {
     this.#log = log;
     this.#node = node;
     this.#gate = new HandoverGate(node.clock);
+    this.#resignation = new Resignation(node.maxLagMs);
     this.#watchLog();
   }
 
@@ -112,7 +109,7 @@ export class Partition {
     this.#log.onWritten = () => this.#written();
     this.#log.onTakenBack = () => this.#onLogFailed();
     this.#log.onDiskFull = () => this.#onDiskFull();
-    this.#log.damage.onFound = () => this.#node.repairs?.add(this);
+    this.#log.damage.onFound = () => this.#onDamageFound();
     this.#log.damage.onSuspect = (offset) => this.#node.repairs?.suspect(this, offset, 0);
     if (this.#log.damage.needsRepair) this.#node.repairs?.add(this);
   }
@@ -133,6 +130,15 @@ export class Partition {
   /** Whether the log directory failed. Its records can still be read, but nothing more is appended or committed. */
   get isOffline(): boolean {
     return this.log.failure !== null;
+  }
+
+  get health(): ReplicaHealth {
+    return healthOf(this.#log);
+  }
+
+  /** Whether the disk has no room for the records of this replica. */
+  get isUnwritable(): boolean {
+    return this.health === 'cannotAppend' && !this.isOffline;
   }
 
   get isLeader(): boolean {
@@ -158,6 +164,7 @@ export class Partition {
     const { leader, leaderEpoch } = registration;
     const hasChanged = leaderEpoch !== this.#leaderEpoch || leader !== this.#leaderId;
     if (leaderEpoch < this.#leaderEpoch) return false;
+    assert(leaderEpoch > this.#leaderEpoch || leader === this.#leaderId, `${this.name} has two leaders in epoch ${leaderEpoch}`);
     this.#addingReplicas = registration.addingReplicas;
     this.#isLeaving = registration.removingReplicas.includes(this.#node.nodeId);
     if (leader === this.#node.nodeId) this.#lead(registration);
@@ -208,7 +215,7 @@ export class Partition {
     more?: Pick<AppendOptions, 'checked' | 'onStored'>,
   ): AppendResult {
     if (this.isOffline) return failedLog;
-    if (this.#resigningUntilMs > 0 && origin === 'client' && this.#node.clock.monotonic() < this.#resigningUntilMs) return resigning;
+    if (origin === 'client' && this.health === 'cannotRead' && this.#resignation.isUnderWay(this.#node.clock.monotonic())) return resigning;
     const result = this.log.append(batch, {
       leaderEpoch: this.#leaderEpoch,
       origin,
@@ -216,7 +223,7 @@ export class Partition {
       checked: more?.checked,
       onStored: more?.onStored,
     });
-    if (result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && !this.isOffline) this.#noteRefusal();
+    if (result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) this.#removeUnfit();
     return result;
   }
 
@@ -333,28 +340,24 @@ export class Partition {
     this.#repairHold.advance(0, true);
   }
 
-  /** Begins to hand over the leadership. Returns false if this node does not lead, or if the others would be too few for acks=all. */
-  resign(): boolean {
-    if (this.#replicas === null || this.#replicas.isr.length <= this.#minIsr(this.#replicas)) return false;
-    this.#refusedMs = this.#node.clock.monotonic();
-    this.#resigningUntilMs = this.#refusedMs + HAND_OVER_WINDOW_MS;
-    this.#handedOverMs = -Infinity;
-    return true;
-  }
-
   /** Records the progress of a follower that fetches from `fetchOffset`. Returns an error code. */
-  recordFetch(replicaId: number, brokerEpoch: number, fetchOffset: number, logStartOffset: number): number {
+  recordFetch(replicaId: number, brokerEpoch: number, fetchOffset: number, logStartOffset: number, health: ReplicaHealth = 'fit'): number {
+    assert(fetchOffset <= this.log.logEndOffset, 'a follower counts as having records that its leader lacks');
     const replicas = this.#replicas;
     const now = this.#node.clock.monotonic();
     if (replicas === null || this.isFormerProcess(replicaId, brokerEpoch)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     if (!replicas.recordFetch(replicaId, brokerEpoch, fetchOffset, logStartOffset, this.log.logEndOffset, now)) {
       return ErrorCode.UNKNOWN_LEADER_EPOCH;
     }
+    replicas.recordHealth(replicaId, health);
     this.advanceHighWatermark();
     if (!this.#deletedWaiters.isEmpty) this.#deletedWaiters.reached(this.lowWatermark);
     const isr = replicas.withJoining(replicaId, this.log.highWatermark, this.#epochStartOffset);
     if (isr !== null && this.#isEligible(replicaId, brokerEpoch) && this.#mayJoin(isr, fetchOffset)) this.#requestIsr(replicas, isr);
-    if (now - this.#refusedMs <= HAND_OVER_WINDOW_MS) this.#handOver(replicas, now);
+    const isFit = this.health === 'fit';
+    if (isFit) this.#resignation.reset();
+    // A report of another replica may have made an unfit one dispensable.
+    if (replicas.hasUnfitFollower || !isFit) this.#removeUnfit();
     return ErrorCode.NONE;
   }
 
@@ -400,6 +403,7 @@ export class Partition {
   isrRefused(change: IsrChange): void {
     if (!this.isWaitingFor(change)) return;
     this.#replicas!.abandonRequest();
+    this.#resignation.end();
     this.advanceHighWatermark();
   }
 
@@ -414,6 +418,11 @@ export class Partition {
     if (log.updateHighWatermark(Math.min(leaderHighWatermark, log.logEndOffset))) this.notifyData();
     if (leaderLogStartOffset > log.logStartOffset) log.deleteRecordsBefore(Math.min(leaderLogStartOffset, log.highWatermark));
     return errorCode;
+  }
+
+  /** The end of the records that this replica would keep after a restart. */
+  get storedOffset(): number {
+    return this.#ownOffset();
   }
 
   /** Resolves when this replica would keep its records after a restart. Only then may its leader count on them. */
@@ -482,8 +491,10 @@ export class Partition {
     return replicas.lowestJoining(maxLagMs, clock.monotonic(), (id, brokerEpoch) => this.#isEligible(id, brokerEpoch));
   }
 
-  /** Whether the controller would accept this follower in the in-sync set (KIP-841, KIP-903). */
+  /** Whether this follower is healthy enough for the in-sync set, and the controller would accept it there (KIP-841, KIP-903). */
   #isEligible(replicaId: number, brokerEpoch: number): boolean {
+    const replicas = this.#replicas!;
+    if (replicas.isDispensable(replicaId, this.health, this.#minIsr(replicas))) return false;
     const activeEpoch = this.#node.activeBrokerEpoch(replicaId);
     return activeEpoch !== null && (brokerEpoch === -1 || brokerEpoch === activeEpoch);
   }
@@ -491,6 +502,7 @@ export class Partition {
   #lead(registration: PartitionRegistration): void {
     const now = this.#node.clock.monotonic();
     const isNewEpoch = registration.leaderEpoch !== this.#leaderEpoch;
+    assert(registration.isr.includes(this.#node.nodeId), `the leader of ${this.name} is not in sync`);
     if (this.#replicas === null || isNewEpoch) {
       // Another broker may have led in between.
       if (registration.leaderEpoch > this.#leaderEpoch + 1) this.#copies.clear();
@@ -508,7 +520,7 @@ export class Partition {
   #follow(leaderId: number, leaderEpoch: number): void {
     this.#replicas = null;
     this.#copies.clear();
-    this.#resigningUntilMs = 0;
+    this.#resignation.reset();
     this.#leaderId = leaderId;
     this.#leaderEpoch = leaderEpoch;
     this.#failWaiters();
@@ -522,24 +534,31 @@ export class Partition {
     this.notifyData();
   }
 
-  #noteRefusal(): void {
-    const now = this.#node.clock.monotonic();
-    if (now - this.#refusedMs > HAND_OVER_WINDOW_MS) this.#refusedMs = now;
+  #onDamageFound(): void {
+    this.#node.repairs?.add(this);
+    this.#removeUnfit();
   }
 
-  /**
-   * A leader with a full disk or damage leaves the in-sync set, so that the controller elects another one. It does so only if the others have all
-   * acknowledged records and are enough for acks=all. The pause keeps brokers that are all full from passing the leadership around.
-   */
-  #handOver(replicas: InSyncReplicas, now: number): void {
-    const { maxLagMs, nodeId } = this.#node;
-    if (this.isOffline || replicas.hasPendingChange || replicas.isr.length <= this.#minIsr(replicas)) return;
-    if (this.log.highWatermark < this.#ownOffset() || now - this.#handedOverMs < maxLagMs) return;
+  /** Takes dispensable replicas out of the in-sync set. The followers go first, so that the controller cannot elect one of them. */
+  #removeUnfit(): void {
+    const replicas = this.#replicas;
+    if (replicas === null || this.isOffline || replicas.hasPendingChange) return;
+    const minIsr = this.#minIsr(replicas);
+    const isr = replicas.withoutUnfit(this.health, minIsr);
+    if (isr !== null) this.#requestIsr(replicas, isr);
+    else if (replicas.isDispensable(this.#node.nodeId, this.health, minIsr)) this.#resign(replicas);
+  }
+
+  /** Leaves the in-sync set as soon as the others have all acknowledged records. The controller then elects one of them. */
+  #resign(replicas: InSyncReplicas): void {
+    const { clock, nodeId } = this.#node;
+    const now = clock.monotonic();
+    const resignation = this.#resignation;
+    resignation.beginIfDue(now, this.health);
+    if (!resignation.isUnderWay(now) || this.log.highWatermark < this.#ownOffset()) return;
     const others = replicas.isr.filter((id) => id !== nodeId);
-    // A dead successor would take the partition offline, and after a power failure it may lack acknowledged records. The controller
-    // fences it only after seconds, so only a new fetch shows that it runs.
-    if (others.some((id) => (replicas.follower(id)?.lastFetchMs ?? -1) <= this.#refusedMs)) return;
-    this.#handedOverMs = now;
+    if (others.some((id) => (replicas.follower(id)?.lastFetchMs ?? -1) <= resignation.beganMs)) return;
+    resignation.noteRequested(now);
     this.#requestIsr(replicas, others);
   }
 
@@ -575,6 +594,7 @@ export class Partition {
 
   /** Producers get the error at once. Coordinators wait for room: an error would close them, and their requests have a time-out. */
   #onDiskFull(): void {
+    this.#removeUnfit();
     if (isInternalTopic(this.topic)) return;
     this.#committedWaiters.fail(this.#ownOffset(), ErrorCode.KAFKA_STORAGE_ERROR);
     this.#writtenWaiters.fail(this.#ownOffset(), ErrorCode.KAFKA_STORAGE_ERROR);

@@ -64,7 +64,7 @@ export function recordProgress(node: ReadParts, requested: readonly FetchPartiti
     // The follower must begin again at the start of this log. Until then it does not keep pace, whatever its offset says.
     if (one.fetchOffset < partition.log.logStartOffset) continue;
     if (partition.admitCopy(follower, one) !== 'continue') continue;
-    partition.recordFetch(follower.id, follower.brokerEpoch, one.fetchOffset, one.logStartOffset);
+    partition.recordFetch(follower.id, follower.brokerEpoch, one.fetchOffset, one.logStartOffset, one.health);
   }
 }
 

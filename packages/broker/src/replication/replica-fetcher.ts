@@ -26,6 +26,7 @@ import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { withoutLastAfterGap } from '@millrace/storage/internal';
 import type { FetcherMeters, ReplicationMetrics } from '../metrics/replication-metrics.js';
 import type { Partition } from './partition.js';
+import { type HealthReport, healthTag, type ReplicaHealth } from './replica-health.js';
 import { ResponseMemory } from './response-memory.js';
 import type { ReplicationQuota } from '../quotas/replication-throttles.js';
 
@@ -180,6 +181,8 @@ class ReplicaFetcher {
   readonly #fetcherId: number;
   readonly #recent: ReplicaFetcher | null;
   readonly #followed = new Map<string, Followed>();
+  /** The partitions that the leader is told to be unfit. */
+  readonly #unfit = new Map<string, ReplicaHealth>();
   readonly #memory: ResponseMemory;
   #session = new FetchSession();
   /** The partitions to fetch, and when all were last looked at. */
@@ -243,7 +246,7 @@ class ReplicaFetcher {
   }
 
   add(partition: Partition): void {
-    // A leader that left the in-sync set because its disk is full must not join it again before the new leader has the refused records.
+    // A leader of Apache Kafka ignores the health of this replica. It must not let it join before it has the records that were refused here.
     const notBeforeMs = partition.log.space?.isFull === true ? this.#platform.clock.monotonic() + this.#settings.backoffMs : 0;
     const followed: Followed = { key: keyOf(partition.topicId, partition.index), partition, notBeforeMs, failures: 0, lag: -1 };
     this.#followed.set(followed.key, followed);
@@ -254,7 +257,9 @@ class ReplicaFetcher {
   }
 
   remove(partition: Partition): void {
-    if (!this.#followed.delete(keyOf(partition.topicId, partition.index))) return;
+    const key = keyOf(partition.topicId, partition.index);
+    if (!this.#followed.delete(key)) return;
+    if (this.#unfit.delete(key)) this.#startNewSession();
     this.#listedMs = -Infinity;
     this.#cluster.metrics.unfollow(partition, this.#leaderId);
   }
@@ -339,21 +344,40 @@ class ReplicaFetcher {
     const { partition, notBeforeMs, lag } = followed;
     const { log } = partition;
     if (notBeforeMs > now || log.failure !== null) return null;
-    // The fetch offset would tell the leader that records are safe here which have found no room on the disk.
-    if (log.isWaitingForRoom || (isThrottled && partition.throttled.asFollower && lag !== 0)) {
+    if (isThrottled && partition.throttled.asFollower && lag !== 0) {
       followed.notBeforeMs = now + THROTTLE_CHECK_MS;
       return null;
     }
+    this.#updateHealth(followed);
+    // The offset tells the leader what is safe here, so it leaves out records that have found no room. Such a fetch only reports the health.
+    const { isWaitingForRoom } = log;
+    const fetchOffset = isWaitingForRoom ? partition.storedOffset : log.logEndOffset;
     return {
       topic: partition.topic,
       topicId: partition.topicId,
       partition: partition.index,
-      fetchOffset: log.logEndOffset,
+      fetchOffset,
       leaderEpoch: partition.leaderEpoch,
-      maxBytes: this.#settings.maxBytes,
-      lastFetchedEpoch: log.latestEpoch ?? -1,
+      maxBytes: isWaitingForRoom ? 0 : this.#settings.maxBytes,
+      lastFetchedEpoch: isWaitingForRoom ? log.leaderEpochs.epochAt(fetchOffset - 1) : (log.latestEpoch ?? -1),
       logStartOffset: log.logStartOffset,
     };
+  }
+
+  /** A session sends a partition again only when its offsets change, so a new health needs a new session. */
+  #updateHealth({ key, partition: { health } }: Followed): void {
+    const reported = this.#unfit.size === 0 ? 'fit' : (this.#unfit.get(key) ?? 'fit');
+    if (health === reported) return;
+    if (health === 'fit') this.#unfit.delete(key);
+    else this.#unfit.set(key, health);
+    this.#startNewSession();
+  }
+
+  #healthReports(targets: readonly FetchTarget[]): HealthReport[] {
+    return targets.flatMap(({ topicId, partition }) => {
+      const health = this.#unfit.get(keyOf(topicId, partition));
+      return health === undefined ? [] : [{ topicId, partition, health }];
+    });
   }
 
   /** How long the leader may wait for records while partitions are left out: they are fetched as soon as their backoff has passed. */
@@ -395,13 +419,14 @@ class ReplicaFetcher {
         const isUsable = followed !== undefined && target !== undefined && isCurrent(followed.partition, target);
         // A session reports each high watermark and start of a log once. If they are not applied now, only a new session has them again.
         if (data.errorCode === ErrorCode.NONE && (!isUsable || data.divergingEpoch.epoch >= 0)) this.#startNewSession();
+        if (followed?.partition.log.isWaitingForRoom === true) this.#delay(followed);
         if (!isUsable) continue;
         await this.#take(followed, data, connection);
         // Handled at once: if the next partition fails, nobody waits for this one.
         stored.push(followed.partition.whenStored().catch(() => {}));
       }
     }
-    // The offsets of the next request tell the leader what is safe here. A log that failed or waits for room is left out of it.
+    // The offsets of the next request tell the leader what is safe here. A log that failed is left out of it.
     await Promise.all(stored);
   }
 
@@ -508,13 +533,14 @@ class ReplicaFetcher {
       sessionEpoch: request.sessionEpoch,
       topics: [...topics.values()],
       forgottenTopicsData: request.forgotten.map((target) => topicOf(target, [target.partition])),
+      unknownTags: this.#unfit.size === 0 ? undefined : [healthTag(this.#healthReports(request.targets))],
       ...(version >= 15 ? { replicaState: { replicaId: nodeId, replicaEpoch: this.#cluster.brokerEpoch } } : { replicaId: nodeId }),
     };
   }
 }
 
 function isCurrent({ isLeader, leaderEpoch, log }: Partition, target: FetchTarget): boolean {
-  return !isLeader && leaderEpoch === target.leaderEpoch && log.logEndOffset === target.fetchOffset;
+  return !isLeader && leaderEpoch === target.leaderEpoch && log.logEndOffset === target.fetchOffset && !log.isWaitingForRoom;
 }
 
 /** A broker often leads every third partition of a topic, so the plain index would give all of them to one of three fetchers. */

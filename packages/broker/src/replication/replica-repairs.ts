@@ -33,7 +33,6 @@ interface Repair {
   /** The attempts in a row that have repaired nothing. */
   failures: number;
   dueMs: number;
-  hasResigned: boolean;
   /** What was last logged, so that a retry does not repeat it. */
   logged: string;
 }
@@ -88,7 +87,7 @@ export class ReplicaRepairs {
   }
 
   add(partition: Partition): void {
-    if (!this.#repairs.has(partition)) this.#repairs.set(partition, { failures: 0, dueMs: 0, hasResigned: false, logged: '' });
+    if (!this.#repairs.has(partition)) this.#repairs.set(partition, { failures: 0, dueMs: 0, logged: '' });
     this.#repairs.get(partition)!.dueMs = 0;
     this.#plan();
   }
@@ -124,8 +123,6 @@ export class ReplicaRepairs {
         this.#repairs.delete(partition);
         continue;
       }
-      // Only once, so that replicas which are all damaged do not pass the leadership around.
-      repair.hasResigned ||= partition.resign();
       if (repair.dueMs <= (next?.[1].dueMs ?? this.#node.platform.clock.monotonic())) next = [partition, repair];
     }
     if (next !== undefined && !this.#isRepairing) void this.#repair(...next);

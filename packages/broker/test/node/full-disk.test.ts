@@ -2,6 +2,7 @@
 import type { SimulatedNode } from '@millrace/platform/simulated';
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
+import { readinessProblem } from '../../src/node/node-checks.js';
 import { alterReplicaLogDirs, deleteRecords, deleteTopics, findCoordinator, offsetCommit } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, committedOffset, type Story, valuesIn, withBroker } from '../story.js';
@@ -241,10 +242,21 @@ describe('in a cluster', () => {
   test('a follower does not count as having what it could not write, and catches up later', () =>
     tellCluster(3, { 'replica.lag.time.max.ms': '6000' }, async (story) => {
       const [leader, follower] = await withFullDisk(story, 'follower');
-      expect(await story.produceTo(leader, 't', batch(['b']), -1, 3_000)).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT });
-      expect(await story.produceTo(leader, 't', batch(['c']), -1, 20_000)).toMatchObject({ errorCode: NONE });
+      expect(await story.produceTo(leader, 't', batch(['b']), -1, 1_000)).toMatchObject({ errorCode: NONE });
       expect(story.replica(leader, 't').replicas!.isr).not.toContain(follower);
+      await story.wait(2_000);
+      expect(story.replica(leader, 't').replicas!.follower(follower)).toMatchObject({ logEndOffset: 1, health: 'cannotAppend' });
+      expect(await story.produceTo(leader, 't', batch(['c']), -1, 1_000)).toMatchObject({ errorCode: NONE });
       await untilEqual(story, ['0:a', '1:b', '2:c']);
+    }));
+
+  test('a follower that acks=all needs stays in sync, and the write waits for it', () =>
+    tellCluster(3, { 'min.insync.replicas': '3' }, async (story) => {
+      const [leader, follower] = await withFullDisk(story, 'follower');
+      expect(await story.produceTo(leader, 't', batch(['b']), -1, 3_000)).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT });
+      expect(story.replica(leader, 't').replicas!.isr).toContain(follower);
+      expect(readinessProblem(story.node(follower).node)).toBeNull();
+      await untilEqual(story, ['0:a', '1:b']);
     }));
 
   test('a leader hands the partition over', () =>

@@ -16,6 +16,7 @@ const emptyLog = {
   writtenOffset: 10,
   logEndOffset: 10,
   failure: null,
+  space: null,
   damage: {},
   assignEpochStart: () => {},
   updateHighWatermark(offset: number): boolean {

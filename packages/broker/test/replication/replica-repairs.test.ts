@@ -185,7 +185,7 @@ async function skip(story: ClusterStory, value: string) {
   return (await story.ask(1, incrementalAlterConfigs, request)).responses[0]!.errorMessage;
 }
 
-test('a leader finds damage when a consumer fetches it again, hands over, and keeps the damaged bytes', () =>
+test('a leader finds damage when a consumer fetches it again, repairs it, and keeps the damaged bytes', () =>
   tellCluster(2, { ...settings, 'millrace.log.scrubber.bytes.per.second': '0' }, async (story) => {
     await withRecords(story, 2);
     const leader = leaderOf(story);
@@ -195,7 +195,6 @@ test('a leader finds damage when a consumer fetches it again, hands over, and ke
     const { records } = await story.fetchFrom(leader, 't', 2);
     await story.until(() => log.damage.needsRepair);
     expect((await story.fetchFrom(leader, 't', 2)).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-    await story.until(() => leaderOf(story) === 3 - leader);
     await inSync(story);
     expect(committed(log).map(([, value]) => value)).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
     expect([...log.files.readAll(`${log.directory}/00000000000000000002.aside`)]).toEqual([...records!.subarray(0, batch(['c']).length)]);

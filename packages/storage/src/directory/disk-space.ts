@@ -32,6 +32,8 @@ export class DiskSpace {
   readonly path: string;
   /** Whether the records of clients are refused. */
   isFull = false;
+  /** Whether an append that may use the reserve has found no room in it either. */
+  isReserveFull = false;
   /** Whether the node stops. Nothing may wait for room then. */
   isClosed = false;
   /** The memory that the logs on this disk hold for batches that are not written yet. */
@@ -44,6 +46,8 @@ export class DiskSpace {
   #budgetBytes = 0;
   /** An idle directory must not keep a budget from the time when the disk had room. */
   #budgetEndsMs = 0;
+  /** The size of the last append that found no room in the reserve. */
+  #refusedBytes = 0;
   #retries: (() => void)[] = [];
   #timer: Timer | null = null;
 
@@ -58,6 +62,10 @@ export class DiskSpace {
   take(bytes: number, mayUseReserve: boolean): boolean {
     if (this.isFull && !mayUseReserve) return false;
     if (bytes > this.#budgetBytes || this.#environment.clock.monotonic() >= this.#budgetEndsMs) this.#renewBudget(bytes);
+    if (mayUseReserve && bytes > this.#budgetBytes) {
+      this.isReserveFull = true;
+      this.#refusedBytes = bytes;
+    }
     if (bytes > this.#budgetBytes || (this.isFull && !mayUseReserve)) return false;
     this.#budgetBytes -= bytes;
     return true;
@@ -111,6 +119,7 @@ export class DiskSpace {
     const { freeBytes, reserveBytes } = this.#measure();
     // Twice the reserve, so that the disk does not change between full and not full with every batch.
     this.isFull = this.#retries.length > 0 || freeBytes < 2 * reserveBytes;
+    this.isReserveFull &&= this.isFull && freeBytes - reserveBytes / 2 < this.#refusedBytes;
     this.#budgetBytes = 0;
     if (this.isFull) this.#checkLater();
     else this.#environment.logger.info(`the disk of ${this.path} has room again`);
