@@ -1,4 +1,6 @@
 /** The last heartbeat of each broker, and how far it has read the metadata log. Volatile: starts empty. */
+import type { LogEndReport } from './unclean-recovery.js';
+
 interface Session {
   readonly lastContactMs: number;
   readonly metadataOffset: number;
@@ -13,6 +15,8 @@ export class BrokerSessions {
   readonly #sessions = new Map<number, Session>();
   /** By broker in controlled shutdown: the offset that all active brokers must have read before it may stop. */
   readonly #shutdowns = new Map<number, number>();
+  /** The last reports of each broker's current process, by partition. */
+  readonly #logEnds = new Map<number, ReadonlyMap<string, LogEndReport>>();
 
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
@@ -31,7 +35,16 @@ export class BrokerSessions {
     if (!this.#shutdowns.has(brokerId)) this.#shutdowns.set(brokerId, offset);
   }
 
+  noteLogEnds(brokerId: number, reports: readonly LogEndReport[]): void {
+    this.#logEnds.set(brokerId, new Map(reports.map((report) => [`${report.topicId}/${report.partition}`, report])));
+  }
+
+  logEndReport(brokerId: number, topicId: string, partition: number): LogEndReport | undefined {
+    return this.#logEnds.get(brokerId)?.get(`${topicId}/${partition}`);
+  }
+
   end(brokerId: number): void {
+    this.#logEnds.delete(brokerId);
     this.#sessions.delete(brokerId);
     this.#shutdowns.delete(brokerId);
   }
@@ -39,6 +52,7 @@ export class BrokerSessions {
   clear(): void {
     this.#sessions.clear();
     this.#shutdowns.clear();
+    this.#logEnds.clear();
     this.removedProcesses.clear();
   }
 
@@ -46,6 +60,11 @@ export class BrokerSessions {
   isValid(brokerId: number, now: number): boolean {
     const session = this.#sessions.get(brokerId);
     return session !== undefined && session.heard && now < session.lastContactMs + this.#timeoutMs;
+  }
+
+  /** Whether the broker has sent no heartbeat to this controller, or none for half a session. It has probably crashed. */
+  isSilent(brokerId: number, now: number): boolean {
+    return this.metadataOffset(brokerId) < 0 || this.msSinceContact(brokerId, now) > this.#timeoutMs / 2;
   }
 
   msSinceContact(brokerId: number, now: number): number {

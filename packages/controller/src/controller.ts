@@ -71,7 +71,7 @@ import {
 } from './delegation-tokens.js';
 import { deleteAcls } from './delete-acls.js';
 import { deleteTopics } from './delete-topics.js';
-import { balanceLeaders, electLeaders, electUncleanLeaders } from './elect-leaders.js';
+import { balanceLeaders, electLeaders, electUncleanLeaders, recoverPartitions } from './elect-leaders.js';
 import { fenceStaleBroker, sessionDeadline } from './fence-stale-broker.js';
 import { incrementalAlterConfigs } from './incremental-alter-configs.js';
 import { listPartitionReassignments } from './list-partition-reassignments.js';
@@ -95,6 +95,8 @@ export class Controller implements ControllerState {
   readonly #nextElectionsMs: Record<PeriodicElection, number> = { preferred: Infinity, unclean: Infinity };
   /** When expired delegation tokens are removed next. */
   #nextTokenRemovalMs = Infinity;
+  /** Set by a report of log ends. */
+  #nextRecoveryMs = Infinity;
   #committed: Point = { image: MetadataImage.empty, beforeTransaction: null };
   #working: Point = this.#committed;
   /** The state after each replayed batch that is not committed, oldest first. */
@@ -183,6 +185,7 @@ export class Controller implements ControllerState {
     this.#uncommitted = [];
     this.sessions.clear();
     this.#nextElectionsMs.preferred = this.#nextElectionsMs.unclean = this.#nextTokenRemovalMs = Infinity;
+    this.#nextRecoveryMs = Infinity;
   }
 
   /** Applies the events of a decision, after its records were replayed. */
@@ -190,6 +193,13 @@ export class Controller implements ControllerState {
     switch (event.type) {
       case 'brokerContact':
         this.sessions.contact(event.brokerId, now, event.metadataOffset);
+        return;
+      case 'logEndsReported':
+        this.sessions.noteLogEnds(event.brokerId, event.reports);
+        this.#nextRecoveryMs = now;
+        return;
+      case 'recoveriesHeld':
+        this.#nextRecoveryMs = Infinity;
         return;
       case 'shutdownBegan':
         this.sessions.beginShutdown(event.brokerId, event.offset);
@@ -227,13 +237,20 @@ export class Controller implements ControllerState {
 
   /** When to call `runDueTask` next; Infinity for never. */
   nextDeadline(): number {
-    return Math.min(sessionDeadline(this), this.#nextElectionsMs.preferred, this.#nextElectionsMs.unclean, this.#nextTokenRemovalMs);
+    return Math.min(
+      sessionDeadline(this),
+      this.#nextElectionsMs.preferred,
+      this.#nextElectionsMs.unclean,
+      this.#nextTokenRemovalMs,
+      this.#nextRecoveryMs,
+    );
   }
 
   /** Does what the controller does without a request: fences a broker, removes expired tokens, or holds elections. The response names the fenced broker, or is null. */
   runDueTask(context: DecisionContext): Decision<number | null> {
     const fencing = fenceStaleBroker(this, context);
     if (fencing.response !== null) return fencing;
+    if (this.#nextRecoveryMs <= context.now) return recoverPartitions(this, context.now);
     if (this.#nextTokenRemovalMs <= context.now) {
       const { records, response: mayNeedMore } = removeExpiredTokens(this, context.wallClockMs);
       return { records, events: [{ type: 'tokensRemoved', isComplete: !mayNeedMore }], response: null };

@@ -1,5 +1,6 @@
 /** The input and the result of a decision. A decision changes nothing; replaying its records does. */
 import type { MetadataRecord } from '@millrace/metadata';
+import type { LogEndReport } from './unclean-recovery.js';
 
 /** Source of randomness. The platform's `Random` fits. */
 export interface ControllerRandom {
@@ -49,6 +50,10 @@ export interface FormerLeader {
 export type ControllerEvent =
   /** The broker sent a heartbeat: restart its session. */
   | { readonly type: 'brokerContact'; readonly brokerId: number; readonly metadataOffset: number }
+  /** The broker has named the ends of its logs that have no leader, so a partition may be ready for its unclean recovery. */
+  | { readonly type: 'logEndsReported'; readonly brokerId: number; readonly reports: readonly LogEndReport[] }
+  /** The partitions that were ready are recovered. */
+  | { readonly type: 'recoveriesHeld' }
   /** The broker wants to shut down. It may when all active brokers have read up to this offset. */
   | { readonly type: 'shutdownBegan'; readonly brokerId: number; readonly offset: number }
   /** Periodic elections were held. They are due again after the interval, or at once if more partitions may need one. */

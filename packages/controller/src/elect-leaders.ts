@@ -6,10 +6,11 @@ import type {
   ElectLeadersResponse,
   ElectLeadersResponsePartitionResult,
 } from '@millrace/protocol/messages/elect-leaders';
-import { type ControllerState, uncleanElectionEnabled } from './controller-state.js';
+import { type ControllerState, isActive, uncleanElectionEnabled } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';
 import { partitionChange } from './partition-change.js';
 import { type Refused, isRefused, refused } from './refused.js';
+import { recoveryCandidates } from './unclean-recovery.js';
 
 const PREFERRED = 0;
 const UNCLEAN = 1;
@@ -73,6 +74,31 @@ export function balanceLeaders(state: ControllerState): Decision<boolean> {
 /** Elects leaders for partitions without one, where the topic prefers availability to its last records. */
 export function electUncleanLeaders(state: ControllerState): Decision<boolean> {
   return electWhere(state, 'unclean', ({ name }, { leader }) => leader === NO_LEADER && uncleanElectionEnabled(state, name));
+}
+
+/** Elects the most complete log of each partition whose unclean recovery waits for no further replica. */
+export function recoverPartitions(state: ControllerState, now: number): Decision<null> {
+  const records: MetadataRecord[] = [];
+  const logEvents: { message: string; fields: Record<string, unknown> }[] = [];
+  for (const topic of state.image.topics.byId.values()) {
+    for (const [partitionId, partition] of topic.partitions.entries()) {
+      if (partition.leader !== NO_LEADER) continue;
+      const candidates = recoveryCandidates(state, { topicId: topic.id, partitionId, partition }, now) ?? [];
+      const [best] = candidates;
+      // A broker that still starts reports again when it is unfenced.
+      if (best === undefined || !isActive(state.image, best.brokerId)) continue;
+      const record = partitionChange(state, topic, partitionId, { mostCompleteReplica: best.brokerId });
+      if (record === undefined) continue;
+      records.push(record);
+      if (candidates.some(({ offset }) => offset !== best.offset)) {
+        const logEnds = candidates.map(({ brokerId, epoch, offset }) => `broker ${brokerId}: offset ${offset} in epoch ${epoch}`);
+        const fields = { topic: topic.name, partition: partitionId, leader: best.brokerId, logEnds };
+        logEvents.push({ message: 'electing the replica with the most complete log', fields });
+      }
+      if (records.length >= MAX_ELECTIONS) return { records, events: [], response: null, logEvents };
+    }
+  }
+  return { records, events: [{ type: 'recoveriesHeld' }], response: null, logEvents };
 }
 
 function electWhere(

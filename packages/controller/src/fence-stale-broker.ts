@@ -23,7 +23,7 @@ export function fenceStaleBroker(state: ControllerState, { now }: DecisionContex
   }
   if (stale === null) return refusal(null);
   return {
-    records: fenceBroker(state, stale.id, stale.epoch),
+    records: fenceBroker(state, stale.id, stale.epoch, now),
     events: [{ type: 'sessionEnded', brokerId: stale.id }],
     response: stale.id,
     logEvents: [

@@ -15,6 +15,7 @@ import {
 } from '@millrace/metadata';
 import { type ControllerState, defaultDirectory, effectiveMinIsr, elrEnabled, hasOnlineDirectory, isActive } from './controller-state.js';
 import { type Assignment, completedReassignment } from './reassignment.js';
+import { comparesLogs, mostComplete, type PlacedPartition, tracksLastKnownElr } from './unclean-recovery.js';
 
 export type Election = 'preferred' | 'online' | 'unclean';
 
@@ -30,6 +31,10 @@ export interface WantedChange {
   readonly uncleanShutdownReplicas?: readonly number[];
   /** The recovery state that the leader requests. */
   readonly leaderRecoveryState?: number;
+  /** The current time, if the change is due to a broker that has crashed. The remaining in-sync replicas may have crashed with it. */
+  readonly crashNoticedMs?: number | undefined;
+  /** The result of an unclean recovery. */
+  readonly mostCompleteReplica?: number;
   /** Which brokers can lead. Default: the active ones. */
   readonly mayLead?: (brokerId: number) => boolean;
 }
@@ -64,36 +69,45 @@ export function partitionChange(
   const { assignment, isr: wantedIsr } = completedReassignment(requested.assignment, requested.isr) ?? requested;
   const minIsr = effectiveMinIsr(state, topic.name, partition.replicas.length);
   const wanted: Target = { assignment, isr: wantedIsr, elr: hasElr ? targetElr(partition, assignment, wantedIsr, minIsr, change) : [] };
-  const elected = elect(partition, wanted, change.election ?? 'online', mayLead, hasElr);
+  const placed = { topicId: topic.id, partitionId, partition };
+  const elected =
+    electEligible(partition, wanted, change.election ?? 'online', mayLead) ?? electIneligible(state, placed, wanted, change, mayLead);
   const leaderChanges = elected.leader !== partition.leader;
   const target = leaderChanges ? afterElection(wanted, elected) : wanted;
+  if (elected.leader !== NO_LEADER && !target.isr.includes(elected.leader))
+    throw new Error(`${topic.name}-${partitionId} would get the leader ${elected.leader}, which is not in sync`);
   const isrMayBeSet = target.isr.length > 0 || hasElr;
   const isr = isrMayBeSet && !sameIds(target.isr, partition.isr) ? target.isr : null;
   const needsNewEpoch = leaderChanges || mustBumpEpoch(partition, assignment, isr, image.metadataVersion);
   const leader = needsNewEpoch ? elected.leader : NO_LEADER_CHANGE;
   const recovery = leaderChanges && elected.unclean ? RECOVERING : (change.leaderRecoveryState ?? partition.leaderRecoveryState);
   const version = partitionChangeRecordVersion(image.metadataVersion);
+  const mayCommit = target.isr.length >= minIsr && !isLeaderSilent(state, elected.leader, change);
+  const known = tracksLastKnownElr(state, partition)
+    ? lastEligible(partition, target, elected, mayCommit)
+    : lastLeader(partition, target, elected);
+  const lastKnownElr = (hasElr ? known : partition.lastKnownElr).filter((id) => !startsEmpty(state, partition, id, change.directory));
   const fields = {
     ...(isr !== null && { isr: [...isr] }),
     ...(leader !== NO_LEADER_CHANGE && { leader }),
     ...(recovery !== partition.leaderRecoveryState && { leaderRecoveryState: recovery }),
     ...assignmentFields(state, partition, assignment, change.directory),
-    ...(version >= 2 && elrFields(partition, target, leader, hasElr)),
-    ...(replacesLastLeader(state, partition, change.directory) && { lastKnownElr: [] }),
+    ...(version >= 2 && !sameIds(target.elr, partition.eligibleLeaderReplicas) && { eligibleLeaderReplicas: [...target.elr] }),
+    ...(version >= 2 && !sameIds(lastKnownElr, partition.lastKnownElr) && { lastKnownElr: [...lastKnownElr] }),
   };
   if (Object.keys(fields).length === 0) return undefined;
   return metadataRecord('PartitionChangeRecord', version, { partitionId, topicId: topic.id, ...fields });
 }
 
-/** In the successor of a lost log directory, the last leader starts empty. Electing it would make the other replicas delete their records. */
-function replacesLastLeader(
+/** In the successor of a lost log directory, a replica starts empty. Electing it would make the other replicas delete their records. */
+function startsEmpty(
   { image }: ControllerState,
-  { replicas, directories, lastKnownElr }: PartitionRegistration,
+  { replicas, directories }: PartitionRegistration,
+  brokerId: number,
   directory: WantedChange['directory'],
 ): boolean {
-  if (directory === undefined || replicas.length === 1 || !lastKnownElr.includes(directory.brokerId)) return false;
-  const { brokerId, id } = directory;
-  return !hasOnlineDirectory(image, brokerId, directories[replicas.indexOf(brokerId)]) && hasOnlineDirectory(image, brokerId, id);
+  if (directory?.brokerId !== brokerId || replicas.length === 1) return false;
+  return !hasOnlineDirectory(image, brokerId, directories[replicas.indexOf(brokerId)]) && hasOnlineDirectory(image, brokerId, directory.id);
 }
 
 // Replicas that leave the in-sync set while it is below the minimum still have all committed data, so they stay eligible. A broker that is no
@@ -110,31 +124,47 @@ function targetElr(
   return [...candidates].filter((id) => replicas.includes(id) && !isr.includes(id) && !uncleanShutdownReplicas.includes(id));
 }
 
-function elect(
+/** Elects a replica that is known to have all committed records. Null if none can lead. */
+function electEligible(
   partition: PartitionRegistration,
   { assignment: { replicas }, isr, elr }: Target,
   election: Election,
   mayLead: (id: number) => boolean,
-  hasElr: boolean,
-): Elected {
+): Elected | null {
   const isValid = (id: number): boolean => (isr.includes(id) || (isr.length === 0 && elr.includes(id))) && mayLead(id);
   const preferred = replicas[0];
   if (election === 'preferred' && preferred !== undefined && isValid(preferred)) return { leader: preferred, unclean: false };
   if (isValid(partition.leader)) return { leader: partition.leader, unclean: false };
   const online = replicas.find(isValid);
-  if (online !== undefined) return { leader: online, unclean: false };
-  // If no replica is in sync or eligible, the last leader is expected to have the most data.
-  const [last, ...others] = partition.lastKnownElr;
-  if (hasElr && isr.length === 0 && elr.length === 0 && last !== undefined && others.length === 0 && mayLead(last)) {
-    return { leader: last, unclean: true };
-  }
-  const unclean = election === 'unclean' ? replicas.find(mayLead) : undefined;
-  return unclean === undefined ? { leader: NO_LEADER, unclean: false } : { leader: unclean, unclean: true };
+  return online === undefined ? null : { leader: online, unclean: false };
+}
+
+function electIneligible(
+  state: ControllerState,
+  placed: PlacedPartition,
+  { assignment: { replicas }, isr, elr }: Target,
+  change: WantedChange,
+  mayLead: (id: number) => boolean,
+): Elected {
+  const { partition } = placed;
+  if (change.mostCompleteReplica !== undefined) return { leader: change.mostCompleteReplica, unclean: false };
+  const needsRecovery = elrEnabled(state.image) && partition.leader === NO_LEADER && isr.length === 0 && elr.length === 0;
+  const last = needsRecovery ? partition.lastKnownElr.at(-1) : undefined;
+  const lastIfOnline = last !== undefined && mayLead(last) ? last : undefined;
+  // Without reports of the logs, the last leader is expected to have the most records.
+  if (lastIfOnline !== undefined && !comparesLogs(state.image, partition)) return { leader: lastIfOnline, unclean: true };
+  // An only replica has the most complete log, unless its directory was replaced.
+  if (lastIfOnline !== undefined && partition.replicas.length === 1)
+    return { leader: lastIfOnline, unclean: change.directory !== undefined };
+  if (change.election !== 'unclean') return { leader: NO_LEADER, unclean: false };
+  const online = replicas.filter(mayLead);
+  const leader = mostComplete(state, placed, online) ?? lastIfOnline ?? online[0];
+  return { leader: leader ?? NO_LEADER, unclean: leader !== undefined };
 }
 
 function afterElection(wanted: Target, { leader, unclean }: Elected): Target {
   if (unclean) return { ...wanted, isr: [leader], elr: [] };
-  if (!wanted.elr.includes(leader)) return wanted;
+  if (leader === NO_LEADER || wanted.isr.includes(leader)) return wanted;
   return { ...wanted, isr: [leader], elr: wanted.elr.filter((id) => id !== leader) };
 }
 
@@ -172,17 +202,32 @@ function assignmentFields(
   };
 }
 
-// The last leader is stored in `lastKnownElr` from the moment when nobody leads until somebody does. If the partition had no leader before the
-// feature was enabled, that is the last in-sync replica.
-function elrFields(before: PartitionRegistration, { isr, elr }: Target, leader: number, hasElr: boolean): object {
-  const inSync = isr.length === 0 ? before.isr[0] : undefined;
-  const last = before.leader === NO_LEADER ? inSync : leader === NO_LEADER ? before.leader : undefined;
-  const hasLeaderAgain = leader >= 0 && before.lastKnownElr.length > 0;
-  return {
-    ...(!sameIds(elr, before.eligibleLeaderReplicas) && { eligibleLeaderReplicas: [...elr] }),
-    ...(hasElr && last !== undefined && before.lastKnownElr.length === 0 && { lastKnownElr: [last] }),
-    ...(hasElr && hasLeaderAgain && { lastKnownElr: [] }),
-  };
+/** Kafka's `lastKnownElr`: the last leader, from the moment when nobody leads until somebody does. */
+function lastLeader(before: PartitionRegistration, { isr }: Target, { leader }: Elected): readonly number[] {
+  if (leader !== NO_LEADER) return [];
+  if (before.leader !== NO_LEADER) return [before.leader];
+  // If the partition had no leader before the feature was enabled, that is the last in-sync replica.
+  return before.lastKnownElr.length === 0 && isr.length === 0 ? before.isr.slice(0, 1) : before.lastKnownElr;
+}
+
+/**
+ * KIP-966's `lastKnownElr`: the replicas that lose their eligibility while nothing can be committed. Each has all committed records, unless
+ * its crash has destroyed some. The last leader is included, as in Kafka.
+ */
+function lastEligible(before: PartitionRegistration, target: Target, elected: Elected, mayCommit: boolean): readonly number[] {
+  const { assignment, isr, elr } = target;
+  if (elected.unclean || mayCommit) return [];
+  const dropped = [...before.isr, ...before.eligibleLeaderReplicas].filter((id) => !elr.includes(id));
+  const last = elected.leader === NO_LEADER && before.leader !== NO_LEADER ? [before.leader] : [];
+  return [...new Set([...before.lastKnownElr, ...dropped, ...last])].filter((id) => assignment.replicas.includes(id) && !isr.includes(id));
+}
+
+/**
+ * After a crash of all brokers, the controller removes one after the other, and the rest only seem to go on. Without this check it would
+ * forget the first ones, although one of them may be the only one that has kept its records.
+ */
+function isLeaderSilent({ sessions }: ControllerState, leader: number, { crashNoticedMs }: WantedChange): boolean {
+  return crashNoticedMs !== undefined && sessions.isSilent(leader, crashNoticedMs);
 }
 
 function sameIds(a: readonly unknown[], b: readonly unknown[]): boolean {

@@ -26,7 +26,7 @@ export function registerBroker(
   const errorCode = refuse(state, request, existing, context.now);
   if (errorCode !== ErrorCode.NONE) return refusal({ throttleTimeMs: 0, errorCode, brokerEpoch: -1 });
   const sameProcess = existing?.incarnationId === request.incarnationId ? existing : undefined;
-  const cleanUp = sameProcess === undefined ? restartRecords(state, request, existing) : [];
+  const cleanUp = sameProcess === undefined ? restartRecords(state, request, existing, context.now) : [];
   const epoch = sameProcess?.epoch ?? context.nextOffset + cleanUp.length;
   const broker = registration(state, request, epoch, sameProcess);
   return {
@@ -91,9 +91,10 @@ function restartRecords(
   state: ControllerState,
   request: BrokerRegistrationRequest,
   existing: BrokerRegistration | undefined,
+  now: number,
 ): MetadataRecord[] {
   const wasClean = existing !== undefined && request.previousBrokerEpoch === existing.epoch;
-  return elrEnabled(state.image) && !wasClean ? forgetReplicasOf(state, request.brokerId) : leaveIsr(state, request.brokerId);
+  return elrEnabled(state.image) && !wasClean ? forgetReplicasOf(state, request.brokerId, now) : leaveIsr(state, request.brokerId);
 }
 
 function registration(

@@ -79,6 +79,7 @@ export class Cluster {
       logDirs = [directoryOf(id)],
       hosts = ['localhost'],
       machineId = id,
+      moreFeatures = [] as typeof supportedFeatures,
     } = {},
   ) {
     return this.controller.registerBroker(
@@ -87,7 +88,9 @@ export class Cluster {
         clusterId: CLUSTER_ID,
         incarnationId: incarnationOf(id, run),
         listeners: hosts.map((host, at) => ({ name: `PLAINTEXT${at || ''}`, host, port: 9091 + id, securityProtocol: 0 })),
-        features: [...supportedFeatures, ...(machineId === id ? [] : [machineFeature(machineId)])].map((feature) => ({ ...feature })),
+        features: [...supportedFeatures, ...moreFeatures, ...(machineId === id ? [] : [machineFeature(machineId)])].map((feature) => ({
+          ...feature,
+        })),
         rack,
         logDirs,
         previousBrokerEpoch,

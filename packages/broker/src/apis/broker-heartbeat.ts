@@ -2,6 +2,7 @@
 import { AclOperation, ErrorCode } from '@millrace/protocol';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { onCluster } from '../access/guard.js';
+import { reportedLogEnds } from '../metadata/log-ends-tag.js';
 import { type ControllerHandler, controllerHandler } from './shared/controller.js';
 
 export const brokerHeartbeat: ControllerHandler = controllerHandler(brokerHeartbeatApi, {
@@ -9,7 +10,13 @@ export const brokerHeartbeat: ControllerHandler = controllerHandler(brokerHeartb
   decide(controller, request, details) {
     const decision = controller.brokerHeartbeat(request, details);
     if (decision.response.errorCode !== ErrorCode.NONE) return decision;
-    return { ...decision, response: { ...decision.response, ...details.handovers.onHeartbeat(request) } };
+    const reports = decision.response.shouldShutDown ? null : reportedLogEnds(request);
+    const reported = reports === null ? [] : [{ type: 'logEndsReported', brokerId: request.brokerId, reports } as const];
+    return {
+      ...decision,
+      events: [...decision.events, ...reported],
+      response: { ...decision.response, ...details.handovers.onHeartbeat(request) },
+    };
   },
   refuse,
 });

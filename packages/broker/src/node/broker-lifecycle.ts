@@ -1,10 +1,11 @@
 /** Registers this broker with the controller, sends heartbeats until it is unfenced and while it runs, and shuts it down (KIP-631). */
 import { isDeepStrictEqual } from 'node:util';
 import type { BrokerConfig } from '@millrace/config';
+import { uncleanRecoveryFeature } from '@millrace/controller/internal';
 import { machineFeature, type MetadataImage, supportedFeatures, supportsDirectoryAssignment } from '@millrace/metadata';
 import type { Platform, Timer } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorName, isRetriable } from '@millrace/protocol';
+import { ErrorCode, errorName, isRetriable, type UnknownTag } from '@millrace/protocol';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
@@ -27,6 +28,8 @@ export interface BrokerStatus {
   readonly offlineDirectories: readonly string[];
   /** Ids of the log directories that take no new replicas; null if the controller may not know the field. */
   readonly cordonedDirectories: readonly string[] | null;
+  /** The tagged field with the ends of the logs that have no leader, if there are any. */
+  readonly logEnds: readonly UnknownTag[];
 }
 
 export interface RegistrationOptions {
@@ -110,7 +113,9 @@ export class BrokerLifecycle {
       clusterId: this.#clusterId,
       incarnationId: this.#incarnationId,
       listeners: listeners.map((listener) => ({ ...listener })),
-      features: [...supportedFeatures, ...(machineId === null ? [] : [machineFeature(machineId)])].map((feature) => ({ ...feature })),
+      features: [...supportedFeatures, uncleanRecoveryFeature, ...(machineId === null ? [] : [machineFeature(machineId)])].map(
+        (feature) => ({ ...feature }),
+      ),
       rack: this.#config.stringOrNull('broker.rack'),
       logDirs: [...directories].sort(),
       previousBrokerEpoch: previousEpoch,
@@ -216,7 +221,7 @@ export class BrokerLifecycle {
     // A late heartbeat is of no use, because the next one follows.
     timeoutMs: number = this.#config.int('broker.heartbeat.interval.ms'),
   ): Promise<BrokerHeartbeatResponse> {
-    const { metadataOffset, offlineDirectories, cordonedDirectories } = this.#status();
+    const { metadataOffset, offlineDirectories, cordonedDirectories, logEnds } = this.#status();
     if (offlineDirectories.length > this.#reportedDirectories) this.#unreportedSinceMs ??= this.#platform.clock.monotonic();
     const request = {
       brokerId: this.#config.nodeId,
@@ -224,7 +229,7 @@ export class BrokerLifecycle {
       currentMetadataOffset: metadataOffset,
       wantFence: !this.#isReady,
       wantShutDown,
-      ...this.#handovers.report(metadataOffset),
+      unknownTags: [...(this.#handovers.report(metadataOffset).unknownTags ?? []), ...logEnds],
       ...(offlineDirectories.length > 0 && { offlineLogDirs: [...offlineDirectories] }),
       ...(cordonedDirectories !== null && { cordonedLogDirs: [...cordonedDirectories] }),
     };

@@ -1,7 +1,7 @@
 /** The parts of a node with the role of a broker: its replicas, its coordinators, and its registration with the controller. */
 import { type BrokerConfig, interNodeLogin } from '@millrace/config';
 import { isActive } from '@millrace/controller';
-import { ConfigResourceType, type MetadataImage, supportsCordonedLogDirs } from '@millrace/metadata';
+import { ConfigResourceType, type MetadataImage, type MetadataUpdate, NO_LEADER, supportsCordonedLogDirs } from '@millrace/metadata';
 import type { Files, Metrics, Platform } from '@millrace/platform';
 import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
 import { assignReplicasToDirsApi } from '@millrace/protocol/messages/assign-replicas-to-dirs';
@@ -16,6 +16,7 @@ import { Verifications } from '../coordinators/transaction-partitions.js';
 import { REPLICA_LOGGER } from '../dynamic-config/log-levels.js';
 import type { ActiveController } from '../metadata/active-controller.js';
 import { BrokerPeers } from '../metadata/broker-peers.js';
+import { logEndsTags } from '../metadata/log-ends-tag.js';
 import { ProducerIds } from '../metadata/producer-ids.js';
 import { StreamsTopics } from '../metadata/streams-topics.js';
 import { DelayedOperations } from '../metrics/delayed-operations.js';
@@ -89,6 +90,7 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
       // The controller touches the registration when it has a handover for the next heartbeat.
       if (update.changes.brokers.includes(nodeId) && isActive(update.before, nodeId) && isActive(update.image, nodeId))
         lifecycle.beatSoon();
+      if (needsRecovery(nodeId, update)) lifecycle.beatSoon();
       return publisher.publish(update);
     },
   });
@@ -253,7 +255,7 @@ function replicaCluster(services: BrokerServices, lifecycle: BrokerLifecycle, re
   };
 }
 
-function brokerStatus({ image, logs, dynamicConfig }: NodeServices): BrokerStatus {
+function brokerStatus({ nodeId, image, logs, partitions, dynamicConfig }: NodeServices): BrokerStatus {
   const idsOf = (directories: readonly LogDirectory[]): string[] => directories.flatMap(({ directoryId }) => directoryId ?? []);
   const cordoned = dynamicConfig.cordonedDirectories(logs.directories.map(({ path }) => path));
   return {
@@ -262,7 +264,19 @@ function brokerStatus({ image, logs, dynamicConfig }: NodeServices): BrokerStatu
     cordonedDirectories: supportsCordonedLogDirs(image.metadataVersion)
       ? idsOf(logs.directories.filter(({ path }) => cordoned.has(path)))
       : null,
+    logEnds: logEndsTags(nodeId, image, partitions),
   };
+}
+
+/** Whether a partition with a replica on this broker has just been left without any that is known to be complete. */
+function needsRecovery(nodeId: number, { changes }: MetadataUpdate): boolean {
+  return changes.topics.changed.some(({ before, after }) =>
+    after.partitions.some((partition, index) => {
+      const { leader, replicas, isr, eligibleLeaderReplicas } = partition;
+      const hasCandidate = leader !== NO_LEADER || isr.length > 0 || eligibleLeaderReplicas.length > 0;
+      return !hasCandidate && partition !== before.partitions[index] && replicas.length > 1 && replicas.includes(nodeId);
+    }),
+  );
 }
 
 /** As the leader of such a topic, this broker would report its first local offset as the start, and the remote records would be deleted. */

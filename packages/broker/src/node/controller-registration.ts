@@ -1,4 +1,5 @@
 /** Keeps this controller registered (KIP-919). Feature levels are raised only if all registered controllers support them. */
+import { uncleanRecoveryFeature } from '@millrace/controller/internal';
 import { type MetadataImage, supportedFeatures, supportsControllerRegistration } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
@@ -35,7 +36,7 @@ export class ControllerRegistration {
       incarnationId: platform.random.uuid(),
       zkMigrationReady: false,
       listeners: listeners.map((listener) => ({ ...listener })),
-      features: supportedFeatures.map((feature) => ({ ...feature })),
+      features: [...supportedFeatures, uncleanRecoveryFeature].map((feature) => ({ ...feature })),
     };
     this.update(image);
   }

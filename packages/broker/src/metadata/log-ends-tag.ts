@@ -1,0 +1,43 @@
+/** A broker tells the controller in each heartbeat where its logs of partitions without a leader end, so that the most complete one can lead. */
+import type { LogEndReport } from '@millrace/controller';
+import { type MetadataImage, NO_LEADER } from '@millrace/metadata';
+import type { UnknownTag } from '@millrace/protocol';
+import type { Partition } from '../replication/partition.js';
+import type { Partitions } from '../replication/partitions.js';
+import { linesOfTag, LOG_ENDS_TAG, type Tagged, tagOfLines } from './tagged-fields.js';
+
+const LINE = /^([\w-]{22}) (\d{1,10}) (\d{1,10}) (?:none|(-1|\d{1,10}) (\d{1,16}) (fit|unfit))$/;
+
+/** No field if all partitions of the broker have a leader or no other replica. */
+export function logEndsTags(nodeId: number, image: MetadataImage, partitions: Partitions): UnknownTag[] {
+  const lines: string[] = [];
+  for (const { id, partitions: registrations } of image.topics.byId.values()) {
+    registrations.forEach(({ leader, leaderEpoch, replicas }, index) => {
+      if (leader !== NO_LEADER || replicas.length === 1 || !replicas.includes(nodeId)) return;
+      const partition = partitions.get(id, index);
+      // Until the replica has applied this epoch, it may still append records of the former leader.
+      if (partition !== undefined && partition.leaderEpoch !== leaderEpoch) return;
+      lines.push(`${id} ${index} ${leaderEpoch} ${logEndText(partition)}`);
+    });
+  }
+  return lines.length === 0 ? [] : [tagOfLines(LOG_ENDS_TAG, lines)];
+}
+
+/** Null if the heartbeat has no such field. */
+export function reportedLogEnds(request: Tagged): LogEndReport[] | null {
+  return linesOfTag(request, LOG_ENDS_TAG)?.flatMap((line) => parseLine(line) ?? []) ?? null;
+}
+
+function logEndText(partition: Partition | undefined): string {
+  if (partition === undefined || partition.isOffline) return 'none';
+  const { leaderEpochs, logEndOffset } = partition.log;
+  return `${leaderEpochs.epochAt(logEndOffset)} ${logEndOffset} ${partition.health === 'fit' ? 'fit' : 'unfit'}`;
+}
+
+function parseLine(line: string): LogEndReport | null {
+  const found = LINE.exec(line);
+  if (found === null) return null;
+  const [, topicId = '', partition, leaderEpoch, epoch, offset, health] = found;
+  const end = health === undefined ? null : { epoch: Number(epoch), offset: Number(offset), isFit: health === 'fit' };
+  return { topicId, partition: Number(partition), leaderEpoch: Number(leaderEpoch), end };
+}

@@ -1,0 +1,93 @@
+/**
+ * Unclean recovery (KIP-966). After a crash of all replicas, none is known to have all committed records. The controller waits for those that
+ * were eligible last and for all that run, and elects the one with the most complete log. Brokers of Apache Kafka do not report their logs, so
+ * their partitions keep Kafka's rule: the last leader is elected.
+ */
+import { type FeatureRange, type MetadataImage, NO_LEADER, type PartitionRegistration } from '@millrace/metadata';
+import { type ControllerState, elrEnabled, hasOnlineDirectory, isActive } from './controller-state.js';
+
+/** Brokers and controllers that take part register this feature. Its only level is 0, so it is never finalized. */
+export const uncleanRecoveryFeature: FeatureRange = { name: 'millrace.unclean.recovery', minSupportedVersion: 0, maxSupportedVersion: 0 };
+
+export interface LogEnd {
+  /** The latest leader epoch in the log; -1 for none. */
+  readonly epoch: number;
+  readonly offset: number;
+  readonly isFit: boolean;
+}
+
+/** What a broker has of a partition without a leader. */
+export interface LogEndReport {
+  readonly topicId: string;
+  readonly partition: number;
+  /** Of the partition. No log grows while nobody leads, so the report holds until this epoch ends. */
+  readonly leaderEpoch: number;
+  /** Null if the log cannot be opened. */
+  readonly end: LogEnd | null;
+}
+
+export interface PlacedPartition {
+  readonly topicId: string;
+  readonly partitionId: number;
+  readonly partition: PartitionRegistration;
+}
+
+export interface Candidate extends LogEnd {
+  readonly brokerId: number;
+}
+
+/** Whether all registered brokers of the partition report their logs. */
+export function comparesLogs(image: MetadataImage, { replicas }: PartitionRegistration): boolean {
+  return elrEnabled(image) && replicas.every((id) => !image.brokers.has(id) || takesPart(image.brokers.get(id)));
+}
+
+/** Whether `lastKnownElr` may name several replicas. Any other controller would take its entry for the last leader. */
+export function tracksLastKnownElr({ image, options }: ControllerState, partition: PartitionRegistration): boolean {
+  return (
+    comparesLogs(image, partition) && options.controllerIds.every((id) => id === options.nodeId || takesPart(image.controllers.get(id)))
+  );
+}
+
+/** The logs of a partition that needs the recovery, the most complete one first. Null if it needs none, or must still wait. */
+export function recoveryCandidates(state: ControllerState, placed: PlacedPartition, now: number): Candidate[] | null {
+  const { image, sessions } = state;
+  const { leader, isr, eligibleLeaderReplicas, lastKnownElr, replicas, directories } = placed.partition;
+  if (leader !== NO_LEADER || isr.length > 0 || eligibleLeaderReplicas.length > 0 || !comparesLogs(image, placed.partition)) return null;
+  const awaited = lastKnownElr.filter((id) => replicas.includes(id) && image.brokers.has(id));
+  // The other replicas may lag, so only the operator can choose one of them.
+  if (awaited.length === 0) return null;
+  const candidates: Candidate[] = [];
+  for (const [index, brokerId] of replicas.entries()) {
+    const isRunning = sessions.isValid(brokerId, now) || isActive(image, brokerId);
+    const end = isRunning && hasOnlineDirectory(image, brokerId, directories[index]) ? logEndOf(state, placed, brokerId) : null;
+    if (end === undefined || (end === null && awaited.includes(brokerId))) return null;
+    if (end !== null) candidates.push({ brokerId, ...end });
+  }
+  return candidates.toSorted(byCompleteness);
+}
+
+/** The one of these brokers with the most complete log. Undefined unless all have reported. */
+export function mostComplete(state: ControllerState, placed: PlacedPartition, brokerIds: readonly number[]): number | undefined {
+  const candidates: Candidate[] = [];
+  for (const brokerId of brokerIds) {
+    const end = logEndOf(state, placed, brokerId);
+    if (end === undefined) return undefined;
+    if (end !== null) candidates.push({ brokerId, ...end });
+  }
+  return candidates.toSorted(byCompleteness)[0]?.brokerId;
+}
+
+/** The leader of a later epoch had all that was committed before it, so the epoch counts more than the length. */
+function byCompleteness(one: LogEnd, other: LogEnd): number {
+  return other.epoch - one.epoch || other.offset - one.offset || Number(other.isFit) - Number(one.isFit);
+}
+
+/** Undefined if the broker has not reported it in the current leader epoch. */
+function logEndOf({ sessions }: ControllerState, placed: PlacedPartition, brokerId: number): LogEnd | null | undefined {
+  const report = sessions.logEndReport(brokerId, placed.topicId, placed.partitionId);
+  return report?.leaderEpoch === placed.partition.leaderEpoch ? report.end : undefined;
+}
+
+function takesPart(node: { readonly features: readonly FeatureRange[] } | undefined): boolean {
+  return node?.features.some(({ name }) => name === uncleanRecoveryFeature.name) === true;
+}
