@@ -1,6 +1,10 @@
 /**
- * `committed-offset` says how far the metadata log is both committed and synced. Nothing may cut the log before that. The file is synced in
- * the background, because waiting would double the time of a commit, and an older value is true as well.
+ * `committed-offset` keeps recovery from taking damage in the metadata log for a torn write. Each number is there twice, so that damage to
+ * this file cannot raise it:
+ *
+ *     <committed> <committed>                     Nothing may cut the log before this offset. It is synced in the background.
+ *     <acknowledged> <acknowledged> <committed>   A voter syncs this before it acknowledges records, because they may be committed without
+ *                                                 its knowledge. The last number shows that no release without this line has run since.
  */
 import { type File, FileError, type Platform, type Timer } from '@millrace/platform';
 
@@ -14,6 +18,7 @@ export class CommittedOffset {
   readonly #platform: Pick<Platform, 'files' | 'logger' | 'timers'>;
   readonly #directory: string;
   #offset = 0;
+  #acknowledgedOffset = 0;
   #file: File | null = null;
   #isFailing = false;
   #isNameSynced = false;
@@ -26,26 +31,32 @@ export class CommittedOffset {
     this.#directory = directory;
     this.path = `${directory}/committed-offset`;
     if (!platform.files.exists(this.path)) return;
-    // The number is there twice, so that damage cannot raise it.
-    this.#offset = Number(/^(\d+) \1\n/.exec(new TextDecoder().decode(platform.files.readAll(this.path)))?.[1] ?? 0);
+    const found = /^(\d+) \1\n(?:(\d+) \2 \1\n)?/.exec(new TextDecoder().decode(platform.files.readAll(this.path)));
+    this.#offset = Number(found?.[1] ?? 0);
+    this.#acknowledgedOffset = Number(found?.[2] ?? 0);
   }
 
   get offset(): number {
     return this.#offset;
   }
 
+  /** The quorum may count on this node for all records before this offset. */
+  get acknowledgedOffset(): number {
+    return Math.max(this.#offset, this.#acknowledgedOffset);
+  }
+
   advance(offset: number): void {
     if (offset <= this.#offset) return;
     this.#offset = offset;
-    const digits = String(offset).padStart(DIGITS, '0');
-    const bytes = encoder.encode(`${digits} ${digits}\n`);
-    try {
-      this.#file ??= this.#platform.files.open(this.path, 'create');
-      for (let at = 0; at < bytes.length;) at += this.#file.writeSync(bytes, at, bytes.length - at, at);
-      this.#syncSoon(this.#file);
-    } catch (error) {
-      this.#warn(error);
-    }
+    const file = this.#write();
+    if (file !== null) this.#syncSoon(file);
+  }
+
+  /** Call it with the flushed end of the log before that is acknowledged, and with its new end before a truncation. */
+  async setAcknowledged(offset: number): Promise<void> {
+    this.#acknowledgedOffset = offset;
+    const file = this.#write();
+    if (file !== null) await this.#sync(file);
   }
 
   close(): void {
@@ -54,12 +65,33 @@ export class CommittedOffset {
     this.#file?.close();
   }
 
+  /** Returns null after a failure. */
+  #write(): File | null {
+    const committed = String(this.#offset).padStart(DIGITS, '0');
+    const acknowledged = String(this.#acknowledgedOffset).padStart(DIGITS, '0');
+    const bytes = encoder.encode(`${committed} ${committed}\n${acknowledged} ${acknowledged} ${committed}\n`);
+    try {
+      this.#file ??= this.#platform.files.open(this.path, 'create');
+      for (let at = 0; at < bytes.length;) at += this.#file.writeSync(bytes, at, bytes.length - at, at);
+      return this.#file;
+    } catch (error) {
+      this.#warn(error);
+      return null;
+    }
+  }
+
   #syncSoon(file: File): void {
-    if (!this.#isClosed) this.#syncTimer ??= this.#platform.timers.schedule(SYNC_DELAY_MS, () => void this.#sync(file));
+    if (!this.#isClosed) this.#syncTimer ??= this.#platform.timers.schedule(SYNC_DELAY_MS, () => void this.#syncInBackground(file));
+  }
+
+  async #syncInBackground(file: File): Promise<void> {
+    const offset = this.#offset;
+    await this.#sync(file);
+    this.#syncTimer = null;
+    if (this.#offset > offset) this.#syncSoon(file);
   }
 
   async #sync(file: File): Promise<void> {
-    const offset = this.#offset;
     try {
       await file.sync();
       if (!this.#isNameSynced && !this.#isClosed) await this.#platform.files.syncDirectoryAsync(this.#directory);
@@ -68,8 +100,6 @@ export class CommittedOffset {
     } catch (error) {
       this.#warn(error);
     }
-    this.#syncTimer = null;
-    if (this.#offset > offset) this.#syncSoon(file);
   }
 
   /** The quorum must go on when the disk is full. */

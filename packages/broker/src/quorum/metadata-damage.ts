@@ -29,6 +29,8 @@ export async function missingMetadata(
   if (damage !== null) return damage;
   if (Math.max(from, logEndOffset) < committed.offset)
     return `${pathAt(log, logEndOffset)} ends at offset ${logEndOffset}, but ${committed.path} says that ${committed.offset} records were committed`;
+  if (Math.max(from, logEndOffset) < committed.acknowledgedOffset)
+    return `${pathAt(log, logEndOffset)} ends at offset ${logEndOffset}, but ${committed.path} says that ${committed.acknowledgedOffset} records may be committed`;
 
   for (const [id, reason] of damaged) platform.logger.warn(`${reason}. The log has its records; moved it to ${store.setSnapshotAside(id)}`);
   const covered = from > logEndOffset ? null : await logDamage(platform, log, logStartOffset, from, maxEpoch);

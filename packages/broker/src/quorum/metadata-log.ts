@@ -24,7 +24,7 @@ export async function openMetadataLog(
   const { files, logger, random } = platform;
   const directory = `${config.metadataLogDir}/${METADATA_TOPIC}-0`;
   const committed = new CommittedOffset(platform, directory);
-  const log = await open(platform, config, directory, wasClosed, committed.offset);
+  const log = await open(platform, config, directory, wasClosed, committed.acknowledgedOffset);
   const missing = await missingMetadata(platform, log, store, committed).catch((error: unknown) => {
     log.abandon();
     throw error;

@@ -227,6 +227,7 @@ export class MetadataQuorum {
     await this.#copy.load();
     // A crash can leave records that were not synced. The leader counts what this node has, so a loss of power must not take them back.
     if (this.#log.flushedOffset < this.#log.logEndOffset) await this.#log.flush();
+    await this.#beforeAcknowledging();
     const { nodeId, directoryId, clusterId, timeouts, listenerName, bootstrapServers, autoJoin } = this.#options;
     this.#peers.learnVoters(this.voters);
     this.#raft = new Raft({
@@ -371,17 +372,21 @@ export class MetadataQuorum {
     if (this.#flushing || this.#closed) return;
     this.#flushing = true;
     const end = this.#log.logEndOffset;
-    this.#log.flush().then(
-      () =>
-        this.#whenStored(() => {
-          this.#flushing = false;
-          if (this.#closed) return;
-          this.#noteCommitted();
-          this.#step({ type: 'logFlushed', offset: Math.min(end, this.#log.logEndOffset) });
-          if (this.#log.logEndOffset > end) this.#flush();
-        }),
-      (error: unknown) => this.#fail('the metadata log cannot be synced', error),
-    );
+    this.#log
+      .flush()
+      // A truncation may be waiting for the disk, and its records must not be acknowledged again.
+      .then(() => new Promise<void>((resolve) => this.#whenStored(() => resolve(this.#beforeAcknowledging()))))
+      .then(
+        () =>
+          this.#whenStored(() => {
+            this.#flushing = false;
+            if (this.#closed) return;
+            this.#noteCommitted();
+            this.#step({ type: 'logFlushed', offset: Math.min(end, this.#log.logEndOffset) });
+            if (this.#log.logEndOffset > end) this.#flush();
+          }),
+        (error: unknown) => this.#fail('the metadata log cannot be synced', error),
+      );
   }
 
   #step(event: RaftEvent): void {
@@ -475,7 +480,7 @@ export class MetadataQuorum {
       case 'appendFetched':
         return this.#appendFetched(effect.records);
       case 'truncate':
-        return this.#copy.truncate(effect.offset);
+        return this.#truncate(effect.offset);
       case 'writeSnapshot':
         return this.#writeSnapshot(effect);
       case 'highWatermark':
@@ -534,7 +539,27 @@ export class MetadataQuorum {
     this.#store.writeSnapshotPart(id, position, bytes);
     if (!last) return;
     this.#copy.checkFetchedSnapshot(id);
-    this.#standStill(this.#store.finishSnapshot(id), () => this.#installSnapshot(id));
+    const finished = this.#beforeCutting(id.endOffset).then(() => this.#store.finishSnapshot(id));
+    this.#standStill(finished, () => this.#installSnapshot(id));
+  }
+
+  #truncate(offset: number): void {
+    if (offset >= this.#options.committed.acknowledgedOffset) this.#copy.truncate(offset);
+    else this.#standStill(this.#beforeCutting(offset), () => this.#copy.truncate(offset));
+  }
+
+  /** Otherwise the next start would miss the records that are removed, or take a torn write in their place for damage. */
+  async #beforeCutting(offset: number): Promise<void> {
+    const { committed } = this.#options;
+    if (offset < committed.acknowledgedOffset) await committed.setAcknowledged(offset);
+  }
+
+  /** Only the records of voters count for a commit, so other nodes save this sync. */
+  async #beforeAcknowledging(): Promise<void> {
+    const { committed, nodeId } = this.#options;
+    const { flushedOffset } = this.#log;
+    if (this.#closed || flushedOffset <= committed.acknowledgedOffset || this.voters.every(({ id }) => id !== nodeId)) return;
+    await committed.setAcknowledged(flushedOffset);
   }
 
   #installSnapshot(id: SnapshotId): void {
