@@ -1,6 +1,7 @@
 /** Changes the settings of one resource, and checks the result. */
 import { ConfigResourceType, metadataRecord, type MetadataRecord } from '@millrace/metadata';
 import { ErrorCode } from '@millrace/protocol';
+import { isCleanupPolicy, policiesToStore } from './cleanup-policy.js';
 import { type ControllerState, elrEnabled } from './controller-state.js';
 import { clearOverrides } from './process-settings.js';
 import { isRefused, type Refused, refused } from './refused.js';
@@ -75,7 +76,8 @@ export function changeSettings(
 ): readonly MetadataRecord[] | Refused {
   const after = new Map(state.image.configValues(type, name));
   const records: MetadataRecord[] = [];
-  for (const [key, value] of changes) {
+  for (const [key, given] of changes) {
+    const value = given !== null && isCleanupPolicy(key) ? policiesToStore(given, after.get(key)) : given;
     // A broker reloads its settings even if they do not change, because the files that they name may have changed (KAFKA-14136).
     if ((after.get(key) ?? null) !== value || type === ConfigResourceType.BROKER) {
       records.push(metadataRecord('ConfigRecord', 0, { resourceType: type, resourceName: name, name: key, value }));

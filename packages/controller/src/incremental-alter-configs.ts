@@ -8,6 +8,7 @@ import type {
   IncrementalAlterConfigsResponse,
   IncrementalAlterConfigsResponseAlterConfigsResourceResponse,
 } from '@millrace/protocol/messages/incremental-alter-configs';
+import { isCleanupPolicy } from './cleanup-policy.js';
 import { changeSettingsOf, checkRequested, repeatedResources } from './config-changes.js';
 import type { ControllerState } from './controller-state.js';
 import type { Decision } from './decision.js';
@@ -71,7 +72,8 @@ function newValue(
   }
   const parts = (current ?? configs.defaultValue(resourceType, name) ?? '').split(',').filter((part) => part !== '');
   const operands = new Set(value.split(','));
-  if (configOperation === SUBTRACT) return parts.filter((part) => !operands.has(part)).join(',');
+  const isNamed = (part: string): boolean => operands.has(part) || (isCleanupPolicy(name) && operands.has(part.toUpperCase()));
+  if (configOperation === SUBTRACT) return parts.filter((part) => !isNamed(part)).join(',');
   for (const part of parts) operands.delete(part);
   return [...parts, ...operands].join(',');
 }

@@ -2,7 +2,7 @@
 import type { Setting } from '../setting.js';
 
 export const topicSettings: readonly Setting[] = [
-  { name: 'cleanup.policy', type: 'LIST', default: 'delete', check: '[compact, delete]', importance: 'MEDIUM', serverSynonyms: [{ name: 'log.cleanup.policy' }], doc: 'What happens to old segments: `delete`, `compact`, or both. Empty keeps them. Use lower case: `DELETE` and `COMPACT` are accepted but have no effect.' },
+  { name: 'cleanup.policy', type: 'LIST', default: 'delete', check: '[compact, delete]', importance: 'MEDIUM', serverSynonyms: [{ name: 'log.cleanup.policy' }], doc: 'What happens to old segments: `delete`, `compact`, or both. Empty keeps them. `DELETE` and `COMPACT` are stored in lower case. If a topic has one of them from an earlier release, it has no effect.' },
   { name: 'compression.gzip.level', type: 'INT', default: '-1', check: '[1,...,9] or -1', importance: 'MEDIUM', serverSynonyms: [{ name: 'compression.gzip.level' }], doc: 'The gzip level if the broker compresses batches; -1 means the default of gzip.' },
   { name: 'compression.lz4.level', type: 'INT', default: '9', check: '[1,...,17]', importance: 'MEDIUM', serverSynonyms: [{ name: 'compression.lz4.level' }], doc: 'The lz4 level if the broker compresses batches.' },
   { name: 'compression.type', type: 'STRING', default: 'producer', check: '[uncompressed, zstd, lz4, snappy, gzip, producer]', importance: 'MEDIUM', serverSynonyms: [{ name: 'compression.type' }], doc: 'The compression of stored batches; `producer` keeps the codec of the producer.' },

@@ -2,13 +2,14 @@
 import type { ConfigEntry } from '@millrace/admin';
 
 /** Brokers return values in their own spelling, such as 0.5 for .50. */
-export function hasValue({ type, value }: ConfigEntry, wanted: string): boolean {
+export function hasValue({ name, type, value }: ConfigEntry, wanted: string): boolean {
   const normal = (text: string): unknown => {
     if (type === 'LIST') return [...new Set(listOf(text))].join();
     if (type === 'BOOLEAN') return text.toLowerCase();
     if (type === 'DOUBLE' && text !== '') return Number(text.replace(/[df]$/i, ''));
     return type !== 'STRING' && /^[+-]?\d+$/.test(text) ? BigInt(text) : text;
   };
+  if (name === 'cleanup.policy' && value !== null && normal(value) === normal(wanted.toLowerCase())) return true;
   return value !== null && (value === wanted || normal(value.trim()) === normal(wanted.trim()));
 }
 
