@@ -124,6 +124,26 @@ test('reports the certificate of another listener before and after it expires', 
   });
 });
 
+test('reports a cleanup policy without effect, and its command fixes it', async () => {
+  await using broker = await startBroker({ port: 0, properties: { 'log.cleanup.policy': 'COMPACT,DELETE' } });
+  await using admin = new Admin({ bootstrapServers: broker.bootstrapServers, logLevel: 'silent' });
+  await admin.createTopics([{ topic: 'inherits' }, { topic: 'own', configs: { 'cleanup.policy': 'DELETE' } }]);
+  const examine = async () => (await new Doctor(admin, ['--bootstrap-server', broker.bootstrapServers]).examine(0)).findings;
+  const settings = async () => (await examine()).filter(({ check }) => check === 'settings');
+  expect(linesOf(await settings())).toEqual(['warning: cleanup.policy in upper case has no effect: in inherits']);
+  const [{ commands }] = await settings();
+  expect(await run(commands[0].replaceAll("'", ''))).toMatchObject({ code: 0 });
+  await expect.poll(settings).toEqual([]);
+});
+
+test('reports the replicas that a broker cannot append to', async () => {
+  const configs = [{ name: 'millrace.log.unwritable.partitions', value: 'a-0,b-1', synonyms: [] }];
+  const admin = watched(await brokerWith(), { describeConfigs: [{ name: '1', error: null, configs }] });
+  expect(linesOf((await new Doctor(admin, []).examine(0)).findings)).toContain(
+    'error: Broker 1: its replicas of a-0, b-1 cannot append, because their disk is full',
+  );
+});
+
 test('reports disks, voters, and the checks that it could not run', async () => {
   const admin = await brokerWith();
   const examine = async (responses) => linesOf((await new Doctor(watched(admin, responses), []).examine(0)).findings);

@@ -32,12 +32,17 @@ export interface ClusterFacts {
   readonly partitions: readonly PartitionFacts[];
   /** Null if the controller does not say. */
   readonly isReassigning: boolean | null;
-  /** `min.insync.replicas` and the throttled replicas of each topic. */
+  /** `min.insync.replicas`, `cleanup.policy` and the throttled replicas of each topic. */
   readonly topicConfigs: ReadonlyMap<string, readonly ConfigEntry[]>;
   readonly gaps: readonly Finding[];
 }
 
-const topicSettings = ['min.insync.replicas', 'leader.replication.throttled.replicas', 'follower.replication.throttled.replicas'];
+const topicSettings = [
+  'min.insync.replicas',
+  'cleanup.policy',
+  'leader.replication.throttled.replicas',
+  'follower.replication.throttled.replicas',
+];
 const TOPICS_AT_ONCE = 500;
 
 /** @throws if no broker responds */

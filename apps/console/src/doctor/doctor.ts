@@ -5,9 +5,9 @@ import { expiringCertificates } from './certificate-check.js';
 import { type ClusterFacts, isUp, readFacts, valueOf } from './cluster-facts.js';
 import { counted, type Finding, incomplete, named } from './finding.js';
 import { hangingTransactions } from './hanging-transactions.js';
-import { damagedLogs, deadBrokers, diskProblems, quorumProblems } from './node-checks.js';
+import { damagedLogs, deadBrokers, diskProblems, quorumProblems, unwritableReplicas } from './node-checks.js';
 import { replicasOnOneMachine, unhealthyPartitions } from './partition-checks.js';
-import { differingSettings, leftoverThrottles } from './setting-checks.js';
+import { differingSettings, ineffectivePolicies, leftoverThrottles } from './setting-checks.js';
 
 export interface Diagnosis {
   readonly clusterId: string;
@@ -24,8 +24,10 @@ const checks = [
   unhealthyPartitions,
   damagedLogs,
   diskProblems,
+  unwritableReplicas,
   replicasOnOneMachine,
   differingSettings,
+  ineffectivePolicies,
   leftoverThrottles,
 ];
 /** These send requests of their own, so an open console repeats them less often. */

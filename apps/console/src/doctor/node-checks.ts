@@ -1,5 +1,5 @@
 /** Dead brokers, the quorum, disks and damaged logs. */
-import { formatOffsetRange, reportedDamage } from '@millrace/config/internal';
+import { formatOffsetRange, reportedDamage, reportedUnwritable } from '@millrace/config/internal';
 import { type ClusterFacts, isOnFailedDisk, isUp, machineOf } from './cluster-facts.js';
 import { counted, type Finding, named } from './finding.js';
 
@@ -119,6 +119,26 @@ export function diskProblems(facts: ClusterFacts): Finding[] {
     }
   }
   return [...findings.values()];
+}
+
+/** The broker's own word also covers a quota, and a disk that has room for some writes but not for these. */
+export function unwritableReplicas(facts: ClusterFacts): Finding[] {
+  return facts.brokers.flatMap(({ nodeId, configs }): Finding[] => {
+    const partitions = reportedUnwritable(configs);
+    if (partitions.length === 0) return [];
+    const id = machineOf(facts, nodeId);
+    return [
+      {
+        check: 'disks',
+        severity: 'error',
+        title: `Broker ${id}`,
+        detail: `its replicas of ${named(partitions)} cannot append, because their disk is full`,
+        advice: 'Enlarge the disk or its quota, or find the largest topics and lower their retention.ms:',
+        commands: [['log-dirs', '--describe', '--broker-list', id]],
+        nodeIds: [nodeId],
+      },
+    ];
+  });
 }
 
 export function damagedLogs(facts: ClusterFacts): Finding[] {

@@ -1,11 +1,11 @@
 /** Settings that differ between brokers, and throttles that have outlasted their reassignment. */
 import type { ConfigEntry, ConfigSource } from '@millrace/client';
-import { type ClusterFacts, machineOf } from './cluster-facts.js';
+import { type ClusterFacts, machineOf, valueOf } from './cluster-facts.js';
 import { type Arguments, type Finding, named } from './finding.js';
 
 /** The identity, addresses, paths and sizing of a node are expected to differ. */
 const ofOneNode =
-  /^(?:node\.id|broker\.(?:id|rack)|process\.roles|listener\.security\.protocol\.map)$|^controller\.quorum\.(?:bootstrap|auto)|^millrace\.machine|[.](?:dirs?|location|file|path|port|host|offsets)$|listeners$|threads/;
+  /^(?:node\.id|broker\.(?:id|rack)|process\.roles|listener\.security\.protocol\.map)$|^controller\.quorum\.(?:bootstrap|auto)|^millrace\.machine|[.](?:dirs?|location|file|path|port|host|offsets|unwritable\.partitions)$|listeners$|threads/;
 const throttleRate = /\.replication\.throttled\.rate$|^replica\.alter\.log\.dirs\.io\.max\.bytes\.per\.second$/;
 
 export function differingSettings(facts: ClusterFacts): Finding[] {
@@ -37,6 +37,26 @@ export function differingSettings(facts: ClusterFacts): Finding[] {
     const advice = 'Set the same value in the properties file of each broker, and restart one at a time. Before each restart:';
     return [{ ...finding, advice, commands: machines(entries).map((id) => ['health', '--can-stop', id]) }];
   });
+}
+
+export function ineffectivePolicies({ topicConfigs }: ClusterFacts): Finding[] {
+  const policies = Array.from(topicConfigs, ([topic, configs]) => ({ topic, policy: valueOf(configs, 'cleanup.policy') ?? '' }));
+  const ineffective = policies.filter(({ policy }) => policy !== policy.toLowerCase());
+  if (ineffective.length === 0) return [];
+  const topics = ineffective.map(({ topic }) => topic);
+  return [
+    {
+      check: 'settings',
+      severity: 'warning',
+      title: 'cleanup.policy in upper case has no effect',
+      detail: `in ${named(topics)}`,
+      advice: 'Write it in lower case. The brokers then begin to delete or compact the old records:',
+      commands: ineffective.map(({ topic, policy }) => {
+        return ['configs', '--alter', '--topic', topic, '--add-config', `cleanup.policy=[${policy.toLowerCase()}]`];
+      }),
+      topics,
+    },
+  ];
 }
 
 export function leftoverThrottles(facts: ClusterFacts): Finding[] {
