@@ -1,6 +1,8 @@
+import { seededRandom } from '@millrace/platform/simulated';
 import { RecordBatchBuilder } from '@millrace/protocol';
+import { seeds } from '@millrace/tests/settings/seeds.js';
 import { describe, expect, test } from 'vitest';
-import { compareReplicas, type FetchedReplica } from '../src/tools/replica-verification/compare-replicas.js';
+import { compareCompactedReplicas, compareReplicas, type FetchedReplica } from '../src/tools/replica-verification/compare-replicas.js';
 import { replicasToVerify, verificationOptions, verifyReplicas } from '../src/tools/replica-verification/replica-verification.js';
 import { fakeIo } from './fake-io.js';
 import { brokerWith } from './test-cluster.js';
@@ -36,6 +38,39 @@ describe('kafka-replica-verification', () => {
     expect(nextOffset).toBe(3);
     const { misplaced } = compareReplicas([replica(1, batches('ab'), 3), replica(2, batches('abc'), 3)], 0, 2);
     expect(misplaced).toMatchObject([{ offset: 1 }, { offset: 2 }]);
+  });
+
+  test('finds only the changed record in replicas that are compacted differently', async () => {
+    for (const seed of seeds({ short: 50, full: 2_000 })) {
+      const random = seededRandom(seed);
+      const changed = random.below(30);
+      const logs = [1, 2, 3].map((nodeId) =>
+        Array.from({ length: 30 }, (_, offset) => offset)
+          .filter((offset) => offset === changed || offset === 29 || random.below(2) === 0)
+          .map((offset) => {
+            const builder = new RecordBatchBuilder({ baseOffset: offset, partitionLeaderEpoch: 0 });
+            builder.append(0, Buffer.from('key'), Buffer.from(nodeId === 2 && offset === changed ? 'other' : `value ${offset}`));
+            return { offset, bytes: builder.build() };
+          }),
+      );
+      const found = [];
+      for (let from = 0; from < 30;) {
+        const fetched = logs.map((log) => log.filter(({ offset }) => offset >= from).slice(0, 1 + random.below(5)));
+        const replicas = fetched.map((some, index) => replica(index + 1, Buffer.concat(some.map(({ bytes }) => bytes)), 30));
+        const { nextOffset, differences } = await compareCompactedReplicas(replicas, from, 3);
+        expect(nextOffset, `seed ${seed}`).toBeGreaterThan(from);
+        found.push(...differences.map(({ offset }) => offset));
+        from = nextOffset;
+      }
+      expect(found, `seed ${seed}`).toEqual([changed]);
+    }
+  });
+
+  test('knows which topics are compacted', async () => {
+    const admin = await brokerWith({ topics: { plain: 1 } });
+    await admin.createTopics([{ topic: 'keyed', configs: { 'cleanup.policy': 'delete,compact' } }]);
+    const found = await replicasToVerify(verificationOptions([], fakeIo()), admin);
+    expect(found.filter(({ isCompacted }) => isCompacted).map(({ topic }) => topic)).toEqual(['keyed']);
   });
 
   test('waits for a replica that does not respond', () => {

@@ -89,6 +89,7 @@ export function verificationOptions(args: readonly string[], io: ToolIo): Verifi
 
 export interface VerifiedPartition extends FetchTarget {
   replicas: readonly number[];
+  isCompacted?: boolean;
 }
 
 /** The partitions of the chosen topics, each with the offset to begin at. */
@@ -100,14 +101,22 @@ export async function replicasToVerify({ topicsInclude, time }: VerificationOpti
     all.map(({ partition, replicas }) => ({ topic, partition, replicas })),
   );
   const offsets = await offsetsOrErrors(admin, partitions, time === -1 ? 'latest' : time === -2 ? 'earliest' : { timestamp: time });
+  const compacted = await compactedTopics(admin, names);
   return partitions
     .map((one) => {
       const found = offsets.find(({ topic, partition }) => topic === one.topic && partition === one.partition);
       if (found === undefined || found.error !== null)
         throw new ToolError(`No offset to begin at for ${one.topic}-${one.partition}: ${oneLine(found?.error ?? 'no response')}`);
-      return { ...one, offset: Math.max(0, found.offset) };
+      return { ...one, offset: Math.max(0, found.offset), ...(compacted.has(one.topic) && { isCompacted: true }) };
     })
     .toSorted(byTopicAndPartition);
+}
+
+/** A topic whose settings the user may not read counts as not compacted, which is the stricter comparison. */
+async function compactedTopics(admin: Admin, topics: readonly string[]): Promise<Set<string>> {
+  const described = await admin.describeConfigs(topics.map((name) => ({ type: 'topic', name, names: ['cleanup.policy'] }) as const));
+  const compacted = described.filter(({ configs }) => configs.some(({ value }) => value?.includes('compact') === true));
+  return new Set(compacted.map(({ name }) => name));
 }
 
 /** Compares round after round. @throws ToolError if replicas have different offsets, because nothing after that can be compared */
@@ -125,7 +134,7 @@ export async function verifyReplicas(
   const failures = new Set<string>();
   const nodeIds = [...new Set(partitions.flatMap(({ replicas }) => replicas))];
   // It brings the codecs, which `--help` does not need.
-  const { compareReplicas } = await import('./compare-replicas.js');
+  const { compareCompactedReplicas, compareReplicas } = await import('./compare-replicas.js');
   let lastReportMs = io.nowMs();
   while (!isStopped()) {
     const fetched = await fetchAll(partitions, offsets, nodeIds, reader, (message) => {
@@ -137,7 +146,13 @@ export async function verifyReplicas(
     for (const partition of partitions) {
       const name = nameOf(partition);
       const replicas = fetched.filter((replica) => nameOf(replica) === name);
-      const result = compareReplicas(replicas, offsets.get(name)!, partition.replicas.length);
+      const from = offsets.get(name)!;
+      const result =
+        partition.isCompacted === true
+          ? await compareCompactedReplicas(replicas, from, partition.replicas.length).catch((error: unknown) => {
+              throw new ToolError(`partition ${name} has a malformed batch at or after offset ${from}: ${oneLine(error)}`);
+            })
+          : compareReplicas(replicas, from, partition.replicas.length);
       for (const { offset, checksums } of result.differences)
         print(`partition ${name} has unmatched checksum at offset ${offset}; ${checksumText(checksums)}`, {
           event: 'different-records',
