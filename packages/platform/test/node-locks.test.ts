@@ -1,7 +1,7 @@
 /** Locks between processes on systems that lack some of the native modules. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
@@ -13,7 +13,7 @@ const file = join(directory, '.lock');
 
 const contents = `import { lockFile } from '../src/node/node-locks.js';
   try {
-    const lock = lockFile(process.argv[1]);
+    const lock = lockFile(process.argv.at(-1));
     console.log(lock === null ? 'refused' : 'locked');
     process.stdin.on('data', () => (lock.release(), console.log('released')));
   } catch (error) {
@@ -28,13 +28,18 @@ const systems = {
   glibc: { flags: [], PATH: '' },
   Alpine: { flags: [`--import=data:text/javascript,${encodeURIComponent(onAlpine)}`], PATH: '' },
   'no native modules': { flags: ['--no-addons'], PATH: process.env['PATH'] },
+  Deno: { flags: [], PATH: '', isDeno: true },
 };
 
-async function lockOn({ flags, PATH }) {
-  const child = spawn(process.execPath, [...flags, '--input-type=module', '-e', program, file], {
-    cwd: import.meta.dirname,
-    env: { PATH },
-  });
+const deno = join(import.meta.dirname, '../../../tests/.cache/deno/deno');
+const script = join(directory, 'lock.mjs');
+writeFileSync(script, program);
+
+async function lockOn({ flags, PATH, isDeno = false }) {
+  const options = { cwd: import.meta.dirname, env: { PATH, DENO_DIR: join(directory, 'cache'), DENO_NO_UPDATE_CHECK: '1' } };
+  const child = isDeno
+    ? spawn(deno, ['run', '--no-config', '--no-lock', '--allow-all', script, file], options)
+    : spawn(process.execPath, [...flags, '--input-type=module', '-e', program, file], options);
   const nextLine = async () => String((await once(child.stdout, 'data'))[0]).trim();
   const kill = async () => void (child.kill('SIGKILL') && (await once(child, 'exit')));
   onTestFinished(kill);
@@ -42,13 +47,18 @@ async function lockOn({ flags, PATH }) {
 }
 
 describe.runIf(process.platform === 'linux' && spawnSync('flock').error === undefined)('on Linux', () => {
-  test.each([
+  test.for([
     ['Alpine', 'Alpine'],
     ['Alpine', 'glibc'],
     ['glibc', 'Alpine'],
     ['glibc', 'no native modules'],
+    ['no native modules', 'glibc'],
     ['no native modules', 'no native modules'],
-  ])('a lock with %s excludes one with %s until a kill or a release', async (first, second) => {
+    ['Deno', 'glibc'],
+    ['glibc', 'Deno'],
+    ['Deno', 'Deno'],
+  ])('a lock with %s excludes one with %s until a kill or a release', async ([first, second], { skip }) => {
+    skip([first, second].includes('Deno') && !existsSync(deno), 'missing: Deno, which .ci/run fetches');
     const holder = await lockOn(systems[first]);
     expect([holder.result, (await lockOn(systems[second])).result]).toEqual(['locked', 'refused']);
     await holder.kill();

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { FileLock } from '../files.js';
+import { lockInDeno } from './deno-lock.js';
 import { fileFailure } from './failures.js';
 import { chooseLockMethod, type TryLock } from './lock-methods.js';
 
@@ -40,20 +41,4 @@ function lockNatively(file: string): (() => void) | null {
     if (!locked) fs.closeSync(descriptor);
   }
   return locked ? () => fs.closeSync(descriptor) : null;
-}
-
-interface DenoFiles {
-  openSync(file: string, options: object): { tryLockSync(isExclusive: boolean): boolean; close(): void };
-}
-
-/** The native module ends a Deno process, which lacks a function of libuv. On Linux, Deno's own lock excludes only other Deno processes. */
-function lockInDeno(file: string): (() => void) | null {
-  const opened = (Reflect.get(globalThis, 'Deno') as DenoFiles).openSync(file, { read: true, write: true, create: true, mode: 0o644 });
-  let locked = false;
-  try {
-    locked = opened.tryLockSync(true);
-  } finally {
-    if (!locked) opened.close();
-  }
-  return locked ? () => opened.close() : null;
 }
