@@ -19,6 +19,9 @@ const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
 /** How long a new controller looks for a running one, which may start at the same time. */
 const SEARCH_MS = 10_000;
 const SEARCH_INTERVAL_MS = 500;
+const NEW_CLUSTER_MESSAGE =
+  'formatted new directories for a new, empty cluster. If this node had data, stop it and mount its volume. ' +
+  'With millrace.auto.create.cluster.enable=false, a missing volume fails the start instead';
 
 /** @throws Error if the node cannot know which quorum it belongs to, StartCancelledError */
 export async function formatNew(platform: Platform, config: BrokerConfig, machine: Machine, signal: AbortSignal): Promise<void> {
@@ -35,7 +38,9 @@ export async function formatNew(platform: Platform, config: BrokerConfig, machin
   const clusterId = existing ?? given ?? (staysAlone ? platform.random.uuid() : DEFAULT_CLUSTER_ID);
   const credentials = hasQuorum ? [] : await credentialsOf(platform, config, machine);
   format(platform, config, { clusterId, initialVoters, credentials, isAutomatic: true });
-  platform.logger.info('formatted new directories', { directories: fresh, clusterId, beginsQuorum: initialVoters !== 'none' });
+  const isOnlyStaticVoter = !hasQuorum && config.isController && config.voters.length === 1;
+  const message = initialVoters !== 'none' || isOnlyStaticVoter ? NEW_CLUSTER_MESSAGE : 'formatted new directories';
+  platform.logger.info(message, { directories: fresh, clusterId, beginsQuorum: initialVoters !== 'none' });
 }
 
 function givenClusterId(machine: Machine): string | undefined {
@@ -63,10 +68,20 @@ async function votersOf(
   machine: Machine,
   signal: AbortSignal,
 ): Promise<FormatOptions['initialVoters']> {
-  if (!config.isController || config.voters.length > 0) return 'none';
-  const initial = variableOf(machine, 'KAFKA_INITIAL_CONTROLLERS');
+  if (!config.isController) return 'none';
+  const text = config.voters.length > 0 ? undefined : variableOf(machine, 'KAFKA_INITIAL_CONTROLLERS');
+  const initial = text === undefined ? undefined : parseInitialVoters(text, 'KAFKA_INITIAL_CONTROLLERS');
+  const otherVoters = (initial ?? config.voters).filter(({ id }) => id !== config.nodeId);
+  if (otherVoters.length > 0 && !config.boolean('millrace.auto.create.cluster.enable')) {
+    if (await anyListens(platform, otherVoters, signal)) return 'none';
+    throw new Error(
+      `${config.metadataLogDir} is empty, no other voter runs, and millrace.auto.create.cluster.enable=false. Mount or restore the volume, ` +
+        'or start the other controllers first. To begin a new cluster, start once without that setting.',
+    );
+  }
+  if (config.voters.length > 0) return 'none';
   if (initial !== undefined) {
-    return parseInitialVoters(initial, 'KAFKA_INITIAL_CONTROLLERS').map(({ id, directoryId, host, port }) => {
+    return initial.map(({ id, directoryId, host, port }) => {
       const endpoints = [{ name: config.controllerListenerNames[0]!, host, port }];
       return { id, directoryId, endpoints, minKraftVersion: 0, maxKraftVersion: 1 };
     });
@@ -111,8 +126,8 @@ function isLoopback(address: string): boolean {
 
 async function anyListens({ network, clock, timers }: Platform, addresses: readonly Address[], signal: AbortSignal): Promise<boolean> {
   const endMs = clock.monotonic() + SEARCH_MS;
-  const attempt = async (address: Address): Promise<void> => {
-    const connection = await network.connect({ ...address, timeoutMs: 2000 });
+  const attempt = async ({ host, port }: Address): Promise<void> => {
+    const connection = await network.connect({ host, port, timeoutMs: 2000 });
     connection.start({ onBytes: () => {}, onDrain: () => {}, onClose: () => {} });
     connection.destroy();
   };

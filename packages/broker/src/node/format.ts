@@ -55,8 +55,9 @@ export function format(platform: Platform, config: BrokerConfig, options: Format
   const clusterId = existing ?? options.clusterId;
   if (paths.length > 0 && clusterId.trim() === '') throw new StartError('Cannot format with an empty cluster ID');
   const mayBeUnmounted = options.isAutomatic === true && existing !== null;
-  if (mayBeUnmounted && paths.includes(config.metadataLogDir) && isOnlyVoter(config, options)) refuseNewQuorum(files, config, paths);
-  for (const path of paths) {
+  if (options.isAutomatic === true && paths.includes(config.metadataLogDir) && isOnlyVoter(config, options)) refuseNewQuorum(config, paths);
+  // The metadata come first, so that an interrupted format does not look like the loss of their volume.
+  for (const path of paths.toSorted((one, other) => Number(other === config.metadataLogDir) - Number(one === config.metadataLogDir))) {
     const directoryId = (path === config.metadataLogDir ? voterDirectoryId(config, options) : undefined) ?? random.uuid();
     try {
       if (files.stat(path)?.isDirectory === false) throw new StartError('it is a file, not a directory');

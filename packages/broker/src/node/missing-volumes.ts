@@ -1,7 +1,7 @@
 /** A volume that is not mounted looks like a new one. These checks keep a node from giving up records for that reason. */
 import type { BrokerConfig } from '@millrace/config';
 import type { MetadataImage } from '@millrace/metadata';
-import type { Files, Platform } from '@millrace/platform';
+import type { Platform } from '@millrace/platform';
 import type { LogManager } from '@millrace/storage';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 import { StartError } from '../start-error.js';
@@ -12,16 +12,24 @@ export const UNCONFIRMED_FILE = 'formatted-automatically';
 const REPLACED_FILE = 'replaced-directories';
 const MAX_REPLACED = 100;
 
-/** For a controller that would begin a quorum alone. @throws StartError if its log directories prove that a cluster exists */
-export function refuseNewQuorum(files: Files, { logDirs, metadataLogDir }: BrokerConfig, unformatted: readonly string[]): void {
-  for (const directory of logDirs.filter((path) => !unformatted.includes(path))) {
-    const partition = files.list(directory).find((name) => /-\d+$/.test(name) && files.stat(`${directory}/${name}`)?.isDirectory === true);
-    if (partition === undefined) continue;
+/**
+ * For a controller that would begin a quorum alone. An automatic format begins with the metadata, so any other formatted directory proves
+ * that there was some. If all volumes are missing, only the operator can know that.
+ * @throws StartError if a cluster exists
+ */
+export function refuseNewQuorum(config: BrokerConfig, unformatted: readonly string[]): void {
+  const { logDirs, metadataLogDir } = config;
+  const formatted = logDirs.find((path) => !unformatted.includes(path));
+  if (formatted !== undefined)
     throw new StartError(
-      `${metadataLogDir}/meta.properties is missing, but ${directory}/${partition} belongs to an existing cluster. Mount or restore the volume ` +
-        `of ${metadataLogDir}, or correct metadata.log.dir and the order of log.dirs. To begin a new cluster, empty ${directory}.`,
+      `${metadataLogDir}/meta.properties is missing, but ${formatted} belongs to an existing cluster. Mount or restore the volume ` +
+        `of ${metadataLogDir}, or correct metadata.log.dir and the order of log.dirs. To begin a new cluster, empty ${formatted}.`,
     );
-  }
+  if (!config.boolean('millrace.auto.create.cluster.enable'))
+    throw new StartError(
+      `${metadataLogDir} is empty, and millrace.auto.create.cluster.enable=false. Mount or restore its volume. ` +
+        "To begin a new cluster, start once without that setting, or run 'millrace storage format'.",
+    );
 }
 
 /**

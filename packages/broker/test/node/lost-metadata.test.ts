@@ -1,6 +1,7 @@
 /** Damaged metadata, missing volumes and unrelated quorums never cost records. */
 import type { Files } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
+import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { createTopics } from '../apis.js';
 import { ClusterStory } from '../cluster-story.js';
@@ -49,6 +50,24 @@ test.each(['killAndStart', 'restart'] as const)('a controller refuses a damaged 
   }),
 );
 
+test.each(seeds({ short: 3, full: 200 }))(
+  'a controller notices damage in what it committed just before a power failure, with seed %i',
+  (seed) => {
+    const story = new ClusterStory(new Simulation(seed), 1, {});
+    const tell = async (): Promise<void> => {
+      await story.startAll();
+      await story.wait(story.simulation.random.below(300));
+      await story.createTopic('orders', 1, 1);
+      story.crash(1, { powerLost: true });
+      const { host } = story.member(1);
+      host.restart();
+      flipBit(host.platform.files, SEGMENT, 'orders');
+      await expect(story.start(1)).rejects.toThrow(`${SEGMENT} is damaged at offset`);
+    };
+    return story.simulation.complete(tell());
+  },
+);
+
 test.each(['.log', '.checkpoint'])('a controller starts if its other files make up for a damaged %s', (suffix) =>
   withBroker(snapshots, async (story) => {
     await fill(story);
@@ -77,6 +96,29 @@ test.each([
     await expectRecords(story);
   }),
 );
+
+test('the only voter does not begin a new cluster without its metadata, even if no mounted volume has a partition', () =>
+  withBroker({ 'log.dirs': '/data,/more' }, async (story) => {
+    await story.createTopic('orders');
+    await story.stop();
+    story.host.platform.files.rename('/data', '/away');
+    await expect(story.start()).rejects.toThrow('/data/meta.properties is missing, but /more belongs to an existing cluster');
+    story.host.platform.files.rename('/away', '/data');
+    await story.start();
+  }));
+
+test('a node without any of its volumes does not start if it may not create a cluster', () =>
+  withBroker({}, async (story) => {
+    const declared = { 'millrace.auto.create.cluster.enable': 'false' };
+    await fill(story);
+    await story.stop();
+    const { files } = story.host.platform;
+    files.rename('/data', '/away');
+    await expect(story.start(declared)).rejects.toThrow('/data is empty, and millrace.auto.create.cluster.enable=false');
+    files.rename('/away', '/data');
+    await story.start({ ...declared, 'log.dirs': '/data,/added' });
+    await expectRecords(story);
+  }));
 
 test('a node does not start if a volume returns and hides the only replica', () =>
   withBroker({ 'log.dirs': '/data,/more' }, async (story) => {

@@ -14,6 +14,7 @@ export interface BrokerNames {
     | 'group.streams.assignor.offload.enable'
     | 'log.cleaner.enable'
     | 'log.preallocate'
+    | 'millrace.auto.create.cluster.enable'
     | 'millrace.balancer.enable'
     | 'millrace.log.json'
     | 'remote.log.storage.system.enable'

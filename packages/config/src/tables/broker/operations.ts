@@ -26,6 +26,7 @@ export const observabilitySettings: readonly Setting[] = [
 export const ownSettings: readonly Setting[] = [
   { name: 'millrace.log.level', type: 'STRING', default: 'info', check: '[debug, info, warn, error, silent]', importance: 'LOW', update: 'read-only', doc: 'The lowest level to log.' },
   { name: 'millrace.log.json', type: 'BOOLEAN', default: 'false', importance: 'LOW', update: 'read-only', doc: 'Whether to log JSON instead of text.' },
+  { name: 'millrace.auto.create.cluster.enable', type: 'BOOLEAN', default: 'true', importance: 'MEDIUM', update: 'read-only', doc: 'Whether a controller that formats an empty volume automatically may begin a new cluster. Set it to false once the cluster runs, so that a missing volume fails the start.' },
   { name: 'millrace.log.max.unwritten.bytes', type: 'LONG', default: '67108864', check: '[1,...]', importance: 'LOW', update: 'read-only', doc: 'How many bytes may wait to be written to one log directory. At this limit, or at `queued.max.request.bytes` if that is lower, the broker stops reading from its producers.' },
   { name: 'millrace.log.scrubber.bytes.per.second', type: 'LONG', default: '4194304', check: '[0,...]', importance: 'LOW', update: 'cluster-wide', doc: 'How fast a broker reads its logs to verify their checksums. 0 turns the scrubber off.' },
   { name: 'millrace.log.scrubber.interval.ms', type: 'LONG', default: '3600000', check: '[100,...]', importance: 'LOW', update: 'cluster-wide', doc: 'How long the scrubber pauses after it has verified all logs.' },
