@@ -52,6 +52,13 @@ groups:
         annotations:
           summary: '{{ $value }} log directories of {{ $labels.instance }} have failed'
 
+      - alert: KafkaDiskFull
+        expr: kafka_server_replicamanager_unwritablereplicacount > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} replicas on {{ $labels.instance }} cannot append, because their disk is full: run millrace doctor'
+
       - alert: KafkaUnrepairableRecords
         expr: kafka_log_logrepair_unrepairablereplicacount > 0
         labels: { severity: critical }
