@@ -166,8 +166,13 @@ test("Strimzi's providers read Secrets and ConfigMaps with the service account",
 });
 
 describe('formatting a controller without static voters', () => {
-  async function outcome(bootstrap: string, running: string[], meta?: string) {
-    const machine = machineOf({ ...node, KAFKA_CONTROLLER_QUORUM_VOTERS: '', KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: bootstrap });
+  async function outcome(bootstrap: string, running: string[], meta?: string, more = {}) {
+    const machine = machineOf({
+      ...node,
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '',
+      KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: bootstrap,
+      ...more,
+    });
     const { config } = await load(machine);
     const [real, files, logger] = [nodePlatform(), memoryFiles(), memoryLogger({ now: () => 0, monotonic: () => 0 })];
     if (meta !== undefined) {
@@ -215,6 +220,17 @@ describe('formatting a controller without static voters', () => {
     await formatNew(platform, config, machine, new AbortController().signal);
     const written = Buffer.from(platform.files.readAll(`${config.metadataLogDir}/meta.properties`));
     expect(written.includes('cluster.id=5L6g3nShT-eMCtK--X86sw')).toBe(isDefault);
+  });
+
+  test.each([
+    [{}, [], 'is empty, and millrace.auto.create.cluster.enable=false'],
+    [{ KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka:9093' }, [], 'is empty, and millrace.auto.create.cluster.enable=false'],
+    [{ KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka:9093,2@other:9093' }, [], 'no other voter runs'],
+    [{ KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka:9093,2@other:9093' }, ['other'], 'joins'],
+    [{ KAFKA_INITIAL_CONTROLLERS: '1@kafka:9093:J49KFenWTlS0yDEG7BGr7w,2@other:9093:K49KFenWTlS0yDEG7BGr7w' }, ['other'], 'joins'],
+  ])('only joins a cluster if it may not create one, with %j and %j running', async (more, running, expected) => {
+    const declared = { ...more, KAFKA_MILLRACE_AUTO_CREATE_CLUSTER_ENABLE: 'false' };
+    expect(String(await outcome('kafka:9093', running, undefined, declared))).toContain(expected);
   });
 
   test('formats a directory again whose cluster ID is empty', async () => {
