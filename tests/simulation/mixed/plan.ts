@@ -35,10 +35,6 @@ const withheld: readonly Feature[] = [
   'damaged checkpoints',
   'unreadable sectors',
   'kills after damage',
-
-  'full disks',
-
-  'crashes of all',
 ];
 
 export type Settings = Record<string, string>;
