@@ -46,6 +46,8 @@ const resigning: AppendResult = { ...failedLog, errorMessage: 'The replica is da
 const NO_LEADER = -1;
 /** Tombstones stay for this long after another replica has read from this one to repair itself. */
 const REPAIR_HOLD_MS = 30_000;
+/** Twice the default of replica.fetch.wait.max.ms. */
+const SILENT_FOLLOWER_MS = 1000;
 const MAX_SUSPECTED_BYTES = 65_536;
 
 export class Partition {
@@ -181,6 +183,13 @@ export class Partition {
   /** Whether earlier leaders may have committed more than this one knows yet (KIP-207). */
   get isHighWatermarkBehind(): boolean {
     return this.isLeader && this.log.highWatermark < this.#epochStartOffset;
+  }
+
+  /** Whether an in-sync follower has stopped fetching. It may lead by now, without this broker knowing. */
+  get mayBeDeposed(): boolean {
+    const replicas = this.#replicas;
+    const sinceMs = this.#node.clock.monotonic() - SILENT_FOLLOWER_MS;
+    return replicas !== null && replicas.isr.some((id) => (replicas.follower(id)?.lastFetchMs ?? Infinity) < Math.max(0, sinceMs));
   }
 
   /** Whether fewer replicas are in sync than min.insync.replicas, or than there are replicas if that is less. */

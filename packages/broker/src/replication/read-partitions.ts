@@ -110,6 +110,9 @@ function readPartition(
   if (followerError !== ErrorCode.NONE) return notServed(node, requested, followerError);
   if (requested.fetchOffset < partition.log.logStartOffset) return failed(requested, partition, ErrorCode.OFFSET_OUT_OF_RANGE);
   if (limits.isRepair === true) return readForRepair(partition, requested, limits, Math.min(bytesLeft, MAX_REPAIR_BYTES), minOneBatch);
+  // The consumer may have its offset from a later leader. OFFSET_OUT_OF_RANGE would make it reset, and so repeat or skip records.
+  if (limits.follower === null && requested.fetchOffset > partition.log.logEndOffset && partition.mayBeDeposed)
+    return failed(requested, partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const diverging = divergence(partition, requested);
   if (diverging === 'unknown') return failed(requested, partition, ErrorCode.OFFSET_OUT_OF_RANGE);
   if (diverging !== null)

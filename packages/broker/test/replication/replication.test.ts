@@ -102,3 +102,17 @@ test('after all nodes were killed, a partition waits for the last one, unless an
     await story.wait(1_000);
     expect(await story.leaderOf('t', 1)).toBe(3);
   }));
+
+test('a leader that was replaced without knowing it does not make a consumer reset its offset', () =>
+  tellCluster(3, {}, async (story) => {
+    await story.createTopic('t');
+    const former = await story.leaderOf('t');
+    await story.produceTo(former, 't', batch(['a']));
+    expect((await story.fetchFrom(former, 't', 2)).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
+    const others = [1, 2, 3].filter((id) => id !== former);
+    for (const id of others) story.simulation.network.partition(`n${former}`, `n${id}`);
+    await story.until(() => others.some((id) => story.replica(id, 't').isLeader));
+    expect(story.replica(former, 't').isLeader).toBe(true);
+    expect((await story.fetchFrom(former, 't', 2)).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    story.simulation.network.heal();
+  }));
