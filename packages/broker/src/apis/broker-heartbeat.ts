@@ -2,7 +2,7 @@
 import { AclOperation, ErrorCode } from '@millrace/protocol';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { onCluster } from '../access/guard.js';
-import { reportedLogEnds } from '../metadata/log-ends-tag.js';
+import { reportedLogEnds } from '../replication/log-ends-tag.js';
 import { type ControllerHandler, controllerHandler } from './shared/controller.js';
 
 export const brokerHeartbeat: ControllerHandler = controllerHandler(brokerHeartbeatApi, {

@@ -16,7 +16,7 @@ import { Verifications } from '../coordinators/transaction-partitions.js';
 import { REPLICA_LOGGER } from '../dynamic-config/log-levels.js';
 import type { ActiveController } from '../metadata/active-controller.js';
 import { BrokerPeers } from '../metadata/broker-peers.js';
-import { logEndsTags } from '../metadata/log-ends-tag.js';
+import { logEndsTags } from '../replication/log-ends-tag.js';
 import { ProducerIds } from '../metadata/producer-ids.js';
 import { StreamsTopics } from '../metadata/streams-topics.js';
 import { DelayedOperations } from '../metrics/delayed-operations.js';

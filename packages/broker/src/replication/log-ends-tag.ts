@@ -2,9 +2,9 @@
 import type { LogEndReport } from '@millrace/controller';
 import { type MetadataImage, NO_LEADER } from '@millrace/metadata';
 import type { UnknownTag } from '@millrace/protocol';
-import type { Partition } from '../replication/partition.js';
-import type { Partitions } from '../replication/partitions.js';
-import { linesOfTag, LOG_ENDS_TAG, type Tagged, tagOfLines } from './tagged-fields.js';
+import type { Partition } from './partition.js';
+import type { Partitions } from './partitions.js';
+import { linesOfTag, LOG_ENDS_TAG, type Tagged, tagOfLines } from '../metadata/tagged-fields.js';
 
 const LINE = /^([\w-]{22}) (\d{1,10}) (\d{1,10}) (?:none|(-1|\d{1,10}) (\d{1,16}) (fit|unfit))$/;
 
