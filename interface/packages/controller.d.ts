@@ -59,9 +59,12 @@ declare class BrokerSessions {
   contact(brokerId: number, now: number, metadataOffset: number): void;
   expect(brokerId: number, now: number): void;
   beginShutdown(brokerId: number, offset: number): void;
+  noteLogEnds(brokerId: number, reports: readonly LogEndReport[]): void;
+  logEndReport(brokerId: number, topicId: string, partition: number): LogEndReport | undefined;
   end(brokerId: number): void;
   clear(): void;
   isValid(brokerId: number, now: number): boolean;
+  isSilent(brokerId: number, now: number): boolean;
   msSinceContact(brokerId: number, now: number): number;
   expiry(brokerId: number): number;
   metadataOffset(brokerId: number): number;
@@ -121,6 +124,12 @@ type ControllerEvent = {
   readonly type: 'brokerContact';
   readonly brokerId: number;
   readonly metadataOffset: number;
+} | {
+  readonly type: 'logEndsReported';
+  readonly brokerId: number;
+  readonly reports: readonly LogEndReport[];
+} | {
+  readonly type: 'recoveriesHeld';
 } | {
   readonly type: 'shutdownBegan';
   readonly brokerId: number;
@@ -195,6 +204,17 @@ interface FormerLeader {
   readonly nodeId: number;
   readonly lastContactMs: number;
 }
+interface LogEnd {
+  readonly epoch: number;
+  readonly offset: number;
+  readonly isFit: boolean;
+}
+interface LogEndReport {
+  readonly topicId: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  readonly end: LogEnd | null;
+}
 type PeriodicElection = 'preferred' | 'unclean';
 type Placement = {
   readonly assignments: readonly (readonly number[])[];
@@ -223,6 +243,8 @@ export type { Decision };
 export type { DecisionContext };
 export type { DelegationTokenOptions };
 export type { FormerLeader };
+export type { LogEnd };
+export type { LogEndReport };
 export type { Placement };
 export type { PlacementRequest };
 export type { TokenContext };

@@ -111,6 +111,7 @@ interface DirectoryDescription {
 declare class DiskSpace {
   readonly path: string;
   isFull: boolean;
+  isReserveFull: boolean;
   isClosed: boolean;
   backlogBytes: number;
   onChecked: (() => void) | null;
