@@ -1,5 +1,5 @@
 /** Compiles some packages without installing or building what only the others need. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { packagesOf } from './lock-file.mjs';
 import { installToBuild, npm, root, timed } from './prepare.mjs';
@@ -28,6 +28,8 @@ export function workspacesToBuild(names) {
 }
 
 function referencesOf(tsconfig) {
+  // The benchmarks run from their sources.
+  if (!existsSync(join(root, tsconfig))) return [];
   const { references = [] } = JSON.parse(readFileSync(join(root, tsconfig), 'utf8'));
   const paths = references.map(({ path }) => posix.join(posix.dirname(tsconfig), path));
   return paths.flatMap((path) => (path.endsWith('.json') ? referencesOf(path) : path));

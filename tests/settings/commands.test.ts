@@ -65,6 +65,10 @@ test.skipIf(process.platform !== 'linux')('each night has its own first seed (ne
   expect(['2030-01-01 00:00', '2030-01-01 23:59', '2030-01-02'].map(seedOf)).toEqual(['219150000\n', '219150000\n', '219160000\n']);
 });
 
+test('the benchmarks build the libraries that they measure', () => {
+  expect(workspacesToBuild(['@millrace/benchmarks'])).toEqual(expect.arrayContaining(['packages/streams', 'packages/serde']));
+});
+
 test('packing a client builds only the packages that it imports', () => {
   const shared = [
     'admin',
