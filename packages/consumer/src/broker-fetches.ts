@@ -4,6 +4,8 @@ import { FetchSession, ZERO_TOPIC_ID, type BrokerNode, type FetchTarget, type Se
 interface Target extends FetchTarget {
   /** See `PartitionState`. */
   readonly turn: number;
+  /** Whether the consumer has had a response with the high watermark since the partition was assigned. */
+  readonly isEndKnown: boolean;
 }
 
 export class BrokerFetches {
@@ -45,6 +47,9 @@ export class BrokerFetches {
       for (const { topicId, topic } of this.#targets.values()) this.topicNames.set(topicId, topic);
       this.#hasNewTopic = false;
     }
+    // A session leaves out partitions without news. One that was assigned again would never get its lag, so the request must be a full one.
+    for (const key of this.#changed)
+      if (this.#targets.get(key)?.isEndKnown === false && this.session.requested(key) !== undefined) this.session.onFailure();
     const request = this.session.requestChanges(this.#targets, this.#changed);
     this.#changed.clear();
     return { ...request, targets: (request.targets as readonly Target[]).toSorted((one, other) => one.turn - other.turn) };

@@ -155,6 +155,7 @@ export class Fetcher {
       leaderEpoch: this.#client.metadata.view.partition(state.topic, state.partition)?.leaderEpoch ?? -1,
       maxBytes: this.#settings.maxPartitionFetchBytes,
       turn: state.turn,
+      isEndKnown: state.highWatermark >= 0,
     });
   }
 
