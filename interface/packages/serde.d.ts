@@ -3,6 +3,7 @@ import { DescMessage } from '@bufbuild/protobuf';
 import { Deserializer } from '@millrace/serialization';
 import { HeadersToRead } from '@millrace/serialization';
 import { HeadersToWrite } from '@millrace/serialization';
+import { HttpTls } from '@millrace/platform';
 import { JsonNumber } from '@millrace/text';
 import { JsonOptions } from '@millrace/serialization';
 import { Message } from '@bufbuild/protobuf';
@@ -198,11 +199,13 @@ interface JsonDeserializerOptions extends DeserializerOptions, JsonValueOptions 
   schema?: JsonSchemaLiteral | string | StandardSchema;
   references?: readonly SchemaReference[];
 }
+type JsonSchemaDraft = '7' | '2020-12';
 type JsonSchemaLiteral = boolean | {
   readonly [keyword: string]: unknown;
 };
-interface JsonSerializerOptions extends SerializerOptions, SchemaContract, JsonValueOptions {
+interface JsonSerializerOptions extends SerializerOptions, SchemaContract, JsonValueOptions, StandardOptions {
   schema?: JsonSchemaLiteral | string | StandardSchema;
+  draft?: JsonSchemaDraft;
 }
 type JsonType<S> = Value_2<S, S>;
 interface JsonValueOptions {
@@ -512,6 +515,8 @@ interface SchemaRegistryOptions {
   urls: string | readonly string[];
   auth?: RegistryAuth;
   headers?: Readonly<Record<string, string>>;
+  tls?: HttpTls;
+  proxy?: string;
   requestTimeoutMs?: number;
   maxRetries?: number;
   retryWaitMs?: number;
@@ -562,6 +567,15 @@ interface SerializerOptions extends SerdeOptions, SchemaChoiceOptions {
 }
 type Spelled<Name extends string> = Name | LastPart<Name>;
 type StandardInput<S extends StandardSchema> = NonNullable<S['~standard']['types']>['input'];
+interface StandardIssue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | {
+    readonly key: PropertyKey;
+  })[] | undefined;
+}
+interface StandardOptions {
+  allowInput?: boolean;
+}
 type StandardOutput<S extends StandardSchema> = NonNullable<S['~standard']['types']>['output'];
 type StandardPart = StandardSchema | {
   readonly serializer: Serializer<never> & {
@@ -571,12 +585,7 @@ type StandardPart = StandardSchema | {
 };
 interface StandardResult {
   readonly value?: unknown;
-  readonly issues?: readonly {
-    readonly message: string;
-    readonly path?: readonly (PropertyKey | {
-      readonly key: PropertyKey;
-    })[] | undefined;
-  }[] | undefined;
+  readonly issues?: readonly StandardIssue[] | undefined;
 }
 interface StandardSchema<Input = unknown, Output = Input> {
   readonly '~standard': {
@@ -684,15 +693,15 @@ declare function avroSerializer<T = unknown>(options: AvroSerializerOptions): Se
 declare function defineTopic<V extends StandardPart>(name: string, serdes: {
   readonly key?: undefined;
   readonly value: V;
-}): Topic<string, Written<V>, string, Read<V>>;
+} & StandardOptions): Topic<string, Written<V>, string, Read<V>>;
 declare function defineTopic<K extends AnyPart, V extends StandardPart>(name: string, serdes: {
   readonly key: K;
   readonly value: V;
-}): Topic<Written<K>, Written<V>, Read<K>, Read<V>>;
+} & StandardOptions): Topic<Written<K>, Written<V>, Read<K>, Read<V>>;
 declare function defineTopic<K extends StandardPart, V>(name: string, serdes: {
   readonly key: K;
   readonly value: Serde<V>;
-}): Topic<Written<K>, V, Read<K>, V>;
+} & StandardOptions): Topic<Written<K>, V, Read<K>, V>;
 declare function defineTopic<V>(name: string, serdes: {
   readonly key?: undefined;
   readonly value: Serde<V>;
@@ -770,6 +779,7 @@ export type { HeadersToWrite };
 export type { JsonDeserializerOptions };
 export { JsonNumber };
 export type { JsonOptions };
+export type { JsonSchemaDraft };
 export type { JsonSchemaLiteral };
 export type { JsonSerializerOptions };
 export type { JsonType };
@@ -811,6 +821,7 @@ export type { SerdeOptions };
 export type { Serializer };
 export type { SerializerOptions };
 export type { StandardInput };
+export type { StandardOptions };
 export type { StandardOutput };
 export type { StandardSchema };
 export type { StandardSerializer };

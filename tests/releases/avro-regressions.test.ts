@@ -4,7 +4,7 @@ import { avroDeserializer, avroSerializer, SchemaRegistryClient } from '@millrac
 import { startBroker } from '@millrace/broker';
 import { startRegistry } from '@millrace/schema-registry';
 
-test.fails('an Avro serializer with useLatestVersion drops a field that the latest version has removed', async ({ onTestFinished }) => {
+test('an Avro serializer with useLatestVersion drops a field that the latest version has removed', async ({ onTestFinished }) => {
   const broker = await startBroker({ logLevel: 'silent' });
   onTestFinished(() => broker.stop());
   const properties = { 'kafkastore.timeout.ms': '60000', 'millrace.log.level': 'silent' };

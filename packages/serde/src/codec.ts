@@ -56,7 +56,17 @@ export interface SchemaFormat<T> {
   compile(schema: AnySchema): Codec<T>;
   /**
    * Returns a check that throws a ValueError if writing a value of the application's schema with the registered one would drop or
-   * change a part of it. Undefined if that cannot happen. With `tolerate`, a dropped field or a rounded float is only reported to it.
+   * change a part of it. Undefined if that cannot happen.
    */
-  lossCheck?(registered: AnySchema, own: AnySchema | undefined, tolerate?: Warn): ((value: T) => void) | undefined;
+  lossCheck?(registered: AnySchema, own: AnySchema | undefined, policy: LossPolicy): ((value: T) => void) | undefined;
+  /** The fields of all records of a schema, in the form of `LossPolicy.earlierFields`. */
+  fieldsOf?(this: void, schema: AnySchema): ReadonlySet<string>;
+}
+
+export interface LossPolicy {
+  /** If false, a dropped field or a rounded float is only a warning. */
+  readonly isStrict: boolean;
+  /** Fields of earlier versions. The subject's owner has removed them, so dropping one is only a warning. */
+  readonly earlierFields: ReadonlySet<string>;
+  readonly warn: Warn;
 }

@@ -14,7 +14,8 @@ export interface FindOptions extends Pick<SchemaContract, 'metadata' | 'ruleSet'
 }
 
 /** Each version costs a request. An older one is found only by its exact text. */
-const MAX_SEARCHED_VERSIONS = 100;
+export const MAX_SEARCHED_VERSIONS = 100;
+const INCOMPATIBLE = 409;
 
 export async function findSchema(
   registry: SchemaRegistry,
@@ -26,12 +27,20 @@ export async function findSchema(
   const respelled = own.isPrinted ? await inOtherSpelling(registry, subject, own, options) : undefined;
   if (respelled !== undefined) return respelled;
   const schema = await own.toRegister(subject);
-  if (isRegistering) return registry.register(subject, schema, { normalize });
+  const alternative = await own.alternative?.toRegister(subject);
+  const known = alternative && (await registry.lookup(subject, alternative, { normalize }).catch(undefinedIfUnusable));
+  // Reading a subject may find it in another context, but registering never does.
+  if (alternative !== undefined && known !== undefined)
+    return isRegistering ? registry.register(subject, alternative, { normalize }) : known;
   try {
-    return await registry.lookup(subject, schema, { normalize });
+    return await (isRegistering ? registry.register(subject, schema, { normalize }) : registry.lookup(subject, schema, { normalize }));
   } catch (error) {
-    const isMissing = !own.isPrinted && error instanceof RegistryError && error.isNotFound;
-    const found = isMissing ? await inOtherSpelling(registry, subject, own, options) : undefined;
+    if (own.isPrinted || !(error instanceof RegistryError)) throw error;
+    const mayHaveSpelling = isRegistering ? error.status === INCOMPATIBLE && own.isSameAs !== undefined : error.isNotFound;
+    if (!mayHaveSpelling) throw error;
+    let found = await inOtherSpelling(registry, subject, own, options);
+    if (isRegistering && alternative !== undefined)
+      found ??= await registry.register(subject, alternative, { normalize }).catch(undefinedIfUnusable);
     if (found === undefined) throw error;
     return found;
   }
@@ -81,7 +90,7 @@ async function newestVersion(registry: SchemaRegistry, subject: string): Promise
 }
 
 /** A client may be allowed to register but not to read, and an old version may be invalid. The exact text can still work then. */
-function undefinedIfUnusable(error: unknown): undefined {
+export function undefinedIfUnusable(error: unknown): undefined {
   if (error instanceof SchemaError || (error instanceof RegistryError && !error.isUnavailable)) return undefined;
   throw error;
 }

@@ -13,7 +13,8 @@ export {
 } from './avro/logical-types/logical-types.js';
 export { jsonDeserializer, jsonSerializer, type JsonDeserializerOptions, type JsonSerializerOptions } from './json/json-serde.js';
 export type { JsonValueOptions } from './json/json-codec.js';
-export type { StandardInput, StandardOutput, StandardSchema, StandardSerializer } from './json/standard-schema.js';
+export type { JsonSchemaDraft } from './json/converted-schema.js';
+export type { StandardInput, StandardOptions, StandardOutput, StandardSchema, StandardSerializer } from './json/standard-schema.js';
 export type { AvscType } from './avro/avsc-type.js';
 export { JsonNumber } from '@millrace/text';
 export {

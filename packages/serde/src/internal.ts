@@ -15,3 +15,5 @@ export { AvroInput } from './avro/avro-bytes.js';
 export { avroReader } from './avro/read-avro.js';
 export { branchName } from './json-text/avro-json.js';
 export type { AmbiguousDecimal, LogicalForm } from './json-text/logical-json.js';
+export { convertedSchema } from './json/converted-schema.js';
+export { isStandardSchema } from './json/standard-schema.js';

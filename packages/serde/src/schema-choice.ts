@@ -68,10 +68,10 @@ function needOwn(own: OwnSchema | undefined, what: string): OwnSchema {
 }
 
 /** The chosen schema must be able to read data of the serializer's own schema. Otherwise values may not fit. */
-export function checkChosen(own: AnySchema, parsed: AnySchema, chosen: RegisteredSchema): void {
-  if (own.canonicalString === parsed.canonicalString) return;
-  const result = checkCompatibility(parsed, [{ schema: own, version: 0 }], 'BACKWARD');
-  if (result.isCompatible) return;
+export function checkChosen(own: OwnSchema, parsed: AnySchema, chosen: RegisteredSchema): void {
+  if (own.parsed.canonicalString === parsed.canonicalString) return;
+  const result = checkCompatibility(parsed, [{ schema: own.parsed, version: 0 }], 'BACKWARD');
+  if (result.isCompatible || own.isReadableBy?.(parsed) === true) return;
   throw new TypeError(
     `the serializer's schema is not compatible with version ${chosen.version ?? '?'} (ID ${chosen.id}) in the registry: ${result.differences.map(({ text }) => text).join('; ')}`,
   );

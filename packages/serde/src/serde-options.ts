@@ -32,7 +32,7 @@ export interface SchemaChoiceOptions {
   useSchemaId?: number;
   useLatestWithMetadata?: Readonly<Record<string, string>>;
   useLatestVersion?: boolean;
-  /** Check that the schema from the registry can read data of the serializer's schema, and drops no field. Default: true. */
+  /** Check that the schema from the registry can read data of the serializer's schema, and drops no field that it never had. Default: true. */
   compatibilityStrict?: boolean;
   /** Let the registry normalize schemas, so that different spellings count as the same schema. */
   normalize?: boolean;

@@ -2,15 +2,16 @@
  * Writes values with the ID of their schema. The registry is asked once for each topic. After that, `serialize` returns the bytes
  * directly, without a promise, unless the schema has rules.
  */
-import type { Rule } from '@millrace/schema';
+import type { AnySchema, Rule } from '@millrace/schema';
 import { SerdeError, type HeadersToWrite, type SerdeErrorReason, type Serializer } from '@millrace/serialization';
 import { captured, namesIn, type Reads } from './captured.js';
 import type { Codec, SchemaFormat } from './codec.js';
-import type { OwnSchemas } from './own-schema.js';
+import type { OwnSchema, OwnSchemas } from './own-schema.js';
 import { PreparedSchemas } from './prepared-schemas.js';
 import { parseRegistered, schemaBytes } from './references.js';
 import { RegistryError } from './registry/registry-error.js';
 import type { RegisteredSchema } from './registry/registry-api.js';
+import { earlierFields } from './removed-fields.js';
 import { RuleError } from './rules/rule-context.js';
 import { isRejectedByRule } from './rules/rule-failures.js';
 import { selectRules } from './rules/select-rules.js';
@@ -185,9 +186,8 @@ export class RegistrySerializer<T> implements Serializer<T> {
     const parsed = await parseRegistered(registry, schema);
     const isOwn = writesOwnSchema(this.#options);
     const isStrict = this.#options.compatibilityStrict ?? true;
-    if (!isOwn && own !== undefined && isStrict) checkChosen(own.parsed, parsed, schema);
-    const tolerate = (loss: string): void => this.#settings.warn(`schema ${schema.id} of subject ${subject}: ${loss}`);
-    const lossCheck = isOwn ? undefined : this.#format.lossCheck?.(parsed, own?.parsed, isStrict ? undefined : tolerate);
+    if (!isOwn && own !== undefined && isStrict) checkChosen(own, parsed, schema);
+    const lossCheck = isOwn ? undefined : await this.#lossCheck(own, schema, parsed, isStrict);
     const domainRules = selectRules(schema.ruleSet, 'domain', 'WRITE');
     const encodingRules = selectRules(schema.ruleSet, 'encoding', 'WRITE');
     return {
@@ -203,6 +203,22 @@ export class RegistrySerializer<T> implements Serializer<T> {
       isDirect: this.#own.encoded === undefined && lossCheck === undefined,
       isEncoded: this.#own.encoded?.fits(schema, parsed) === true && lossCheck === undefined,
     };
+  }
+
+  async #lossCheck(
+    own: OwnSchema | undefined,
+    schema: RegisteredSchema & { readonly subject: string },
+    parsed: AnySchema,
+    isStrict: boolean,
+  ): Promise<Target<T>['checkLoss']> {
+    const { registry, warn } = this.#settings;
+    const { fieldsOf } = this.#format;
+    const needsHistory = isStrict && own !== undefined && fieldsOf !== undefined;
+    return this.#format.lossCheck?.(parsed, own?.parsed, {
+      isStrict,
+      earlierFields: needsHistory ? await earlierFields(registry, own, schema, parsed, fieldsOf) : new Set(),
+      warn: (loss) => warn(`schema ${schema.id} of subject ${schema.subject}: ${loss}`),
+    });
   }
 
   #failure(topic: string, error: unknown): SerdeError {

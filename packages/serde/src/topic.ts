@@ -18,9 +18,11 @@ import {
   standardDeserializer,
   standardSerializer,
   type StandardInput,
+  type StandardOptions,
   type StandardOutput,
   type StandardSchema,
 } from './json/standard-schema.js';
+import { emitWarning } from './warnings.js';
 import { headerOf } from './wire/headers.js';
 
 /** A record to write. A null value deletes the key in a compacted topic. */
@@ -141,24 +143,29 @@ export class Topic<K, V, ReadKey = K, ReadValue = V> {
  */
 export function defineTopic<V extends StandardPart>(
   name: string,
-  serdes: { readonly key?: undefined; readonly value: V },
+  serdes: { readonly key?: undefined; readonly value: V } & StandardOptions,
 ): Topic<string, Written<V>, string, Read<V>>;
 export function defineTopic<K extends AnyPart, V extends StandardPart>(
   name: string,
-  serdes: { readonly key: K; readonly value: V },
+  serdes: { readonly key: K; readonly value: V } & StandardOptions,
 ): Topic<Written<K>, Written<V>, Read<K>, Read<V>>;
 export function defineTopic<K extends StandardPart, V>(
   name: string,
-  serdes: { readonly key: K; readonly value: Serde<V> },
+  serdes: { readonly key: K; readonly value: Serde<V> } & StandardOptions,
 ): Topic<Written<K>, V, Read<K>, V>;
 export function defineTopic<V>(name: string, serdes: { readonly key?: undefined; readonly value: Serde<V> }): Topic<string, V>;
 export function defineTopic<K, V>(name: string, serdes: { readonly key: Serde<K>; readonly value: Serde<V> }): Topic<K, V>;
-export function defineTopic(name: string, serdes: { readonly key?: unknown; readonly value: unknown }): Topic<unknown, unknown> {
+export function defineTopic(
+  name: string,
+  serdes: { readonly key?: unknown; readonly value: unknown } & StandardOptions,
+): Topic<unknown, unknown> {
   if (typeof name !== 'string' || name === '') throw new TypeError(`defineTopic(): expected the name of a topic, got ${valueText(name)}`);
   const caller = `defineTopic('${name}')`;
-  checkOptionNames(caller, serdes, { key: {}, value: {} }, '{ value: json() }');
-  const { key = text(), value } = serdes;
-  return new Topic(name, { key: serdeOf(caller, 'key', key), value: serdeOf(caller, 'value', value) });
+  checkOptionNames(caller, serdes, { key: {}, value: {}, allowInput: {} }, '{ value: json() }');
+  const { key = text(), value, allowInput } = serdes;
+  if (allowInput !== undefined && !isStandardSchema(key) && !isStandardSchema(value))
+    throw new TypeError(`${caller}: allowInput needs a Standard Schema as key or value; with a registry, pass it to jsonSerializer()`);
+  return new Topic(name, { key: serdeOf(caller, 'key', key, allowInput), value: serdeOf(caller, 'value', value, allowInput) });
 }
 
 /** Whether it is an array, or the argument of `eachMessage` or `eachBatch`. These have no value, so they would be read as tombstones. */
@@ -172,13 +179,17 @@ function originOf({ headers }: RecordToDecode): string {
   return new TextDecoder().decode(headerOf(headers, '__consumer.errors.topic'));
 }
 
-function serdeOf(caller: string, part: Part, given: unknown): Serde<unknown> {
+function serdeOf(caller: string, part: Part, given: unknown, allowInput: boolean | undefined): Serde<unknown> {
   if (!isStandardSchema(given)) {
     checkSerde(caller, part, given);
     return given;
   }
   const { serializer, deserializer } = json();
-  return { serializer: standardSerializer(given, serializer, part), deserializer: standardDeserializer(given, deserializer, part) };
+  const warn = (message: string): void => emitWarning(`${caller}: ${message}`);
+  return {
+    serializer: standardSerializer(given, serializer, part, { allowInput, warn }),
+    deserializer: standardDeserializer(given, deserializer, part),
+  };
 }
 
 function checkSerde(caller: string, part: Part, serde: unknown): asserts serde is Serde<unknown> {

@@ -1,5 +1,5 @@
 /** A schema registry in this process, as a `fetch` for the client. It records the requests. */
-import { md5, parseSchema, schemaGuid, type SchemaReference } from '@millrace/schema';
+import { checkCompatibility, md5, parseSchema, schemaGuid, type CompatibilityLevel, type SchemaReference } from '@millrace/schema';
 import { SchemaRegistryClient, type Fetch, type FetchInit, type SchemaRegistryOptions, type SchemaToRegister } from '@millrace/serde';
 
 interface Stored extends SchemaToRegister {
@@ -14,6 +14,8 @@ export class FakeRegistry {
   readonly stored: Stored[] = [];
   readonly #keks = new Map<string, Record<string, unknown>>();
   readonly #deks: Record<string, unknown>[] = [];
+  /** Checked for schemas without references that a client registers. */
+  level: CompatibilityLevel = 'NONE';
   nowMs = 1_700_000_000_000;
   /** Responses that are returned before all others, to test failures. */
   readonly failures: { status: number; body: string }[] = [];
@@ -70,6 +72,8 @@ export class FakeRegistry {
     if (root === 'dek-registry') return this.#keys(path.slice(3), query, init.method, sent);
     if (root !== 'subjects' || name === undefined) return { status: 404, body: { error_code: 404, message: 'HTTP 404 Not Found' } };
     const versions = this.stored.filter(({ subject }) => subject === name);
+    if (part === 'versions' && init.method === 'POST' && !this.#accepts(versions, sent as unknown as SchemaToRegister))
+      return { status: 409, body: { error_code: 409, message: 'Schema being registered is incompatible with an earlier schema' } };
     if (part === 'versions' && init.method === 'POST')
       return { status: 200, body: this.register(name, sent as unknown as SchemaToRegister) };
     if (part === 'versions')
@@ -92,6 +96,13 @@ export class FakeRegistry {
       versions.length === 0 ? 40401 : 40403,
       versions.length === 0 ? `Subject '${name}' not found.` : 'Schema not found',
     );
+  }
+
+  #accepts(versions: readonly Stored[], sent: SchemaToRegister): boolean {
+    if (this.level === 'NONE' || versions.some(({ guid }) => guid === this.#content(sent).guid)) return true;
+    const parsed = ({ schemaType = 'AVRO', schema }: SchemaToRegister) => parseSchema(schemaType, { schema });
+    const earlier = versions.map((one) => ({ schema: parsed(one), version: one.version }));
+    return checkCompatibility(parsed(sent), earlier.slice(-1), this.level).isCompatible;
   }
 
   #keys(path: string[], query: URLSearchParams, method: string, sent: Record<string, unknown>): { status: number; body: unknown } {

@@ -7,7 +7,7 @@ import { messageOf, ValueError } from '../serde-error.js';
 import { asBuffer } from '../wire/as-buffer.js';
 import { AvroInput, AvroOutput } from './avro-bytes.js';
 import { avroFromCel, avroToCel } from './avro-cel.js';
-import { avroLossCheck } from './avro-loss.js';
+import { avroFieldsOf, avroLossCheck } from './avro-loss.js';
 import { avroTypeOptions, type AvroTypeOptions, type AvroValueOptions } from './avro-options.js';
 import { mapAvroFields } from './map-avro-fields.js';
 import { avroReader } from './read-avro.js';
@@ -23,8 +23,9 @@ export function avroFormat(options: AvroValueOptions): SchemaFormat<unknown> {
   return {
     schemaType: 'AVRO',
     compile: (schema: AvroSchema) => new AvroCodec(schema, typeOptions),
-    lossCheck: (registered: AvroSchema, own: AvroSchema | undefined, tolerate) =>
-      own && avroLossCheck(registered.type, own.type, typeOptions, tolerate),
+    lossCheck: (registered: AvroSchema, own: AvroSchema | undefined, policy) =>
+      own && avroLossCheck(registered.type, own.type, typeOptions, policy),
+    fieldsOf: (schema: AvroSchema) => avroFieldsOf(schema.type),
   };
 }
 

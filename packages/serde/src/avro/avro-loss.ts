@@ -1,7 +1,7 @@
 /** Finds what a value of the application's schema would lose if it were written with another version. */
 import { logicalTypeOf, type AvroField, type AvroRecord, type AvroTypeNode } from '@millrace/schema';
+import type { LossPolicy } from '../codec.js';
 import { ValueError } from '../serde-error.js';
-import type { Warn } from '../warnings.js';
 import { AvroOutput } from './avro-bytes.js';
 import { defaultBytes } from './avro-default.js';
 import type { AvroTypeOptions } from './avro-options.js';
@@ -17,21 +17,41 @@ export function avroLossCheck(
   registered: AvroTypeNode,
   own: AvroTypeNode,
   options: AvroTypeOptions,
-  tolerate?: Warn,
+  policy: LossPolicy,
 ): ValueCheck | undefined {
-  const compiler = new LossCompiler(options, tolerate);
+  const compiler = new LossCompiler(options, policy);
   const check = compiler.check(registered, own);
   return compiler.canLose ? check : undefined;
+}
+
+export function avroFieldsOf(root: AvroTypeNode): ReadonlySet<string> {
+  const types = new Set([root]);
+  const fields = new Set<string>();
+  for (const type of types) {
+    if (type.kind === 'array') types.add(type.items);
+    if (type.kind === 'map') types.add(type.values);
+    if (type.kind === 'union') for (const branch of type.branches) types.add(branch);
+    if (type.kind !== 'record') continue;
+    for (const field of type.fields) {
+      fields.add(fieldKey(type, field));
+      types.add(field.type);
+    }
+  }
+  return fields;
+}
+
+function fieldKey(record: AvroRecord, field: AvroField): string {
+  return `${record.name.full} ${field.name}`;
 }
 
 class LossCompiler {
   canLose = false;
   readonly #options: AvroTypeOptions;
   readonly #records = new Map<string, ValueCheck>();
-  readonly #tolerate: Warn | undefined;
+  readonly #policy: LossPolicy;
 
-  constructor(options: AvroTypeOptions, tolerate: Warn | undefined) {
-    this.#tolerate = tolerate;
+  constructor(options: AvroTypeOptions, policy: LossPolicy) {
+    this.#policy = policy;
     this.#options = options;
   }
 
@@ -62,13 +82,15 @@ class LossCompiler {
 
   /** An application may intend to write fewer fields or digits, but never a number in the wrong unit. */
   #tolerableLoss(what: string, isLost: (value: unknown) => boolean): ValueCheck {
-    const tolerate = this.#tolerate;
-    if (tolerate === undefined) return this.#loss(`would be ${what}`, isLost);
+    return this.#policy.isStrict ? this.#loss(`would be ${what}`, isLost) : this.#warning(what, isLost);
+  }
+
+  #warning(what: string, isLost: (value: unknown) => boolean): ValueCheck {
     this.canLose = true;
     let isReported = false;
     return (value) => {
       if (isReported || !isLost(value)) return;
-      tolerate(`a value is ${what}`);
+      this.#policy.warn(`a value is ${what}`);
       isReported = true;
     };
   }
@@ -94,17 +116,17 @@ class LossCompiler {
     const types = new Map(registered.fields.map(({ name, type }) => [name, type]));
     for (const field of own.fields) {
       const type = types.get(field.name);
-      const ofField = type === undefined ? this.#dropped(field, registered) : this.check(type, field.type);
+      const ofField = type === undefined ? this.#dropped(field, registered, own) : this.check(type, field.type);
       if (ofField !== undefined) fields.push([field.name, ofField]);
     }
     return check;
   }
 
-  /** A field that has its default may be left out, because a reader with the application's schema restores it. */
-  #dropped(field: AvroField, registered: AvroRecord): ValueCheck {
+  /** A field that has its default may be left out, because a reader with the application's schema restores it. So may a null without a default. */
+  #dropped(field: AvroField, registered: AvroRecord, own: AvroRecord): ValueCheck {
     const [expected, write, output] = [defaultBytes(field), avroWriter(field.type, this.#options), new AvroOutput(64)];
     const isDefault = (value: unknown): boolean => {
-      if (expected === undefined) return false;
+      if (expected === undefined) return value === null;
       output.start(0);
       try {
         write(output, value);
@@ -114,6 +136,8 @@ class LossCompiler {
       return output.finish(0).equals(expected);
     };
     const what = `dropped, because record ${registered.name.full} has no field ${field.name}`;
-    return this.#tolerableLoss(what, (value) => !isDefault(value));
+    const isLost = (value: unknown): boolean => !isDefault(value);
+    const isRemoved = [registered, own].some((record) => this.#policy.earlierFields.has(fieldKey(record, field)));
+    return isRemoved ? this.#warning(`${what} any more`, isLost) : this.#tolerableLoss(what, isLost);
   }
 }

@@ -43,7 +43,7 @@ export function avscSerializer(type: AvscType, options: SerializerOptions & Sche
       decode: (bytes) => codec.decode(bytes, 0),
     },
   });
-  const encode = avscEncoder(type);
+  const encode = avscEncoder(type, warnOf(options));
   // Confluent's serializers write a top-level `bytes` without its length.
   const toPayload = schema.type.kind === 'bytes' ? (value: unknown) => withoutLength(encode(value)) : encode;
   const plain = plainCodec(type, schema);

@@ -1,6 +1,7 @@
 /** The schema and the values of a `Type` of avsc. The application may have another copy of avsc, so `instanceof` is never used. */
 import { hasMembers, isWellFormed } from '@millrace/serialization/internal';
 import { fitsFloat, illFormedString, messageOf, mismatch, shown, ValueError } from '../serde-error.js';
+import type { Warn } from '../warnings.js';
 import { checkAt, eachMember, type ValueCheck } from './value-checks.js';
 
 /** The methods of avsc's `Type` that the serializers call. */
@@ -17,7 +18,7 @@ interface TypeNode extends AvscType {
   readonly name?: string;
   readonly branchName?: string;
   readonly default?: string;
-  readonly fields?: readonly { readonly name: string; readonly type: TypeNode }[];
+  readonly fields?: readonly { readonly name: string; readonly type: TypeNode; defaultValue(): unknown }[];
   readonly types?: readonly TypeNode[];
   readonly itemsType?: TypeNode;
   readonly valuesType?: TypeNode;
@@ -58,8 +59,8 @@ export function schemaTextOf(root: AvscType): string {
 }
 
 /** The returned function throws a ValueError with the place of a value that avsc rejects, or would change without an error. */
-export function avscEncoder(type: AvscType): (value: unknown) => Uint8Array {
-  const check = exactnessCheck(type, new Map());
+export function avscEncoder(type: AvscType, warn: Warn): (value: unknown) => Uint8Array {
+  const check = exactnessCheck(type, { records: new Map(), warn });
   return (value) => {
     let bytes: Uint8Array;
     try {
@@ -85,17 +86,22 @@ function placed(type: AvscType, value: unknown): ValueError | undefined {
   return undefined;
 }
 
+interface CheckContext {
+  readonly records: Map<TypeNode, ValueCheck>;
+  readonly warn: Warn;
+}
+
 /** Each check ignores values of other kinds, so that a union without wrappers can run the checks of all its branches. */
-function exactnessCheck(type: TypeNode, records: Map<TypeNode, ValueCheck>): ValueCheck | undefined {
+function exactnessCheck(type: TypeNode, context: CheckContext): ValueCheck | undefined {
   const { typeName, fields, types, itemsType, valuesType } = type;
   if (typeName.startsWith('logical:')) return undefined;
-  if (fields !== undefined) return records.get(type) ?? recordCheck(type, records);
-  if (types !== undefined) return unionCheck(type, records);
+  if (fields !== undefined) return context.records.get(type) ?? recordCheck(type, context);
+  if (types !== undefined) return unionCheck(type, context);
   if (itemsType !== undefined) {
-    const check = eachMember(exactnessCheck(itemsType, records));
+    const check = eachMember(exactnessCheck(itemsType, context));
     return check && ((value) => Array.isArray(value) && check(value));
   }
-  if (valuesType !== undefined) return mapCheck(eachMember(exactnessCheck(valuesType, records)));
+  if (valuesType !== undefined) return mapCheck(eachMember(exactnessCheck(valuesType, context)));
   return scalarChecks[typeName];
 }
 
@@ -127,24 +133,45 @@ function mapCheck(checkValues: ValueCheck | undefined): ValueCheck {
   };
 }
 
-function recordCheck(type: TypeNode, records: Map<TypeNode, ValueCheck>): ValueCheck {
+function recordCheck(type: TypeNode, context: CheckContext): ValueCheck {
   const checks: [string, ValueCheck][] = [];
+  const checkSpelling = spellingCheck(type, context.warn);
   const check: ValueCheck = (value) => {
     if (!isObject(value)) return;
     // If all fields have defaults, avsc would write those.
     if (value instanceof Map || value instanceof Promise) throw mismatch(`record ${type.name}`, value);
     for (const [name, ofField] of checks) checkAt(name, ofField, value[name]);
+    checkSpelling?.(value);
   };
-  records.set(type, check);
+  context.records.set(type, check);
   for (const field of type.fields ?? []) {
-    const ofField = exactnessCheck(field.type, records);
+    const ofField = exactnessCheck(field.type, context);
     if (ofField !== undefined) checks.push([field.name, ofField]);
   }
   return check;
 }
 
-function unionCheck({ typeName, types = [] }: TypeNode, records: Map<TypeNode, ValueCheck>): ValueCheck {
-  const branches = types.map((type) => ({ name: type.branchName ?? '', check: exactnessCheck(type, records) }));
+/** avsc gives a misspelled field its default. An application may also mean that, so this warns where a plain schema rejects. */
+function spellingCheck(
+  { name: record, fields = [] }: TypeNode,
+  warn: Warn,
+): ((value: Readonly<Record<string, unknown>>) => void) | undefined {
+  const names = new Set(fields.map(({ name }) => name));
+  const optional = fields.filter((field) => field.defaultValue() !== undefined).map(({ name }) => name);
+  if (optional.length === 0) return undefined;
+  let hasWarned = false;
+  return (value) => {
+    if (hasWarned) return;
+    const missing = optional.find((name) => value[name] === undefined);
+    const unknown = missing === undefined ? undefined : Object.keys(value).find((name) => !names.has(name));
+    if (unknown === undefined) return;
+    hasWarned = true;
+    warn(`record ${record} has no field ${unknown}, and ${missing} is missing and gets its default; check the spelling`);
+  };
+}
+
+function unionCheck({ typeName, types = [] }: TypeNode, context: CheckContext): ValueCheck {
+  const branches = types.map((type) => ({ name: type.branchName ?? '', check: exactnessCheck(type, context) }));
   if (typeName === 'union:wrapped')
     return (value) => {
       if (isObject(value)) for (const { name, check } of branches) if (check !== undefined) checkAt(name, check, value[name]);

@@ -15,21 +15,26 @@ import {
 } from '../serde-options.js';
 import { RegistrySerializer } from '../serializer.js';
 import type { JsonSchemaLiteral, JsonType } from '../types/json-type.js';
+import { checkDraft, convertedSchema, type ConvertedSchema, type JsonSchemaDraft } from './converted-schema.js';
 import { checkWritten, parsedJson, writtenJson } from './exact-numbers.js';
 import { jsonConversion, jsonFormat, type JsonValueOptions } from './json-codec.js';
-import { convertedSchema, jsonSchemaText } from './schema-text.js';
+import { jsonSchemaText } from './schema-text.js';
+import { inputCheckOf, ownConverted } from './standard-contract.js';
 import {
   isStandardSchema,
   standardDeserializer,
   standardSerializer,
+  type StandardOptions,
   type StandardOutput,
   type StandardSchema,
   type StandardSerializer,
 } from './standard-schema.js';
 
-export interface JsonSerializerOptions extends SerializerOptions, SchemaContract, JsonValueOptions {
+export interface JsonSerializerOptions extends SerializerOptions, SchemaContract, JsonValueOptions, StandardOptions {
   /** The schema of the values: a JSON Schema as an object or as text, or a Standard Schema such as one of zod. */
   schema?: JsonSchemaLiteral | string | StandardSchema;
+  /** The draft of JSON Schema that a Standard Schema is registered in. Default: 2020-12, or 7 if the library has only that. */
+  draft?: JsonSchemaDraft;
 }
 
 export interface JsonDeserializerOptions extends DeserializerOptions, JsonValueOptions {
@@ -43,7 +48,13 @@ export interface JsonDeserializerOptions extends DeserializerOptions, JsonValueO
 }
 
 const valueNames: OptionNames<JsonValueOptions> = { validate: {}, patterns: {}, inexactNumbers: {} };
-const serializerNames: OptionNames<JsonSerializerOptions> = { ...serializerOptionNames, ...valueNames, schema: {} };
+const serializerNames: OptionNames<JsonSerializerOptions> = {
+  ...serializerOptionNames,
+  ...valueNames,
+  schema: {},
+  draft: {},
+  allowInput: {},
+};
 const deserializerNames: OptionNames<JsonDeserializerOptions> = { ...deserializerOptionNames, ...valueNames, schema: {}, references: {} };
 
 export function jsonSerializer<S extends StandardSchema>(
@@ -56,6 +67,9 @@ export function jsonSerializer<T = unknown>(options: JsonSerializerOptions): Ser
 export function jsonSerializer(options: JsonSerializerOptions): Serializer<unknown> {
   checkOptionNames('jsonSerializer()', options, serializerNames, '{ registry, schema }');
   const { schema } = options;
+  for (const name of ['draft', 'allowInput'] as const)
+    if (options[name] !== undefined && !isStandardSchema(schema))
+      throw new TypeError(`${name}: it needs a Standard Schema, such as one of zod, in the option schema`);
   const serializer = isStandardSchema(schema)
     ? serializerOfStandard(schema, options)
     : new RegistrySerializer(options, jsonFormat(options, warnOf(options)), ownText('JSON', jsonSchemaText(schema), options));
@@ -63,23 +77,25 @@ export function jsonSerializer(options: JsonSerializerOptions): Serializer<unkno
 }
 
 function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOptions): Serializer<unknown> {
-  const { part = 'value', inexactNumbers = 'refuse' } = options;
+  const { part = 'value', inexactNumbers = 'refuse', draft, allowInput } = options;
+  checkDraft(draft);
   const isOwn = writesOwnSchema(options);
-  let converted: ReturnType<typeof convertedSchema> | undefined;
+  let converted: ConvertedSchema | undefined;
   try {
-    converted = convertedSchema(schema);
+    converted = convertedSchema(schema, draft);
   } catch (error) {
     // With a schema from the registry, the library only has to validate.
     if (isOwn) throw error;
   }
   // The library checks all patterns of its own schema, so none is skipped.
   const format = jsonFormat(options, isOwn ? undefined : warnOf(options));
-  const serializer = new RegistrySerializer(options, format, ownText('JSON', converted?.text, options));
+  const serializer = new RegistrySerializer(options, format, ownConverted(converted, options));
   const throughJson = (value: unknown): unknown => {
     checkWritten(value, inexactNumbers);
     return parsedJson(writtenJson(value, inexactNumbers), inexactNumbers);
   };
-  return standardSerializer(schema, serializer, part, { writesInput: converted?.writesInput, throughJson });
+  const fitsInput = converted?.describesInput === true && allowInput !== false ? inputCheckOf(converted) : undefined;
+  return standardSerializer(schema, serializer, part, { allowInput, warn: warnOf(options), throughJson, fitsInput });
 }
 
 export function jsonDeserializer<S extends StandardSchema>(

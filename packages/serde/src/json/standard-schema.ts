@@ -1,10 +1,14 @@
 /** Validates values with zod, Valibot, ArkType or any other library that implements Standard Schema. None of them is imported. */
-import { isPromise } from '@millrace/config/internal/options';
+import { isPromise, valueText } from '@millrace/config/internal/options';
 import type { Deserializer, Part, Serializer } from '@millrace/serialization';
-import { hasMembers, jsonProblem } from '@millrace/serialization/internal';
+import { jsonProblem, pathText } from '@millrace/serialization/internal';
 import { captured } from '../captured.js';
 import { andThen, mappedDeserializer, mappedSerializer } from '../mapped-serde.js';
 import { refusePromise, ValueError } from '../serde-error.js';
+import type { Warn } from '../warnings.js';
+import type { Path } from './output-differences.js';
+import { recordOf, type RecordRules } from './standard-record.js';
+import { outputOf, type StandardResult } from './standard-result.js';
 
 /** The part of Standard Schema version 1 that validates values and gives their types. */
 export interface StandardSchema<Input = unknown, Output = Input> {
@@ -14,13 +18,6 @@ export interface StandardSchema<Input = unknown, Output = Input> {
     readonly validate: (value: unknown) => StandardResult | Promise<StandardResult>;
     readonly types?: { readonly input: Input; readonly output: Output } | undefined;
   };
-}
-
-interface StandardResult {
-  readonly value?: unknown;
-  readonly issues?:
-    | readonly { readonly message: string; readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined }[]
-    | undefined;
 }
 
 export type StandardInput<S extends StandardSchema> = NonNullable<S['~standard']['types']>['input'];
@@ -41,51 +38,43 @@ export function isStandardSchema(schema: unknown): schema is StandardSchema {
   );
 }
 
-export interface StandardWriting {
-  /** The registered schema describes the input of the validation, so its output must not be written. */
-  readonly writesInput?: boolean | undefined;
-  /** Returns what a reader parses from the JSON of a value. @throws ValueError */
-  readonly throughJson?: (value: unknown) => unknown;
+export interface StandardOptions {
+  /**
+   * Whether a field may hold its input if a reader of the schema would not get its output back, as after `euros => euros * 100`. With
+   * false, such a value is rejected. Default: it may, with one warning.
+   */
+  allowInput?: boolean;
 }
 
-/**
- * Writes the output of the validation, which has the defaults and lacks unknown members. A reader validates the record again, so if
- * that would reject the output or transform it a second time, the input is written.
- */
+export interface StandardWriting extends Partial<Pick<RecordRules, 'throughJson' | 'fitsInput'>> {
+  readonly allowInput?: boolean | undefined;
+  readonly warn: Warn;
+}
+
+/** Validates values, and writes what `recordOf` chooses. */
 export function standardSerializer(
   schema: StandardSchema,
   inner: Serializer<unknown>,
   part: Part,
-  { writesInput = false, throughJson = throughPlainJson }: StandardWriting = {},
+  { allowInput, warn, fitsInput, throughJson = throughPlainJson }: StandardWriting,
 ): Serializer<unknown> {
+  if (allowInput !== undefined && typeof allowInput !== 'boolean')
+    throw new TypeError(`allowInput: expected true or false, got ${valueText(allowInput)}`);
   const standard = schema['~standard'];
-  const asInput = (input: unknown): unknown =>
-    andThen(standard.validate(throughJson(input)), (result) => {
-      outputOf(result, 'the schema would reject the JSON of the value: ');
-      return input;
-    });
-  const readsAs = (candidate: unknown, output: unknown): boolean | Promise<boolean> => {
-    try {
-      const result = andThen(standard.validate(throughJson(candidate)), (read) => !read.issues && isSame(read.value, output, true));
-      return typeof result === 'boolean' ? result : result.catch(() => false);
-    } catch {
-      return false;
-    }
+  let hasWarned = false;
+  const onInput = (path: Path): void => {
+    if (allowInput === true || hasWarned) return;
+    const cause = `a reader would not get the output of the ${standard.vendor} schema back at ${pathText(path)}`;
+    if (allowInput === false) throw new TypeError(`${cause}; transform the value before you write it, or set allowInput: true`);
+    hasWarned = true;
+    warn(`${cause}, so records hold its input. Set allowInput: true if they may, or false to reject such values`);
   };
-  const toWrite = (input: unknown, output: unknown): unknown => {
-    if (isSame(input, output, false)) return input;
-    // An output of null would delete the key.
-    return andThen(!writesInput && output !== null && readsAs(output, output), (isStable) => {
-      if (isStable) return output;
-      const shaped = shapedLike(input, output, 0);
-      return andThen(readsAs(shaped, output), (fits) => (fits ? shaped : asInput(input)));
-    });
-  };
+  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, fitsInput, onInput };
   let isAsync = false;
   const convert = (given: unknown): unknown => {
     refusePromise(given);
     const input = isAsync ? captured(given, 'json') : given;
-    const result = andThen(standard.validate(input), (validated) => toWrite(input, outputOf(validated)));
+    const result = andThen(standard.validate(input), (validated) => recordOf(input, outputOf(validated), rules));
     if (isAsync || !isPromise(result)) return result;
     // Only a call shows that a schema is asynchronous. It must not see later changes of the value, so it starts again on a copy.
     isAsync = true;
@@ -100,43 +89,8 @@ export function standardDeserializer(schema: StandardSchema, inner: Deserializer
   return mappedDeserializer(inner, part, (value) => andThen(standard.validate(value), outputOf));
 }
 
-function outputOf({ value, issues }: StandardResult, prefix: string = ''): unknown {
-  if (!issues) return value;
-  const keys = Array.from(issues[0]?.path ?? [], (step) => (typeof step === 'object' ? step.key : step));
-  const path = keys.map((key) => (typeof key === 'number' ? key : String(key)));
-  throw new ValueError(path, prefix + (issues[0]?.message ?? 'the value is invalid'), issues);
-}
-
 function throughPlainJson(value: unknown): unknown {
   const problem = jsonProblem(value);
   if (problem !== undefined) throw new ValueError(problem.path, problem.detail);
   return JSON.parse(JSON.stringify(value));
-}
-
-/** Also ends the comparison of a value that contains itself. */
-const MAX_DEPTH = 500;
-
-/** The values of the input in the members of the output: with defaults and without unknown members, but not transformed. */
-function shapedLike(input: unknown, output: unknown, depth: number): unknown {
-  if (input === undefined) return output;
-  if (depth > MAX_DEPTH) return input;
-  if (Array.isArray(input) && Array.isArray(output)) return input.map((item, index) => shapedLike(item, output[index], depth + 1));
-  if (!hasMembers(input) || !hasMembers(output)) return input;
-  return Object.fromEntries(Object.entries(output).map(([name, member]) => [name, shapedLike(input[name], member, depth + 1)]));
-}
-
-/** Without `allowsInstances`, both must be plain JSON data, which a reader gets back unchanged. */
-function isSame(one: unknown, other: unknown, allowsInstances: boolean, depth: number = 0): boolean {
-  if (typeof one !== 'object' || one === null || typeof other !== 'object' || other === null)
-    return one === other && (allowsInstances || typeof one !== 'bigint');
-  const prototype: unknown = Object.getPrototypeOf(one);
-  if (depth > MAX_DEPTH || Array.isArray(one) !== Array.isArray(other)) return false;
-  if (prototype !== Object.prototype && !Array.isArray(one)) {
-    if (!allowsInstances) return false;
-    if ('toJSON' in one) return JSON.stringify(one) === JSON.stringify(other);
-    // The content of a Map or of private fields cannot be compared.
-    if (!hasMembers(one)) return false;
-  }
-  const isShared = (name: string): boolean => isSame(Reflect.get(one, name), Reflect.get(other, name), allowsInstances, depth + 1);
-  return Object.keys(one).every(isShared) && Object.keys(other).every((name) => Object.hasOwn(one, name) || isShared(name));
 }

@@ -1,13 +1,13 @@
 /** Checks the options of the registry client and fills in defaults. */
 import { checkOptionNames, valueText, type OptionNames } from '@millrace/config/internal/options';
-import { nodeClock, nodeRandom, nodeTimers, type Clock, type Random, type Timers } from '@millrace/platform';
+import { httpClient, nodeClock, nodeRandom, nodeTimers, type Clock, type HttpTls, type Random, type Timers } from '@millrace/platform';
 
 export type RegistryAuth =
   | { readonly username: string; readonly password: string }
   /** A bearer token, or a function that returns the current one before each request. */
   | { readonly token: string | (() => string | Promise<string>) };
 
-/** The part of `fetch` that the client uses. Pass your own for proxies, client certificates or tests. */
+/** The part of `fetch` that the client uses. Pass your own for tests, for example. */
 export type Fetch = (url: string, init: FetchInit) => Promise<FetchResponse>;
 
 export interface FetchInit {
@@ -29,6 +29,10 @@ export interface SchemaRegistryOptions {
   auth?: RegistryAuth;
   /** Sent with every request. */
   headers?: Readonly<Record<string, string>>;
+  /** A private CA, and a client certificate, as PEM: `{ ca, cert, key }`. */
+  tls?: HttpTls;
+  /** Such as `http://proxy:3128`. Default: `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, if `NODE_USE_ENV_PROXY` is 1. */
+  proxy?: string;
   requestTimeoutMs?: number;
   /** How often all URLs are tried again after 408, 429, 5xx or a failed connection. Default: 3. */
   maxRetries?: number;
@@ -65,6 +69,8 @@ const optionNames: OptionNames<SchemaRegistryOptions> = {
   urls: { kafka: 'schema.registry.url' },
   auth: {},
   headers: {},
+  tls: {},
+  proxy: {},
   requestTimeoutMs: {},
   maxRetries: {},
   retryWaitMs: {},
@@ -77,6 +83,21 @@ const optionNames: OptionNames<SchemaRegistryOptions> = {
   random: {},
 };
 
+/** About the longest string of Node.js. One response may have all schemas of a registry. */
+const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
+
+const tlsNames: OptionNames<HttpTls> = {
+  ca: {},
+  cert: {},
+  key: {},
+  pfx: {},
+  passphrase: {},
+  minVersion: {},
+  maxVersion: {},
+  ciphers: {},
+  verifiesHostName: {},
+};
+
 /** @throws TypeError naming the option that is wrong */
 export function registrySettings(options: SchemaRegistryOptions): RegistrySettings {
   checkOptionNames('new SchemaRegistryClient()', options, optionNames, "{ urls: 'http://localhost:8081' }");
@@ -85,6 +106,8 @@ export function registrySettings(options: SchemaRegistryOptions): RegistrySettin
     throw new TypeError(`urls: expected a URL such as http://localhost:8081, or a list of them, got ${valueText(given)}`);
   const parsed = given.map((url) => registryUrl(url.trim()));
   if (parsed.length === 0) throw new TypeError('urls: expected at least one URL of a schema registry');
+  if (options.tls !== undefined && parsed.every(({ base }) => base.startsWith('http:')))
+    throw new TypeError(`tls: it needs a URL with https, got ${parsed[0]!.base}`);
   const auth = options.auth ?? parsed.find((url) => url.auth !== undefined)?.auth;
   return {
     urls: parsed.map((url) => url.base),
@@ -96,11 +119,22 @@ export function registrySettings(options: SchemaRegistryOptions): RegistrySettin
     retryMaxWaitMs: atLeast('retryMaxWaitMs', options.retryMaxWaitMs ?? 20_000, 0),
     cacheSize: atLeast('cacheSize', options.cacheSize ?? 1_000, 1),
     latestTtlMs: options.latestTtlMs === undefined ? undefined : atLeast('latestTtlMs', options.latestTtlMs, 0),
-    fetch: options.fetch ?? ((url, init) => globalThis.fetch(url, init)),
+    fetch: fetchOf(options),
     clock: options.clock ?? nodeClock(),
     timers: options.timers ?? nodeTimers(),
     random: options.random ?? nodeRandom(),
   };
+}
+
+function fetchOf({ fetch, tls, proxy }: SchemaRegistryOptions): Fetch {
+  if (fetch !== undefined && (tls !== undefined || proxy !== undefined))
+    throw new TypeError(`${tls === undefined ? 'proxy' : 'tls'}: it cannot be used with your own fetch, which makes the connections`);
+  if (fetch !== undefined) return fetch;
+  if (tls !== undefined) checkOptionNames('new SchemaRegistryClient(): tls', tls, tlsNames, '{ ca, cert, key }');
+  if (tls !== undefined && (tls.cert === undefined) !== (tls.key === undefined))
+    throw new TypeError('tls: a client certificate needs both cert and key');
+  // Each request has a signal for requestTimeoutMs.
+  return httpClient({ tls, proxy, timeoutMs: Infinity, maxResponseBytes: MAX_RESPONSE_BYTES }).fetch;
 }
 
 function registryUrl(text: string): { base: string; auth: RegistryAuth | undefined } {

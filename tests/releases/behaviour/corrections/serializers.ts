@@ -1,4 +1,4 @@
-/** The deliberate differences between today's serializers and those of earlier releases, and the known bugs. */
+/** The deliberate differences between today's serializers and those of earlier releases. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Correction } from '../comparison.js';
 import { defaultOf, type Field, type SerializerProgram, type SerializerResult } from '../serializer-programs.js';
@@ -19,15 +19,15 @@ function rejectingLostFields({ versions, writer, values }: SerializerProgram, ea
 
 export const corrections: Correction<SerializerProgram, SerializerResult>[] = [
   {
+    why: 'An Avro serializer rejected a field that a later version has removed.',
+    releases: ['0.4'],
+    covers: ({ format, writer }) => format === 'avro' && writer.version === 0 && writer.choice.startsWith('use'),
+    expected: (program, _earlier, run) => run('0.3', program),
+  },
+  {
     why: "An Avro field was dropped silently if the serializer's schema is newer than the version that it writes.",
     releases: ['0.3'],
     covers: ({ format, writer }) => format === 'avro' && writer.version === 1 && writer.choice === 'useSchemaId',
-    expected: rejectingLostFields,
-  },
-  {
-    why: 'Known bug: an Avro serializer rejects a field that a later version has removed.',
-    releases: ['0.3'],
-    covers: ({ format, writer }) => format === 'avro' && writer.version === 0 && writer.choice.startsWith('use'),
     expected: rejectingLostFields,
   },
   {

@@ -1,0 +1,88 @@
+/** Converts a Standard Schema to the JSON Schema that is registered for it. */
+import { valueText } from '@millrace/config/internal/options';
+import { hasMembers } from '@millrace/serialization/internal';
+import { messageOf } from '../serde-error.js';
+import { LibraryHooks } from './library-hooks.js';
+import { CONVERTERS } from './schema-text.js';
+import { stableSchema, type IsOwnPattern } from './stable-schema.js';
+import type { StandardSchema } from './standard-schema.js';
+
+export type JsonSchemaDraft = '7' | '2020-12';
+
+export interface ConvertedSchema {
+  /** Has nothing that varies between versions of the library, or between starts of the program. */
+  readonly text: string;
+  /** As the library prints it. Subjects that Millrace 0.4 registered have this form. */
+  readonly libraryText: string;
+  readonly describesInput: boolean;
+  readonly isOwnPattern: IsOwnPattern;
+}
+
+type Side = 'input' | 'output';
+type Converter = Readonly<Record<Side, (options: { readonly target: string; readonly libraryOptions?: object }) => unknown>>;
+
+const targets: Readonly<Record<JsonSchemaDraft, string>> = { '2020-12': 'draft-2020-12', '7': 'draft-07' };
+
+export function checkDraft(draft: unknown): void {
+  if (draft !== undefined && draft !== '7' && draft !== '2020-12')
+    throw new TypeError(`draft: expected '7' or '2020-12', got ${valueText(draft)}`);
+}
+
+/**
+ * Converts by Standard JSON Schema. The output side is preferred, because zod closes its objects there, and a registry allows new
+ * properties only in closed objects. If the schema transforms values into other types, the input side is used.
+ *
+ * @throws TypeError if the library cannot convert the schema
+ */
+export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft): ConvertedSchema {
+  const { vendor, jsonSchema } = schema['~standard'] as { readonly vendor: string; readonly jsonSchema?: Converter };
+  if (typeof jsonSchema?.input !== 'function')
+    throw new TypeError(
+      `schema: this ${vendor} schema offers no JSON Schema to register; use a converter, ${CONVERTERS}, or set useLatestVersion`,
+    );
+  const tried = draft === undefined ? [targets['2020-12'], targets['7']] : [targets[draft]];
+  const convert = (libraryOptions?: object): { json: unknown; describesInput: boolean } => {
+    const input = sideOf(jsonSchema, 'input', tried, libraryOptions);
+    if (input instanceof Error)
+      throw new TypeError(`schema: ${vendor} cannot convert it to JSON Schema: ${input.message}`, { cause: input });
+    const output = sideOf(jsonSchema, 'output', tried, libraryOptions);
+    const describesInput = output instanceof Error || typesOf(input) !== typesOf(output);
+    return { json: JSON.parse(JSON.stringify(describesInput ? input : withDefaultsOf(input, output))), describesInput };
+  };
+  const { json, describesInput } = convert();
+  const hooks = new LibraryHooks(vendor);
+  // A default that a function computes shows itself by a second conversion.
+  const stable = stableSchema(convert(hooks.options).json, convert(hooks.options).json, hooks.isOwnPattern);
+  return { text: JSON.stringify(stable), libraryText: JSON.stringify(json), describesInput, isOwnPattern: hooks.isOwnPattern };
+}
+
+/** ArkType names defaults only on the input side. Without them, a registry rejects a new property that the output requires. */
+function withDefaultsOf(input: unknown, output: unknown): unknown {
+  if (Array.isArray(input) && Array.isArray(output)) return output.map((item, index) => withDefaultsOf(input[index], item));
+  if (!hasMembers(input) || !hasMembers(output)) return output;
+  const members = Object.fromEntries(Object.entries(output).map(([name, member]) => [name, withDefaultsOf(input[name], member)]));
+  return 'default' in input && !('default' in output) ? { ...members, default: input['default'] } : members;
+}
+
+function sideOf(converter: Converter, side: Side, tried: readonly string[], libraryOptions: object | undefined): unknown {
+  let failure: Error | undefined;
+  for (const target of tried) {
+    try {
+      return converter[side]({ target, ...(libraryOptions && { libraryOptions }) });
+    } catch (cause) {
+      failure ??= new Error(messageOf(cause), { cause });
+    }
+  }
+  return failure;
+}
+
+/** A schema without the keywords in which its sides differ because of defaults and unknown members. */
+function typesOf(schema: unknown): string {
+  const isIgnored = ([keyword, value]: [string, unknown]): boolean =>
+    keyword === 'required' || keyword === 'default' || (keyword === 'additionalProperties' && value === false);
+  return JSON.stringify(schema, (name, part: unknown) => {
+    if (!hasMembers(part)) return part;
+    const members = Object.entries(part).filter((member) => name === 'properties' || !isIgnored(member));
+    return Object.fromEntries(members.toSorted(([one], [other]) => (one < other ? -1 : 1)));
+  });
+}

@@ -1,0 +1,72 @@
+/**
+ * What a JSON Schema does not show about the schema that it was converted from, above all which patterns the application wrote. It comes
+ * from the converters' hooks: `override` of zod, with the definitions that zod documents for libraries, and `overrideAction` of Valibot.
+ */
+import { patternsOf, type IsOwnPattern, type SchemaObject } from './stable-schema.js';
+
+interface ZodDefinition {
+  readonly type?: string;
+  readonly format?: string;
+  readonly pattern?: RegExp;
+  readonly local?: boolean;
+  readonly checks?: readonly ZodPart[];
+  readonly items?: readonly ZodPart[];
+  readonly rest?: ZodPart | null;
+  readonly keyType?: ZodPart;
+  readonly partial?: boolean;
+}
+
+interface ZodPart {
+  readonly _zod: { readonly def: ZodDefinition; readonly optin?: string; readonly values?: unknown };
+}
+
+/** The checks whose pattern is an argument. Both libraries have these names. */
+const checksWithArgument: ReadonlySet<unknown> = new Set(['regex', 'starts_with', 'ends_with', 'includes']);
+
+export class LibraryHooks {
+  /** The `libraryOptions` of a conversion. */
+  readonly options: object | undefined;
+  /** Valid after a conversion with `options`. */
+  readonly isOwnPattern: IsOwnPattern;
+  readonly #patterns = new Set<string>();
+
+  constructor(vendor: string) {
+    if (vendor === 'zod') this.options = { override: this.#ofZod.bind(this) };
+    if (vendor === 'valibot') this.options = { overrideAction: this.#ofValibot.bind(this) };
+    const byFormat: IsOwnPattern = (pattern, node) => node['format'] === undefined || node['pattern'] !== pattern;
+    this.isOwnPattern = this.options === undefined ? byFormat : (pattern) => this.#patterns.has(pattern);
+  }
+
+  #ofValibot({ valibotAction, jsonSchema }: { valibotAction: { readonly type: string }; jsonSchema: SchemaObject }): undefined {
+    if (checksWithArgument.has(valibotAction.type)) for (const pattern of patternsOf(jsonSchema)) this.#patterns.add(pattern);
+  }
+
+  #ofZod({ zodSchema, jsonSchema }: { zodSchema: ZodPart; jsonSchema: SchemaObject }): void {
+    const { def } = zodSchema._zod;
+    if (def.type === 'tuple') boundTuple(def, jsonSchema);
+    if (def.type === 'record') nameKeys(def, jsonSchema);
+    if (def.type !== 'string') return;
+    const checks = [def, ...(def.checks ?? []).map(({ _zod }) => _zod.def)].filter(({ format }) => format !== undefined);
+    const own = checks.filter(({ format }) => checksWithArgument.has(format));
+    const patterns = own.length === checks.length ? patternsOf(jsonSchema) : own.flatMap(({ pattern }) => pattern?.source ?? []);
+    for (const pattern of patterns) this.#patterns.add(pattern);
+    // Versions of zod differ in whether they name these as a format.
+    const last = checks.at(-1);
+    if (checksWithArgument.has(jsonSchema['format']) || last?.format === 'time' || last?.local === true) delete jsonSchema['format'];
+  }
+}
+
+/** zod prints the required keys of a record since 4.3, and numeric keys as strings since 4.5. */
+function nameKeys({ keyType, partial }: ZodDefinition, jsonSchema: SchemaObject): void {
+  const keys = jsonSchema['propertyNames'] as SchemaObject | undefined;
+  if (keys?.['type'] === 'number') jsonSchema['propertyNames'] = { type: 'string' };
+  if (keyType?._zod.values !== undefined && partial !== true && keys?.['enum'] !== undefined) jsonSchema['required'] ??= keys['enum'];
+}
+
+/** zod prints the length of a tuple since 4.5. */
+function boundTuple({ items = [], rest }: ZodDefinition, jsonSchema: SchemaObject): void {
+  const required = items.findLastIndex(({ _zod }) => _zod.optin === undefined) + 1;
+  if (!rest) jsonSchema['prefixItems' in jsonSchema ? 'items' : 'additionalItems'] ??= false;
+  if (required > 0) jsonSchema['minItems'] ??= required;
+  if (!rest) jsonSchema['maxItems'] ??= items.length;
+}

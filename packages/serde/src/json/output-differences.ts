@@ -1,0 +1,85 @@
+/** Compares outputs of a validation library, which may hold dates, sets, maps and instances of the application's classes. */
+import { hasMembers } from '@millrace/serialization/internal';
+
+export type Path = readonly (string | number)[];
+
+/** Also ends the walk through a value that contains itself. */
+export const MAX_DEPTH = 500;
+
+export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** Whether both are the same plain JSON data, which a reader gets back unchanged. */
+export function isSameJson(one: unknown, other: unknown, depth: number = 0): boolean {
+  if (typeof one !== 'object' || one === null || typeof other !== 'object' || other === null)
+    return one === other && typeof one !== 'bigint';
+  if (depth > MAX_DEPTH || Array.isArray(one) !== Array.isArray(other)) return false;
+  if (!Array.isArray(one) && !isPlainObject(one)) return false;
+  const isShared = (name: string): boolean => isSameJson(Reflect.get(one, name), Reflect.get(other, name), depth + 1);
+  return Object.keys(one).every(isShared) && Object.keys(other).every((name) => Object.hasOwn(one, name) || isShared(name));
+}
+
+/** The places at which two outputs differ. An object whose content cannot be seen, or that contains itself, differs from every other one. */
+export function differences(one: unknown, other: unknown): Path[] {
+  const found: Path[] = [];
+  return compared(one, other, [], found) ? found : [[]];
+}
+
+/** Returns false at once at the limit of depth, because a walk through all cycles of a value would not end. */
+function compared(one: unknown, other: unknown, path: (string | number)[], found: Path[]): boolean {
+  if (path.length > MAX_DEPTH) return false;
+  if (one === other || Object.is(one, other)) return true;
+  if (isCollection(one) && isCollection(other)) {
+    const inner: Path[] = [];
+    const hasEnded = compared([...one], [...other], path, inner);
+    if (inner.length > 0) found.push([...path]);
+    return hasEnded;
+  }
+  const steps = sharedSteps(one, other);
+  if (steps === undefined && !hasSameJson(one, other)) found.push([...path]);
+  for (const step of steps ?? []) {
+    path.push(step);
+    const hasEnded = compared(Reflect.get(one as object, step), Reflect.get(other as object, step), path, found);
+    path.pop();
+    if (!hasEnded) return false;
+  }
+  return true;
+}
+
+/** Undefined if the two cannot be compared member by member. */
+function sharedSteps(one: unknown, other: unknown): Iterable<string | number> | undefined {
+  if (Array.isArray(one) && Array.isArray(other)) return one.length === other.length ? one.keys() : undefined;
+  if (!hasMembers(one) || !hasMembers(other) || hasToJson(one) || hasToJson(other)) return undefined;
+  return new Set([...Object.keys(one), ...Object.keys(other)]);
+}
+
+function hasSameJson(one: unknown, other: unknown): boolean {
+  return hasToJson(one) && hasToJson(other) && JSON.stringify(one) === JSON.stringify(other);
+}
+
+export function hasToJson(value: unknown): value is { toJSON(): unknown } {
+  return typeof value === 'object' && value !== null && typeof Reflect.get(value, 'toJSON') === 'function';
+}
+
+function isCollection(value: unknown): value is Iterable<unknown> {
+  return value instanceof Set || value instanceof Map || value instanceof Uint8Array;
+}
+
+/** The value and all that can be seen in it, except inside of the `closed` objects. */
+export function partsOf(value: unknown, closed?: WeakSet<object>): Set<unknown> {
+  const parts = new Set([value]);
+  for (const part of parts) {
+    if (typeof part !== 'object' || part === null || part instanceof Uint8Array || closed?.has(part)) continue;
+    for (const inner of isCollection(part) ? part : Object.values(part)) parts.add(inner);
+  }
+  return parts;
+}
+
+/** An instance of a class may keep data in private fields, where no comparison sees it. */
+export function mayHideData(part: unknown): boolean {
+  if (typeof part !== 'object' || part === null) return typeof part === 'function';
+  return !(Array.isArray(part) || isPlainObject(part) || isCollection(part) || part instanceof Date || part instanceof URL);
+}

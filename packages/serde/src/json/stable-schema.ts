@@ -1,0 +1,159 @@
+/** Removes from a converted JSON Schema what varies between versions of the library, or between starts of a program. */
+import { hasMembers } from '@millrace/serialization/internal';
+
+export type SchemaObject = Record<string, unknown>;
+/** Whether the application wrote a pattern. The others are the library's spelling of a format, such as that of an e-mail address. */
+export type IsOwnPattern = (pattern: string, node: SchemaObject) => boolean;
+
+const holdsSchemas: ReadonlySet<string> = new Set(
+  `items prefixItems additionalItems unevaluatedItems contains additionalProperties unevaluatedProperties propertyNames
+  allOf anyOf oneOf not if then else`.split(/\s+/),
+);
+const namesSchemas: ReadonlySet<string> = new Set(['properties', 'patternProperties', 'dependentSchemas', '$defs', 'definitions']);
+
+/** `twin` is a second conversion of the same schema. A schema that has nothing to remove keeps its text. */
+export function stableSchema(schema: unknown, twin: unknown, isOwnPattern: IsOwnPattern): unknown {
+  const varies = (node: SchemaObject, other: unknown): boolean =>
+    JSON.stringify(node['default']) !== JSON.stringify(memberOf(other, 'default')) || hasTimeOrId(node['default']);
+  const withoutVarying = withoutDefaults(schema, twin, varies);
+  return mapped(withoutVarying, undefined, (node) => inOneSpelling(withPatterns(node, isOwnPattern)));
+}
+
+/**
+ * A string that is equal for all conversions of one schema, whatever the version of the library and the values of the defaults. A
+ * property with a default counts as optional.
+ */
+export function looseKey(schema: unknown, isOwnPattern: IsOwnPattern): string {
+  const loose = mapped(
+    withoutDefaults(schema, undefined, () => true),
+    undefined,
+    (node) => {
+      const copy = inOneSpelling(withPatterns(node, isOwnPattern, '*'));
+      if (isTuple(copy))
+        for (const name of ['items', 'additionalItems', 'minItems', 'maxItems']) if (typeof copy[name] !== 'object') delete copy[name];
+      // Where there is a pattern, versions of zod differ in whether they also name a format.
+      if (/^(?:starts_with|ends_with|includes|time)$/.test(String(copy['format']))) delete copy['format'];
+      if (copy['format'] === 'date-time' && 'pattern' in copy) delete copy['format'];
+      // They also differ in what they say about the keys of a record.
+      const keys = copy['propertyNames'];
+      if (hasMembers(keys) && !('properties' in copy)) delete copy['required'];
+      if (hasMembers(keys) && (keys['type'] === 'number' || keys['pattern'] === '*')) copy['propertyNames'] = { type: 'string' };
+      if (Array.isArray(copy['required'])) copy['required'] = (copy['required'] as string[]).toSorted();
+      return copy;
+    },
+  );
+  const sorted = (_name: string, part: unknown): unknown =>
+    hasMembers(part) ? Object.fromEntries(Object.entries(part).toSorted(([one], [other]) => (one < other ? -1 : 1))) : part;
+  return JSON.stringify(loose, sorted);
+}
+
+export function withoutLibraryPatterns(schema: unknown, isOwnPattern: IsOwnPattern): unknown {
+  return mapped(schema, undefined, (node) => inOneSpelling(withPatterns(node, isOwnPattern)));
+}
+
+/** zod and ArkType put further patterns of a string into `allOf`. */
+export function patternsOf(node: SchemaObject): string[] {
+  return [node, ...listOf(node['allOf']).filter(isBarePattern)]
+    .map((part) => memberOf(part, 'pattern'))
+    .filter((one) => typeof one === 'string');
+}
+
+/** Calls `change` for each schema object, inner ones first, with the part of `twin` at the same place. */
+function mapped(schema: unknown, twin: unknown, change: (node: SchemaObject, twin: unknown) => SchemaObject): unknown {
+  if (Array.isArray(schema)) return schema.map((item, index) => mapped(item, listOf(twin)[index], change));
+  if (!hasMembers(schema)) return schema;
+  const members = Object.entries(schema).map(([keyword, member]): [string, unknown] => {
+    const other = memberOf(twin, keyword);
+    // The patterns of a string belong to the string's own object.
+    if (keyword === 'allOf' && schema['type'] === 'string' && listOf(member).every(isBarePattern)) return [keyword, member];
+    if (holdsSchemas.has(keyword)) return [keyword, mapped(member, other, change)];
+    if (!namesSchemas.has(keyword) || !hasMembers(member)) return [keyword, member];
+    return [keyword, Object.fromEntries(Object.entries(member).map(([name, one]) => [name, mapped(one, memberOf(other, name), change)]))];
+  });
+  return change(Object.fromEntries(members), twin);
+}
+
+/** A property that loses its default becomes optional, because a registry accepts a new required property only with a default. */
+function withoutDefaults(schema: unknown, twin: unknown, isRemoved: (node: SchemaObject, twin: unknown) => boolean): unknown {
+  const stripped = new Set<unknown>();
+  return mapped(schema, twin, (node, other) => {
+    const required = listOf(node['required']);
+    const remaining = required.filter((name) => !stripped.has(memberOf(node['properties'], String(name))));
+    if (remaining.length < required.length) node['required'] = remaining;
+    if (remaining.length === 0 && required.length > 0) delete node['required'];
+    if (!('default' in node) || !isRemoved(node, other)) return node;
+    delete node['default'];
+    stripped.add(node);
+    return node;
+  });
+}
+
+/**
+ * Two conversions get the same value from a clock, and from an expression that ran when the module was loaded. So dates, times since 1970
+ * and UUIDs are never registered as defaults. Records lose nothing by that, because the library fills in the default.
+ */
+function hasTimeOrId(value: unknown): boolean {
+  if (typeof value === 'string') return /\d{4}-\d\d-\d\d|[\da-f]{8}(?:-[\da-f]{4}){3}-/i.test(value);
+  if (typeof value === 'number') return [value, value / 1000].some((seconds) => seconds >= 1.5e9 && seconds < 2 ** 31 - 1);
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasTimeOrId);
+}
+
+/** Drops the library's patterns, or puts `standIn` in their place. */
+function withPatterns(node: SchemaObject, isOwnPattern: IsOwnPattern, standIn?: string): SchemaObject {
+  const replaced = (part: SchemaObject): SchemaObject => {
+    const { pattern, ...rest } = part;
+    if (typeof pattern !== 'string' || isOwnPattern(pattern, node)) return part;
+    return standIn === undefined ? rest : { ...part, pattern: standIn };
+  };
+  const copy = { ...replaced(node) };
+  const parts = listOf(node['allOf']);
+  if (node['type'] !== 'string' || parts.length === 0 || !parts.every(isBarePattern)) return copy;
+  copy['allOf'] = parts.map(replaced).filter((part) => 'pattern' in part);
+  if (listOf(copy['allOf']).length === 0) delete copy['allOf'];
+  return copy;
+}
+
+/** zod prints a union of bare types as a list of types, and an intersection of objects as one object, since 4.5. */
+function inOneSpelling(node: SchemaObject): SchemaObject {
+  const options = listOf(node['anyOf']);
+  if (!('type' in node) && options.length > 0 && options.every((option) => hasOnly(option, ['type']) && 'type' in option)) {
+    const { anyOf: _anyOf, ...rest } = node;
+    return { ...rest, type: [...new Set(options.flatMap((option) => memberOf(option, 'type')))] };
+  }
+  const parts = listOf(node['allOf']);
+  const isObject = (part: unknown): boolean =>
+    hasOnly(part, ['type', 'properties', 'required', 'additionalProperties']) && part['type'] === 'object' && !part['additionalProperties'];
+  if ('type' in node || parts.length < 2 || !parts.every(isObject)) return node;
+  const properties = parts.flatMap((part) => Object.entries(memberOf(part, 'properties') ?? {}));
+  if (new Set(properties.map(([name]) => name)).size < properties.length) return node;
+  const required = parts.flatMap((part) => listOf(memberOf(part, 'required')));
+  const isClosed = parts.every((part) => memberOf(part, 'additionalProperties') === false);
+  const { allOf: _allOf, ...rest } = node;
+  return {
+    ...rest,
+    type: 'object',
+    properties: Object.fromEntries(properties),
+    ...(required.length > 0 && { required }),
+    ...(isClosed && { additionalProperties: false }),
+  };
+}
+
+function isTuple(node: SchemaObject): boolean {
+  return 'prefixItems' in node || Array.isArray(node['items']);
+}
+
+function isBarePattern(part: unknown): part is SchemaObject {
+  return hasOnly(part, ['type', 'pattern']) && 'pattern' in part;
+}
+
+function hasOnly(part: unknown, names: readonly string[]): part is SchemaObject {
+  return hasMembers(part) && Object.keys(part).every((name) => names.includes(name));
+}
+
+function listOf(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
+}
+
+function memberOf(value: unknown, name: string): unknown {
+  return hasMembers(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+}

@@ -1,0 +1,45 @@
+/** Finds the converted form of a Standard Schema in a subject, also if another version of the library or of Millrace registered it. */
+import { checkCompatibility, jsonValueCheck, parseSchema, type AnySchema, type JsonCheck } from '@millrace/schema';
+import { ownText, type OwnSchemas } from '../own-schema.js';
+import type { SchemaContract, SerializerOptions } from '../serde-options.js';
+import type { ConvertedSchema } from './converted-schema.js';
+import { looseKey, withoutLibraryPatterns } from './stable-schema.js';
+
+export function ownConverted(converted: ConvertedSchema | undefined, options: SerializerOptions & SchemaContract): OwnSchemas<unknown> {
+  const stable = ownText('JSON', converted?.text, options);
+  if (converted === undefined) return stable;
+  const { text, libraryText, isOwnPattern } = converted;
+  const printed = ownText('JSON', libraryText === text ? undefined : libraryText, options);
+  const keyOf = (schema: string): string => looseKey(JSON.parse(schema), isOwnPattern);
+  const keys = new Set([keyOf(text), keyOf(libraryText)]);
+  const isSame = (registered: AnySchema): boolean => keys.has(keyOf(registered.canonicalString));
+  return {
+    ...stable,
+    schemaFor: async (kind, topic) => {
+      const own = (await stable.schemaFor(kind, topic))!;
+      const alternative = await printed.schemaFor(kind, topic);
+      const isReadableBy = (registered: AnySchema): boolean => {
+        if (registered.schemaType !== 'JSON') return false;
+        if (isSame(registered) || (alternative !== undefined && canRead(registered, alternative.parsed))) return true;
+        if (registered.referenced.size > 0) return false;
+        // Each value is still checked against the patterns of the registered schema.
+        const schema = JSON.stringify(withoutLibraryPatterns(JSON.parse(registered.canonicalString), isOwnPattern));
+        return canRead(parseSchema('JSON', { schema }), own.parsed);
+      };
+      return { ...own, ...(alternative && { alternative }), isReadableBy, isSameAs: async (registered) => isSame(registered) };
+    },
+  };
+}
+
+/** Whether a record is valid for the converted schema. The library has checked the patterns. */
+export function inputCheckOf({ text }: ConvertedSchema): (record: unknown) => boolean {
+  let check: JsonCheck | undefined;
+  return (record) => {
+    check ??= jsonValueCheck(parseSchema('JSON', { schema: text }), { patterns: 'linear', onSkippedPattern: () => {} });
+    return check(record) === undefined;
+  };
+}
+
+function canRead(reader: AnySchema, writer: AnySchema): boolean {
+  return checkCompatibility(reader, [{ schema: writer, version: 0 }], 'BACKWARD').isCompatible;
+}

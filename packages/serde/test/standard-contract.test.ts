@@ -1,0 +1,97 @@
+import { randomUUID } from 'node:crypto';
+import { toStandardJsonSchema } from '@valibot/to-json-schema';
+import { type } from 'arktype';
+import * as v from 'valibot';
+import { describe, expect, test } from 'vitest';
+import { z } from 'zod';
+import { jsonSerializer } from '@millrace/serde';
+import { FakeRegistry } from './fake-registry.js';
+
+async function registered(schema, options = {}) {
+  const fake = new FakeRegistry();
+  await jsonSerializer({ registry: fake.client(), schema, ...options }).prepare('t');
+  return JSON.parse(fake.stored[0].schema);
+}
+
+test.each([
+  [z.email(), { format: 'email' }],
+  [z.iso.time(), {}],
+  [z.string().regex(/^a/), { pattern: '^a' }],
+  [z.string().startsWith('a'), { pattern: '^a.*' }],
+  [z.email().regex(/^a/), { allOf: [{ pattern: '^a' }] }],
+  [toStandardJsonSchema(v.pipe(v.string(), v.ulid())), {}],
+  [toStandardJsonSchema(v.pipe(v.string(), v.email(), v.regex(/^a/))), { format: 'email', pattern: '^a' }],
+  [type('string.email').and(/^a/), { format: 'email', allOf: [{ pattern: '^a' }] }],
+  [type(/^a/), { pattern: '^a' }],
+])('registers only the patterns that the application wrote (%#)', async (schema, expected) => {
+  expect(await registered(schema)).toEqual({ $schema: expect.any(String), type: 'string', ...expected });
+});
+
+test.each([
+  [z.object({ a: z.number().default(Math.random) })],
+  [z.object({ a: z.number().default(Date.UTC(2026, 0)) })],
+  [z.object({ a: z.string().default(() => '2026-08-22') })],
+  [z.object({ a: z.string().default(randomUUID()) })],
+  [toStandardJsonSchema(v.object({ a: v.optional(v.number(), Math.random) }))],
+  [type({ a: ['number', '=', Math.random] })],
+])('registers a property with a varying default as optional (%#)', async (schema) => {
+  const { properties, required = [] } = await registered(schema);
+  expect([properties.a, required]).toEqual([{ type: expect.any(String) }, []]);
+});
+
+test('does not take properties and constants for keywords', async () => {
+  const schema = z.object({ default: z.string(), pattern: z.object({ pattern: z.string() }).default({ pattern: 'x' }) });
+  expect(await registered(schema)).toEqual(JSON.parse(JSON.stringify(z.toJSONSchema(schema))));
+});
+
+test('registers draft 7 on request', async () => {
+  expect(await registered(z.tuple([z.string()]), { draft: '7' })).toMatchObject({
+    $schema: 'http://json-schema.org/draft-07/schema#',
+    items: [{ type: 'string' }],
+    additionalItems: false,
+  });
+});
+
+describe('a subject with the text that the library prints', () => {
+  const fields = { email: z.email(), code: z.string().regex(/^a/), pair: z.tuple([z.string()]), note: z.string().nullable() };
+  const schema = z.object({ ...fields, id: z.string().default(randomUUID) });
+  const value = { email: 'ann@example.com', code: 'a', pair: ['b'], note: null };
+  const ofOlderZod = JSON.parse(JSON.stringify(z.toJSONSchema(schema)));
+  ofOlderZod.properties.email.pattern = '^.+@.+$';
+  ofOlderZod.properties.pair = { type: 'array', prefixItems: [{ type: 'string' }] };
+  ofOlderZod.properties.note = { anyOf: [{ type: 'string' }, { type: 'null' }] };
+
+  function subjectWith(text, level) {
+    const fake = new FakeRegistry();
+    fake.register('t-value', { schemaType: 'JSON', schema: JSON.stringify(text) });
+    fake.level = level;
+    return fake;
+  }
+
+  const write = async (fake, own, options = {}) =>
+    jsonSerializer({ registry: fake.client(), schema: own, ...options }).serialize('t', value);
+
+  test.each([{}, { autoRegister: false }, { useLatestVersion: true }])('gets no new version with %j', async (options) => {
+    for (const [text, own] of [
+      [z.toJSONSchema(z.object(fields)), z.object(fields)],
+      [ofOlderZod, schema],
+    ]) {
+      const fake = subjectWith(text, 'FULL');
+      expect((await write(fake, own, options))[4]).toBe(1);
+      expect(fake.stored).toHaveLength(1);
+    }
+  });
+
+  test('can evolve at a level that forbids removing a pattern', async () => {
+    const fake = subjectWith(z.toJSONSchema(z.object(fields)), 'FULL');
+    expect((await write(fake, z.object(fields).describe('A user')))[4]).toBe(2);
+  });
+
+  test.each([{}, { autoRegister: false }])(
+    'does not stand for a schema with another pattern of the application, with %j',
+    async (options) => {
+      const changed = schema.extend({ code: z.string().regex(/a$/) });
+      await expect(write(subjectWith(ofOlderZod, 'BACKWARD'), changed, options)).rejects.toMatchObject({ reason: 'REGISTRY' });
+    },
+  );
+});

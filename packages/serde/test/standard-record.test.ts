@@ -1,0 +1,140 @@
+import { type } from 'arktype';
+import * as v from 'valibot';
+import { expect, test, vi } from 'vitest';
+import { z } from 'zod';
+import { defineTopic, json, jsonSerializer } from '@millrace/serde';
+import { FakeRegistry } from './fake-registry.js';
+
+const mask = (card) => `****${card.slice(-4)}`;
+const cents = z.number().transform((euros) => euros * 100);
+
+async function withRegistry(schema, value, options: object = { allowInput: true }) {
+  const bytes = await jsonSerializer({ registry: new FakeRegistry().client(), schema, ...options }).serialize('t', value);
+  return JSON.parse(String(bytes.subarray(5)));
+}
+
+async function withoutRegistry(schema, value) {
+  const record = await defineTopic('t', { value: schema, allowInput: true }).encode({ value });
+  return JSON.parse(Buffer.from(record.value).toString());
+}
+
+class Hidden {
+  readonly #content;
+  readonly kind = 'hidden';
+  constructor(content) {
+    this.#content = content;
+  }
+  get content() {
+    return this.#content;
+  }
+}
+
+class Row {
+  readonly secret = 'x';
+  readonly connection = new Map();
+  get user_id() {
+    return 'u1';
+  }
+}
+
+const user = z.object({ user_id: z.string() });
+const renamed = user.transform(({ user_id }) => ({ userId: user_id }));
+
+test.each([
+  ['a renamed member', renamed, { user_id: 'u1', secret: 'x' }, { user_id: 'u1' }],
+  ['an instance with getters', renamed, new Row(), { user_id: 'u1' }],
+  ['an asynchronous schema', user.transform(async (one) => [one.user_id]), { user_id: 'u1', secret: 'x' }, { user_id: 'u1' }],
+  [
+    'an idempotent mask next to a conversion',
+    z.object({ card: z.string().transform(mask), price: cents }),
+    { card: '4111111111111234', price: 2 },
+    { card: '****1234', price: 2 },
+  ],
+  [
+    'a coercion next to a conversion',
+    z.object({ count: z.coerce.number(), code: z.string().trim().max(3), price: cents }),
+    { count: '12', code: ' abc ', price: 2 },
+    { count: 12, code: 'abc', price: 2 },
+  ],
+  [
+    'a result that differs each time',
+    z
+      .object({ card: z.string().transform(mask), note: z.string().optional() })
+      .transform(({ card, note }) => ({ card, text: `${note}${Math.random()}` })),
+    { card: '4111111111111234', note: 'n', secret: 'x' },
+    { card: '****1234', note: 'n' },
+  ],
+  [
+    'private fields',
+    z.object({ note: z.string().optional(), free: z.any() }).transform((one) => new Hidden(one)),
+    { note: 'n', free: { a: 1 }, secret: 'x' },
+    { note: 'n', free: { a: 1 } },
+  ],
+  ['keys without values', z.object({ free: z.any().transform(Object.keys) }), { free: { a: 1 }, secret: 'x' }, { free: { a: 1 } }],
+  ['an output of null', z.string().transform(() => null), 'a', 'a'],
+])('writes only what the schema keeps: %s', async (_name, schema, value, expected) => {
+  expect(await withRegistry(schema, value)).toEqual(expected);
+  expect(await withoutRegistry(schema, value)).toEqual(expected);
+});
+
+test('needs no JSON Schema to find the members that are stripped', async () => {
+  const schema = v.pipe(
+    v.object({ id: v.string() }),
+    v.transform(({ id }) => ({ userId: id })),
+  );
+  expect(await withoutRegistry(schema, { id: 'u1', secret: 'x' })).toEqual({ id: 'u1' });
+  const picked = type({ id: 'string' }).pipe(({ id }) => ({ userId: id }));
+  expect(await withoutRegistry(picked, { id: 'u1', secret: 'x' })).toEqual({ id: 'u1' });
+});
+
+test('keeps to the registered type of a field', async () => {
+  const schema = z.object({ count: z.coerce.string().transform(Number), day: z.string().transform((text) => new Date(text)) });
+  expect(await withRegistry(schema, { count: '12', day: '1970-01-01' })).toEqual({ count: '12', day: '1970-01-01' });
+});
+
+test.fails('coerces a field that a transformation renames', async () => {
+  const schema = z.object({ item_count: z.coerce.number() }).transform(({ item_count }) => ({ itemCount: item_count }));
+  expect(await withRegistry(schema, { item_count: '12' })).toEqual({ item_count: 12 });
+});
+
+test('validates a long list a few times, not once for each item', async () => {
+  const calls = vi.fn((value) => value);
+  const schema = z.preprocess(calls, z.array(z.object({ card: z.string().transform(mask), price: cents, user: renamed })));
+  const items = Array.from({ length: 300 }, () => ({ card: '41111234', price: 2, user: { user_id: 'u1', secret: 'x' } }));
+  expect(await withoutRegistry(schema, items)).toEqual(items.map(() => ({ card: '****1234', price: 2, user: { user_id: 'u1' } })));
+  expect(calls.mock.calls.length).toBeLessThan(8);
+});
+
+test('handles values that contain themselves', async () => {
+  const linked = (node) => Object.assign(node, { left: node, right: node });
+  expect(await withoutRegistry(user.transform(linked), { user_id: 'u1', secret: linked({}) })).toEqual({ user_id: 'u1' });
+  await expect(withoutRegistry(z.object({ price: cents, free: z.any() }), { price: 2, free: linked({}) })).rejects.toMatchObject({
+    reason: 'VALUE',
+  });
+});
+
+test('warns once about a field that holds its input, unless allowInput is set', async () => {
+  const schema = z.object({ price: cents });
+  const onWarning = vi.fn();
+  const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, onWarning });
+  for (const price of [0, 2, 3]) await serializer.serialize('t', { price });
+  await withRegistry(schema, { price: 2 }, { allowInput: true, onWarning });
+  expect(onWarning.mock.calls).toEqual([[expect.stringContaining('back at $.price, so records hold its input')]]);
+});
+
+test('writes only outputs with allowInput: false', async () => {
+  const options = { allowInput: false };
+  expect(await withRegistry(z.string().transform(mask), '41111234', options)).toBe('****1234');
+  await expect(withRegistry(z.object({ price: cents }), { price: 2 }, options)).rejects.toMatchObject({
+    message: expect.stringContaining('back at $.price; transform the value before you write it'),
+    isBadRecord: false,
+  });
+  await expect(defineTopic('t', { value: cents, ...options }).encode({ value: 2 })).rejects.toThrow('allowInput: true');
+});
+
+test('refuses options that cannot work', async () => {
+  await expect(withRegistry({ type: 'number' }, 1)).rejects.toThrow('allowInput: it needs a Standard Schema');
+  await expect(withRegistry(cents, 1, { allowInput: 'false' })).rejects.toThrow('allowInput: expected true or false');
+  await expect(withRegistry(cents, 1, { draft: '4' })).rejects.toThrow("draft: expected '7' or '2020-12'");
+  expect(() => defineTopic('t', { value: json(), allowInput: true })).toThrow('allowInput needs a Standard Schema');
+});
