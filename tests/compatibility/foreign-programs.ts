@@ -98,6 +98,11 @@ export function javaFormats(): { classPath: string; missing: string | null } {
   return jars('formats', /^avro-\d.*\.jar$/, 'MILLRACE_FORMATS_JARS');
 }
 
+/** The same with Avro's reader of IDL. */
+export function javaAvroIdl(): { classPath: string; missing: string | null } {
+  return jars('formats', /^avro-idl-.*\.jar$/, 'MILLRACE_FORMATS_JARS');
+}
+
 let hasJava: boolean | undefined;
 
 function jars(name: string, one: RegExp, variable: string): { classPath: string; missing: string | null } {

@@ -171,7 +171,15 @@ test('reads digits as bytes in a dump that has other decimals as bytes', async (
     stored: ['04ce', '3132', '31'],
     complaints: [expect.stringContaining('"12" is read as the bytes of 125.94')],
   });
-  expect((await produce(price, ['"\\u0001"', '"1.5"'])).stored).toContainEqual(expect.stringContaining('or the bytes of 32230.93'));
+  expect(await produce(price, ['"\\u0001"', '"1.5"'])).toMatchObject({
+    stored: ['01', '312e35'],
+    complaints: [expect.stringContaining('"1.5" is read as the bytes of 32230.93')],
+  });
+});
+
+test('reads ahead if a dump begins with digits', async () => {
+  expect((await produce(price, ['"2"', '"7"', '"\\u0004Î"', '"1"'])).stored).toEqual(['32', '37', '04ce', '31']);
+  expect((await produce(price, ['1', '"2"', '"7"', '3'])).stored).toEqual([expect.stringMatching(/^line 2: .*could be a number/)]);
 });
 
 test.each([

@@ -44,6 +44,56 @@ const record = (name, fields) =>
 const below = (directory, files) => Object.fromEntries(Object.entries(files).map(([file, text]) => [`${directory}/${file}`, text]));
 const runs = (short) => ({ seed: firstSeed(), numRuns: caseCount({ short, full: 2000 }) });
 
+describe('a directory with invalid files', () => {
+  const files = (type) => ({
+    'a-broken.avsc': '{',
+    'good.avsc': record('Good', { v: type }),
+    'vendor/deep/bad.proto': 'syntax = "proto3"; message {',
+    'z-broken.json': '{',
+  });
+  const both = { ...below('old', files('string')), ...below('new', files('boolean')) };
+
+  test('is checked to its end, and fails', async () => {
+    const { code, out, err } = await run('schema check new --against old', both);
+    expect([code, out]).toEqual([1, has('good.avsc: not compatible')]);
+    for (const file of ['new/a-broken.avsc', 'new/vendor/deep/bad.proto', 'old/z-broken.json']) expect(err).toContain(file);
+    const verdicts = JSON.parse((await run('schema check old --against old --json', both)).out);
+    expect(verdicts).toContainEqual({ file: 'a-broken.avsc', isCompatible: false, isCompared: false, messages: [has('a-broken.avsc')] });
+  });
+
+  test.each(['vendor', './vendor/', '**/bad.*'])('passes if they are excluded, as by %s', async (pattern) => {
+    const flags = `--exclude ${pattern} --exclude *-broken.*`;
+    expect(await run(`schema check old --against old ${flags}`, both)).toEqual({ code: 0, out: 'good.avsc: compatible\n', err: '' });
+    expect((await run(`schema types old ${flags}`, both)).out).toContain('interface Good');
+  });
+});
+
+test.each([
+  [
+    'a feature of an extension',
+    {
+      'a.proto':
+        'edition = "2023"; option features.(pb.cpp).string_type = VIEW; message A { string v = 1 [features.(pb.cpp).string_type = CORD]; }',
+    },
+  ],
+  ['a file URL', { 'a.json': json({ type: 'object', properties: { b: { $ref: 'file://b.json' } } }), 'b.json': '{"type":"string"}' }],
+  ['NaN in IDL', { 'a.avdl': 'record A { double v = NaN; }' }],
+  ['other scripts in IDL', { 'a.avdl': 'record Größe { int 名前; }' }],
+])('schema check reads %s', async (_name, files) => {
+  const { code, out, err } = await run('schema check s --against s', below('s', files));
+  expect([code, out], err).toEqual([0, has(`${Object.keys(files)[0]}: compatible`)]);
+});
+
+test('console-producer finds the version of an IDL file that has other docs', async () => {
+  await client.register('docs-value', {
+    schema: json({ type: 'record', name: 'A', doc: '  One.\n  Two.', fields: [{ name: 'a', type: 'int' }] }),
+  });
+  const files = { 'a.avdl': '/**\n  One.\n  Two.\n*/ record A { int a; }' };
+  expect(JSON.parse(await readSchemaFile(fakeIo({ files }), 'a.avdl')).doc).toBe('One.\nTwo.');
+  expect((await produce('docs', '--value-schema a.avdl --reader-property auto.register=false', files, '{"a":1}')).code).toBe(0);
+  expect(await consume('docs')).toBe('{"a":1}\n');
+});
+
 describe('schema check', () => {
   const jsonFile = (n, uses, isBroken, ref, more = {}) =>
     json({

@@ -18,8 +18,13 @@ export function readOption(reader: ProtoReader, separator: '=' | ':', depth: num
   if (depth > MAX_NESTING_DEPTH) throw reader.error(`Options are nested more than ${MAX_NESTING_DEPTH} deep`, 'LIMIT_EXCEEDED');
   const isExtension = reader.peek() === '[';
   const isParenthesized = reader.peek() === '(';
-  const name = isExtension ? `[${reader.name()}]` : reader.name();
+  let name = isExtension ? `[${reader.name()}]` : reader.name();
   const steps: { name: string; isParenthesized: boolean }[] = [];
+  // A word includes its dots, also the one before an extension, as in `features.(pb.cpp).string_type`.
+  if (name.endsWith('.') && reader.peek() === '(') {
+    name = name.slice(0, -1);
+    steps.push(reader.optionStep());
+  }
   while (reader.taken('.')) {
     if (steps.length > MAX_NESTING_DEPTH) throw reader.error(`Options are nested more than ${MAX_NESTING_DEPTH} deep`, 'LIMIT_EXCEEDED');
     steps.push(reader.optionStep());

@@ -9,6 +9,7 @@ import type { ToolIo } from '../../cli/io.js';
 import { printJson, styled } from '../../cli/output.js';
 import { printable } from '../../cli/printable.js';
 import { oneLine } from '../../cli/run-tool.js';
+import { registryTls } from '../schema/registry-tls.js';
 import { ToolError } from '../../cli/tool.js';
 import { type ClusterFile, exportCluster, planFile, readClusterFile } from './cluster-file.js';
 import type { Change, Plan, Target } from './section.js';
@@ -51,16 +52,17 @@ async function runExport(flags: ApplyFlags, io: ToolIo): Promise<number> {
   return 0;
 }
 
-function withTarget<T>(flags: ApplyFlags, io: ToolIo, use: (target: Target) => Promise<T>): Promise<T> {
+async function withTarget<T>(flags: ApplyFlags, io: ToolIo, use: (target: Target) => Promise<T>): Promise<T> {
   const properties = propertiesFile(io, flags.commandConfig);
   const usesSasl = /^SASL_/i.test(properties['security.protocol'] ?? '');
   const jaas = usesSasl ? properties['sasl.jaas.config'] : undefined;
   const urls = flags.schemaRegistry ?? io.environment['SCHEMA_REGISTRY_URL'];
   const token = io.environment['SCHEMA_REGISTRY_TOKEN'];
+  const tls = await registryTls(io, urls ?? '', {});
   return withAdmin(flags, io, (admin) =>
     use({
       admin,
-      registry: urls ? new SchemaRegistryClient({ urls, ...(token && { auth: { token } }) }) : null,
+      registry: urls ? new SchemaRegistryClient({ urls, ...(token && { auth: { token } }), ...tls }) : null,
       io,
       prunes: flags.prune === true,
       isDevelopment: flags.dev === true,

@@ -16,6 +16,8 @@ import {
   type CommonOptions,
 } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
+import { registryTls } from '../schema/registry-tls.js';
+import type { RegistryAccess } from './registry-values.js';
 import { evidentSchemaType, readSchemaText } from '../schema/schema-type.js';
 import { ToolError } from '../../cli/tool.js';
 import { readerSettings, type ReaderSettings } from './line-reader.js';
@@ -36,7 +38,7 @@ export interface ConsoleProducerOptions {
   /** Null: without a schema. */
   keySchema: SchemaFlags | null;
   valueSchema: SchemaFlags | null;
-  registry: { urls: string; user: string | undefined; token: string | undefined };
+  registry: RegistryAccess;
   /** The settings of the producer. */
   properties: Record<string, string>;
   /** See `ClusterAddress.origin`. */
@@ -226,7 +228,12 @@ function registryFlags(
   const keySchema = schemaOf('key', flags.keyFormat, flags.keySchema);
   const valueSchema = schemaOf('value', flags.valueFormat, flags.valueSchema);
   const urls = url ?? io.environment['SCHEMA_REGISTRY_URL'] ?? 'http://localhost:8081';
-  return { keySchema, valueSchema, registry: { urls, user: properties['basic.auth.user.info'], token: properties['bearer.auth.token'] } };
+  const readTls: RegistryAccess['readTls'] = () => registryTls(io, urls, {}, properties);
+  return {
+    keySchema,
+    valueSchema,
+    registry: { urls, user: properties['basic.auth.user.info'], token: properties['bearer.auth.token'], readTls },
+  };
 }
 
 /** Flags win over properties, and those over the tool's defaults. */

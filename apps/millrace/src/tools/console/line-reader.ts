@@ -1,6 +1,7 @@
 /** Reads lines of input as records. With headers and keys a line is `headers<delimiter>key<separator>value`. */
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+import { TLS_PREFIX } from '../schema/registry-tls.js';
 import { lineOf, type Line } from './input-lines.js';
 import type { RecordToSend } from './ports.js';
 
@@ -21,6 +22,7 @@ export interface ReaderSettings {
 export const registryProperties: readonly string[] = [
   'schema.registry.url',
   'basic.auth.user.info',
+  'bearer.auth.token',
   'auto.register',
   ...['key', 'value'].flatMap((part) => ['schema', 'schema.file', 'schema.id', 'refs'].map((name) => `${part}.${name}`)),
 ];
@@ -46,7 +48,8 @@ export function readerSettings(properties: Readonly<Record<string, string>>, io:
     'topic',
   ];
   for (const name of Object.keys(properties))
-    if (!known.includes(name)) io.err(`Ignored reader property ${name}: expected one of ${known.join(', ')}`);
+    if (!known.includes(name) && !name.startsWith(TLS_PREFIX))
+      io.err(`Ignored reader property ${name}: expected one of ${known.join(', ')}`);
   const settings: ReaderSettings = {
     parseKey: isTrue(properties['parse.key']),
     keySeparator: properties['key.separator'] ?? '\t',

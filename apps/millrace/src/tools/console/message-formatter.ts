@@ -1,5 +1,7 @@
 /** How the console consumer prints a record. */
+import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+import { registryTls } from '../schema/registry-tls.js';
 import { deserializer, plainFormats, type Deserializer, type Deserializers } from './deserializers.js';
 import { internalFormatters } from './internal-formatters.js';
 import { jsonLine } from './json-line.js';
@@ -15,6 +17,7 @@ export interface FormatterOptions {
   keyFormat: string | undefined;
   valueFormat: string | undefined;
   schemaRegistry: string | undefined;
+  io: ToolIo;
   logicalTypes: 'avro' | 'text' | undefined;
   /** One JSON object per record. */
   json: boolean;
@@ -53,11 +56,13 @@ async function deserializersOf(options: FormatterOptions, isConfluent: boolean):
     if (!isSchemaFormat && (url === undefined || className !== undefined))
       return deserializer(className, properties[`${part}.deserializer.deserializer.encoding`]);
     const { registryDeserializer } = await import('./registry-values.js');
+    const urls = url ?? 'http://localhost:8081';
     return registryDeserializer(
       {
-        urls: url ?? 'http://localhost:8081',
+        urls,
         user: properties['schema.registry.basic.auth.user.info'] ?? properties['basic.auth.user.info'],
         token: properties['schema.registry.bearer.auth.token'] ?? properties['bearer.auth.token'],
+        readTls: () => registryTls(options.io, urls, {}, properties),
       },
       part,
       isSchemaFormat,

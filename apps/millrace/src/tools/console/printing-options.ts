@@ -92,6 +92,7 @@ export async function printOptions(flags: PrintingFlags, io: ToolIo): Promise<Pr
       keyFormat: flags.keyFormat,
       valueFormat: flags.valueFormat,
       schemaRegistry: flags.schemaRegistry,
+      io,
       logicalTypes: flags.logicalTypes,
       json: flags.json === true,
     }),

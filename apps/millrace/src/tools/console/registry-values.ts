@@ -5,10 +5,11 @@ import {
   SchemaRegistryClient,
   type Part,
   type RegisteredSchema,
+  type SchemaRegistryOptions,
   type SchemaToRegister,
 } from '@millrace/serde';
 import { JsonTextDecoder, jsonTextEncoder, schemaIdOf, type DecodedText, type LogicalForm } from '@millrace/serde/internal';
-import type { SchemaType } from '@millrace/schema';
+import { parseSchema, type SchemaType } from '@millrace/schema';
 import { oneLine } from '../../cli/run-tool.js';
 import { naming } from '../schema/schema-call.js';
 import { ToolError } from '../../cli/tool.js';
@@ -23,19 +24,33 @@ export interface RegistryAccess {
   /** `name:password` */
   user: string | undefined;
   token: string | undefined;
+  /** Reads the certificates, which only a tool that uses the registry needs. */
+  readTls(): Promise<Pick<SchemaRegistryOptions, 'tls'>>;
 }
 
-function connect({ urls, user, token }: RegistryAccess): SchemaRegistryClient {
+async function connect(access: RegistryAccess): Promise<SchemaRegistryClient> {
+  const { urls, user, token } = access;
   const split = user?.indexOf(':') ?? -1;
   const auth = user === undefined ? {} : { auth: { username: user.slice(0, split), password: user.slice(split + 1) } };
-  return new SchemaRegistryClient({ urls, maxRetries: 1, ...(token !== undefined && { auth: { token } }), ...auth });
+  return new SchemaRegistryClient({
+    urls,
+    maxRetries: 1,
+    ...(token !== undefined && { auth: { token } }),
+    ...auth,
+    ...(await access.readTls()),
+  });
 }
 
 const utf8 = new TextEncoder();
 
 /** Decodes what was written with a schema. Other bytes are printed as they are, or refused if `isStrict`. */
-export function registryDeserializer(access: RegistryAccess, part: Part, isStrict: boolean, form?: LogicalForm): Deserializer {
-  const decoder = new JsonTextDecoder({ registry: connect(access), part }, form);
+export async function registryDeserializer(
+  access: RegistryAccess,
+  part: Part,
+  isStrict: boolean,
+  form?: LogicalForm,
+): Promise<Deserializer> {
+  const decoder = new JsonTextDecoder({ registry: await connect(access), part }, form);
   const withSchema = (bytes: Uint8Array, record: ConsumedRecord): Promise<DecodedText> | null => {
     if (schemaIdOf(bytes, record.headers, part) !== null)
       return decoder.decode(record.topic, bytes, record.headers) as Promise<DecodedText>;
@@ -56,7 +71,7 @@ export async function registrySerializer(
   flags: SchemaFlags,
   warn: (line: string) => void,
 ): Promise<PartEncoder['encode']> {
-  const registry = connect(access);
+  const registry = await connect(access);
   const encode = await jsonTextEncoder({ registry, part }, topic, await chosenSchema(registry, `${topic}-${part}`, flags));
   const choose = decimalChooser(warn);
   let hasBytes = false;
@@ -77,7 +92,7 @@ export async function containerRecords(
 ): Promise<AsyncGenerator<RecordToSend>> {
   const { openContainer, storedValues } = await import('./avro-container.js');
   const { schema, values } = await openContainer(input);
-  const [registry, subject] = [connect(access), `${topic}-value`];
+  const [registry, subject] = [await connect(access), `${topic}-value`];
   const { id } = await chosenSchema(registry, subject, { ...flags, text: schema, file: 'standard input' });
   // Copying the bytes would bypass the rules of the subject, such as the encryption of fields.
   const serializer = avroSerializer<unknown>({ registry, useSchemaId: id, subjectName: () => subject, ...storedValues });
@@ -100,7 +115,9 @@ async function chosenSchema(client: SchemaRegistryClient, subject: string, flags
   if (text !== undefined && id === undefined) {
     const parsed = references === undefined ? [] : (JSON.parse(references) as NonNullable<SchemaToRegister['references']>);
     const own = { schema: text, schemaType: wanted ?? 'AVRO', references: parsed };
-    const registered = await (flags.autoRegister ? client.register(subject, own) : client.lookup(subject, own)).catch(naming(flags.file));
+    const registered = await (flags.autoRegister ? client.register(subject, own) : lookedUp(client, subject, own, flags.file)).catch(
+      naming(flags.file),
+    );
     return client.schemaById(registered.id, subject);
   }
   const found = await (id === undefined ? client.latestVersion(subject) : client.schemaById(id, subject)).catch((error: unknown) => {
@@ -110,4 +127,27 @@ async function chosenSchema(client: SchemaRegistryClient, subject: string, flags
   if (wanted !== undefined && wanted !== found.schemaType)
     throw new ToolError(`the schema of ${subject} is of type ${found.schemaType}, not ${wanted}`);
   return found;
+}
+
+/** Versions of Millrace differ in the docs and the order of attributes that they make of Avro IDL. Neither changes the encoding. */
+async function lookedUp(
+  client: SchemaRegistryClient,
+  subject: string,
+  own: SchemaToRegister,
+  file: string | undefined,
+): Promise<RegisteredSchema> {
+  try {
+    return await client.lookup(subject, own);
+  } catch (error) {
+    if (!(error instanceof RegistryError) || !error.isNotFound || !/\.avdl$/i.test(file ?? '')) throw error;
+    const keyOf = (schema: string): string =>
+      parseSchema('AVRO', { schema })
+        .normalize()
+        .canonicalString.replaceAll(/,"doc":"(?:[^"\\]|\\.)*"/g, '');
+    for (const number of (await client.versions(subject)).toReversed()) {
+      const version = await client.version(subject, number);
+      if (version.schemaType === 'AVRO' && !version.references?.length && keyOf(version.schema) === keyOf(own.schema)) return version;
+    }
+    throw error;
+  }
 }

@@ -1,5 +1,6 @@
 /**
- * Reads Avro IDL with avsc. avsc knows neither `decimal(9,2)`, `string?` nor files without a protocol, and it rounds long defaults. So
+ * Reads Avro IDL with avsc. avsc knows neither `decimal(9,2)`, `string?`, `NaN`, names outside of ASCII nor files without a protocol. It
+ * rounds long defaults, and has its own rules for doc comments. So
  * these are first rewritten to what it knows, without moving any line.
  */
 import { normalize } from 'node:path';
@@ -8,6 +9,7 @@ import avsc from 'avsc';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import { inlined, namesIn, simpleName, type Definition } from './avro-names.js';
+import { decodedDoc, withEncodedDocs } from './idl-comments.js';
 
 export interface IdlType {
   /** Empty for a main schema without a name. */
@@ -21,10 +23,12 @@ export interface IdlType {
 const MAIN = 'MillraceMainSchema';
 const OPTIONAL = 'millraceOptional';
 const DIGITS = 'millraceDigits';
+const BUILT_IN = 'millraceBuiltIn';
+const LETTER = 'millraceLetter';
 const stringOrComment = /"(?:[^"\\]|\\.)*"|\/\/.*|\/\*[^]*?\*\//;
 
 /** avsc's own table has `time_ms` as a long, for which Avro ignores the logical type. */
-const typeRefs = {
+const builtInTypes = {
   date: { type: 'int', logicalType: 'date' },
   decimal: { type: 'bytes', logicalType: 'decimal' },
   time_ms: { type: 'int', logicalType: 'time-millis' },
@@ -32,6 +36,8 @@ const typeRefs = {
   local_timestamp_ms: { type: 'long', logicalType: 'local-timestamp-millis' },
   uuid: { type: 'string', logicalType: 'uuid' },
 };
+
+const typeRefs = Object.fromEntries(Object.entries(builtInTypes).map(([name, type]) => [name, { ...type, [BUILT_IN]: true }]));
 
 /** The types of a file, and the paths of the files that it imports. */
 export function readIdl(io: ToolIo, path: string): { types: IdlType[]; imports: string[] } {
@@ -80,7 +86,7 @@ function definitionsOf(path: string, source: string, read: (file: string, kind: 
       types = [],
     } = result as { protocol?: string; namespace?: string; types?: unknown[] };
     try {
-      definitions = namesIn(restored(readJson(JSON.stringify(types))), namespace).defined;
+      definitions = namesIn(restored(readJson(withLetters(JSON.stringify(types)))), withLetters(namespace)).defined;
     } catch (cause) {
       throw syntaxError(cause as Error, path);
     }
@@ -92,12 +98,17 @@ function syntaxError(error: Error & { path?: string; lineNum?: number; token?: {
   const problem = error.message.replace(/^invalid token \{.*\}: /s, '').replace(/^expected (?:value|ID) /, 'expected ');
   const found = error.token === undefined ? '' : `, got ${JSON.stringify(error.token.val) ?? 'the end of the file'}`;
   return new ToolError(
-    `${error.path ?? path}${error.lineNum === undefined ? '' : `, line ${error.lineNum}`}: not valid Avro IDL: ${problem}${found}`,
+    `${error.path ?? path}${error.lineNum === undefined ? '' : `, line ${error.lineNum}`}: not valid Avro IDL: ${problem}${withLetters(found)}`,
   );
 }
 
 function protocolText(idl: string, keepsMain: boolean): string {
-  let text = withExactNumbers(idl);
+  let text = withExactNumbers(withEncodedDocs(idl));
+  text = inCode(text, /([^\0-\x7f\s]+)/, (letters) => letters.replaceAll(/[\p{L}\p{Nd}]/gu, (one) => `${LETTER}${one.codePointAt(0)}_`));
+  // Only a default or an annotation has numbers. Elsewhere these are names.
+  text = inCode(text, /([=(](?:"(?:[^"\\]|\\.)*"|[^;)"])*)/, (value) =>
+    inCode(value, /(?<!\w)(NaN|-?Infinity)(?!\w)/, (word) => `"${word}"`),
+  );
   text = inCode(
     text,
     /\bdecimal\s*\(\s*(\d+)\s*(?:,\s*(\d+)\s*)?\)/,
@@ -114,6 +125,10 @@ function protocolText(idl: string, keepsMain: boolean): string {
   return `@namespace("${namespace}") protocol File { ${text}\n}`;
 }
 
+function withLetters(text: string): string {
+  return text.replaceAll(new RegExp(`${LETTER}(\\d+)_`, 'g'), (_, code: string) => String.fromCodePoint(Number(code)));
+}
+
 function withExactNumbers(text: string): string {
   return inCode(text, /(?<![\w.])(-?\d+\.\d+(?:[eE][+-]?\d+)?|-?\d{16,})(?![\w.])/, (digits) => `{"${DIGITS}":"${digits}"}`);
 }
@@ -127,10 +142,14 @@ function inCode(text: string, pattern: RegExp, replace: (first: string, second?:
 /** Undoes the rewriting. The null of an optional type comes last if its field has another default. */
 function restored(json: Json, isNullLast: boolean = false): Json {
   if (Array.isArray(json)) return json.map((item) => restored(item));
+  if (typeof json === 'string') return decodedDoc(json);
   if (!(json instanceof Map)) return json;
   const digits = json.get(DIGITS);
   if (typeof digits === 'string') return new JsonNumber(digits);
-  const copy = new Map(Array.from(json, ([name, member]) => [name, restored(member, (json.get('default') ?? null) !== null)]));
+  // Java prints the attributes of a built-in logical type before the annotations.
+  const first = json.has(BUILT_IN) ? ['type', 'logicalType', 'precision', 'scale'].filter((name) => json.has(name)) : [];
+  const names = [...first, ...json.keys()].filter((name) => name !== BUILT_IN);
+  const copy = new Map(names.map((name) => [name, restored(json.get(name)!, (json.get('default') ?? null) !== null)]));
   if (!copy.delete(OPTIONAL)) return copy;
   const type = copy.size === 1 ? copy.get('type')! : copy;
   return isNullLast ? [type, 'null'] : ['null', type];

@@ -15,17 +15,26 @@ export async function checkSchemas(call: SchemaCall): Promise<number> {
   };
   if (flags.allowNew) refuse(['strict'], 'with --allow-new');
   if (flags.against === undefined) refuse(['level'], 'without --against: the registry has the compatibility level of each subject');
-  else refuse(['version', 'normalize', 'url', 'user', 'token'], 'with --against, which uses no registry');
+  else refuse(['version', 'normalize', 'url', 'user', 'token', 'ca', 'cert', 'key'], 'with --against, which uses no registry');
   if (args.length === 2) {
-    refuse(['against'], 'with a subject');
+    refuse(['against', 'exclude'], 'with a subject');
     return checkFile(call, argument(call, 0, 'subject'), argument(call, 1, 'file'));
   }
   refuse(['reference'], 'without a subject: imports are resolved from the files');
-  const schemas = localSchemas(io, argument(call, 0, 'directory'), flags);
-  const verdicts = flags.against === undefined ? await againstRegistry(call, schemas) : againstFiles(call, schemas, flags.against);
-  if (flags.json) printJson(io, verdicts);
+  const invalid: FileVerdict[] = [];
+  const read = (path: string): LocalSchema[] =>
+    localSchemas(io, path, flags, (file, { message }) =>
+      invalid.push({ file, isCompatible: false, isCompared: false, messages: [message] }),
+    );
+  const schemas = read(argument(call, 0, 'directory'));
+  const all =
+    flags.against === undefined ? await againstRegistry(call, schemas) : againstFiles(call, schemas, read(flags.against), flags.against);
+  // A file that is invalid on one side was neither added nor removed.
+  const verdicts = all.filter((one) => !invalid.some(({ file }) => file === one.file));
+  if (flags.json) printJson(io, [...verdicts, ...invalid]);
   else for (const one of verdicts) print(call, one.subject === undefined ? one.file : `${one.file} (${one.subject})`, one);
-  if (verdicts.some((verdict) => fails(call, verdict))) return 1;
+  for (const { messages } of invalid) io.err(messages[0]!);
+  if (invalid.length > 0 || verdicts.some((verdict) => fails(call, verdict))) return 1;
   const lacksSubject = flags.against === undefined && verdicts.some(({ subject }) => subject === undefined);
   if (flags.allowNew || (!lacksSubject && verdicts.some(({ isCompared }) => isCompared))) return 0;
   io.err(`${lacksSubject ? 'A file has no subject in the registry' : 'Nothing was compared'}. If the schemas are new, add --allow-new.`);
@@ -66,8 +75,12 @@ async function againstRegistry(call: SchemaCall, schemas: readonly LocalSchema[]
   return verdicts;
 }
 
-function againstFiles({ io, flags, args }: SchemaCall, schemas: readonly LocalSchema[], path: string): FileVerdict[] {
-  const olds = localSchemas(io, path, flags);
+function againstFiles(
+  { io, flags, args }: SchemaCall,
+  schemas: readonly LocalSchema[],
+  olds: readonly LocalSchema[],
+  path: string,
+): FileVerdict[] {
   const areFiles = io.list(path) === null && io.list(args[0]!) === null;
   const pairs = new Map<LocalSchema, LocalSchema>();
   const left = new Set(olds);

@@ -44,7 +44,7 @@ export async function writeTypes(call: SchemaCall): Promise<number> {
 }
 
 /** Subjects are often named like files, as `common.proto` is. So a path that could be a subject is one only if the registry has it. */
-async function schemasOf({ client, io }: SchemaCall, source: string): Promise<NamedSchema[]> {
+async function schemasOf({ client, flags, io }: SchemaCall, source: string): Promise<NamedSchema[]> {
   if (!io.exists(source) || !(isAbsolute(source) || /^\.\.?(?:[\\/]|$)|[\\/]$/.test(source))) {
     const latest = await client.latestVersion(source).catch((error: unknown) => {
       if (!io.exists(source)) throw error;
@@ -53,7 +53,7 @@ async function schemasOf({ client, io }: SchemaCall, source: string): Promise<Na
     });
     if (latest !== null) return [{ schema: await parseRegistered(client, latest), name: typeName(source) }];
   }
-  return localSchemas(io, source, {}).map(({ parsed, file }) => ({ schema: parsed, name: typeName(stemOf(file)) }));
+  return localSchemas(io, source, flags).map(({ parsed, file }) => ({ schema: parsed, name: typeName(stemOf(file)) }));
 }
 
 /** For schemas without a name: `orders-value` becomes `OrdersValue`. */

@@ -1,5 +1,5 @@
 /** Schemas in files, with their imports resolved from the files around them instead of a registry. */
-import { basename, dirname, join, normalize, posix, relative } from 'node:path';
+import { basename, dirname, isAbsolute, join, normalize, posix, relative } from 'node:path';
 import { builtInImports, parseSchema, type AnySchema, type SchemaType } from '@millrace/schema';
 import { readJson, writeJson, type Json } from '@millrace/text';
 import type { ToolIo } from '../../cli/io.js';
@@ -24,15 +24,49 @@ export interface LocalSchema {
 /** A cycle of symbolic links would otherwise never end. */
 const MAX_DEPTH = 32;
 
-/** The schema of a file, or all schemas in and below a directory. @throws ToolError that names the file */
-export function localSchemas(io: ToolIo, path: string, flags: Pick<SchemaFlags, 'type' | 'record'>): LocalSchema[] {
+/**
+ * The schema of a file, or all schemas in and below a directory. With `onInvalid`, an invalid file of a directory is reported to it, and
+ * the others are still read.
+ *
+ * @throws ToolError that names the file
+ */
+export function localSchemas(
+  io: ToolIo,
+  path: string,
+  flags: Pick<SchemaFlags, 'type' | 'record' | 'exclude'>,
+  onInvalid?: (file: string, error: ToolError) => void,
+): LocalSchema[] {
   if (!io.exists(path)) throw new ToolError(`${path}: no such file or directory`);
-  if (io.list(path) === null) return new SchemaDirectory(io, dirname(path), flags.type).read([normalize(path)], flags.record);
+  if (io.list(path) === null) {
+    const beside = new SchemaDirectory(io, dirname(path), flags.type);
+    return beside.withParts(beside.schemasOf(normalize(path), flags.record));
+  }
   if (flags.record !== undefined) throw new ToolError(`--record selects a type of one file, but ${path} is a directory`);
   const directory = new SchemaDirectory(io, path, flags.type);
-  const files = directory.files().filter((file) => directory.isSchema(file));
-  if (files.length === 0) throw new ToolError(`${path}: expected .avsc, .avdl, .proto or .json files with schemas, but found none`);
-  return directory.read(files, undefined);
+  const excluded = (flags.exclude ?? []).map(pathPattern);
+  const schemas: LocalSchema[] = [];
+  let hasInvalid = false;
+  for (const file of directory.files()) {
+    const name = relative(path, file).replaceAll('\\', '/');
+    if (excluded.some((pattern) => pattern.test(name))) continue;
+    try {
+      if (directory.isSchema(file)) schemas.push(...directory.schemasOf(file, undefined));
+    } catch (error) {
+      if (onInvalid === undefined || !(error instanceof ToolError)) throw error;
+      hasInvalid = true;
+      onInvalid(name, error);
+    }
+  }
+  if (schemas.length === 0 && !hasInvalid)
+    throw new ToolError(`${path}: expected .avsc, .avdl, .proto or .json files with schemas, but found none`);
+  return directory.withParts(schemas);
+}
+
+/** Matches a file, or the files below a directory. `*` stands for a part of a name, and `**` for any number of directories. */
+function pathPattern(glob: string): RegExp {
+  const wildcards: Readonly<Record<string, string>> = { '**/': '(?:.*/)?', '**': '.*', '*': '[^/]*' };
+  const source = glob.replaceAll(/^\.\/|\/$/g, '').replaceAll(/\*\*\/?|[*$()+.?[\\\]^{|}]/g, (part) => wildcards[part] ?? `\\${part}`);
+  return new RegExp(`^${source}(?:/|$)`);
 }
 
 /** `orders-value` for `shop/orders-value.avsc`. */
@@ -78,8 +112,12 @@ class SchemaDirectory {
     return false;
   }
 
-  read(paths: readonly string[], record: string | undefined): LocalSchema[] {
-    const all = paths.flatMap((path) => naming(path, () => this.#schemasOf(path, record)));
+  schemasOf(path: string, record: string | undefined): LocalSchema[] {
+    return naming(path, () => this.#schemasOf(path, record));
+  }
+
+  /** Marks the schemas that others import, which is known only after all have been read. */
+  withParts(all: readonly LocalSchema[]): LocalSchema[] {
     return all.map((schema) => ({ ...schema, isPart: schema.isPart || this.#imported.has(join(this.#root, schema.file)) }));
   }
 
@@ -97,11 +135,23 @@ class SchemaDirectory {
       return {
         file,
         label: isWholeFile ? file : `${file} (${name})`,
-        parsed: parseSchema('AVRO', { schema, isNew: true }),
+        parsed: this.#parsedIdl(path, schema),
         isPart: !isMain,
         isWholeFile,
       };
     });
+  }
+
+  /** Java's IDL has names in any script, but a registry takes only ASCII for a new schema. */
+  #parsedIdl(path: string, schema: string): AnySchema {
+    try {
+      return parseSchema('AVRO', { schema, isNew: true });
+    } catch (error) {
+      if (!/Illegal (?:initial )?character/.test((error as Error).message)) throw error;
+      const parsed = parseSchema('AVRO', { schema });
+      this.#io.err(`${path}: a registry would reject this schema: ${(error as Error).message}`);
+      return parsed;
+    }
   }
 
   #parsed(path: string): AnySchema {
@@ -154,8 +204,10 @@ class SchemaDirectory {
     const base = idOf(json) ?? fromName;
     return refsIn(json).flatMap((ref): [string, string][] => {
       const url = URL.canParse(ref) ? ref : URL.canParse(ref, base) ? new URL(ref, base).href : undefined;
-      const beside = join(dirname(from), decodeURI(ref));
-      const file = !URL.canParse(ref) && this.#io.exists(beside) ? beside : this.#find(url ?? ref, from)?.file;
+      // Some tools write a relative path as a file URL.
+      const path = decodeURI(ref).replace(/^file:(?:\/\/)?/, '');
+      const beside = isAbsolute(path) && ref.startsWith('file:') ? path : join(dirname(from), path);
+      const file = !URL.canParse(path) && this.#io.exists(beside) ? beside : this.#find(url ?? ref, from)?.file;
       return file === undefined ? [] : [[url ?? posix.join(posix.dirname(base), ref), file]];
     });
   }
@@ -176,13 +228,22 @@ class SchemaDirectory {
     for (const file of this.files().filter((one) => /\.(?:avsc|json)$/i.test(one))) {
       const json = jsonOrNull(this.#io.readText(file));
       const id = idOf(json);
-      const definitions = id === undefined ? naming(file, () => namesIn(json).defined) : new Map([[id, json as Definition]]);
+      const definitions = id === undefined ? definedIn(json) : new Map([[id, json as Definition]]);
       for (const [name, definition] of definitions) {
         index.set(name, [...(index.get(name) ?? []), { file, definition }]);
         this.#tops.set(file, definition);
       }
     }
     return index;
+  }
+}
+
+/** An invalid file gets its own error when it is read, and must not fail the files that do not use it. */
+function definedIn(json: Json): Map<string, Definition> {
+  try {
+    return namesIn(json).defined;
+  } catch {
+    return new Map();
   }
 }
 

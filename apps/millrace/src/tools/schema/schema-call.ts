@@ -3,11 +3,12 @@ import { allSchemaTypes, type SchemaReference, type SchemaType } from '@millrace
 import type { SchemaRegistryClient, SchemaToRegister } from '@millrace/serde/registry';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+import type { TlsFlags } from './registry-tls.js';
 import { evidentSchemaType, readSchemaFile, schemaFileName } from './schema-type.js';
 
 const INVALID_SCHEMA = 42_201;
 
-export interface SchemaFlags {
+export interface SchemaFlags extends TlsFlags {
   url?: string;
   user?: string;
   token?: string;
@@ -28,6 +29,8 @@ export interface SchemaFlags {
   level?: 'BACKWARD' | 'FORWARD' | 'FULL';
   allowNew?: true;
   strict?: true;
+  exclude?: readonly string[];
+  draft?: '7' | '2020-12';
 }
 
 export interface SchemaCall {

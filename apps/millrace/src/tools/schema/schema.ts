@@ -4,6 +4,7 @@ import { Option, type Command } from 'commander';
 import { parseFlags, repeated, toolCommand, withJson } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
+import { registryTls } from './registry-tls.js';
 import type { SchemaCall, SchemaFlags } from './schema-call.js';
 
 interface Action {
@@ -23,6 +24,8 @@ const typeOption = (): Option =>
 const referenceOption = (): Option =>
   repeated('--reference <name=subject:version>', 'a schema that this one references; may be given several times');
 const recordOption = (): Option => new Option('--record <name>', 'the type to use, if an Avro IDL file has several');
+const excludeOption = (): Option =>
+  repeated('--exclude <pattern>', 'skip these files of a directory, such as vendor or **/*.test.json; may be given several times');
 const versionOption = (text: string): Option => new Option('--version <version>', text);
 
 const actions: Readonly<Record<string, Action>> = {
@@ -74,6 +77,7 @@ const actions: Readonly<Record<string, Action>> = {
             'FULL',
           ]),
         )
+        .addOption(excludeOption())
         .option('--allow-new', 'let a directory pass although files have no subject, or nothing was compared')
         .option('--strict', 'fail if a schema was not compared, for example because its subject does not exist')
         .option('--normalize', 'compare the normalized form of the schema')
@@ -99,6 +103,7 @@ const actions: Readonly<Record<string, Action>> = {
     declare: (command) =>
       command
         .addOption(new Option('--long <type>', 'the TypeScript type of Avro longs').choices(['number', 'bigint', 'auto']))
+        .addOption(excludeOption())
         .option('--out <file>', 'write to this file'),
     load: async () => (await import('./compare-schemas.js')).writeTypes,
   },
@@ -113,10 +118,14 @@ const actions: Readonly<Record<string, Action>> = {
     load: async () => (await import('./infer-schema.js')).inferSchema,
   },
   export: {
-    usage: '',
-    summary: 'print all schemas with their IDs, one per line',
+    usage: '[module]',
+    summary: "print the JSON Schema of a module's zod, Valibot or ArkType schema, or else all schemas of the registry",
     declare: (command) =>
-      command.option('--prefix <prefix>', 'only subjects with this prefix').option('--out <file>', 'write to this file'),
+      command
+        .option('--name <export>', 'the schema to use, if the module exports several')
+        .addOption(new Option('--draft <draft>', 'the draft of JSON Schema for a module (default: 2020-12)').choices(['7', '2020-12']))
+        .option('--prefix <prefix>', 'only subjects with this prefix')
+        .option('--out <file>', 'write to this file'),
     load: async () => (await import('./transfer-schemas.js')).exportSchemas,
   },
   import: {
@@ -150,10 +159,12 @@ export async function runSchema(args: readonly string[], io: ToolIo, connect: Co
   if (action === undefined) throw new ToolError(`${io.command}: expected ${Object.keys(actions).join(', ')}, got ${name}`);
   const command = actionCommand(name, action, io);
   const flags = parseFlags<SchemaFlags>(command, rest);
+  const urls = flags.url ?? io.environment['SCHEMA_REGISTRY_URL'] ?? 'http://localhost:8081';
   const client = await connect({
-    urls: flags.url ?? io.environment['SCHEMA_REGISTRY_URL'] ?? 'http://localhost:8081',
+    urls,
     maxRetries: 1,
     ...authOf(flags),
+    ...(await registryTls(io, urls, flags)),
   });
   const run = await action.load();
   return run({ client, flags, args: command.args, io });
@@ -173,14 +184,17 @@ function plainCommand(name: string, action: Action, io: ToolIo): Command {
     .description(action.summary)
     .helpOption('--help', 'print this help')
     .allowExcessArguments(false);
-  return action.usage === '' ? withoutVersion : withoutVersion.arguments(action.usage);
+  return withoutVersion.arguments(action.usage);
 }
 
 function withRegistry(command: Command): Command {
   return command
     .option('--url <url,…>', 'the schema registry (default: SCHEMA_REGISTRY_URL or http://localhost:8081)')
     .option('--user <name:password>', 'the credentials for basic authentication')
-    .option('--token <token>', 'a bearer token');
+    .option('--token <token>', 'a bearer token')
+    .option('--ca <file>', "the registry's certificate authority, as PEM (default: SCHEMA_REGISTRY_CA)")
+    .option('--cert <file>', 'a client certificate, as PEM (default: SCHEMA_REGISTRY_CERT)')
+    .option('--key <file>', 'its private key (default: SCHEMA_REGISTRY_KEY, or the file of the certificate)');
 }
 
 function authOf({ user, token }: SchemaFlags): Pick<SchemaRegistryOptions, 'auth'> {
