@@ -22,15 +22,17 @@ const commonRules: readonly UnsupportedOption[] = [
   },
   { names: ofClient('bearer.auth.*'), refused: 'The converter fetches no tokens: set bearer.auth.token or basic.auth.user.info.' },
   {
-    names: ofClient('ssl.endpoint.identification.algorithm'),
-    refused: 'Give the registry a certificate with its host name.',
-    accepted: ['https'],
+    names: ofClient(
+      'ssl.truststore.*',
+      'ssl.keystore.*',
+      'ssl.key.password',
+      'ssl.enabled.protocols',
+      'ssl.cipher.suites',
+      'ssl.endpoint.identification.algorithm',
+    ),
+    works: "The registry's CA and a client certificate, as for a Kafka client: JKS, PKCS12 or PEM.",
   },
-  {
-    names: ofClient('ssl.*'),
-    refused: 'Start the worker with NODE_EXTRA_CA_CERTS set to a PEM file of your CA, and log in with a password or token.',
-    accepted: [''],
-  },
+  { names: ofClient('ssl.*'), refused: 'Remove it. To choose TLS versions, set ssl.enabled.protocols.', accepted: [''] },
   {
     names: ofClient('proxy.host', 'proxy.port'),
     refused: 'Set schema.registry.url to an address that the worker reaches directly.',

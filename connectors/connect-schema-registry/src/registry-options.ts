@@ -1,11 +1,14 @@
 /** The options that all converters with a schema registry have. */
 import { ConfigError, converterType, readOptions, type Config, type OptionTable } from '@millrace/connect';
+import { KeyStoreError, readTls } from '@millrace/key-stores';
+import { nodeClock, nodeFiles } from '@millrace/platform';
 import {
   recordNameStrategy,
   SchemaRegistryClient,
   topicNameStrategy,
   topicRecordNameStrategy,
   type RegistryAuth,
+  type SchemaRegistryOptions,
   type SerializerOptions,
   type SubjectNameStrategy,
 } from '@millrace/serde';
@@ -88,6 +91,7 @@ export function serializerOptions(config: Config): SerializerOptions {
     registry: new SchemaRegistryClient({
       urls: given['schema.registry.url'],
       ...authOf(given['basic.auth.user.info'] ?? '', given['bearer.auth.token'] ?? ''),
+      ...tlsOf({ ...config, ...withoutPrefix(config, 'schema.registry.') }, given['schema.registry.url']),
       headers: {
         ...withoutPrefix(config, 'request.header.'),
         ...(cluster !== null && { 'target-sr-cluster': cluster }),
@@ -115,6 +119,26 @@ function authOf(userInfo: string, token: string): { readonly auth?: RegistryAuth
   if (username !== '' && token !== '') throw new ConfigError('Set either basic.auth.user.info or bearer.auth.token');
   if (token !== '') return { auth: { token } };
   return username === '' ? {} : { auth: { username, password: password.join(':') } };
+}
+
+/** The stores are read now, so that a wrong path or password fails the connector's config and not its records. */
+function tlsOf(config: Config, urls: readonly string[]): Pick<SchemaRegistryOptions, 'tls'> {
+  const isUsual = (name: string, value: string): boolean =>
+    name === 'ssl.endpoint.identification.algorithm' ? value.trim().toLowerCase() === 'https' : value.trim() === '';
+  const names = Object.entries(config).flatMap(([name, value]) => (name.startsWith('ssl.') && !isUsual(name, value) ? [name] : []));
+  if (names.length === 0) return {};
+  if (!urls.some((url) => /^\s*https:/i.test(url))) throw new ConfigError(`${names[0]} needs a schema.registry.url with https`);
+  try {
+    const { clientCertificates: _, ...tls } = readTls(
+      (name) => config[name] ?? null,
+      (path) => nodeFiles().readAll(path),
+      nodeClock().now(),
+    );
+    return { tls };
+  } catch (error) {
+    if (!(error instanceof KeyStoreError)) throw error;
+    throw new ConfigError(`TLS for the schema registry: ${error.message}`, { cause: error });
+  }
 }
 
 function pairOf(text: string): [string, string] {
