@@ -126,3 +126,18 @@ export function projected(format: SchemaType, model: Model, value: object, name:
   };
   return Object.fromEntries(model[name].map((field) => [nameOf(field), member(field)]));
 }
+
+/** The model without the fields that an earlier version had and `target` lacks. The subject's owner has removed those. */
+export function withoutRemoved(own: Model, target: Model, earlier: readonly Model[]): Model {
+  const fieldsOf = (name: TypeName) =>
+    own[name].filter((field) => {
+      const isIn = (model: Model) => model[name].some(({ number }) => number === field.number);
+      return isIn(target) || !earlier.some(isIn);
+    });
+  return { Leaf: fieldsOf('Leaf'), Middle: fieldsOf('Middle'), Root: fieldsOf('Root') };
+}
+
+/** Nothing is lost if a field without a default was null. */
+export function withLostAsNull(value: object): object {
+  return JSON.parse(JSON.stringify(value), (_name, member) => (member === 'lost' ? null : member));
+}

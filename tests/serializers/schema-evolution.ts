@@ -17,6 +17,8 @@ import {
   schemaText,
   typeNames,
   usedBy,
+  withLostAsNull,
+  withoutRemoved,
   type Model,
   type TypeName,
 } from './schema-chains.js';
@@ -183,8 +185,12 @@ export class Evolution {
     if (result === undefined) return target === own ? this.#report('a valid value is rejected', options, error) : undefined;
     // Generated code also writes the fields that the registered file lacks.
     const stored = 'messages' in options ? value : projected(format, target.model, value);
-    const mayDrop = !options.compatibilityStrict && warnings.some((text) => text.includes('a value is dropped'));
-    if (!mayDrop && !isSame(projected(format, own.model, stored), projected(format, own.model, value)))
+    const hasWarned = warnings.some((text) => text.includes('a value is dropped'));
+    const mayDrop = !options.compatibilityStrict && hasWarned;
+    const earlier = this.#versions.slice(0, this.#versions.indexOf(target)).map(({ model }) => model);
+    const kept = hasWarned ? withoutRemoved(own.model, target.model, earlier) : own.model;
+    const read = projected(format, kept, stored);
+    if (!mayDrop && !isSame(format === 'AVRO' ? withLostAsNull(read) : read, projected(format, kept, value)))
       this.#report('a field is dropped', options, value);
     if (this.#context !== 'record name') await this.#validate(result);
     const compatible = this.#versions.slice(this.#versions.indexOf(target));
