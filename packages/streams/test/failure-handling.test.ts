@@ -146,6 +146,22 @@ test('a mapper whose object waits twice gets one warning', () => {
   expect(warnings).toEqual([expect.stringContaining('two records wait with the same object')]);
 });
 
+test('an async generator that yields an object twice gets one warning', async () => {
+  const warnings: string[] = [];
+  async function* twice() {
+    const reused = {};
+    yield reused;
+    yield reused;
+  }
+  const { task, pipe } = runTask(
+    build((b) => b.stream('in').flatMapValues(twice)),
+    { onMistake: (message) => warnings.push(message) },
+  );
+  for (const time of [1, 2]) pipe('in', 'k', 1, time);
+  while (!task.isIdle) if (!task.step()) await task.progress();
+  expect(warnings).toEqual([expect.stringContaining('yielded the same object twice')]);
+});
+
 test('buffers must be true or false', () => {
   expect(() => build((b) => b.stream('in').process(() => ({ process() {} }), { buffers: 'no' }))).toThrow('expected true or false');
 });

@@ -103,7 +103,10 @@ export class Rollback {
     const own = this.#cursor.frame.unit;
     for (const writer of this.journal.writersOf(store)) {
       if (own?.isIn(writer) === true) continue;
-      if (writer.hasFailed) throw new ProgramError(`an entry of store ${store} is used for several keys while a failed record is rolled back: restart the application`);
+      if (writer.hasFailed)
+        throw new ProgramError(
+          `an entry of store ${store} is used for several keys while a failed record is rolled back: restart the application`,
+        );
       writer.keep();
     }
   }

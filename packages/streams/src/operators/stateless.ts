@@ -14,6 +14,9 @@ export interface CallingOptions<K, V, Result, KOut, VOut> {
   readonly wraps?: unknown;
 }
 
+/** What async generators have yielded, if it has an object twice. All results then have the last content of that object. */
+const repeatingLists = new WeakSet<object>();
+
 export function calling<K, V, Result, KOut, VOut>({
   call,
   emit,
@@ -23,6 +26,14 @@ export function calling<K, V, Result, KOut, VOut>({
   return (given): TaskProcessor<K, V> => {
     const context = given as TaskContext<KOut, VOut>;
     const options = { signal: context.signal };
+    let hasWarned = false;
+    const emitAwaited = (record: StreamRecord<K, V>, result: Result): Steps | void => {
+      if (!hasWarned && repeatingLists.has(result as object)) {
+        hasWarned = true;
+        context.warn('an async generator has yielded the same object twice: it must not change an object that it has yielded');
+      }
+      return emit(context, record, result);
+    };
     return {
       usesContinuations: true,
       callsAsyncFunction,
@@ -30,7 +41,7 @@ export function calling<K, V, Result, KOut, VOut>({
         const result = call(record.key, record.value, options);
         if (!isPromise(result)) return emit(context, record, result as Result);
         const kept = context.keep(record);
-        return result.then((awaited) => new Continuation(() => emit(context, kept, awaited as Result)));
+        return result.then((awaited) => new Continuation(() => emitAwaited(kept, awaited as Result)));
       },
     };
   };
@@ -77,6 +88,9 @@ export function collected<T>(many: Many<T>): MaybePromise<Iterable<T>> {
 
 async function collect<T>(many: AsyncIterable<T>): Promise<T[]> {
   const all: T[] = [];
-  for await (const one of many) all.push(one);
+  for await (const one of many) {
+    if (one === all.at(-1) && !Object.isFrozen(one)) repeatingLists.add(all);
+    all.push(one);
+  }
   return all;
 }

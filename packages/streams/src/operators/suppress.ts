@@ -17,6 +17,7 @@ import {
   type StoreOptions,
   type StoreWrite,
 } from '../state/state-store.js';
+import { withoutStoredRecord } from '../state/record-cache.js';
 import { readStored } from '../state/stored-bytes.js';
 import { longText, textLong } from '../state/time-segments.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
@@ -323,7 +324,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
       return {
         process: ({ key, value, timestamp }) => {
           const time = untilWindowCloses ? (key as Windowed<unknown>).window.end : context.recordContext.timestamp;
-          buffer.put(time, key, value, context.recordContext);
+          buffer.put(time, key, value, withoutStoredRecord(context.recordContext));
           streamTime.ms = Math.max(streamTime.ms, timestamp);
           return isDue() || isFull() ? new Steps(null, evict) : undefined;
         },

@@ -116,7 +116,7 @@ export class StoreCache {
 
   #change(cached: CachedEntry, entry: Entry | null, context: RecordContext): void {
     if (cached.context !== null) unlinkChange(cached);
-    cached.context = context;
+    cached.context = withoutStoredRecord(context);
     cached.newerChange = this.#end;
     cached.olderChange = this.#end.olderChange;
     cached.olderChange.newerChange = cached;
@@ -207,6 +207,12 @@ function takeChange(cached: CachedEntry): FlushedChange {
   cached.before = null;
   cached.context = null;
   return change;
+}
+
+/** A context can refer to the row of an earlier table, whose size the cache does not know. */
+export function withoutStoredRecord(context: RecordContext): RecordContext {
+  const { timestamp, headers, metadata, stored } = context;
+  return stored === undefined ? context : { timestamp, headers, metadata };
 }
 
 function contextBytes({ metadata, headers }: RecordContext): number {
