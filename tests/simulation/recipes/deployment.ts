@@ -194,6 +194,7 @@ class Deployment {
       bootstrapServers,
       instance,
       consumerOptions: this.#consumerOptions,
+      worksAtOnce: this.#recipe.commitsOwnRecord,
       beforeHandler: (records) => this.#callService(program, records),
       onProcessed: (records) => {
         for (const record of records) this.#processed.add(originOf(record));

@@ -9,6 +9,8 @@ export interface Surroundings {
   /** The guides ask for a different transactional ID in each instance. A replacement has the number of its predecessor. */
   readonly instance: number;
   readonly consumerOptions: Partial<client.ConsumerOptions>;
+  /** The handler has done its work when it first awaits. */
+  readonly worksAtOnce?: boolean | undefined;
   /** Stands for the services that a handler calls, so it can be slow or fail. */
   beforeHandler(records: readonly client.ConsumerRecord[]): Promise<void>;
   onProcessed(records: readonly client.ConsumerRecord[]): void;
@@ -74,7 +76,8 @@ function observed<Reader extends client.Consumer | client.ShareConsumer>(reader:
     async (processing) => {
       const records = processing.messages ?? [processing.message!];
       await surroundings.beforeHandler(records);
-      const result = await handler(processing);
+      const result = handler(processing);
+      if (surroundings.worksAtOnce !== true) await result;
       surroundings.onProcessed(records);
       return result;
     };

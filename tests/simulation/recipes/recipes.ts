@@ -14,6 +14,8 @@ export interface Recipe {
   readonly results?: { readonly topic: string; readonly prefix: string };
   readonly retryTopics?: readonly string[];
   readonly isShared?: boolean;
+  /** The handler prints its record and then commits it. A commit whose response is lost takes effect although the handler rejects. */
+  readonly commitsOwnRecord?: boolean;
   /** It processes by key, so a stop still fills the gaps between the records that have begun. */
   readonly isByKey?: boolean;
   /** It ends within Kubernetes' grace period, also while the broker is unreachable. */
@@ -92,6 +94,7 @@ export const recipes: readonly Recipe[] = [
   {
     name: 'manual commits of offsets in run',
     code: edited(audit, { 'commit()': 'commit([{ topic: message.topic, partition: message.partition, offset: message.offset + 1 }])' }),
+    commitsOwnRecord: true,
     ...ofAudit,
   },
   {
