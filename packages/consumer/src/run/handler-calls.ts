@@ -1,6 +1,6 @@
 /**
  * Knows which handler is calling the consumer. A handler passes the consumer itself to `commit`, `sendOffsets` and `close`, so only its
- * asynchronous context can tell. Browsers have no such context: there, every call counts as one from outside.
+ * asynchronous context can tell. In a browser it ends at the handler's first await, and later calls count as from outside.
  */
 import { asyncContext } from '@millrace/network-client/internal';
 import type { Timers } from '@millrace/platform';
@@ -23,7 +23,7 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   }
 
   get current(): Call | undefined {
-    return this.#running.size === 0 ? undefined : this.#running.get(context?.getStore());
+    return this.#running.size === 0 ? undefined : this.#running.get(context.getStore());
   }
 
   /** Includes the abandoned calls that have not returned. */
@@ -36,7 +36,7 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
     this.#running.set(token, call);
     callsInProcess++;
     try {
-      return await (context === null ? work() : context.run(token, work));
+      return await context.run(token, work);
     } finally {
       this.#running.delete(token);
       callsInProcess--;
@@ -66,10 +66,10 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
 
 /** Call when a run has ended. Before Node.js 24, the context slows down all promises until it is disabled. The next handler enables it again. */
 export function releaseHandlerContext(): void {
-  if (callsInProcess === 0) context?.disable();
+  if (callsInProcess === 0) context.disable();
 }
 
 /** For work that a handler only triggers. A rebalance listener in `close` must not count as the handler that has called `close`. */
 export function outsideHandler<Result>(work: () => Result): Result {
-  return context?.getStore() === undefined ? work() : context.run(undefined, work);
+  return context.getStore() === undefined ? work() : context.run(undefined, work);
 }
