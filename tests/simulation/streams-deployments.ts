@@ -67,7 +67,7 @@ interface Plan {
 
 interface Instance {
   readonly node: SimulatedNode;
-  readonly app: current.KafkaStreams;
+  app: current.KafkaStreams;
   readonly version: number;
 }
 
@@ -214,7 +214,7 @@ class DeploymentStory {
     this.#phase = `${node.name} is starting`;
     const library = version === 0 ? (this.#earlier ?? current) : current;
     const isClassic = groupProtocol === 'classic';
-    const app = new library.KafkaStreams(buildTopology(library, programs[version]!, version), {
+    const options: current.StreamsOptions = {
       applicationId: APPLICATION,
       bootstrapServers: bootstrapServersOf(oneNode),
       platform: node.platform,
@@ -229,11 +229,17 @@ class DeploymentStory {
       },
       producer: { transactionTimeoutMs: 3_000 },
       onError: (error) => {
-        if (!node.crashed) this.#fail(error);
+        if (node.crashed) return;
+        // Release 0.4 stops if it commits without a transaction during a rebalance. A supervisor starts it again.
+        if (library === current || !error.message.includes('is rebalancing')) return this.#fail(error);
+        instance.app = create();
+        instance.app.start().catch((failure: Error) => this.#fail(failure));
       },
-    });
-    await app.start();
-    return { node, app, version };
+    };
+    const create = (): current.KafkaStreams => new library.KafkaStreams(buildTopology(library, programs[version]!, version), options);
+    const instance: Instance = { node, app: create(), version };
+    await instance.app.start();
+    return instance;
   }
 
   /** What the last program has yet to write, or null. @throws Error for a wrong result */

@@ -383,6 +383,8 @@ export class StreamsWorker {
     }
     const offsets = this.#offsets(tasks);
     try {
+      // A task that began during the last commit has opened no transaction, and a commit without one fails in a rebalance.
+      if (settings.isExactlyOnce) await this.#output.begin();
       await this.#output.commit(this.#consumer, offsets);
     } catch (error) {
       // The next commit takes these offsets along, unless the partitions go to another member.
