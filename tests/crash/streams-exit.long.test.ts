@@ -22,7 +22,7 @@ test('the process exits with its code, and the next one opens the store', async 
   await admin.createTopics([{ topic: 'input', partitions: 1 }]);
   for (let round = 0; round < caseCount({ short: 4, full: 60 }); round++) {
     const ending = await new Promise((resolve) => {
-      const parts = [script, broker.bootstrapServers, stateDir, String(1 + round * 15)];
+      const parts = [script, broker.bootstrapServers, stateDir, String(3 + round)];
       execFile(process.execPath, parts, { timeout: 60_000, killSignal: 'SIGKILL' }, (error) => resolve(error?.signal ?? error?.code));
     });
     expect(ending).toBe(7);
