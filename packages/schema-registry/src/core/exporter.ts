@@ -1,4 +1,5 @@
 /** Exporters, which copy schemas to another registry, and the decisions that change them. */
+import { deletionRecord, deletionsOf } from './exporter-deletions.js';
 import { hasControlCharacters } from './qualified-subject.js';
 import {
   exporterExists,
@@ -75,6 +76,7 @@ export function deleteExporter(registry: Registry, name: string): Decision<strin
     records: [
       { keytype: 'MILLRACE_EXPORTER', name, value: null },
       { keytype: 'MILLRACE_EXPORTER_STATUS', name, value: null },
+      ...deletionsOf(registry.state, name).map((deletion) => deletionRecord(deletion, null)),
     ],
     response: name,
   };

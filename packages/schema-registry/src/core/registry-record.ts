@@ -3,6 +3,7 @@ import type { Metadata, RuleSet, SchemaReference, SchemaType } from '@millrace/s
 import type { Association, AssociationKey } from './association.js';
 import type { Dek, DekKey, Kek } from './encryption-key.js';
 import type { Exporter, ExporterStatus } from './exporter.js';
+import type { ExporterDeletion } from './exporter-deletions.js';
 import type { Mode } from './mode.js';
 import type { SubjectConfig } from './subject-config.js';
 
@@ -82,6 +83,11 @@ export interface ExporterStatusRecord {
   readonly value: ExporterStatus | null;
 }
 
+export interface ExporterDeletionRecord extends ExporterDeletion {
+  readonly keytype: 'MILLRACE_EXPORTER_DELETION';
+  readonly value: Record<never, never> | null;
+}
+
 /** Only Millrace writes this record. Confluent's registry keeps encryption keys in a topic of their own. */
 export interface KekRecord {
   readonly keytype: 'MILLRACE_KEK';
@@ -105,6 +111,7 @@ export type RegistryRecord =
   | AssociationRecord
   | ExporterRecord
   | ExporterStatusRecord
+  | ExporterDeletionRecord
   | KekRecord
   | DekRecord;
 

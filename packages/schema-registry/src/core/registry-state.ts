@@ -8,9 +8,10 @@ import { ContentPool } from './content-pool.js';
 import { ContextIndex } from './context-index.js';
 import { dekKeyText, type Dek, type Kek } from './encryption-key.js';
 import type { Exporter, ExporterStatus } from './exporter.js';
+import { deletionKeyText, type ExporterDeletion } from './exporter-deletions.js';
 import type { Mode } from './mode.js';
 import { contextOf, DEFAULT_CONTEXT, isInScope, qualifiedWithin } from './qualified-subject.js';
-import type { AssociationRecord, RegistryRecord, SchemaRecord } from './registry-record.js';
+import type { AssociationRecord, ExporterDeletionRecord, RegistryRecord, SchemaRecord } from './registry-record.js';
 import type { StoredVersion } from './stored-version.js';
 import type { SubjectConfig } from './subject-config.js';
 
@@ -31,10 +32,11 @@ export class RegistryState {
   readonly associations: Map<string, Association> = new Map();
   readonly exporters: Map<string, Exporter> = new Map();
   readonly exporterStatuses: Map<string, ExporterStatus> = new Map();
+  readonly exporterDeletions: Map<string, ExporterDeletion> = new Map();
   /** Keys for field-level encryption, soft-deleted ones included. */
   readonly keks: Map<string, Kek> = new Map();
   readonly deks: Map<string, Dek> = new Map();
-  /** Recently removed versions, so that exporters can remove their copies. */
+  /** Recently removed versions, so that exporters also remove copies after a deletion by a leader that writes no `exporterDeletions`. */
   readonly forgotten: Map<string, ForgottenVersion> = new Map();
   readonly #subjects = new Map<string, StoredVersion[]>();
   readonly #contexts = new Map<string, ContextIndex>([[DEFAULT_CONTEXT, new ContextIndex(DEFAULT_CONTEXT)]]);
@@ -124,6 +126,8 @@ export class RegistryState {
         return setOrDelete(this.exporters, record.name, record.value);
       case 'MILLRACE_EXPORTER_STATUS':
         return setOrDelete(this.exporterStatuses, record.name, record.value);
+      case 'MILLRACE_EXPORTER_DELETION':
+        return this.#replayDeletion(record);
       case 'MILLRACE_KEK':
         return setOrDelete(this.keks, record.name, record.value === null ? null : { ...record.value, writtenAtMs });
       case 'MILLRACE_DEK':
@@ -212,6 +216,10 @@ export class RegistryState {
   #clear(scope: string): void {
     const cleared = this.subjects.filter((subject) => isInScope(subject, scope));
     for (const name of cleared) for (const stored of this.versions(name).filter((candidate) => candidate.deleted)) this.#remove(stored);
+  }
+
+  #replayDeletion({ keytype: _, value, ...deletion }: ExporterDeletionRecord): void {
+    setOrDelete(this.exporterDeletions, deletionKeyText(deletion), value === null ? null : deletion);
   }
 
   #replayContext(name: string, isDeclared: boolean): void {

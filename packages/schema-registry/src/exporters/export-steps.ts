@@ -2,8 +2,9 @@
 import type { Metadata, RuleSet, SchemaReference } from '@millrace/schema';
 import { destinationReference, destinationSubject, isExported } from '../core/exported-subjects.js';
 import type { Exporter } from '../core/exporter.js';
+import type { ExporterDeletion } from '../core/exporter-deletions.js';
 import { contextOf, contextPrefix, DEFAULT_CONTEXT, qualifiedWithin } from '../core/qualified-subject.js';
-import type { RegistryState } from '../core/registry-state.js';
+import type { ForgottenVersion, RegistryState } from '../core/registry-state.js';
 import type { StoredVersion } from '../core/stored-version.js';
 
 /** A version at the destination. */
@@ -74,8 +75,40 @@ export function* wantedCopies(state: RegistryState, exporter: Exporter): Generat
 export function unwantedCopies(state: RegistryState, exporter: Exporter): CopiedVersion[] {
   return [...state.forgotten.values()]
     .filter(({ subject, version }) => isExported(exporter, subject) && state.version(subject, version) === undefined)
-    .map(({ subject, version, id }) => ({ subject: destinationSubject(exporter, subject), version, id, deleted: true }))
-    .toReversed();
+    .map((forgotten) => deletedCopy(exporter, forgotten));
+}
+
+export function deletedCopy(exporter: Exporter, { subject, version, id }: ForgottenVersion): CopiedVersion {
+  return { subject: destinationSubject(exporter, subject), version, id, deleted: true };
+}
+
+/**
+ * Sorts deletions. Most copies are removed before anything is registered, because a new version can have their number or
+ * ID. A schema that is still wanted under the same subject is removed last, so that its ID is never missing at the destination, unless it
+ * refers to a deleted version.
+ */
+export function sortedDeletions(
+  exporter: Exporter,
+  deletions: readonly ExporterDeletion[],
+  wanted: readonly WantedCopy[],
+): { readonly first: ExporterDeletion[]; readonly last: ExporterDeletion[] } {
+  const first: ExporterDeletion[] = [];
+  const last: ExporterDeletion[] = [];
+  if (deletions.length === 0) return { first, last };
+  const deleted = new Set(deletions.map(copyKey));
+  const refersToDeleted = ({ subject, content }: StoredVersion): boolean =>
+    content.references.some((reference) => deleted.has(copyKey({ ...reference, subject: qualifiedWithin(subject, reference.subject) })));
+  const kept = new Set(
+    wanted.filter(({ stored }) => !refersToDeleted(stored)).map(({ stored, copy }) => `${copy.id} ${stored.content.guid} ${copy.subject}`),
+  );
+  const wantedIds = new Map(wanted.map(({ copy }) => [copyKey(copy), copy.id]));
+  for (const deletion of deletions) {
+    const copy = deletedCopy(exporter, deletion);
+    const isInTheWay = (wantedIds.get(copyKey(copy)) ?? copy.id) !== copy.id;
+    if (kept.has(`${copy.id} ${deletion.guid} ${copy.subject}`) && !isInTheWay) last.push(deletion);
+    else first.push(deletion);
+  }
+  return { first, last };
 }
 
 /** Returns the scope to switch to IMPORT mode: the copy's context, or the subject alone in the default context. */

@@ -2,14 +2,19 @@
 import type { Logger, Platform, Timer } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { exporterStatus, updateExporterProgress, type Exporter, type ExporterStatus } from '../core/exporter.js';
+import { completeDeletions, dueDeletions, type ExporterDeletion } from '../core/exporter-deletions.js';
 import { contextOf } from '../core/qualified-subject.js';
+import type { Registry } from '../core/registry.js';
+import type { Decision } from '../core/registry-record.js';
 import type { RegistryNode } from '../registry-node.js';
 import { operations } from '../store/operation.js';
 import { DestinationError, type Destination } from './destination.js';
 import {
   copyKey,
+  deletedCopy,
   ExportPlan,
   importScope,
+  sortedDeletions,
   unwantedCopies,
   wantedCopies,
   type CopiedVersion,
@@ -33,6 +38,7 @@ const MAX_RETRY_MS = 60_000;
 const MAX_TRACE_LENGTH = 2_000;
 /** Comparing a large registry pauses after this time, so that other work can run. */
 const MAX_TURN_MS = 3;
+const REFERENCE_EXISTS = 42206;
 
 export class ExporterRun {
   readonly #options: ExporterRunOptions;
@@ -107,26 +113,43 @@ export class ExporterRun {
     const destination = (this.#destination ??= this.#options.open());
     const offset = node.store.position;
     const { state } = node.registry;
+    // Taken before the pauses, so that no version is both deleted and wanted.
+    const deletions = dueDeletions(state, name);
     const wanted: WantedCopy[] = [];
     await this.#forEachWithPauses(wantedCopies(state, exporter), (found) => void wanted.push(...found));
-    const unwanted = unwantedCopies(state, exporter);
-    const contexts = new Set([...wanted.map(({ copy }) => contextOf(copy.subject)), ...unwanted.map(({ subject }) => contextOf(subject))]);
+    const { first, last } = sortedDeletions(exporter, deletions, wanted);
+    const removed = first.map((deletion) => deletedCopy(exporter, deletion));
+    const unwanted = [...last.map((deletion) => deletedCopy(exporter, deletion)), ...unwantedCopies(state, exporter)];
+    const contexts = new Set([...wanted.map(({ copy }) => copy), ...removed, ...unwanted].map(({ subject }) => contextOf(subject)));
     for (const context of contexts) {
       if (this.#listed.has(context)) continue;
       for (const [key, copy] of await destination.list(context)) this.#copies.set(key, copy);
       this.#listed.add(context);
     }
+    const removal = new ExportPlan(exporter, this.#copies);
+    for (const copy of removed) removal.forget(copy);
+    await this.#executeAll(destination, removal.steps);
+    // A deletion that stayed in the log could later hit a new copy with the same version and ID.
+    const isCompleted = await this.#complete(first);
+    if (!isCompleted) return;
     const plan = new ExportPlan(exporter, this.#copies);
     await this.#forEachWithPauses(wanted, (copy) => plan.want(copy));
     for (const copy of unwanted) plan.forget(copy);
-    const { steps } = plan;
-    for (const step of steps) {
-      if (this.#isStopped) return;
-      await this.#execute(destination, step);
-    }
+    await this.#executeAll(destination, plan.steps);
+    await this.#complete(last);
     const status = exporterStatus(node.registry, name);
-    if (this.#isStopped || (status.state === 'RUNNING' && status.trace === undefined && steps.length === 0)) return;
+    const hasCopied = removal.steps.length > 0 || plan.steps.length > 0;
+    if (this.#isStopped || (status.state === 'RUNNING' && status.trace === undefined && !hasCopied)) return;
     await this.#saveStatus({ state: 'RUNNING', offset, tsMs: platform.clock.now() });
+  }
+
+  /** Removes sent deletions from the log. Returns false if they may still be there, and then the copy runs again. */
+  async #complete(sent: readonly ExporterDeletion[]): Promise<boolean> {
+    if (this.#isStopped) return false;
+    if (sent.length === 0) return true;
+    const isSaved = await this.#save(({ state }) => completeDeletions(state, sent));
+    if (!isSaved) this.#hasChanged = true;
+    return isSaved;
   }
 
   /** Processes items with pauses. Changes made during a pause are copied in the next run. */
@@ -138,6 +161,28 @@ export class ExporterRun {
       if (clock.monotonic() < restAt || this.#isStopped) continue;
       await sleep(timers, 0);
       restAt = clock.monotonic() + MAX_TURN_MS;
+    }
+  }
+
+  /** The references of deleted versions are gone here. So a copy that another still refers to is tried again after the others. */
+  async #executeAll(destination: Destination, steps: readonly ExportStep[]): Promise<void> {
+    let pending = steps;
+    while (pending.length > 0) {
+      const postponed: ExportStep[] = [];
+      const refusals = new Map<string, DestinationError>();
+      for (const step of pending) {
+        if (this.#isStopped) return;
+        const key = copyKey(step.copy);
+        try {
+          if (!refusals.has(key)) await this.#execute(destination, step);
+        } catch (error) {
+          if (!(error instanceof DestinationError) || error.code !== REFERENCE_EXISTS) throw error;
+          refusals.set(key, error);
+        }
+        if (refusals.has(key)) postponed.push(step);
+      }
+      if (postponed.length === pending.length) throw [...refusals.values()][0]!;
+      pending = postponed;
     }
   }
 
@@ -157,6 +202,8 @@ export class ExporterRun {
       case 'forget':
         await destination.delete(copy, true);
         this.#copies.delete(copyKey(copy));
+        // The destination removes the mode of a subject with its last version.
+        this.#imported.delete(copy.subject);
         return;
     }
     this.#copies.set(copyKey(copy), copy);
@@ -165,6 +212,10 @@ export class ExporterRun {
   /** Retries failures that may pass, and pauses the exporter after others. The reason is in its `trace`. */
   async #onFailure(error: Error): Promise<void> {
     const { node, name } = this.#options;
+    // The failed request may have changed the destination.
+    this.#copies.clear();
+    this.#listed.clear();
+    this.#imported.clear();
     const isPassing = error instanceof DestinationError && error.isPassing;
     this.#logger.warn('an exporter failed', { exporter: name, error: error.message, willRetry: isPassing });
     const trace = error.message.slice(0, MAX_TRACE_LENGTH);
@@ -174,13 +225,19 @@ export class ExporterRun {
     this.#next(backoffMs(++this.#failures, FIRST_RETRY_MS, MAX_RETRY_MS));
   }
 
-  /** Progress that could not be logged is only lost time, because copying again changes nothing. */
   async #saveStatus(status: ExporterStatus): Promise<void> {
+    await this.#save((registry) => updateExporterProgress(registry, this.#options.name, status));
+  }
+
+  /** Progress that could not be logged is only lost time, because copying again changes nothing. */
+  async #save(decide: (registry: Registry) => Decision<null>): Promise<boolean> {
     const { node, name } = this.#options;
     try {
-      await node.write(operations.exporters, (registry) => updateExporterProgress(registry, name, status));
+      await node.write(operations.exporters, decide);
+      return true;
     } catch (error) {
       this.#logger.debug('cannot save the progress of an exporter', { exporter: name, error: (error as Error).message });
+      return false;
     }
   }
 }

@@ -34,6 +34,10 @@ export function keyText(key: RecordKey): string {
     case 'MILLRACE_EXPORTER_STATUS':
     case 'MILLRACE_KEK':
       return OWN_PREFIX + jacksonText({ keytype: key.keytype, name: key.name, magic: 0 });
+    case 'MILLRACE_EXPORTER_DELETION': {
+      const { keytype, name, subject, version, id, guid } = key;
+      return OWN_PREFIX + jacksonText({ keytype, name, subject, version, id, guid, magic: 0 });
+    }
     case 'MILLRACE_DEK':
       return (
         OWN_PREFIX +
@@ -81,6 +85,15 @@ export function readKey(text: string): RecordKey | undefined {
     case 'MILLRACE_EXPORTER':
     case 'MILLRACE_EXPORTER_STATUS':
       return { keytype, name: key.string('name') };
+    case 'MILLRACE_EXPORTER_DELETION':
+      return {
+        keytype,
+        name: key.string('name'),
+        subject: key.string('subject'),
+        version: key.integer('version'),
+        id: key.integer('id'),
+        guid: key.string('guid'),
+      };
     case 'MILLRACE_KEK':
       return { keytype, name: key.string('name') };
     case 'MILLRACE_DEK':

@@ -33,6 +33,8 @@ export function valueText(record: RegistryRecord): string | null {
       return jacksonText(associationMembers(record.value));
     case 'MILLRACE_EXPORTER':
       return jacksonText({ name: record.name, ...exporterMembers(record.value) });
+    case 'MILLRACE_EXPORTER_DELETION':
+      return '{}';
     case 'MILLRACE_KEK':
       return jacksonText(kekMembers(record.value));
     case 'MILLRACE_DEK':
@@ -57,6 +59,7 @@ export function readRecord(key: RecordKey, value: JsonMembers | null): RegistryR
       return { ...key, value: value === null ? null : { version: value.integer('version') } };
     case 'CLEAR_SUBJECT':
     case 'CONTEXT':
+    case 'MILLRACE_EXPORTER_DELETION':
       return { ...key, value: value === null ? null : {} };
     case 'ASSOC':
       return { ...key, value: value === null ? null : readAssociation(key, value) };

@@ -5,6 +5,7 @@
  */
 import type { Logger, Platform, Timer } from '@millrace/platform';
 import type { Md5 } from '@millrace/schema';
+import { deletionRecords } from '../core/exporter-deletions.js';
 import { LeaderClaims, type Writer } from '../core/leader-claims.js';
 import { ParsedSchemas } from '../core/parsed-schemas.js';
 import type { Registry, RegistryRules } from '../core/registry.js';
@@ -120,6 +121,9 @@ export class RegistryStore {
     return this.#queue.run(async () => {
       const claim = await this.#claimedFor(operation);
       const { records, response } = decide(this.#registry);
+      // These go first in a write of their own, so that they never split the batch of the decision. Alone they delete nothing.
+      const deletions = deletionRecords(this.#registry.state, records);
+      if (deletions.length > 0) await this.#writeRecords(claim, deletions, operation);
       if (records.length > 0) await this.#writeRecords(claim, records, operation);
       return response;
     });

@@ -5,6 +5,7 @@ import { schemaRecord } from '../core/register-schema.js';
 import type { StoredVersion } from '../core/stored-version.js';
 import { associationKeyText } from '../core/association.js';
 import { dekKeyText } from '../core/encryption-key.js';
+import { deletionKeyText } from '../core/exporter-deletions.js';
 import { readKey, type RecordKey } from '../records/record-key.js';
 
 export function repairs(state: RegistryState, keys: readonly string[]): RegistryRecord[] {
@@ -37,6 +38,8 @@ function repair(state: RegistryState, key: RecordKey): RegistryRecord[] {
       return [{ ...key, value: state.exporters.get(key.name) ?? null }];
     case 'MILLRACE_EXPORTER_STATUS':
       return [{ ...key, value: state.exporterStatuses.get(key.name) ?? null }];
+    case 'MILLRACE_EXPORTER_DELETION':
+      return [{ ...key, value: state.exporterDeletions.has(deletionKeyText(key)) ? {} : null }];
     case 'MILLRACE_KEK':
       return [{ ...key, value: state.keks.get(key.name) ?? null }];
     case 'MILLRACE_DEK':
