@@ -2,7 +2,9 @@
 import type { Admin } from '@millrace/admin';
 import { createCompactedTopic, existingTopic } from '@millrace/admin/internal';
 import type { Logger } from '@millrace/platform';
+import { ErrorCode } from '@millrace/protocol';
 import { storeFailed } from '../core/registry-error.js';
+import { COMPACTION_LAG, COMPACTION_LAG_MS, ensureCompactionLag } from './compaction-lag.js';
 
 export interface SchemasTopic {
   readonly topic: string;
@@ -19,13 +21,25 @@ const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588;
 
 /** @throws RegistryError 50001 if the topic is not suitable; KafkaError and NetworkError */
 export async function ensureSchemasTopic(admin: Admin, wanted: SchemasTopic, logger: Logger): Promise<void> {
+  const found = await existingTopic(admin, wanted.topic);
+  if (found === null) return create(admin, wanted, logger);
+  if (!wanted.skipsValidation) await validate(admin, wanted, found.partitions.length, logger);
+  await ensureCompactionLag(admin, wanted, logger);
+}
+
+async function create(admin: Admin, wanted: SchemasTopic, logger: Logger): Promise<void> {
   const { topic, maxRequestSize } = wanted;
-  const found = await existingTopic(admin, topic);
-  if (found !== null) return wanted.skipsValidation ? undefined : validate(admin, wanted, found.partitions.length, logger);
   const configs = { ...(maxRequestSize > DEFAULT_MAX_MESSAGE_BYTES && { 'max.message.bytes': String(maxRequestSize) }), ...wanted.configs };
-  const { error, replicationFactor } = await createCompactedTopic(admin, { ...wanted, partitions: 1, configs }, logger);
+  const withLag = { [COMPACTION_LAG]: String(COMPACTION_LAG_MS), ...configs };
+  let created = await createCompactedTopic(admin, { ...wanted, partitions: 1, configs: withLag }, logger);
+  // A lower max.compaction.lag.ms, or the policy of a managed service, can forbid the lag.
+  const refusal = created.error;
+  const isLagRefused = refusal?.code === ErrorCode.INVALID_CONFIG || refusal?.code === ErrorCode.POLICY_VIOLATION;
+  if (isLagRefused) created = await createCompactedTopic(admin, { ...wanted, partitions: 1, configs }, logger);
+  const { error, replicationFactor } = created;
   if (error !== null) throw storeFailed(`cannot create topic ${topic}: ${error.message}`, error);
   logger.info('created the topic', { topic, replicationFactor });
+  if (isLagRefused || COMPACTION_LAG in wanted.configs) await ensureCompactionLag(admin, wanted, logger);
 }
 
 async function validate(admin: Admin, { topic, maxRequestSize }: SchemasTopic, partitions: number, logger: Logger): Promise<void> {
