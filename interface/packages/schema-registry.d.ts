@@ -111,6 +111,17 @@ interface Exporter {
   readonly kekRenameFormat?: string;
   readonly config: Readonly<Record<string, string>>;
 }
+interface ExporterDeletion {
+  readonly name: string;
+  readonly subject: string;
+  readonly version: number;
+  readonly id: number;
+  readonly guid: string;
+}
+interface ExporterDeletionRecord extends ExporterDeletion {
+  readonly keytype: 'MILLRACE_EXPORTER_DELETION';
+  readonly value: Record<never, never> | null;
+}
 interface ExporterRecord {
   readonly keytype: 'MILLRACE_EXPORTER';
   readonly name: string;
@@ -143,6 +154,7 @@ interface Identity {
   readonly scheme: 'http' | 'https';
   readonly isEligible: boolean;
   readonly isLeader: boolean;
+  readonly publicKey?: string;
 }
 interface Kek {
   readonly name: string;
@@ -180,6 +192,10 @@ type Lifecycle = 'STRONG' | 'WEAK';
 interface LoadedSettings {
   readonly settings: SchemaRegistrySettings;
   readonly topicConfigs: Readonly<Record<string, string>>;
+  readonly roleLists: {
+    readonly roles: string;
+    readonly grants: string;
+  };
   readonly warnings: readonly string[];
   readonly errors: readonly ConfigProblem[];
 }
@@ -247,12 +263,13 @@ declare class RegistryNode {
   [Symbol.asyncDispose](): Promise<void>;
   stop(): Promise<void>;
 }
-type RegistryRecord = SchemaRecord | ConfigRecord | ModeRecord | DeleteSubjectRecord | ClearSubjectRecord | ContextRecord | NoopRecord | AssociationRecord | ExporterRecord | ExporterStatusRecord | KekRecord | DekRecord;
+type RegistryRecord = SchemaRecord | ConfigRecord | ModeRecord | DeleteSubjectRecord | ClearSubjectRecord | ContextRecord | NoopRecord | AssociationRecord | ExporterRecord | ExporterStatusRecord | ExporterDeletionRecord | KekRecord | DekRecord;
 interface RegistryRules {
   readonly compatibilityLevel: CompatibilityLevel;
   readonly validateFields: boolean;
   readonly validateNewSchemas: boolean;
   readonly rejectsEmptySubject: boolean;
+  readonly rejectsSensitiveMetadata?: boolean;
   readonly allowsModeChanges: boolean;
   readonly incompatibleCode: 409 | 40901;
 }
@@ -265,6 +282,7 @@ declare class RegistryState {
   readonly associations: Map<string, Association>;
   readonly exporters: Map<string, Exporter>;
   readonly exporterStatuses: Map<string, ExporterStatus>;
+  readonly exporterDeletions: Map<string, ExporterDeletion>;
   readonly keks: Map<string, Kek>;
   readonly deks: Map<string, Dek>;
   readonly forgotten: Map<string, ForgottenVersion>;
@@ -340,9 +358,9 @@ interface SchemaRecord {
   readonly value: SchemaValue | null;
 }
 interface SchemaRegistryNames {
-  boolean: 'associations.enable' | 'compression.enable' | 'kafkastore.enable.metrics.push' | 'kafkastore.sasl.oauthbearer.assertion.claim.jti.include' | 'kafkastore.sasl.oauthbearer.header.urlencode' | 'kafkastore.topic.skip.validation' | 'leader.election.sticky' | 'leader.eligibility' | 'millrace.legacy.responses' | 'mode.mutability' | 'oauthbearer.allow.unverified.audience' | 'oauthbearer.allow.unverified.issuer' | 'schema.reject.empty.subject' | 'schema.validate.fields' | 'schema.validate.new.schemas' | 'size.limit.filter.enabled' | 'ssl.client.auth';
+  boolean: 'associations.enable' | 'compression.enable' | 'kafkastore.enable.metrics.push' | 'kafkastore.sasl.oauthbearer.assertion.claim.jti.include' | 'kafkastore.sasl.oauthbearer.header.urlencode' | 'kafkastore.topic.skip.validation' | 'leader.election.sticky' | 'leader.eligibility' | 'millrace.authentication.certificate.identity' | 'millrace.legacy.responses' | 'mode.mutability' | 'oauthbearer.allow.unverified.audience' | 'oauthbearer.allow.unverified.issuer' | 'schema.reject.empty.subject' | 'schema.validate.fields' | 'schema.validate.new.schemas' | 'size.limit.filter.enabled' | 'ssl.client.auth';
   number: 'context.search.default.limit' | 'context.search.max.limit' | 'host.port' | 'kafkagroup.heartbeat.interval.ms' | 'kafkagroup.rebalance.timeout.ms' | 'kafkagroup.session.timeout.ms' | 'kafkastore.connections.max.idle.ms' | 'kafkastore.init.timeout.ms' | 'kafkastore.max.request.size' | 'kafkastore.metadata.max.age.ms' | 'kafkastore.reconnect.backoff.max.ms' | 'kafkastore.reconnect.backoff.ms' | 'kafkastore.request.timeout.ms' | 'kafkastore.retry.backoff.max.ms' | 'kafkastore.retry.backoff.ms' | 'kafkastore.sasl.login.connect.timeout.ms' | 'kafkastore.sasl.login.read.timeout.ms' | 'kafkastore.sasl.login.retry.backoff.max.ms' | 'kafkastore.sasl.login.retry.backoff.ms' | 'kafkastore.sasl.oauthbearer.assertion.claim.exp.seconds' | 'kafkastore.sasl.oauthbearer.assertion.claim.nbf.seconds' | 'kafkastore.socket.connection.setup.timeout.max.ms' | 'kafkastore.socket.connection.setup.timeout.ms' | 'kafkastore.timeout.ms' | 'kafkastore.topic.replication.factor' | 'leader.connect.timeout.ms' | 'leader.read.timeout.ms' | 'max.request.body.size' | 'oauthbearer.clock.skew.seconds' | 'oauthbearer.jwks.endpoint.refresh.ms' | 'oauthbearer.jwks.endpoint.retry.backoff.max.ms' | 'oauthbearer.jwks.endpoint.retry.backoff.ms' | 'request.timeout.ms' | 'schema.cache.size' | 'schema.search.default.limit' | 'schema.search.max.limit' | 'subject.search.default.limit' | 'subject.search.max.limit' | 'subject.version.search.default.limit' | 'subject.version.search.max.limit';
-  string: 'access.control.allow.methods' | 'access.control.allow.origin' | 'authentication.method' | 'authentication.realm' | 'host.name' | 'inter.instance.protocol' | 'kafkastore.client.id' | 'kafkastore.sasl.jaas.config' | 'kafkastore.sasl.login.callback.handler.class' | 'kafkastore.sasl.mechanism' | 'kafkastore.sasl.oauthbearer.assertion.algorithm' | 'kafkastore.sasl.oauthbearer.assertion.claim.aud' | 'kafkastore.sasl.oauthbearer.assertion.claim.iss' | 'kafkastore.sasl.oauthbearer.assertion.claim.sub' | 'kafkastore.sasl.oauthbearer.assertion.file' | 'kafkastore.sasl.oauthbearer.assertion.private.key.file' | 'kafkastore.sasl.oauthbearer.assertion.private.key.passphrase' | 'kafkastore.sasl.oauthbearer.assertion.template.file' | 'kafkastore.sasl.oauthbearer.client.credentials.client.id' | 'kafkastore.sasl.oauthbearer.client.credentials.client.secret' | 'kafkastore.sasl.oauthbearer.jwt.retriever.class' | 'kafkastore.sasl.oauthbearer.scope' | 'kafkastore.sasl.oauthbearer.token.endpoint.url' | 'kafkastore.security.protocol' | 'kafkastore.ssl.endpoint.identification.algorithm' | 'kafkastore.ssl.key.password' | 'kafkastore.ssl.keystore.certificate.chain' | 'kafkastore.ssl.keystore.key' | 'kafkastore.ssl.keystore.location' | 'kafkastore.ssl.keystore.password' | 'kafkastore.ssl.keystore.type' | 'kafkastore.ssl.truststore.certificates' | 'kafkastore.ssl.truststore.location' | 'kafkastore.ssl.truststore.password' | 'kafkastore.ssl.truststore.type' | 'kafkastore.topic' | 'millrace.authentication.users.file' | 'millrace.incompatible.error.code' | 'millrace.log.level' | 'oauthbearer.expected.issuer' | 'oauthbearer.groups.claim.name' | 'oauthbearer.jwks.endpoint.url' | 'oauthbearer.sub.claim.name' | 'password.encoder.secret' | 'schema.compatibility.level' | 'schema.registry.group.id' | 'ssl.client.authentication' | 'ssl.endpoint.identification.algorithm' | 'ssl.key.password' | 'ssl.keystore.location' | 'ssl.keystore.password' | 'ssl.keystore.type' | 'ssl.truststore.location' | 'ssl.truststore.password' | 'ssl.truststore.type';
+  string: 'access.control.allow.methods' | 'access.control.allow.origin' | 'authentication.method' | 'authentication.realm' | 'host.name' | 'inter.instance.protocol' | 'kafkastore.client.id' | 'kafkastore.sasl.jaas.config' | 'kafkastore.sasl.login.callback.handler.class' | 'kafkastore.sasl.mechanism' | 'kafkastore.sasl.oauthbearer.assertion.algorithm' | 'kafkastore.sasl.oauthbearer.assertion.claim.aud' | 'kafkastore.sasl.oauthbearer.assertion.claim.iss' | 'kafkastore.sasl.oauthbearer.assertion.claim.sub' | 'kafkastore.sasl.oauthbearer.assertion.file' | 'kafkastore.sasl.oauthbearer.assertion.private.key.file' | 'kafkastore.sasl.oauthbearer.assertion.private.key.passphrase' | 'kafkastore.sasl.oauthbearer.assertion.template.file' | 'kafkastore.sasl.oauthbearer.client.credentials.client.id' | 'kafkastore.sasl.oauthbearer.client.credentials.client.secret' | 'kafkastore.sasl.oauthbearer.jwt.retriever.class' | 'kafkastore.sasl.oauthbearer.scope' | 'kafkastore.sasl.oauthbearer.token.endpoint.url' | 'kafkastore.security.protocol' | 'kafkastore.ssl.endpoint.identification.algorithm' | 'kafkastore.ssl.key.password' | 'kafkastore.ssl.keystore.certificate.chain' | 'kafkastore.ssl.keystore.key' | 'kafkastore.ssl.keystore.location' | 'kafkastore.ssl.keystore.password' | 'kafkastore.ssl.keystore.type' | 'kafkastore.ssl.truststore.certificates' | 'kafkastore.ssl.truststore.location' | 'kafkastore.ssl.truststore.password' | 'kafkastore.ssl.truststore.type' | 'kafkastore.topic' | 'metadata.encoder.secret' | 'millrace.authentication.users.file' | 'millrace.incompatible.error.code' | 'millrace.log.level' | 'oauthbearer.expected.issuer' | 'oauthbearer.groups.claim.name' | 'oauthbearer.jwks.endpoint.url' | 'oauthbearer.sub.claim.name' | 'password.encoder.secret' | 'schema.compatibility.level' | 'schema.registry.group.id' | 'schema.registry.inter.instance.protocol' | 'ssl.client.authentication' | 'ssl.endpoint.identification.algorithm' | 'ssl.key.password' | 'ssl.keystore.location' | 'ssl.keystore.password' | 'ssl.keystore.type' | 'ssl.truststore.location' | 'ssl.truststore.password' | 'ssl.truststore.type';
   list: 'authentication.roles' | 'inter.instance.headers.whitelist' | 'kafkastore.bootstrap.servers' | 'kafkastore.ssl.cipher.suites' | 'kafkastore.ssl.enabled.protocols' | 'listeners' | 'millrace.authorization.grants' | 'oauthbearer.expected.audience' | 'rest.servlet.initializor.classes' | 'ssl.cipher.suites' | 'ssl.enabled.protocols';
 }
 type SchemaRegistrySettings = TypedSettings<SchemaRegistryNames>;

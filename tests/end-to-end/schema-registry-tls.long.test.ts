@@ -158,6 +158,7 @@ describe.skipIf(!hasOpenssl)('a registry over TLS', () => {
       'ssl.client.authentication': 'REQUIRED',
       'authentication.method': 'BASIC',
       'millrace.authentication.users.file': certificates.path('roles'),
+      'millrace.authentication.certificate.identity': 'true',
       'millrace.authorization.grants': 'ada:admin,mtls-team:write:mtls-',
     });
     expect(await status(registry, 'PUT', '/config/mtls-value', ada, { compatibility: 'NONE' })).toBe(200);

@@ -45,10 +45,18 @@ export function earlierBroker(release: Release): Program {
 
 /** The libraries of a release, such as '0.4', or of 'today'. Today's are bundled in the same way, so that only the sources differ. */
 export function librariesOf(version: string): Promise<Libraries> {
-  const directory = sharedDirectory(`libraries-${version}`, (outdir) => {
+  const contents = ['client', 'serde', 'streams'].map((name) => `export * as ${name} from '@millrace/${name}';`).join('\n');
+  return bundled('libraries', version, contents);
+}
+
+export function registryOf(version: string): Promise<typeof import('@millrace/schema-registry')> {
+  return bundled('registry', version, "export * from '@millrace/schema-registry';");
+}
+
+function bundled<Exports>(name: string, version: string, contents: string): Promise<Exports> {
+  const directory = sharedDirectory(`${name}-${version}`, (outdir) => {
     const release = RELEASES.find((one) => one.version === version);
     const sources = release === undefined ? root : (builtDirectory(release) ?? sourcesOf(release));
-    const contents = ['client', 'serde', 'streams'].map((name) => `export * as ${name} from '@millrace/${name}';`).join('\n');
     buildSync({
       stdin: { contents, resolveDir: sources },
       // Vitest leaves files in a directory of this name to Node.js, instead of transforming them.
@@ -58,7 +66,7 @@ export function librariesOf(version: string): Promise<Libraries> {
       platform: 'node',
       target: 'node20',
       conditions: ['@millrace/source'],
-      external: ['fs-native-extensions', 'lmdb'],
+      external: ['fs-native-extensions', 'lmdb', 'fastify', '@fastify/*'],
       banner: { js: "import { createRequire as bundleRequire } from 'node:module'; const require = bundleRequire(import.meta.url);" },
     });
   });

@@ -1,6 +1,5 @@
 /** Starts a registry in this process. */
 import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { Admin } from '@millrace/admin';
 import { problemText, settingTexts } from '@millrace/config';
@@ -10,12 +9,7 @@ import type { ClientOptions } from '@millrace/network-client';
 import { securityOptions } from '@millrace/network-client/internal/properties';
 import { nodePlatform, type LogLevel, type Platform } from '@millrace/platform';
 import { compatibilityLevel } from '@millrace/schema';
-import { decodeText } from '@millrace/text/decode-text';
 import type { FastifyInstance } from 'fastify';
-import { Authenticator } from './auth/authenticator.js';
-import type { TokenRoles } from './auth/bearer-tokens.js';
-import { parseGrant } from './auth/permissions.js';
-import { Users } from './auth/users.js';
 import type { RegistryRules } from './core/registry.js';
 import { GroupElection } from './election/group-election.js';
 import { Exporters } from './exporters/exporters.js';
@@ -23,9 +17,19 @@ import { ExporterSecrets } from './exporters/secrets.js';
 import type { ServiceSettings } from './http/call.js';
 import { createServer, type ServerSettings } from './http/server.js';
 import { RegistryNode } from './registry-node.js';
+import { authenticationOf, type Authentication } from './settings/authentication.js';
 import { connectionOptions } from './settings/connection-options.js';
-import { parseBootstrapServers, parseListener, type HttpListener, loadSettings, type SettingsSources } from './settings/load-settings.js';
-import { clientAuthentication, registryTls, type RegistryTls } from './settings/tls-files.js';
+import { interInstance, type InterInstance } from './settings/inter-instance.js';
+import {
+  asksForMetadataEncryption,
+  parseBootstrapServers,
+  parseListener,
+  type HttpListener,
+  type LoadedSettings,
+  loadSettings,
+  type SettingsSources,
+} from './settings/load-settings.js';
+import { registryTls, type RegistryTls } from './settings/tls-files.js';
 import { KafkaSchemaLog } from './store/kafka-schema-log.js';
 import { RegistryStore } from './store/registry-store.js';
 import { ensureSchemasTopic } from './store/schemas-topic.js';
@@ -89,11 +93,12 @@ const ELECTION_TIMEOUT_MS = 10_000;
  */
 export async function startRegistry(options: StartRegistryOptions): Promise<RunningRegistry> {
   checkOptionNames('startRegistry()', options, optionNames, "{ bootstrapServers: 'localhost:9092' }");
-  const { settings, topicConfigs, warnings, errors } = loadSettings(withBrokers(options), options.platform?.files);
+  const loaded = loadSettings(withBrokers(options), options.platform?.files);
+  const { settings, topicConfigs, warnings, errors } = loaded;
   if (errors.length > 0) throw new RegistryStartError(errors.map((problem) => problemText(problem)).join('\n'));
   const platform = options.platform ?? nodePlatform({ log: { level: settings.string('millrace.log.level') as LogLevel } });
   for (const warning of warnings) platform.logger.warn(warning);
-  const prepared = await prepare(settings, platform);
+  const prepared = await prepare(loaded, platform);
   const exporterSecrets = new ExporterSecrets(settings.stringOrNull('password.encoder.secret'));
   const client: ClientOptions & { platform: Platform } = {
     bootstrapServers: parseBootstrapServers(settings.list('kafkastore.bootstrap.servers')),
@@ -120,15 +125,16 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
   const servers: FastifyInstance[] = [];
   const [first] = prepared.listeners as [HttpListener];
   // The election needs the actual port, because it is part of the instance's identity.
-  const opened: { election: GroupElection | null; port: number } = { election: null, port: first.port };
+  const portOfListener = (listener: HttpListener): number => portOf(servers[prepared.listeners.indexOf(listener)]) ?? listener.port;
+  let election: GroupElection | null = null;
   const node = new RegistryNode(
     store,
     {
       start: (listener) => {
-        opened.election = electionOf(settings, client, first, opened.port);
-        opened.election.start(listener);
+        election = electionOf(settings, client, prepared, portOfListener(prepared.interInstance.listener));
+        election.start(listener);
       },
-      stop: async () => opened.election?.stop(),
+      stop: async () => election?.stop(),
     },
     platform,
   );
@@ -145,7 +151,6 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
       await listen(server, listener);
       servers.push(server);
     }
-    opened.port = portOf(servers[0]) ?? first.port;
     await inTime(platform, node.elect(), ELECTION_TIMEOUT_MS);
   } catch (error) {
     await stopAll(node, servers);
@@ -153,7 +158,7 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
   }
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => (stopping ??= stopAll(node, servers));
-  return { url: shownUrl(first, opened.port), node, stop, [Symbol.asyncDispose]: stop };
+  return { url: shownUrl(first, portOfListener(first)), node, stop, [Symbol.asyncDispose]: stop };
 }
 
 function shownUrl({ scheme, host }: HttpListener, port: number): string {
@@ -165,71 +170,28 @@ function isEverywhere(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }
 
-interface Prepared {
+interface Prepared extends Authentication {
   readonly listeners: readonly HttpListener[];
-  readonly authenticator: Authenticator;
+  readonly interInstance: InterInstance;
   readonly tls: RegistryTls;
   readonly brokerSecurity: Pick<ClientOptions, 'securityProtocol' | 'ssl' | 'sasl'>;
 }
 
 /** Checks settings and files before anything is opened. */
-async function prepare(settings: SchemaRegistrySettings, platform: Platform): Promise<Prepared> {
+async function prepare(loaded: LoadedSettings, platform: Platform): Promise<Prepared> {
+  const { settings } = loaded;
   try {
     const listeners = settings.list('listeners').map(parseListener);
     if (listeners.length === 0) throw new TypeError('listeners is empty: set it to http://host:port');
     const tls = await registryTls(settings, platform.clock.now());
     if (tls.server === null && listeners.some(({ scheme }) => scheme === 'https'))
       throw new TypeError('an https listener needs ssl.keystore.location');
-    const usersFile = settings.stringOrNull('millrace.authentication.users.file');
-    const tokens = await tokensOf(settings, listeners, platform);
-    const authenticator = new Authenticator({
-      users: settings.string('authentication.method') === 'BASIC' && usersFile !== null ? usersOf(usersFile) : null,
-      ...(tokens && { tokens }),
-      usesCertificates: clientAuthentication(settings) !== 'NONE',
-      roles: settings.list('authentication.roles'),
-      grants: settings.list('millrace.authorization.grants').map(parseGrant),
-      realm: settings.string('authentication.realm'),
-    });
-    if (authenticator.isOpenWithoutCertificate) warnIfCertificatesAreOptional(settings, listeners, platform);
-    return { listeners, authenticator, tls, brokerSecurity: securityOptions(settings, 'kafkastore.') };
+    const authentication = await authenticationOf(loaded, listeners, platform);
+    const reached = interInstance(settings, listeners);
+    if (reached.warning !== null) platform.logger.warn(reached.warning);
+    return { ...authentication, listeners, interInstance: reached, tls, brokerSecurity: securityOptions(settings, 'kafkastore.') };
   } catch (error) {
     throw new RegistryStartError((error as Error).message, { cause: error });
-  }
-}
-
-function warnIfCertificatesAreOptional(settings: SchemaRegistrySettings, listeners: readonly HttpListener[], { logger }: Platform): void {
-  const mode = clientAuthentication(settings);
-  if (mode === 'NONE' || (mode === 'REQUIRED' && listeners.every(({ scheme }) => scheme === 'https'))) return;
-  const cause = mode === 'REQUESTED' ? 'ssl.client.authentication=REQUESTED' : 'an http listener';
-  logger.warn(
-    `Requests without a client certificate have full access, because ${cause} accepts them. Use ssl.client.authentication=REQUIRED with only https listeners, or set millrace.authorization.grants or authentication.method.`,
-  );
-}
-
-/** Settings from Confluent's registry may lack the audience. They stop the start only if nothing else protects every listener. */
-async function tokensOf(
-  settings: SchemaRegistrySettings,
-  listeners: readonly HttpListener[],
-  platform: Platform,
-): Promise<TokenRoles | undefined> {
-  if (!settings.text('oauthbearer.jwks.endpoint.url')) return undefined;
-  const { tokenRoles } = await import('./auth/bearer-tokens.js');
-  try {
-    return tokenRoles(settings, platform);
-  } catch (error) {
-    const method = settings.string('authentication.method');
-    const needsCertificates = clientAuthentication(settings) === 'REQUIRED' && listeners.every(({ scheme }) => scheme === 'https');
-    if (method !== 'BASIC' && !(method === 'NONE' && needsCertificates)) throw error;
-    platform.logger.warn(`Bearer tokens are not accepted: ${(error as Error).message}`);
-    return undefined;
-  }
-}
-
-function usersOf(file: string): Users {
-  try {
-    return Users.parse(decodeText(readFileSync(file), file, 'properties'));
-  } catch (error) {
-    throw new TypeError(`millrace.authentication.users.file: ${file}: ${(error as Error).message}`, { cause: error });
   }
 }
 
@@ -272,6 +234,7 @@ function rulesOf(settings: SchemaRegistrySettings): RegistryRules {
     validateNewSchemas: settings.boolean('schema.validate.new.schemas'),
     rejectsEmptySubject: settings.boolean('schema.reject.empty.subject'),
     allowsModeChanges: settings.boolean('mode.mutability'),
+    rejectsSensitiveMetadata: asksForMetadataEncryption(settings),
     incompatibleCode: settings.string('millrace.incompatible.error.code') === '409' ? 409 : 40901,
   };
 }
@@ -279,18 +242,20 @@ function rulesOf(settings: SchemaRegistrySettings): RegistryRules {
 function electionOf(
   settings: SchemaRegistrySettings,
   client: ClientOptions & { platform: Platform },
-  first: HttpListener,
+  { interInstance: { listener, scheme }, instanceKeys }: Prepared,
   port: number,
 ): GroupElection {
   return new GroupElection({
     client,
     groupId: settings.string('schema.registry.group.id'),
     identity: {
-      host: settings.stringOrNull('host.name') ?? (isEverywhere(first.host) ? hostname() : first.host),
+      host: settings.stringOrNull('host.name') ?? (isEverywhere(listener.host) ? hostname() : listener.host),
       port: settings.intOrNull('host.port') ?? port,
-      scheme: settings.string('inter.instance.protocol') === 'https' ? 'https' : 'http',
+      scheme,
       isEligible: settings.boolean('leader.eligibility'),
+      ...(instanceKeys && { publicKey: instanceKeys.publicKey }),
     },
+    onPublicKeys: (publicKeys) => instanceKeys?.trust(publicKeys),
     sessionTimeoutMs: settings.int('kafkagroup.session.timeout.ms'),
     heartbeatIntervalMs: settings.int('kafkagroup.heartbeat.interval.ms'),
     rebalanceTimeoutMs: settings.int('kafkagroup.rebalance.timeout.ms'),
@@ -305,17 +270,17 @@ interface Started {
   readonly timers: Platform['timers'];
 }
 
-function serverSettings(settings: SchemaRegistrySettings, { tls }: Prepared, { scheme }: HttpListener, started: Started): ServerSettings {
+function serverSettings(settings: SchemaRegistrySettings, prepared: Prepared, { scheme }: HttpListener, started: Started): ServerSettings {
   const origin = settings.string('access.control.allow.origin');
   return {
-    service: serviceSettings(settings, tls, started),
+    service: serviceSettings(settings, prepared, started),
     // Quoting a schema in JSON makes it longer, often by half.
     maxBodyBytes: settings.boolean('size.limit.filter.enabled')
       ? settings.int('max.request.body.size')
       : Math.max(DEFAULT_MAX_BODY_BYTES, 2 * settings.int('kafkastore.max.request.size')),
     requestTimeoutMs: settings.int('request.timeout.ms'),
     cors: origin === '' ? null : { origin, methods: settings.string('access.control.allow.methods') },
-    tls: scheme === 'https' ? tls.server : null,
+    tls: scheme === 'https' ? prepared.tls.server : null,
     hasAssociations: settings.boolean('associations.enable'),
     compresses: settings.boolean('compression.enable'),
   };
@@ -323,7 +288,7 @@ function serverSettings(settings: SchemaRegistrySettings, { tls }: Prepared, { s
 
 function serviceSettings(
   settings: SchemaRegistrySettings,
-  tls: Prepared['tls'],
+  { tls, instanceKeys }: Prepared,
   { clusterId, exporterSecrets, timers }: Started,
 ): ServiceSettings {
   const paging = (what: 'schema' | 'subject' | 'subject.version' | 'context'): { default: number; max: number } => ({
@@ -347,6 +312,7 @@ function serviceSettings(
       readTimeoutMs: settings.int('leader.read.timeout.ms'),
       headers: settings.list('inter.instance.headers.whitelist').map((name) => name.toLowerCase()),
       tls: tls.outgoing,
+      instanceKeys,
     },
   };
 }

@@ -1,8 +1,8 @@
 /** Finds out who sends a request and what they may do. */
-import { TLSSocket } from 'node:tls';
 import type { FastifyRequest } from 'fastify';
 import { httpError } from '../http/errors.js';
 import type { TokenRoles } from './bearer-tokens.js';
+import { certificateName, type InstanceKeys } from './instance-keys.js';
 import { allPermissions, CALLER_ROLES_HEADER, limitedTo, permissionsOf, type Grant, type Permissions } from './permissions.js';
 import type { Users } from './users.js';
 
@@ -11,8 +11,10 @@ export interface AuthenticatorOptions {
   readonly users: Users | null;
   /** Without it, bearer tokens are not accepted. */
   readonly tokens?: TokenRoles;
-  /** The common name of a client certificate is a role, or the name of a user in the users file. */
+  /** Whether a client certificate identifies a caller. Its common name is then a role, or the name of a user in the users file. */
   readonly usesCertificates: boolean;
+  /** Without them, a forwarded request has at most the permissions of the forwarding instance's certificate. */
+  readonly instanceKeys?: InstanceKeys;
   /** `authentication.roles`: a user needs one of these roles to log in; `*` accepts any. */
   readonly roles: readonly string[];
   /** If empty, every authenticated user may do everything. */
@@ -49,19 +51,28 @@ export class Authenticator {
    * required roles, or 401 with the reason why a token is invalid
    */
   permissions(request: FastifyRequest): Permissions | null | Promise<Permissions | null> {
-    const { users, tokens, usesCertificates, grants } = this.#options;
-    // The token comes first, because a forwarded request has the certificate of another instance.
-    const token = tokens && /^bearer +(.*)$/i.exec(request.headers.authorization ?? '')?.[1];
+    const { users, tokens, usesCertificates } = this.#options;
+    const { authorization } = request.headers;
+    // A password or token is always checked, and decides. It is forwarded, so it means the same on every instance.
+    const token = tokens && /^bearer +(.*)$/i.exec(authorization ?? '')?.[1];
     if (tokens !== undefined && token !== undefined) return this.#login(tokens(token));
-    const name = usesCertificates ? certificateName(request) : undefined;
-    if (name !== undefined) {
-      const own = this.#granted(users?.rolesOf(name) ?? new Set([name]));
-      const caller = request.headers[CALLER_ROLES_HEADER];
-      return typeof caller === 'string' ? limitedTo(own, this.#granted(new Set(new URLSearchParams(caller).getAll('role')))) : own;
-    }
-    if (users !== null) return this.#login(users.login(request.headers.authorization));
-    if (tokens !== undefined) return null;
-    return grants.length === 0 ? allPermissions : permissionsOf(new Set(), grants);
+    const hasPassword = users !== null && /^basic\b/i.test(authorization ?? '');
+    const certified = usesCertificates && !hasPassword ? this.#ofCertificate(request) : null;
+    if (certified !== null) return certified;
+    if (users !== null) return this.#login(users.login(authorization));
+    return tokens === undefined ? this.#granted(new Set()) : null;
+  }
+
+  /** Returns null if the caller has no certificate. */
+  #ofCertificate(request: FastifyRequest): Permissions | null {
+    const { users, instanceKeys } = this.#options;
+    const forwarded = instanceKeys?.forwardedCaller(request) ?? null;
+    const name = forwarded === null ? certificateName(request) : forwarded.name;
+    if (name === undefined) return null;
+    const own = this.#granted(users?.rolesOf(name) ?? new Set([name]));
+    const roles = request.headers[CALLER_ROLES_HEADER];
+    if (forwarded !== null || typeof roles !== 'string') return own;
+    return limitedTo(own, this.#granted(new Set(new URLSearchParams(roles).getAll('role'))));
   }
 
   async #login(checked: Promise<ReadonlySet<string> | null>): Promise<Permissions | null> {
@@ -74,10 +85,4 @@ export class Authenticator {
   #granted(roles: ReadonlySet<string>): Permissions {
     return this.#options.grants.length === 0 ? allPermissions : permissionsOf(roles, this.#options.grants);
   }
-}
-
-function certificateName({ raw: { socket } }: FastifyRequest): string | undefined {
-  if (!(socket instanceof TLSSocket) || !socket.authorized) return undefined;
-  const name = socket.getPeerCertificate().subject?.CN;
-  return Array.isArray(name) ? name[0] : name;
 }

@@ -1,4 +1,6 @@
 /** Permissions: a role may read, write or administer all subjects that start with a prefix. */
+import { QUOTED, unquoted } from './role-lists.js';
+
 export type GrantedOperation = 'read' | 'write' | 'admin';
 
 export interface Grant {
@@ -18,8 +20,9 @@ export interface Permissions {
 }
 
 /**
- * Carries the caller's roles in a forwarded request, as `role=a&role=b`. The leader sees the certificate of the forwarding instance, whose
- * permissions the caller must not gain. The header can only remove permissions, so it needs no protection against forgery.
+ * Carries the caller's roles in a forwarded request, as `role=a&role=b`, for a leader that cannot verify the caller's name because the group
+ * has a member of release 0.4. That leader sees the certificate of the forwarding instance, whose permissions the caller must not gain. The
+ * header can only remove permissions, so it needs no protection against forgery.
  */
 export const CALLER_ROLES_HEADER = 'millrace-caller-roles';
 
@@ -51,15 +54,18 @@ export function limitedTo(own: Permissions, limit: Permissions): Permissions {
 const reading: ReadonlySet<GrantedOperation> = new Set(['read', 'write', 'admin']);
 const writing: ReadonlySet<GrantedOperation> = new Set(['write', 'admin']);
 const operations: readonly GrantedOperation[] = ['read', 'write', 'admin'];
+const grantForm = new RegExp(`^(${QUOTED}|[^:]+):([a-z]+)(?::(.*))?$`, 's');
 
 /**
- * Parses `role:operation:prefix`, for example `developers:read:*` or `orders-team:write:orders-`. A final star is optional. @throws
- * TypeError
+ * Parses `role:operation:prefix`, for example `developers:read:*` or `"schemas:write":write:orders-`. A final star is optional.
+ * @throws TypeError
  */
 export function parseGrant(text: string): Grant {
-  const match = /^([^:]+):([a-z]+)(?::(.*))?$/s.exec(text.trim());
+  const match = grantForm.exec(text.trim());
   const operation = operations.find((candidate) => candidate === match?.[2]);
   if (match === null || operation === undefined)
-    throw new TypeError(`millrace.authorization.grants: '${text}' must have the form role:read|write|admin:prefix`);
-  return { role: match[1] ?? '', operation, prefix: (match[3] ?? '').replace(/\*$/, '') };
+    throw new TypeError(
+      `millrace.authorization.grants: '${text}' must have the form role:read|write|admin:prefix. Put a role that contains a colon or a comma in double quotes`,
+    );
+  return { role: unquoted(match[1] ?? ''), operation, prefix: (match[3] ?? '').replace(/\*$/, '') };
 }

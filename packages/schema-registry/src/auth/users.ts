@@ -5,6 +5,7 @@
 import { createHash, scrypt, timingSafeEqual } from 'node:crypto';
 import { parseProperties } from '@millrace/config';
 import { RegistryError } from '../core/registry-error.js';
+import { parseRoles } from './role-lists.js';
 
 interface User {
   readonly password: string;
@@ -29,11 +30,12 @@ export class Users {
   /** @throws PropertiesError, TypeError naming the wrong line */
   static parse(text: string): Users {
     const users = parseProperties(text).map(({ key, value, line }): [string, User] => {
-      const [password = '', ...roles] = value.split(',').map((part) => part.trim());
+      const [first = '', ...rest] = value.split(',');
+      const password = first.trim();
       if (password === '') throw new TypeError(`line ${line}: user ${key} has no password; expected name: password, role, …`);
       // Taken for plain text, the hash itself would be the password.
       if (/^(CRYPT|OBF):/.test(password)) throw new TypeError(`line ${line}: user ${key}: CRYPT and OBF are not supported; use SCRYPT`);
-      return [key, { password, roles: new Set(roles.filter((role) => role !== '')) }];
+      return [key, { password, roles: new Set(parseRoles(rest.join(','))) }];
     });
     return new Users(new Map(users));
   }

@@ -52,6 +52,7 @@ export function registerSchema(
   const own = (request.version ?? 0) === 0 ? ownVersion(registry, versions, canonical, request) : undefined;
   if (own !== undefined) return { records: [], response: registered(own) };
 
+  if (registry.rules.rejectsSensitiveMetadata === true) checkNothingSensitive(canonical.content);
   if (!isImport(mode) && request.force !== true) {
     const messages = incompatibilityMessages(
       registry,
@@ -222,4 +223,12 @@ function withoutGuid({ guid: _, ...logged }: SchemaContent): Omit<SchemaContent,
 
 function registered({ id, version, content }: StoredVersion): RegisteredSchema {
   return { id, version, content };
+}
+
+function checkNothingSensitive({ metadata }: SchemaContent): void {
+  const name = metadata?.sensitive?.find((property) => Object.hasOwn(metadata.properties ?? {}, property));
+  if (name === undefined) return;
+  throw notPermitted(
+    `The sensitive metadata property '${name}' would be stored in clear text, because metadata.encoder.secret is not supported. Remove the property, or remove that setting to store it unencrypted`,
+  );
 }

@@ -11,6 +11,8 @@ export interface RegistryRules {
   readonly validateFields: boolean;
   readonly validateNewSchemas: boolean;
   readonly rejectsEmptySubject: boolean;
+  /** The settings ask for the encryption of sensitive metadata, which this registry lacks. */
+  readonly rejectsSensitiveMetadata?: boolean;
   /** `mode.mutability`. */
   readonly allowsModeChanges: boolean;
   /** The error code for incompatible schemas: 409 before 8.2, 40901 since. */

@@ -34,6 +34,8 @@ export interface GroupElectionOptions {
   readonly retryAfterMs: number;
   /** `leader.election.sticky` */
   readonly isSticky: boolean;
+  /** Called with the public keys of the members after each election. */
+  readonly onPublicKeys?: (publicKeys: readonly string[]) => void;
 }
 
 export class GroupElection implements Election {
@@ -108,8 +110,9 @@ export class GroupElection implements Election {
     return joined.members.map(({ memberId }) => ({ memberId, assignment }));
   }
 
-  #apply({ hasDuplicates, leader }: Assignment): void {
+  #apply({ hasDuplicates, leader, publicKeys = [] }: Assignment): void {
     if (this.#member.isStopped) return;
+    this.#options.onPublicKeys?.(publicKeys);
     if (hasDuplicates)
       this.#logger.error('two registries have the same address: set host.name and port so that the others can reach each of them', {
         url: urlOf({ ...this.#options.identity, isLeader: false }),

@@ -15,6 +15,8 @@ export interface Identity {
   readonly isEligible: boolean;
   /** Whether the instance is the leader now. */
   readonly isLeader: boolean;
+  /** Verifies the callers of requests that the instance forwards. Only if certificates identify callers. */
+  readonly publicKey?: string;
 }
 
 export interface Member {
@@ -27,8 +29,12 @@ export interface Assignment {
   readonly hasDuplicates: boolean;
   /** Null if no member is eligible. */
   readonly leader: Member | null;
+  /** The public keys of all members. Absent if none has one, or if the member that chose does not know such keys. */
+  readonly publicKeys?: readonly string[];
 }
 
+const KEY_MEMBER = 'millrace_public_key';
+const KEYS_MEMBER = 'millrace_public_keys';
 const NO_ERROR = 0;
 const DUPLICATE_URLS = 1;
 
@@ -40,7 +46,7 @@ export function urlOf({ scheme, host, port }: Identity): string {
 }
 
 export function encodeIdentity(identity: Identity): Uint8Array {
-  return encoder.encode(JSON.stringify(identityMembers(identity)));
+  return encoder.encode(JSON.stringify({ ...identityMembers(identity), [KEY_MEMBER]: identity.publicKey }));
 }
 
 /** @throws TypeError, SyntaxError if the metadata is not valid */
@@ -48,12 +54,13 @@ export function decodeIdentity(bytes: Uint8Array): Identity {
   return readIdentity(new JsonMembers(JSON.parse(decoder.decode(bytes)), 'member'));
 }
 
-export function encodeAssignment({ hasDuplicates, leader }: Assignment): Uint8Array {
+export function encodeAssignment({ hasDuplicates, leader, publicKeys }: Assignment): Uint8Array {
   return encoder.encode(
     JSON.stringify({
       version: 1,
       error: hasDuplicates ? DUPLICATE_URLS : NO_ERROR,
       ...(leader === null ? {} : { master: leader.memberId, master_identity: identityMembers(leader.identity) }),
+      [KEYS_MEMBER]: publicKeys,
     }),
   );
 }
@@ -63,7 +70,9 @@ export function decodeAssignment(bytes: Uint8Array): Assignment {
   const members = new JsonMembers(JSON.parse(decoder.decode(bytes)), 'assignment');
   const memberId = members.optionalString('master');
   const identity = members.optionalObject('master_identity');
+  const publicKeys = members.optionalStrings(KEYS_MEMBER);
   return {
+    ...(publicKeys && { publicKeys }),
     hasDuplicates: members.optionalInteger('error') === DUPLICATE_URLS,
     leader: memberId === undefined || identity === undefined ? null : { memberId, identity: readIdentity(identity) },
   };
@@ -76,7 +85,9 @@ export function chooseLeader(members: readonly Member[], isSticky: boolean): Ass
   const eligible = members.filter(({ identity }) => identity.isEligible);
   const leading = isSticky ? eligible.filter(({ identity }) => identity.isLeader) : [];
   const candidates = leading.length === 1 ? leading : eligible;
-  return { hasDuplicates: false, leader: candidates.toSorted((a, b) => (urlOf(a.identity) < urlOf(b.identity) ? -1 : 1))[0] ?? null };
+  const leader = candidates.toSorted((a, b) => (urlOf(a.identity) < urlOf(b.identity) ? -1 : 1))[0] ?? null;
+  const publicKeys = members.flatMap(({ identity }) => identity.publicKey ?? []);
+  return { hasDuplicates: false, leader, ...(publicKeys.length > 0 && { publicKeys }) };
 }
 
 function identityMembers({ host, port, isEligible, scheme, isLeader }: Identity): object {
@@ -84,7 +95,9 @@ function identityMembers({ host, port, isEligible, scheme, isLeader }: Identity)
 }
 
 function readIdentity(members: JsonMembers): Identity {
+  const publicKey = members.optionalString(KEY_MEMBER);
   return {
+    ...(publicKey !== undefined && { publicKey }),
     host: members.string('host'),
     port: members.integer('port'),
     scheme: members.optionalString('scheme') === 'https' ? 'https' : 'http',

@@ -3,6 +3,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { sharedLookup } from '@millrace/platform/internal';
 import type { FastifyRequest } from 'fastify';
+import { CALLER_HEADER, type InstanceKeys } from '../auth/instance-keys.js';
 import { CALLER_ROLES_HEADER, type Permissions } from '../auth/permissions.js';
 import { forwardingFailed } from '../core/registry-error.js';
 import type { Identity } from '../election/sr-protocol.js';
@@ -15,6 +16,8 @@ export interface ForwardOptions extends RequestTimeouts {
   readonly headers: readonly string[];
   /** Trusted certificates and this instance's own certificate. */
   readonly tls: https.AgentOptions;
+  /** Only if certificates identify callers. */
+  readonly instanceKeys?: InstanceKeys | undefined;
 }
 
 const standardHeaders: readonly string[] = [
@@ -52,6 +55,7 @@ async function send(
     if (request.headers[name] !== undefined) headers[name] = request.headers[name];
   if (roles !== undefined)
     headers[CALLER_ROLES_HEADER] = new URLSearchParams(roles.map((role): [string, string] => ['role', role])).toString();
+  if (options.instanceKeys !== undefined) headers[CALLER_HEADER] = options.instanceKeys.callerHeader(request);
   // Use the same request ID as this instance's response, so that the logs of both instances match.
   headers['x-request-id'] ??= request.id;
   const target = { host, port, method: request.method, path: request.originalUrl, headers, lookup: sharedLookup };

@@ -31,6 +31,8 @@ export interface LoadedSettings {
   readonly settings: SchemaRegistrySettings;
   /** `kafkastore.topic.config.*` */
   readonly topicConfigs: Readonly<Record<string, string>>;
+  /** The lists as they were written, because a quoted role may contain commas and spaces. */
+  readonly roleLists: { readonly roles: string; readonly grants: string };
   /** Logged once at start. */
   readonly warnings: readonly string[];
   /** Any error prevents the start. */
@@ -62,7 +64,19 @@ export function loadSettings(sources: SettingsSources, files: Files = nodeFiles(
   const { settings, problems, unknown } = readSettings(schemaRegistryTable, given);
   errors.push(...problems, ...unprotected(settings, given, unknown));
   const warnings = unknown.length === 0 ? [] : [`Unknown settings, ignored: ${unknown.join(', ')}`];
-  return { settings, topicConfigs, warnings, errors };
+  if (asksForMetadataEncryption(settings))
+    warnings.push(
+      'metadata.encoder.secret is not supported. The registry refuses schemas with sensitive metadata, which it would store in clear text.',
+    );
+  const roleLists = {
+    roles: given.get('authentication.roles')?.text ?? '*',
+    grants: given.get('millrace.authorization.grants')?.text ?? '',
+  };
+  return { settings, topicConfigs, roleLists, warnings, errors };
+}
+
+export function asksForMetadataEncryption(settings: SchemaRegistrySettings): boolean {
+  return Boolean(settings.stringOrNull('metadata.encoder.secret'));
 }
 
 /** Converts `SCHEMA_REGISTRY_HOST_NAME` to `host.name`. Two underscores stand for one, three for a hyphen. */
