@@ -37,8 +37,7 @@ export function accessOf(setup: AccessSetup, { certificate, login }: Caller): Ac
 }
 
 export function isCertificateIdentity({ clientAuthentication, method, certificateIdentity }: AccessSetup): boolean {
-  const areBothRequired = clientAuthentication === 'REQUIRED' && method !== 'NONE';
-  return clientAuthentication !== 'NONE' && (certificateIdentity ?? !areBothRequired);
+  return clientAuthentication !== 'NONE' && (certificateIdentity ?? method === 'NONE');
 }
 
 function hasLogins({ method, hasTokens }: Pick<AccessSetup, 'method' | 'hasTokens'>): boolean {

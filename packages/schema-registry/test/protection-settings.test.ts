@@ -40,7 +40,7 @@ const identity = 'millrace.authentication.certificate.identity';
 
 test.each([
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED' }, 'needs no password or token'],
-  [{ ...tokens, 'ssl.client.authentication': 'REQUESTED', 'authentication.method': 'BEARER' }, 'needs no password or token'],
+  [{ ...tokens, 'ssl.client.authentication': 'REQUESTED', 'authentication.method': 'BEARER' }, null],
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', 'authentication.method': 'BEARER' }, null],
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', [identity]: true }, null],
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', [identity]: false }, null],

@@ -80,7 +80,7 @@ export const schemaRegistrySettingGroups: readonly (readonly [title: string, set
     { name: 'authentication.realm', type: 'STRING', default: 'SchemaRegistry', importance: 'LOW', doc: 'The realm that browsers show in the login dialog.' },
     { name: 'authentication.roles', type: 'LIST', default: '*', importance: 'LOW', doc: 'Passwords and tokens need one of these roles; `*` means any. Put a role with a comma in double quotes.' },
     { name: 'millrace.authentication.users.file', type: 'STRING', default: null, importance: 'MEDIUM', doc: 'A file with one user per line: `name: password, role, …`. The password is plain text, `MD5:<hex>` or `SCRYPT:<salt>:<hash>`.' },
-    { name: 'millrace.authentication.certificate.identity', type: 'BOOLEAN', default: null, importance: 'MEDIUM', doc: 'Whether a client certificate identifies a caller without a password or token. Default: true, unless both a certificate and an `authentication.method` are required.' },
+    { name: 'millrace.authentication.certificate.identity', type: 'BOOLEAN', default: null, importance: 'MEDIUM', doc: 'Whether a client certificate identifies a caller without a password or token. Default: true, unless `authentication.method` requires one.' },
     { name: 'oauthbearer.jwks.endpoint.url', type: 'STRING', default: null, importance: 'MEDIUM', doc: 'The public keys of the OAuth provider, as an https, http or file URL. With it, requests need a bearer token or other credentials.' },
     { name: 'oauthbearer.expected.issuer', type: 'STRING', default: null, importance: 'MEDIUM', doc: 'The `iss` claim that tokens must have.' },
     { name: 'oauthbearer.expected.audience', type: 'LIST', default: '', importance: 'MEDIUM', doc: 'The `aud` claim of a token must contain one of these.' },

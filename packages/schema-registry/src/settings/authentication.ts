@@ -49,10 +49,9 @@ export async function authenticationOf(
 }
 
 function isCertificateIdentity(settings: SchemaRegistrySettings): boolean {
-  const mode = clientAuthentication(settings);
-  if (mode === 'NONE') return false;
+  if (clientAuthentication(settings) === 'NONE') return false;
   if (settings.isGiven(CERTIFICATE_IDENTITY)) return settings.boolean(CERTIFICATE_IDENTITY);
-  return mode === 'REQUESTED' || settings.string('authentication.method') === 'NONE';
+  return settings.string('authentication.method') === 'NONE';
 }
 
 function warnIfCertificatesReplaceLogins(settings: SchemaRegistrySettings, logger: Logger): void {
