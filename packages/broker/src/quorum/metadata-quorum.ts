@@ -6,6 +6,7 @@
 import type { FormerLeader } from '@millrace/controller';
 import type { MetadataImage, MetadataRecord, MetadataUpdate } from '@millrace/metadata';
 import type { Platform, Timer } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, type Records } from '@millrace/protocol';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
 import {
@@ -24,7 +25,7 @@ import {
   type VoterEndpoint,
   type VoterSet,
 } from '@millrace/raft';
-import type { Log } from '@millrace/storage';
+import { isDiskFull, type Log } from '@millrace/storage';
 import { logEvents } from '../events/log-event.js';
 import { QuorumMetrics } from '../metrics/quorum-metrics.js';
 import { HistoryCheck } from './history-check.js';
@@ -77,6 +78,8 @@ interface CatchUpWaiter {
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
 }
+
+const ROOM_CHECK_MS = 500;
 
 export class MetadataQuorum {
   readonly #platform: Platform;
@@ -445,6 +448,19 @@ export class MetadataQuorum {
       });
   }
 
+  /** A full disk is not a failed one. The node takes no part in the quorum meanwhile, and serves reads. */
+  async #untilRoom(write: () => Promise<void>): Promise<void> {
+    for (let attempt = 0; !this.#closed; attempt++) {
+      try {
+        return await write();
+      } catch (error) {
+        if (!isDiskFull(error)) throw error;
+        if (attempt === 0) this.#platform.logger.error('no room for quorum-state; waiting for free space', { error: String(error) });
+      }
+      await sleep(this.#platform.timers, ROOM_CHECK_MS);
+    }
+  }
+
   #whenStored(run: () => void): void {
     if (this.#storing === null) run();
     else this.#postponed.push(run);
@@ -462,7 +478,7 @@ export class MetadataQuorum {
     switch (effect.type) {
       case 'persistQuorumState': {
         const voterIds = this.voters.map((voter) => voter.id);
-        return this.#standStill(this.#store.writeQuorumState(effect.state, this.kraftVersion, voterIds));
+        return this.#standStill(this.#untilRoom(() => this.#store.writeQuorumState(effect.state, this.kraftVersion, voterIds)));
       }
       case 'send':
         return this.#send(effect.to, effect.request);

@@ -259,6 +259,36 @@ describe('in a cluster', () => {
       await untilEqual(story, ['0:a', '1:b']);
     }));
 
+  test('writes go on if the active controller has no room at all', () =>
+    tellCluster(3, {}, async (story) => {
+      await story.createTopic('t');
+      await story.wait(1_000);
+      const full = story.node(1).node.quorum.leaderId;
+      const other = (full % 3) + 1;
+      leaveRoom(story.member(full).host, 0);
+      const begunMs = story.simulation.timeMs;
+      const write = async () => (await story.produceTo(await story.leaderOf('t', 0, other), 't', batch(['a']), -1, 1_000)).errorCode;
+      while ((await write()) !== NONE && story.simulation.timeMs - begunMs < 60_000) await story.wait(100);
+      expect(story.simulation.timeMs - begunMs).toBeLessThan(6_000);
+      expect(story.node(other).node.image.topicByName('t')!.partitions[0]!.isr).not.toContain(full);
+      leaveRoom(story.member(full).host, Infinity);
+      await story.until(() => story.node(other).node.image.topicByName('t')!.partitions[0]!.isr.length === 3);
+    }));
+
+  test('a node without room for the result of a controller election waits, and does not exit', () =>
+    tellCluster(3, {}, async (story) => {
+      await story.createTopic('t');
+      const { quorum } = story.node(story.node(1).node.quorum.leaderId).node;
+      const full = (quorum.leaderId % 3) + 1;
+      const { host } = story.member(full);
+      for (let count = 0; count < 10; count++) host.disk.failNext('write', 'ENOSPC', 'quorum-state');
+      quorum.resign();
+      await story.wait(3_000);
+      expect(readinessProblem(story.node(full).node)).not.toBeNull();
+      await story.until(() => readinessProblem(story.node(full).node) === null);
+      expect(host.logger.lines.filter((line) => line.includes('ERROR'))).toEqual([expect.stringContaining('no room for quorum-state')]);
+    }));
+
   test('a leader hands the partition over', () =>
     tellCluster(3, {}, async (story) => {
       const [full] = await withFullDisk(story, 'leader');
