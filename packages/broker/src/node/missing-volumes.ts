@@ -1,8 +1,8 @@
 /** A volume that is not mounted looks like a new one. These checks keep a node from giving up records for that reason. */
 import type { BrokerConfig } from '@millrace/config';
 import type { MetadataImage } from '@millrace/metadata';
-import type { Platform } from '@millrace/platform';
-import type { LogManager } from '@millrace/storage';
+import type { Files, Platform } from '@millrace/platform';
+import type { LogDirectory, LogManager } from '@millrace/storage';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 import { StartError } from '../start-error.js';
 
@@ -69,8 +69,10 @@ export function confirmDirectories(
   const returned = online.find(({ directoryId }) => directoryId !== null && replaced.includes(directoryId));
   if (returned !== undefined)
     refuseLoss(`The node has run without the volume of ${returned.path}`, 'Look for it under the mount point', listPath);
-  const unconfirmed = online.filter(({ path }) => files.exists(`${path}/${UNCONFIRMED_FILE}`));
-  for (const { path } of unconfirmed) refuseLoss(`${path} was empty`, 'Mount or restore its volume', `${path}/${UNCONFIRMED_FILE}`);
+  // A new directory that has failed since can hide a volume just as well.
+  const added = logs.directories.filter((directory) => isUnconfirmed(files, directory));
+  for (const { path } of added) refuseLoss(`${path} was empty`, 'Mount or restore its volume', `${path}/${UNCONFIRMED_FILE}`);
+  const unconfirmed = added.filter(({ error }) => error === null);
   const lost = online.length === logs.directories.length ? lostPartition(nodeId, logs, image) : null;
   if (lost !== null)
     logger.warn(
@@ -84,6 +86,15 @@ export function confirmDirectories(
   for (const { path } of unconfirmed) {
     if (gone.length > 0) logger.warn(`${path} was empty, and an earlier log directory is missing. Check that all volumes are mounted`);
     files.removeSync(`${path}/${UNCONFIRMED_FILE}`);
+  }
+}
+
+function isUnconfirmed(files: Files, { path, error }: LogDirectory): boolean {
+  try {
+    return files.exists(`${path}/${UNCONFIRMED_FILE}`);
+  } catch (cause) {
+    if (error === null) throw cause;
+    return false;
   }
 }
 

@@ -120,6 +120,21 @@ test('a node without any of its volumes does not start if it may not create a cl
     await expectRecords(story);
   }));
 
+test('a node does not start without a volume whose replacement fails at once', () =>
+  withBroker({ 'log.dirs': '/data,/more' }, async (story) => {
+    await fill(story);
+    await story.stop();
+    const { files } = story.host.platform;
+    files.rename('/more', '/away');
+    story.host.disk.failNext('open', 'EIO', '/more/log-start-offset-checkpoint');
+    await expect(story.start()).rejects.toThrow('/more was empty, and the only replica of bills-0 is missing');
+    expect(story.host.logger.lines.join()).toContain('log directory is offline');
+    await files.removeDirectory('/more');
+    files.rename('/away', '/more');
+    await story.start();
+    await expectRecords(story);
+  }));
+
 test('a node does not start if a volume returns and hides the only replica', () =>
   withBroker({ 'log.dirs': '/data,/more' }, async (story) => {
     const { files } = story.host.platform;
