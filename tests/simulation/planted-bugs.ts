@@ -202,7 +202,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     name: 'the metadata log is not synced',
     found: /was made, and is not there|was deleted, and is there again|was made with id|is not listed|had \d+ partitions/,
-    plant: () => withLies({ syncs: (path) => path.includes('__cluster_metadata') && path.endsWith('.log') }),
+    plant: () => withLies({ syncs: (path) => path.includes('__cluster_metadata') && /(\.log|committed-offset)$/.test(path) }),
   },
   {
     name: 'names of files are not synced',
