@@ -490,6 +490,7 @@ declare class BatchValidation {
   recordBytes: number;
   maxTimestamp: number;
   maxTimestampOffsetDelta: number;
+  isUnreadableInJava: boolean;
   get recordIndex(): number;
   clear(): void;
   fail(errorCode: number, message: string, recordIndex?: number): false;

@@ -1,8 +1,8 @@
 import { ProtocolError } from '../protocol-error.js';
 import type { Codec } from './codec.js';
-import { Decoding } from './decoding.js';
+import { Decoding, forValidation } from './decoding.js';
 import { atOnce, encode, hashBitsFor } from './encoding.js';
-import { BLOCK, MAX_HASH_BITS } from './kernels/layout.js';
+import { BAD_END, BLOCK, MAX_HASH_BITS } from './kernels/layout.js';
 import type { OutputBuffer } from './output-buffer.js';
 import { Workspace } from './workspace.js';
 import { xxhash32 } from './xxhash32.js';
@@ -21,6 +21,9 @@ const STORED = 0x8000_0000;
 const DEFAULT_LEVEL = 9;
 const MAX_LEVEL = 17;
 
+/** Validation sets it for a frame that Kafka's decoder in Java refuses: one with linked blocks, or with a block that ends too soon after a match. */
+export const validatedLz4: { isUnreadableInJava: boolean } = { isUnreadableInJava: false };
+
 /** LZ4 frames. As in Kafka, the default level 9 is the fast compressor. The others, from 1 to 17, search longer the higher they are. */
 export const lz4: Codec = {
   id: 3,
@@ -29,7 +32,9 @@ export const lz4: Codec = {
   decompress(bytes, maxBytes, memory) {
     const frame = readFrameHeader(bytes);
     const output = new Decoding('lz4', Math.min(bytes.length, frame.maxBlockBytes), maxBytes);
-    readBlocks(bytes, frame, output);
+    const isValidated = memory === forValidation;
+    if (isValidated && !frame.independent) validatedLz4.isUnreadableInJava = true;
+    readBlocks(bytes, frame, output, isValidated);
     return output.result(memory);
   },
 };
@@ -86,7 +91,7 @@ function readFrameHeader(bytes: Uint8Array): FrameHeader {
   };
 }
 
-function readBlocks(bytes: Uint8Array, frame: FrameHeader, output: Decoding): void {
+function readBlocks(bytes: Uint8Array, frame: FrameHeader, output: Decoding, isValidated: boolean): void {
   const { kernels } = output;
   let at = frame.end;
   for (;;) {
@@ -100,7 +105,7 @@ function readBlocks(bytes: Uint8Array, frame: FrameHeader, output: Decoding): vo
     const blockEnd = output.setBlock(bytes, at, at + length);
     const first = frame.independent ? output.end : output.start;
     if (stored) output.append(bytes.subarray(at, at + length));
-    else output.advance(kernels.decodeLz4(blockEnd, first, output.end, output.allow(frame.maxBlockBytes)), at);
+    else output.advance(decodeBlock(output, blockEnd, first, output.allow(frame.maxBlockBytes), isValidated), at);
     at += length;
     if (frame.blockChecksums) {
       if (checkedWord(bytes, at) !== kernels.xxhash32(BLOCK, blockEnd) >>> 0)
@@ -114,6 +119,13 @@ function readBlocks(bytes: Uint8Array, frame: FrameHeader, output: Decoding): vo
   if (frame.contentSize >= 0 && frame.contentSize !== output.end - output.start) {
     throw new ProtocolError('malformed', `lz4 frame declares ${frame.contentSize} bytes but has ${output.end - output.start}`, 6);
   }
+}
+
+function decodeBlock({ kernels, end }: Decoding, blockEnd: number, first: number, limit: number, isValidated: boolean): number {
+  const result = kernels.decodeLz4(blockEnd, first, end, limit, Number(isValidated));
+  if (result !== BAD_END) return result;
+  validatedLz4.isUnreadableInJava = true;
+  return kernels.decodeLz4(blockEnd, first, end, limit, 0);
 }
 
 function checkedWord(bytes: Uint8Array, at: number): number {

@@ -50,6 +50,8 @@ export class BatchValidation {
   maxTimestamp = -1;
   /** Offset delta of the first record with that timestamp. */
   maxTimestampOffsetDelta = -1;
+  /** The records are valid, but Java consumers cannot decompress them. A broker must compress them again. */
+  isUnreadableInJava = false;
 
   /** @deprecated Use `refusedRecords`. */
   get recordIndex(): number {
@@ -66,6 +68,7 @@ export class BatchValidation {
     this.recordBytes = 0;
     this.maxTimestamp = -1;
     this.maxTimestampOffsetDelta = -1;
+    this.isUnreadableInJava = false;
   }
 
   /** Records an error that ends the validation: of the batch, or of one record after which the others cannot be read. Returns false. */

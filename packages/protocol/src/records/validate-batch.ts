@@ -1,5 +1,6 @@
 import { ZSTD } from '../compression/codec.js';
 import { forValidation } from '../compression/decoding.js';
+import { validatedLz4 } from '../compression/lz4.js';
 import { crc32cWithWalk } from '../crc/crc32c.js';
 import { ErrorCode } from '../error-code.js';
 import { ProtocolError } from '../protocol-error.js';
@@ -108,7 +109,9 @@ function validateRecords(buffer: Uint8Array, position: number, rules: BatchRules
   const cursor = sharedCursor;
   const compressed = batchCodec(buffer, position) !== 0;
   if (compressed) {
+    validatedLz4.isUnreadableInJava = false;
     const records = decompressBatch(buffer, position, rules.maxDecompressedBytes, forValidation);
+    result.isUnreadableInJava = validatedLz4.isUnreadableInJava;
     cursor.reset(records, 0, records.length);
   } else cursor.reset(buffer, position + BATCH_HEADER_BYTES, position + batchSizeInBytes(buffer, position));
   result.recordBytes = cursor.limit - cursor.position;

@@ -42,6 +42,8 @@ export interface CheckedBatch {
   readonly maxTimestamp: number;
   /** The batch with the codec of the topic, or null if that is left to the append. */
   readonly recompressed: Uint8Array | null;
+  /** See `BatchValidation`. */
+  readonly isUnreadableInJava?: boolean;
 }
 
 interface TaskResult extends Omit<CheckedBatch, 'config'> {
@@ -61,9 +63,9 @@ export const checkBatchTask: Task<UncheckedBatch, TaskResult> = {
     if (config.compressionType === 'zstd') await ensureCodec(ZSTD);
     await loadCodecOf(batch);
     const refusal = checkBatch(batch, config, options);
-    const { maxTimestamp, recordBytes } = validation;
-    const recompresses = refusal === null && needsRecompression(batch, config.compressionType);
-    return { refusal, maxTimestamp, recordBytes, recompressed: recompresses ? recompress(batch, config) : null };
+    const { maxTimestamp, recordBytes, isUnreadableInJava } = validation;
+    const recompresses = refusal === null && (isUnreadableInJava || needsRecompression(batch, config.compressionType));
+    return { refusal, maxTimestamp, recordBytes, isUnreadableInJava, recompressed: recompresses ? recompress(batch, config, true) : null };
   },
 };
 
@@ -116,7 +118,9 @@ export function checkAhead(log: Log, batch: Uint8Array, options: AppendOptions):
     if (!recompresses || batch.length <= limit) return null;
   } else if (batch.length * log.compressionRatio <= limit) {
     const refusal = checkBatch(batch, config, options, limit);
-    if (refusal === null) return { config, refusal, maxTimestamp: validation.maxTimestamp, recompressed: null };
+    const { maxTimestamp, isUnreadableInJava, recordBytes } = validation;
+    const isTooLarge = isUnreadableInJava && recordBytes > MAX_RECOMPRESSED_IN_PLACE;
+    if (refusal === null && !isTooLarge) return { config, refusal, maxTimestamp, recompressed: null, isUnreadableInJava };
     // The reason may be the limit.
   }
   return checkInThread(log, batch, options);
@@ -169,7 +173,8 @@ export function checkBatch(
 
 /** Recompression can make a batch larger than the topic allows. Returns null if it did not. */
 export function checkConformed(bytes: Uint8Array, batch: Uint8Array, config: LogConfig): AppendResult | null {
-  if (bytes === batch || bytes.length <= Math.min(config.maxMessageBytes, config.segmentBytes)) return null;
+  // A batch that keeps its codec was only made readable for Java, which must not cost its producer an error.
+  if (batchCodec(bytes, 0) === batchCodec(batch, 0) || bytes.length <= Math.min(config.maxMessageBytes, config.segmentBytes)) return null;
   return bytes.length > config.maxMessageBytes
     ? refused(
         ErrorCode.MESSAGE_TOO_LARGE,
@@ -204,7 +209,7 @@ function refusal(result: BatchValidation): AppendResult {
  */
 export function conformBatch(batch: Uint8Array, config: LogConfig, options: AppendOptions, checked: CheckedBatch | null): Uint8Array {
   if (options.origin !== 'client') return batch;
-  const conformed = checked?.recompressed ?? recompress(batch, config);
+  const conformed = checked?.recompressed ?? recompress(batch, config, (checked ?? validation).isUnreadableInJava === true);
   const stampsAppendTime = config.messageTimestampType === 'LogAppendTime';
   const maxTimestamp = stampsAppendTime ? options.now : (checked ?? validation).maxTimestamp;
   if (timestampType(conformed, 0) !== config.messageTimestampType || batchMaxTimestamp(conformed, 0) !== maxTimestamp) {

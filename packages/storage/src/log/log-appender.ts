@@ -1,6 +1,7 @@
 /** Appends batches: checks them, assigns offsets, updates the producer state. This is synchronous; the bytes are written later. */
 import {
   BATCH_HEADER_BYTES,
+  batchCodec,
   batchSizeInBytes,
   ensureValidBatch,
   ErrorCode,
@@ -19,6 +20,8 @@ import { ownOffsets } from './log-offsets.js';
 import { restartAt } from './log-truncation.js';
 import type { Log } from './log.js';
 
+const warnedOfLz4 = new WeakSet<Log>();
+
 export function appendAsLeader(log: Log, batch: Uint8Array, options: AppendOptions): AppendResult {
   const failure = log.failure;
   if (failure !== null) return refused(ErrorCode.KAFKA_STORAGE_ERROR, failure.message);
@@ -29,11 +32,22 @@ export function appendAsLeader(log: Log, batch: Uint8Array, options: AppendOptio
   const bytes = conformBatch(batch, log.config, options, checked);
   const tooLarge = checkConformed(bytes, batch, log.config);
   if (tooLarge !== null) return tooLarge;
+  if (bytes !== batch && batchCodec(bytes, 0) === batchCodec(batch, 0)) warnOfLz4(log);
   const baseOffset = log.logEndOffset;
   setBaseOffset(bytes, 0, baseOffset);
   setPartitionLeaderEpoch(bytes, 0, options.leaderEpoch);
   appendBatch(log, bytes, options.now, options.onStored);
   return appended(baseOffset, log.logEndOffset - 1, log.config.messageTimestampType === 'LogAppendTime' ? options.now : -1, false);
+}
+
+function warnOfLz4(log: Log): void {
+  if (warnedOfLz4.has(log)) return;
+  warnedOfLz4.add(log);
+  log.environment.logger.warn(
+    'a producer sends LZ4 frames that Java consumers cannot read, and that Apache Kafka may refuse; compressing them again. ' +
+      'Configure its LZ4 library for independent blocks, or update it',
+    { topic: log.topic, partition: log.partition },
+  );
 }
 
 /** The metadata log is never refused, because the quorum cannot take an append back. Its records wait in memory instead. */

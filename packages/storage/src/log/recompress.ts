@@ -19,10 +19,13 @@ export function needsRecompression(batch: Uint8Array, compressionType: LogConfig
   return compressionType !== 'producer' && batchCodec(batch, 0) !== codecOf(compressionType).id;
 }
 
-/** Returns the same batch if it already has the codec, or if the codec is not loaded yet. */
-export function recompress(batch: Uint8Array, { compressionType, compressionLevel }: LogConfig): Uint8Array {
-  if (compressionType === 'producer' || !needsRecompression(batch, compressionType)) return batch;
-  const target = codecOf(compressionType);
+/**
+ * Returns the same batch if it already has the codec, or if the codec is not loaded yet.
+ * @param isForced also compresses a batch again that keeps its codec
+ */
+export function recompress(batch: Uint8Array, { compressionType, compressionLevel }: LogConfig, isForced: boolean = false): Uint8Array {
+  if (!isForced && !needsRecompression(batch, compressionType)) return batch;
+  const target = compressionType === 'producer' ? codecById(batchCodec(batch, 0)) : codecOf(compressionType);
   const records = decompressBatch(batch, 0, MAX_STORED_RECORD_BYTES);
   const payload = compressed(records, target.id, compressionLevel);
   if (payload === null) return batch;

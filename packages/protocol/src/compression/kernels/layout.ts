@@ -56,6 +56,7 @@ export const TOO_LONG = -2;
 export const BAD_DISTANCE = -3;
 export const BAD_TABLE = -4;
 export const BAD_BITS = -5;
+export const BAD_END = -6;
 
 export const PAGE_BYTES = 65_536;
 /** This leaves more than 16 MiB for a block and the output. */

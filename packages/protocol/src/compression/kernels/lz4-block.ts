@@ -1,11 +1,15 @@
 /** The LZ4 block format: sequences of a token, literals and a match up to 64 KiB back (lz4_Block_format.md). */
 import { copyLiterals, copyMatch } from './copies.js';
 import { load16, load32, load8, store16, store8 } from './instructions.js';
-import { BAD_DISTANCE, BLOCK, INCOMPLETE, SEQUENCE_BYTES, SEQUENCES, TOO_LONG, WINDOW } from './layout.js';
+import { BAD_DISTANCE, BAD_END, BLOCK, INCOMPLETE, SEQUENCE_BYTES, SEQUENCES, TOO_LONG, WINDOW } from './layout.js';
 
-/** Decodes `[BLOCK, end)` into `[out, limit)`. Matches may reach back to `first`. Returns the end of the output, or an error code. */
-export function decodeLz4(end: number, first: number, out: number, limit: number): number {
+/**
+ * Decodes `[BLOCK, end)` into `[out, limit)`. Matches may reach back to `first`. Returns the end of the output, or an error code.
+ * Unless `isStrict` is 0, a block with matches must end with 5 literals, and its last match must begin 12 bytes before its end.
+ */
+export function decodeLz4(end: number, first: number, out: number, limit: number, isStrict: number): number {
   let at = BLOCK;
+  let lastMatch = 0;
   while (at < end) {
     const token = load8(at);
     at++;
@@ -20,7 +24,12 @@ export function decodeLz4(end: number, first: number, out: number, limit: number
     copyLiterals(out, at, count);
     at += count;
     out += count;
-    if (at + 2 >= end) return at === end ? out : INCOMPLETE;
+    if (at + 2 >= end) {
+      if (at !== end) return INCOMPLETE;
+      if (isStrict !== 0 && lastMatch !== 0 && (count < 5 || out - lastMatch < 12)) return BAD_END;
+      return out;
+    }
+    lastMatch = out;
     const distance = load16(at);
     at += 2;
     count = (token & 15) + 4;
