@@ -9,6 +9,7 @@ import {
   GetObjectCommand,
   PutObjectCommand,
   S3Client,
+  S3ServiceException,
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
 import type { ObjectContent, RemoteStore, StoreSettings } from '@millrace/remote-storage';
@@ -19,6 +20,8 @@ const REQUEST_TIMEOUT_MS = 120_000;
 /** S3 refuses smaller parts. */
 const MIN_PART_BYTES = 5_242_880;
 const DEFAULT_PART_BYTES = 8_388_608;
+const NOT_FOUND = 404;
+const NOT_IMPLEMENTED = 501;
 
 /** Does not connect yet, so that a broker also starts while the store is down. @throws Error that names the wrong setting */
 export function createRemoteStore(settings: StoreSettings): RemoteStore {
@@ -31,6 +34,7 @@ class S3Store implements RemoteStore {
   readonly #prefix: string;
   readonly #partBytes: number;
   readonly #requests = new Set<AbortController>();
+  #takesMd5 = true;
   #isClosed = false;
 
   constructor(settings: StoreSettings) {
@@ -47,7 +51,7 @@ class S3Store implements RemoteStore {
     this.#client = new S3Client({
       region: settings.string('storage.s3.region', endpoint === '' ? undefined : 'us-east-1'),
       forcePathStyle: settings.boolean('storage.s3.path.style.access.enabled', endpoint !== ''),
-      // All stores know Content-MD5, but some refuse the newer checksums.
+      // Most stores know Content-MD5, but some refuse the newer checksums.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
       requestHandler: { connectionTimeout: CONNECT_TIMEOUT_MS },
@@ -58,8 +62,9 @@ class S3Store implements RemoteStore {
 
   async put(key: string, content: ObjectContent): Promise<void> {
     if (content.size > this.#partBytes) return this.#putInParts(key, content);
-    const body = withDigest(await content.read(0, content.size));
-    await this.#request('write', key, (object, options) => this.#client.send(new PutObjectCommand({ ...object, ...body }), options));
+    await this.#upload(await content.read(0, content.size), (body) =>
+      this.#request('write', key, (object, options) => this.#client.send(new PutObjectCommand({ ...object, ...body }), options)),
+    );
   }
 
   get(key: string, range?: { readonly position: number; readonly length: number }): Promise<Uint8Array> {
@@ -71,7 +76,13 @@ class S3Store implements RemoteStore {
   }
 
   async delete(key: string): Promise<void> {
-    await this.#request('delete', key, (object, options) => this.#client.send(new DeleteObjectCommand(object), options));
+    try {
+      await this.#request('delete', key, (object, options) => this.#client.send(new DeleteObjectCommand(object), options));
+    } catch (error) {
+      // Google Cloud Storage reports a key that does not exist. A missing bucket is a wrong setting, and the object may still exist.
+      const { status, name } = responseOf(error);
+      if (status !== NOT_FOUND || name === 'NoSuchBucket') throw error;
+    }
   }
 
   close(): void {
@@ -88,10 +99,12 @@ class S3Store implements RemoteStore {
     try {
       const Parts: CompletedPart[] = [];
       for (let position = 0; position < content.size; position += this.#partBytes) {
-        const body = withDigest(await content.read(position, Math.min(this.#partBytes, content.size - position)));
+        const bytes = await content.read(position, Math.min(this.#partBytes, content.size - position));
         const PartNumber = Parts.length + 1;
-        const { ETag } = await this.#request('write', key, (object, options) =>
-          client.send(new UploadPartCommand({ ...object, ...body, UploadId, PartNumber }), options),
+        const { ETag } = await this.#upload(bytes, (body) =>
+          this.#request('write', key, (object, options) =>
+            client.send(new UploadPartCommand({ ...object, ...body, UploadId, PartNumber }), options),
+          ),
         );
         Parts.push({ ETag, PartNumber });
       }
@@ -105,6 +118,19 @@ class S3Store implements RemoteStore {
       ).catch(() => {});
       throw error;
     }
+  }
+
+  /** Object Lock requires Content-MD5, and the directory buckets of S3 Express One Zone refuse it. */
+  async #upload<T>(Body: Uint8Array, send: (body: { Body: Uint8Array; ContentMD5?: string }) => Promise<T>): Promise<T> {
+    if (!this.#takesMd5) return send({ Body });
+    try {
+      return await send({ Body, ContentMD5: createHash('md5').update(Body).digest('base64') });
+    } catch (error) {
+      if (responseOf(error).status !== NOT_IMPLEMENTED) throw error;
+    }
+    const result = await send({ Body });
+    this.#takesMd5 = false;
+    return result;
   }
 
   async #request<T>(
@@ -128,6 +154,8 @@ class S3Store implements RemoteStore {
   }
 }
 
-function withDigest(bytes: Uint8Array): { Body: Uint8Array; ContentMD5: string } {
-  return { Body: bytes, ContentMD5: createHash('md5').update(bytes).digest('base64') };
+/** The HTTP status and the error code behind an error of `#request`; empty if the store has not responded. */
+function responseOf(error: unknown): { status?: number | undefined; name?: string } {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return cause instanceof S3ServiceException ? { status: cause.$metadata.httpStatusCode, name: cause.name } : {};
 }
