@@ -426,6 +426,7 @@ declare class SimulatedDisk {
   failNext(operation: string, code: string, matching?: string): void;
   forgetFailures(): void;
   makeUnreadable(path: string, position: number, length: number): void;
+  isUnreadable(inode: FileInode, position: number, length: number): boolean;
   checkRead(inode: FileInode, path: string, position: number, length: number): void;
   noteWritten(inode: FileInode, position: number, length: number): void;
   check(operation: string, path: string): void;

@@ -6,6 +6,7 @@ import { Log } from '@millrace/storage';
 import { Platform } from '@millrace/platform';
 import { RemoteRead } from '@millrace/storage';
 import { RemoteReads } from '@millrace/storage';
+import { ReplicaRead } from '@millrace/storage/tiering';
 import { TieredState } from '@millrace/storage/tiering';
 import { TimestampOffset } from '@millrace/storage';
 interface Aborted {
@@ -36,6 +37,7 @@ declare class ReadCache implements RemoteReads {
     producerId: number;
     firstOffset: number;
   }[] | null;
+  copiesOf(log: Log): (offset: number) => Promise<ReplicaRead>;
   dropUnused(): void;
 }
 interface ReadCacheOptions {

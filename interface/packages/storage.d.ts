@@ -2,6 +2,7 @@ import { Clock } from '@millrace/platform';
 import { Connection } from '@millrace/platform';
 import { ExternalRecords } from '@millrace/protocol';
 import { File } from '@millrace/platform';
+import { FileError } from '@millrace/platform';
 import { Files } from '@millrace/platform';
 import { MessageCodec } from '@millrace/protocol';
 import { Platform } from '@millrace/platform';
@@ -57,11 +58,16 @@ declare class BatchScan {
   continueAt(position: number): void;
   mustHaveEnded(fromOffset?: number): void;
 }
+interface ByteRange {
+  readonly position: number;
+  readonly endPosition: number;
+}
 interface CheckedBatch {
   readonly config: LogConfig;
   readonly refusal: AppendResult | null;
   readonly maxTimestamp: number;
   readonly recompressed: Uint8Array | null;
+  readonly isUnreadableInJava?: boolean;
 }
 interface Claim {
   check(): void;
@@ -86,6 +92,7 @@ interface DamagedBytes {
   readonly endOffset: number;
   readonly reason: string;
   readonly isOnlyEpoch?: boolean;
+  readonly isUnreadable?: boolean;
   unstableOffset?: number;
   isReported?: boolean;
 }
@@ -142,6 +149,32 @@ declare class HeldFile {
   hold(): void;
   release(): void;
 }
+interface IndexFault {
+  readonly path: string;
+  readonly reason: string;
+  readonly isOfTransactions?: boolean;
+}
+declare class IndexFile {
+  path: string;
+  lostBecause: string | null;
+  private constructor();
+  static empty(files: Files, path: string, entryBytes: number): IndexFile;
+  static existing(files: Files, path: string, entryBytes: number): IndexFile;
+  get count(): number;
+  get isDirty(): boolean;
+  append(): {
+    bytes: Uint8Array;
+    at: number;
+  };
+  reset(): void;
+  adopt(other: IndexFile): void;
+  read(): Promise<Uint8Array>;
+  keep(entries: number): void;
+  at<T>(index: number, read: (bytes: Uint8Array, at: number) => T): T | undefined;
+  floor(isAfter: (bytes: Uint8Array, at: number) => boolean): number;
+  write(): File | null;
+  releaseMemory(): void;
+}
 declare class LeaderEpochs {
   constructor(files: Files, directory: string, entries: EpochEntry[]);
   static load(files: Files, directory: string): LeaderEpochs;
@@ -149,6 +182,7 @@ declare class LeaderEpochs {
   get latestEpoch(): number | null;
   assign(epoch: number, startOffset: number): void;
   epochAt(offset: number): number;
+  checksum(firstOffset: number, endOffset: number): number;
   endOffsetFor(epoch: number, logEndOffset: number): {
     epoch: number;
     endOffset: number;
@@ -341,16 +375,21 @@ interface LogCopy {
 declare class LogDamage {
   onFound: (() => void) | null;
   onSuspect: ((offset: number) => void) | null;
+  checkpointRecoveryPoint: (() => Promise<boolean>) | null;
   constructor(log: Log, names: readonly string[]);
   get needsRepair(): boolean;
+  get findings(): number;
   get markedOffsets(): number[];
   get unstableOffset(): number;
   get ranges(): DamagedRange[];
   checkAt(offset: number, bytes?: number): boolean;
+  checkFailedRead(offset: number, bytes: number): void;
+  retryUnreadable(segment: LogSegment): Promise<void>;
   verify(segments?: readonly LogSegment[]): Promise<void>;
   verifyMarked(): Generator<void, void, void>;
   read(segment: LogSegment): AsyncGenerator<BatchScan | DamagedBytes, void, void>;
   note(segment: LogSegment, damage: DamagedBytes): boolean;
+  noteWrongIndex(segment: LogSegment, { path, reason, isOfTransactions }: IndexFault): void;
   report(): void;
   mark(baseOffset: number): void;
   unmark(): void;
@@ -477,6 +516,8 @@ declare class LogSegment {
   readonly timeIndex: TimeIndex;
   readonly transactionIndex: TransactionIndex;
   readonly warm: WarmRange;
+  readonly unreadable: UnreadableBytes;
+  readonly hasLostBytes: boolean;
   readonly createdMs: number;
   readonly rollJitterMs: number;
   readonly isNew: boolean;
@@ -500,6 +541,9 @@ declare class LogSegment {
   damage: readonly DamagedBytes[];
   constructor(options: SegmentOptions);
   pathOf(suffix: string): string;
+  get summary(): SegmentSummary | null;
+  setSummary(summary: SegmentSummary | null): boolean;
+  get indexChecksum(): number;
   damageAt(position: number): DamagedBytes | undefined;
   addDamage(damage: DamagedBytes): boolean;
   get maxTimestamp(): RawInt64 | null;
@@ -524,6 +568,8 @@ declare class LogSegment {
   truncateTo(position: number, offset: number, mayTouchFile: boolean): void;
   discard(): void;
   resetIndexes(): void;
+  scratch(): LogSegment;
+  adoptIndexes(scratch: LogSegment): void;
   finish(): void;
   moveTo(directory: string): void;
   renameWithSuffix(suffix: string): void;
@@ -549,7 +595,7 @@ declare class LogSegments {
 declare class LogSlice implements ExternalRecords {
   readonly kind = "external";
   readonly byteLength: number;
-  constructor(segment: LogSegment, position: number, byteLength: number, pace: ReadPace, isCommitted: boolean);
+  constructor(segment: LogSegment, position: number, byteLength: number, pace: ReadPace, isCommitted: boolean, damage?: LogDamage, offset?: number);
   readInto(target: Uint8Array, targetOffset: number, from: number, length: number): number | Promise<number>;
   sendTo(connection: Connection, before: readonly Uint8Array[], from: number, length: number): number | null;
   release(): void;
@@ -590,6 +636,7 @@ interface NewLog {
 }
 declare const OFFSET_ENTRY_BYTES = 8;
 declare class OffsetIndex {
+  readonly entries: IndexFile;
   constructor(files: Files, path: string, baseOffset: number, isNew: boolean);
   get path(): string;
   set path(path: string);
@@ -756,6 +803,7 @@ interface RemoteReads {
     producerId: number;
     firstOffset: number;
   }[] | null;
+  copiesOf?(log: Log): (offset: number) => Promise<ReplicaRead>;
 }
 declare class RemovalQueue {
   constructor(environment: LogEnvironment);
@@ -763,6 +811,10 @@ declare class RemovalQueue {
   removeNow(): void;
   cancel(): void;
 }
+type ReplicaRead = {
+  readonly records: Uint8Array;
+  readonly committedOffset: number;
+} | 'damaged' | 'absent' | 'unreachable';
 interface RetainedBatch {
   lastSequence: number;
   lastOffset: number;
@@ -787,6 +839,14 @@ interface SegmentOptions {
   createdMs: number;
   rollJitterMs: number;
   nameSuffix?: string;
+  summary?: SegmentSummary | undefined;
+}
+interface SegmentSummary {
+  readonly baseOffset: number;
+  readonly endOffset: number;
+  readonly size: number;
+  readonly indexChecksum: number;
+  readonly epochChecksum: number;
 }
 declare class SnapshotFiles {
   constructor(files: Files, directory: string, names: readonly string[]);
@@ -831,6 +891,7 @@ interface TimeEntry {
   offset: number;
 }
 declare class TimeIndex {
+  readonly entries: IndexFile;
   constructor(files: Files, path: string, baseOffset: number, isNew: boolean);
   get path(): string;
   set path(path: string);
@@ -852,6 +913,8 @@ interface TimestampOffset {
 declare class TransactionIndex {
   path: string;
   constructor(files: Files, path: string, isNew: boolean);
+  get entries(): readonly AbortedTransaction[];
+  encoded(from?: number): Uint8Array;
   append(transaction: AbortedTransaction): void;
   collect(fetchOffset: number, upperBoundOffset: number, into: AbortedTransaction[]): boolean;
   truncateTo(offset: number): void;
@@ -860,6 +923,14 @@ declare class TransactionIndex {
   write(): File | null;
   releaseMemory(): void;
   check(baseOffset: number): string | null;
+}
+declare class UnreadableBytes {
+  error: FileError | null;
+  overlap({ position, endPosition }: ByteRange): boolean;
+  endAt(position: number): number | null;
+  readSync(file: File, target: Uint8Array, targetOffset: number, length: number, position: number, fileSize: number): number;
+  retry(file: File, { position, endPosition }: ByteRange): Promise<boolean>;
+  truncateTo(size: number): void;
 }
 declare class WarmRange {
   contains(position: number, length: number): boolean;
@@ -957,6 +1028,7 @@ export { writeMetaProperties };
 export { writeTopicId };
 export type { LogSegment as './tiering LogSegment' };
 export { OFFSET_ENTRY_BYTES as './tiering OFFSET_ENTRY_BYTES' };
+export type { ReplicaRead as './tiering ReplicaRead' };
 export { TIME_ENTRY_BYTES as './tiering TIME_ENTRY_BYTES' };
 export type { TieredState as './tiering TieredState' };
 export { decodeLeaderEpochs as './tiering decodeLeaderEpochs' };

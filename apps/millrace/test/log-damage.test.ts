@@ -45,3 +45,35 @@ test('shows damage without an intact copy in the tool, the metrics and the conso
   while (offsets.length < 2) offsets.push(...(await consumer.poll({ timeoutMs: 100 })).records.map(({ offset }) => offset));
   expect(offsets).toEqual([0, 2]);
 });
+
+test('asks for the outcome of a transaction whose marker is lost', async () => {
+  await using cluster = await startPatientCluster(1, {});
+  const [node] = cluster.nodes;
+  const client = { bootstrapServers: `127.0.0.1:${node.port}`, logLevel: 'silent' } as const;
+  await using admin = new Admin(client);
+  await using producer = new Producer({ ...client, transactionalId: 'bank' });
+  const tool = async (...args: string[]) => {
+    const lines: string[] = [];
+    const io = { ...fakeIo(), out: (line) => lines.push(line), err: (line) => lines.push(line) };
+    return `${await runTool(['log-damage', '--bootstrap-server', client.bootstrapServers, ...args], io)} ${lines.join('\n')}`;
+  };
+  await admin.createTopics([{ topic: 'orders', partitions: 1 }]);
+  await producer.transaction((transaction) => transaction.send({ topic: 'orders', value: 'first' }));
+  const log = node.running.node.logs.get('orders', 0);
+  await expect.poll(() => log.lastStableOffset).toBe(2);
+  const { active } = log.segments;
+  const MARKER_BYTES = 78;
+  const file = log.files.open(active.pathOf('.log'), 'readWrite');
+  file.writeSync(new Uint8Array(MARKER_BYTES), 0, MARKER_BYTES, active.size - MARKER_BYTES);
+  file.close();
+  // As after a crash, the index cannot say how the transaction ended.
+  log.damage.noteWrongIndex(active, { path: active.transactionIndex.path, reason: 'test', isOfTransactions: true });
+
+  await expect.poll(tool, { timeout: 60_000, interval: 300 }).toBe('0 orders-0:1-1 on broker 1: no intact copy');
+  const skip = ['--skip', 'orders-0:1-1'];
+  expect(await tool('--abort', 'orders-0:0-0')).toMatch(/^1 .*--abort requires --skip/);
+  expect(await tool(...skip)).toMatch(/^1 .*transactions with the records orders-0:0-0, .*--commit or --abort/);
+  expect(await tool(...skip, '--commit', 'orders-0:0-0', '--abort', 'orders-0:0-0')).toMatch(/^1 .*in both/);
+  expect(await tool(...skip, '--abort', 'orders-0:0-0')).toBe('0 orders-0:1-1 on broker 1: skipped');
+  expect([log.lastStableOffset, log.collectAborted(0, 2)]).toMatchObject([2, [{ firstOffset: 0 }]]);
+});

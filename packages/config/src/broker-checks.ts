@@ -1,7 +1,7 @@
 /** Rules between the settings of a node, as in Apache Kafka. A violation stops the start. */
 import { brokerConfig, endpointNamed, ProblemCollector, type BrokerLayers, type BrokerConfig } from './broker-config.js';
 import { type Endpoint, parseConnectionOverrides } from './listeners.js';
-import { parseOffsetRange, SKIP_DAMAGED_SETTING } from './offset-ranges.js';
+import { parseOffsetRange, SKIP_ABORT_SETTING, SKIP_COMMIT_SETTING, SKIP_DAMAGED_SETTING } from './offset-ranges.js';
 import { parseValue } from './parse-value.js';
 import type { ConfigProblem } from './problem.js';
 import { saslProblems } from './sasl-settings.js';
@@ -169,8 +169,9 @@ function checkListenerLimits({ layers }: BrokerConfig, collect: ProblemCollector
 }
 
 function checkLogs(config: BrokerConfig, collect: ProblemCollector): void {
-  if (config.list(SKIP_DAMAGED_SETTING).some((text) => parseOffsetRange(text) === null))
-    collect.add(SKIP_DAMAGED_SETTING, 'expected ranges as topic-partition:first-last, such as orders-0:120-139');
+  for (const name of [SKIP_DAMAGED_SETTING, SKIP_COMMIT_SETTING, SKIP_ABORT_SETTING] as const)
+    if (config.list(name).some((text) => parseOffsetRange(text) === null))
+      collect.add(name, 'expected ranges as topic-partition:first-last, such as orders-0:120-139');
   if (config.logDirs.length === 0) collect.add('log.dirs', 'At least one log directory must be defined via log.dirs or log.dir.');
   const retention = config.longOrNull('log.retention.ms') ?? config.intOrNull('log.retention.minutes') ?? config.int('log.retention.hours');
   const retentionName = ['log.retention.ms', 'log.retention.minutes'].find((name) => config.text(name) !== null) ?? 'log.retention.hours';

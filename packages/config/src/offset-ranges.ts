@@ -1,5 +1,10 @@
 /** Ranges of offsets in settings, such as `orders-0:120-139`. Brokers report damage in this form, and operators give records up with it. */
 export const SKIP_DAMAGED_SETTING = 'millrace.log.skip.damaged.offsets';
+/** The intact records of transactions whose markers are among the skipped offsets, by the outcome that the operator has chosen. */
+export const SKIP_COMMIT_SETTING = 'millrace.log.skip.commit.offsets';
+export const SKIP_ABORT_SETTING = 'millrace.log.skip.abort.offsets';
+/** The transactions that a skip waits for. Like the next entries, it is read-only. */
+export const UNDECIDED_TRANSACTIONS_ENTRY = 'millrace.log.undecided.transactions';
 /** Read-only entries that DescribeConfigs has for a broker while it has such offsets. */
 export const DAMAGED_OFFSETS_ENTRY = 'millrace.log.damaged.offsets';
 export const UNREPAIRABLE_OFFSETS_ENTRY = 'millrace.log.unrepairable.offsets';

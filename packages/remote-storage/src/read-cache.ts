@@ -5,7 +5,7 @@
 import type { Clock } from '@millrace/platform';
 import { batchMagic, batchSizeInBytes, ErrorCode, isTransactional, ProtocolError } from '@millrace/protocol';
 import type { Log, RecordsSlice, RemoteRead, RemoteReads } from '@millrace/storage';
-import { lastOffsetOf } from '@millrace/storage/tiering';
+import { lastOffsetOf, type ReplicaRead } from '@millrace/storage/tiering';
 import type { RemoteSegments } from './remote-segments.js';
 import { type Aborted, CHUNK_BYTES, type SegmentReader, skipBatches } from './segment-reader.js';
 
@@ -90,6 +90,26 @@ export class ReadCache implements RemoteReads {
         .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
     }
     return null;
+  }
+
+  /** It passes the cache and the limits of consumers, because repairs and dead letters are rare and must not wait for them. */
+  copiesOf(log: Log): (offset: number) => Promise<ReplicaRead> {
+    const { reader } = this.#options;
+    let current: Promise<RemoteSegments> | undefined;
+    return async (offset) => {
+      try {
+        current ??= this.#options.currentSegments(log);
+        const segments = await current;
+        // A topic that was compacted before it was tiered has offsets without records.
+        for (const usable of segments.from(offset, log)) {
+          const records = await reader.batches(usable, Math.max(offset, usable.segment.startOffset));
+          if (records.length > 0) return { records, committedOffset: usable.usableEnd };
+        }
+        return 'absent';
+      } catch (error) {
+        return error instanceof ProtocolError ? 'damaged' : 'unreachable';
+      }
+    };
   }
 
   /** Frees the chunks that nobody reads any more. Call it regularly. */

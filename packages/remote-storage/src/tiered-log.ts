@@ -5,7 +5,7 @@
  */
 import type { Platform } from '@millrace/platform';
 import type { Log } from '@millrace/storage';
-import { encodeLeaderEpochs, type LogSegment, OFFSET_ENTRY_BYTES, snapshotAt, TIME_ENTRY_BYTES } from '@millrace/storage/tiering';
+import { encodeLeaderEpochs, type LogSegment, snapshotAt } from '@millrace/storage/tiering';
 import type { SegmentEvent } from './metadata-records.js';
 import {
   objectKey,
@@ -90,8 +90,10 @@ export class TieredLog {
     this.#countOnCopies(segments);
     if (!this.#isLeader() || log.config.tiering === null) return false;
     log.deleteRecordsBefore(Math.min(this.#retainedFrom(segments), log.highWatermark));
-    const hasMoreToDelete = await this.#delete(this.#surplus(segments), (segment) => deleteSegment(this.#context, segment));
-    return (await this.#copyAll(segments)) || hasMoreToDelete;
+    const deleting = this.#delete(this.#surplus(segments), (segment) => deleteSegment(this.#context, segment));
+    // A store that refuses deletions must not stop the copies, or the local disk fills. Its error is thrown when none is left.
+    await deleting.catch(() => {});
+    return (await this.#copyAll(segments)) || deleting;
   }
 
   progress(segments: RemoteSegments): TieringProgress {
@@ -241,15 +243,16 @@ export class TieredLog {
     const { log } = this;
     const { store, platform } = this.#context;
     const { truncations } = log;
+    const { findings } = log.damage;
     const earlier =
       this.#attempt?.local === local && this.#attempt.truncations === truncations ? segments.get(this.#attempt.id) : undefined;
     const isRepeated = earlier?.state === SegmentState.COPY_STARTED;
     const id = isRepeated ? earlier.id : platform.random.uuid();
     this.#attempt = { local, truncations, id };
-    // Everything but the records is read before the first wait, because retention can delete the segment meanwhile.
+    // Everything but the records is read or opened before the first wait, because retention can delete the segment meanwhile.
     const { segment, objects } = describe(log, local, id);
     const isWanted = (): boolean =>
-      this.#isLeader() && log.truncations === truncations && log.config.tiering !== null && local.damage.length === 0;
+      this.#isLeader() && log.truncations === truncations && log.config.tiering !== null && log.damage.findings === findings;
     const mustBeWanted = (): void => {
       if (!isWanted()) throw new Error(`the copy of the segment at offset ${local.baseOffset} is cancelled`);
     };
@@ -257,7 +260,7 @@ export class TieredLog {
     try {
       if (!isRepeated) await this.#context.record({ kind: 'added', segment, ...this.#whileOn() });
       await store.put(objectKey(segment, '.log'), this.#recordsOf(local, mustBeWanted));
-      for (const [suffix, bytes] of objects) {
+      for (const [suffix, bytes] of await objects) {
         const read = (position: number, length: number) => Promise.resolve(bytes.subarray(position, position + length));
         await store.put(objectKey(segment, suffix), { size: bytes.length, read });
       }
@@ -285,9 +288,14 @@ export class TieredLog {
         await this.#context.copying(this.log.topic, length);
         mustBeWanted();
         const bytes = new Uint8Array(length);
-        const count = await local.held.file.read(bytes, 0, length, position);
-        if (count < length) throw local.corrupt(`read ${count} bytes, expected ${length}`, position);
-        return bytes;
+        try {
+          const count = await local.held.file.read(bytes, 0, length, position);
+          if (count < length) throw local.corrupt(`read ${count} bytes, expected ${length}`, position);
+          return bytes;
+        } catch (error) {
+          await this.log.damage.verify([local]);
+          throw error;
+        }
       },
     };
   }
@@ -306,21 +314,25 @@ async function deleteObjects(store: RemoteStore, segment: RemoteSegment): Promis
 }
 
 /** The metadata of a closed and durable segment, and all its objects except the records. */
-function describe(log: Log, local: LogSegment, id: string): { segment: RemoteSegment; objects: Map<ObjectSuffix, Uint8Array> } {
-  const { files, topic, topicId, partition } = log;
+function describe(log: Log, local: LogSegment, id: string): { segment: RemoteSegment; objects: Promise<Map<ObjectSuffix, Uint8Array>> } {
+  const { topic, topicId, partition } = log;
   const { baseOffset, offsetIndex, timeIndex, transactionIndex } = local;
   const nextOffset = log.segments.endOffsetAfter(local, log.logEndOffset);
   const epochs = log.leaderEpochs.entries.filter(({ startOffset }) => startOffset < nextOffset);
-  // An index of Apache Kafka can end with preallocated zeros.
-  const entries = (path: string, bytes: number): Uint8Array => (bytes === 0 ? new Uint8Array(0) : files.readAll(path).subarray(0, bytes));
-  const aborted = files.exists(transactionIndex.path) ? files.readAll(transactionIndex.path) : new Uint8Array(0);
-  const objects = new Map<ObjectSuffix, Uint8Array>([
-    ['.index', entries(offsetIndex.path, offsetIndex.count * OFFSET_ENTRY_BYTES)],
-    ['.timeindex', entries(timeIndex.path, timeIndex.count * TIME_ENTRY_BYTES)],
-    ['.snapshot', snapshotAt(log, nextOffset)],
-    ['.leader-epoch-checkpoint', encodeLeaderEpochs(epochs)],
-  ]);
-  if (aborted.length > 0) objects.set('.txnindex', aborted);
+  const aborted = transactionIndex.encoded();
+  const snapshot = snapshotAt(log, nextOffset);
+  const objects = Promise.all([offsetIndex.entries.read(), timeIndex.entries.read()]).then(
+    ([offsets, times]) =>
+      new Map<ObjectSuffix, Uint8Array>([
+        ['.index', offsets],
+        ['.timeindex', times],
+        ['.snapshot', snapshot],
+        ['.leader-epoch-checkpoint', encodeLeaderEpochs(epochs)],
+        ...(aborted.length > 0 ? [['.txnindex', aborted] as const] : []),
+      ]),
+  );
+  // The copy may fail before it waits for these.
+  objects.catch(() => {});
   const segment: RemoteSegment = {
     topic,
     topicId,

@@ -191,3 +191,11 @@ test.each([
   const lineage = { leaderEpochs: { entries: [{ epoch: 0, startOffset: 0 }] }, logEndOffset: 40 };
   expect([segments.startWithoutGaps(0, 30, lineage), segments.startWithoutGaps(0, 10, lineage)]).toEqual([start, 0]);
 });
+
+test('goes on copying while the store refuses deletions, and reports that', async () => {
+  const { log, segments, context, work } = await leader();
+  segments.replay({ kind: 'added', segment: ofAnotherLeader(0, 1, SegmentState.DELETE_STARTED) });
+  const store = { put: context.store.put.bind(context.store), delete: () => Promise.reject(new Error('access denied')) };
+  await expect(work({ store })).rejects.toThrow('access denied');
+  expect(log.copiedOffset).toBe(4);
+});

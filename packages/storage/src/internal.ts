@@ -5,5 +5,5 @@ export { JobAborted } from './log/log-removals.js';
 export { LogScrubber } from './repair/log-scrubber.js';
 export type { ReplicaRead, RepairSource } from './repair/other-replica.js';
 export type { OffsetRange } from './repair/patch-log.js';
-export { repairLog, type RepairResult } from './repair/repair-log.js';
+export { REMOTE_STORAGE_ID, repairLog, type RepairResult } from './repair/repair-log.js';
 export { withoutLastAfterGap } from './segment/checked-batches.js';

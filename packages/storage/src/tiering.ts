@@ -10,5 +10,6 @@ export { restartAfterRemote, snapshotAt, type TieredState } from './log/log-tier
 export { findRecordTask } from './log/timestamp-lookup.js';
 export { decodeProducerSnapshot } from './producer-state/producer-snapshot.js';
 export { numberOfRaw } from './raw-int64.js';
+export type { ReplicaRead } from './repair/other-replica.js';
 export { lastOffsetOf, maxTimestampOf } from './segment/batch-fields.js';
 export type { LogSegment } from './segment/log-segment.js';

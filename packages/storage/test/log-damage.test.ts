@@ -1,11 +1,11 @@
 /** Any flipped bit in a synced batch costs that batch and nothing else, however the log was stopped and whatever else is missing. */
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, RecordReader } from '@millrace/protocol';
+import { RecordReader } from '@millrace/protocol';
 import { openLog } from '@millrace/storage';
 import { LogScrubber, repairLog } from '@millrace/storage/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
-import { asClient, asCoordinator, batchOf, bytesAt, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
+import { asClient, batchOf, bytesAt, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
 
 const DIRECTORY = '/data/orders-0';
 
@@ -76,6 +76,8 @@ test('after a crash of Apache Kafka, a sealed segment behind the recovery point 
   const places = await fill(await newLog(environment, { segmentBytes: 300 }), 9);
   flip(environment.files, places[1].path, places[1].position + 70, 0);
   environment.files.replace(places[8].path.replace('.log', '.index'), new Uint8Array(800));
+  // Apache Kafka removes these files when it starts.
+  for (const name of environment.files.list(DIRECTORY)) if (name.endsWith('.deleted')) environment.files.removeSync(`${DIRECTORY}/${name}`);
   expect((await newLog(environment)).logEndOffset).toBe(2);
 });
 
@@ -128,39 +130,6 @@ test('a sole replica keeps every record if only leader epochs are wrong, also ne
     log.abandon();
   }
   expect(failures).toEqual([]);
-});
-
-test('skipping damage in a tiered log keeps all aborted transactions, whose records remote storage may still have', async () => {
-  const tiering = { localRetentionMs: -1, localRetentionBytes: -1, isCopyDisabled: false, copyLagMs: 0, copyLagBytes: 0 };
-  for (const seed of seeds({ short: 50, full: 2000 })) {
-    const random = seededRandom(seed);
-    const log = await newLog(memoryEnvironment(), { tiering, segmentBytes: 200 + random.below(400), producerIdExpirationMs: 2 ** 63 });
-    const [places, sequences, open] = [[], [0, 0, 0], new Set()];
-    const end = (producerId) => {
-      const type = ['ABORT', 'COMMIT'][random.below(2)];
-      log.append(buildEndTransactionMarker({ type, producerId, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 0 }), asCoordinator);
-      open.delete(producerId);
-    };
-    for (let count = 0; count < 8; count++) {
-      const producerId = random.below(3);
-      const batch = batchOf(['a'], { producerId, producerEpoch: 0, baseSequence: sequences[producerId]++, transactional: true });
-      expect(log.append(batch, asClient).errorCode).toBe(0);
-      places.push({ path: log.segments.active.pathOf('.log'), position: log.segments.active.size - batch.length });
-      open.add(producerId);
-      if (random.below(2) === 0) end(producerId);
-    }
-    for (const producerId of open) end(producerId);
-    await log.flush();
-    log.updateHighWatermark(log.logEndOffset);
-    const aborted = () => Array.from({ length: log.logEndOffset }, (_, offset) => log.collectAborted(offset, offset + 1));
-    const expected = aborted();
-    const { path, position } = places[random.below(places.length)];
-    flip(log.files, path, position + 62, 0);
-    await log.damage.verify();
-    await repairLog(log, { sources: [], maySkip: () => true, mayMerge: false });
-    expect([log.damage.needsRepair, aborted()], `seed ${seed}`).toEqual([false, expected]);
-    log.abandon();
-  }
 });
 
 test('a repair survives a loss of power in each file call', async () => {

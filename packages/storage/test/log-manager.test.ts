@@ -174,9 +174,9 @@ describe('checkpoints', () => {
         log.updateHighWatermark(4);
         log.deleteRecordsBefore(2);
         await wait(1500);
-        expect(textOf(node, 'recovery-point-offset-checkpoint')).toBe('0\n1\nt 0 5\n');
-        expect(textOf(node, 'replication-offset-checkpoint')).toBe('0\n1\nt 0 4\n');
-        expect(textOf(node, 'log-start-offset-checkpoint')).toBe('0\n1\nt 0 2\n');
+        expect(textOf(node, 'recovery-point-offset-checkpoint')).toBe('0\n2\nt 0 5\nmillrace:crc32c 0 985029141\n');
+        expect(textOf(node, 'replication-offset-checkpoint')).toBe('0\n2\nt 0 4\nmillrace:crc32c 0 3369982230\n');
+        expect(textOf(node, 'log-start-offset-checkpoint')).toBe('0\n2\nt 0 2\nmillrace:crc32c 0 4001119998\n');
       },
     ));
 });
@@ -276,9 +276,9 @@ describe('a busy disk', () => {
       fill(created, 1, clock.now());
       await created.whenWritten(1);
       const stored = () => new TextDecoder().decode(files.readAll('/disk/replication-offset-checkpoint'));
-      expect(stored()).toBe('0\n1\nt 0 0\n');
+      expect(stored()).toBe('0\n2\nt 0 0\nmillrace:crc32c 0 256331273\n');
       expect(await written).toBe(true);
-      expect(stored()).toBe('0\n1\nt 0 0\n');
+      expect(stored()).toBe('0\n2\nt 0 0\nmillrace:crc32c 0 256331273\n');
     }));
 
   test('writes a checkpoint again if a new topic has made it obsolete, but has found no room for its own', () =>
@@ -300,6 +300,8 @@ describe('a busy disk', () => {
       });
       expect(() => create('t')).toThrow('no space');
       expect(await written).toBe(true);
-      expect(new TextDecoder().decode(files.readAll('/disk/log-start-offset-checkpoint'))).toBe('0\n1\nother 0 1\n');
+      expect(new TextDecoder().decode(files.readAll('/disk/log-start-offset-checkpoint'))).toBe(
+        '0\n2\nother 0 1\nmillrace:crc32c 0 3129335076\n',
+      );
     }));
 });

@@ -1,7 +1,7 @@
 /** Damages the files of replicas in the ways in which disks and file system repairs do. Each batch stays intact in all other replicas. */
 import { basename, dirname } from 'node:path/posix';
 import type { SimulatedDisk } from '@millrace/platform/simulated';
-import { batchLastOffset, isControlBatch } from '@millrace/protocol';
+import { batchLastOffset } from '@millrace/protocol';
 import type { Log } from '@millrace/storage';
 import type { BrokerHost } from '../broker-host.js';
 import { contentOf, namesOn } from '../disk-image.js';
@@ -48,12 +48,7 @@ export class DamagedFiles {
     const { host, log } = target;
     const isOnlyCopy = hosts.length === 1;
     const batches = storedBatches(host.node.disk, log).filter(
-      (batch) =>
-        batch.baseOffset >= fromOffset &&
-        !this.#damagedOn.has(keyOf(log, batch)) &&
-        this.#mayDamage(target, batch, endOffset) &&
-        // Without the only copy of a marker, nothing says what the topic must contain.
-        !(isOnlyCopy && isControlBatch(batch.bytes, 0)),
+      (batch) => batch.baseOffset >= fromOffset && !this.#damagedOn.has(keyOf(log, batch)) && this.#mayDamage(target, batch, endOffset),
     );
     if (batches.length === 0) return false;
     const batch = oneOf(random, ...batches);

@@ -129,10 +129,7 @@ class MixedStory {
     if (plan.has('backups')) clients.push(backUp(world));
     await Promise.all(clients);
     await this.#until(() => this.#unsettled() ?? this.#unrepaired());
-    if (await runDrill(world, this.#faults.files)) {
-      await operator.skipDestroyed();
-      await this.#until(() => this.#unsettled() ?? this.#unrepaired());
-    }
+    if (await runDrill(world, this.#faults.files)) await this.#until(() => this.#unsettled() ?? this.#unrepaired());
     for (const check of world.finalChecks) check();
     for (const topic of plan.topics.keys()) await readTopic(world, topic);
     await operator.close();
@@ -152,11 +149,12 @@ class MixedStory {
     host.endIfFailed();
     this.#maxClockOffsetMs = Math.max(this.#maxClockOffsetMs, host.node.clockOffsetMs);
     if (host.running === null || host.node.crashed) return;
-    const { models, hosts, overlaps } = this.world;
+    const { models, hosts, overlaps, counts } = this.world;
     const { partitions, logs, image } = host.running.node;
     for (const { topic, topicId, log, isLeader, leaderEpoch } of partitions.all()) {
       const model = models.get(topic);
       if (model === undefined || log.failure !== null || log.isClosed) continue;
+      if (counts.damages === 0 && log.damage.needsRepair) throw new Error(`${topic}: ${host.node.name} finds damage on an intact disk`);
       model.follow(host.node.disk, log);
       if (hosts.length === 1 && log.logEndOffset < model.history.endOffset)
         throw new Error(`${topic}: the only replica ends at offset ${log.logEndOffset}, but ${model.history.endOffset} was synced`);

@@ -18,6 +18,7 @@ const refusals: ReadonlySet<number> = new Set([
   ErrorCode.OFFSET_OUT_OF_RANGE,
   ErrorCode.GROUP_ID_NOT_FOUND,
 ]);
+const MAX_OFFSET = 1_000_000;
 const rates = [
   'replica.alter.log.dirs.io.max.bytes.per.second',
   'leader.replication.throttled.rate',
@@ -27,6 +28,9 @@ const rates = [
 export class Operator {
   readonly #world: MixedWorld;
   readonly #admin: Admin;
+  readonly #decided = new Map<string, 'commit' | 'abort'>();
+  #attending: Promise<void> | null = null;
+  #isClosed = false;
 
   constructor(world: MixedWorld) {
     this.#world = world;
@@ -71,20 +75,43 @@ export class Operator {
       await succeeds(request);
     }
     if (plan.has('quotas')) await this.#setQuotas(null, null);
-    await this.skipDestroyed();
+    this.#attending = this.#attendDamage();
   }
 
-  /** Gives up the damaged offsets that have no other copy. */
-  async skipDestroyed(): Promise<void> {
-    const ranges = [...this.#world.models.values()].flatMap(({ topic, destroyed, history }) =>
-      destroyed.size === 0 ? [] : [`${topic}-0:0-${history.endOffset}`],
-    );
-    const changes = [{ name: 'millrace.log.skip.damaged.offsets', value: ranges.join() }];
-    if (ranges.length > 0) await this.#insist(() => this.#admin.alterConfigs([{ type: 'broker', name: '', changes }]));
+  /** From the end of the faults until `close`, gives up the damaged offsets that have no other copy, and decides their transactions. */
+  async #attendDamage(): Promise<void> {
+    for (let current = ''; !this.#isClosed; await pause(clientNode(this.#world, 'operator').platform, 300)) {
+      const changes = this.#skipSettings();
+      const wanted = changes.map(({ value }) => value).join('');
+      if (wanted === current) continue;
+      if (await succeeds(() => this.#admin.alterConfigs([{ type: 'broker', name: '', changes }]))) current = wanted;
+    }
   }
 
-  close(): Promise<void> {
-    return this.#admin.close();
+  #skipSettings(): { name: string; value: string }[] {
+    const { hosts, models, plan } = this.#world;
+    const ranges = { damaged: [] as string[], commit: [] as string[], abort: [] as string[] };
+    const partitions = hosts.flatMap(({ isServing, running }) => (isServing ? [...running!.node.partitions.all()] : []));
+    for (const { topic, destroyed, history, isCompacted } of models.values()) {
+      const damaged = partitions.filter((partition) => partition.topic === topic && partition.log.damage.needsRepair);
+      // Replicas that were compacted differently and are all damaged merge only on this command.
+      const mustMerge =
+        isCompacted && damaged.length >= plan.replicationFactor && damaged.some(({ lostOffsets }) => lostOffsets.length > 0);
+      if (destroyed.size > 0 || mustMerge) ranges.damaged.push(`${topic}-0:0-${MAX_OFFSET}`);
+      for (const { firstOffset, endOffset } of damaged.flatMap(({ undecidedTransactions }) => undecidedTransactions)) {
+        const { outcome } = history.records.find(({ offset }) => offset === endOffset - 1)!;
+        if (outcome !== 'open')
+          this.#decided.set(`${topic}-0:${firstOffset}-${endOffset - 1}`, outcome === 'committed' ? 'commit' : 'abort');
+      }
+    }
+    for (const [range, outcome] of this.#decided) ranges[outcome].push(range);
+    return Object.entries(ranges).map(([kind, list]) => ({ name: `millrace.log.skip.${kind}.offsets`, value: list.join() }));
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#attending;
+    await this.#admin.close();
   }
 
   /** Gives `__consumer_offsets` values and tombstones. */

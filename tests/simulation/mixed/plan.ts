@@ -28,15 +28,6 @@ export const features = [
 ] as const;
 
 export type Feature = (typeof features)[number];
-/** The brokers do not survive these faults yet, so seeds leave them out. */
-const withheld: readonly Feature[] = [
-  'lost segments',
-  'damaged indexes',
-  'damaged checkpoints',
-  'unreadable sectors',
-  'kills after damage',
-];
-
 export type Settings = Record<string, string>;
 
 export const METADATA_DIRECTORY = '/disk/metadata';
@@ -59,7 +50,7 @@ export class Plan {
     this.#random = random;
     const share = oneOf(random, 0.3, 0.5, 0.8);
     const drawn = features.filter((feature) => random.float() < (feature === 'compaction' ? 0.8 : share));
-    this.chosen = features.filter((feature) => wanted[feature] ?? (drawn.includes(feature) && !withheld.includes(feature)));
+    this.chosen = features.filter((feature) => wanted[feature] ?? drawn.includes(feature));
     const count = random.below(2) === 0 ? 1 : this.has('reassignments') ? 4 : 3;
     const voters = oneOf(random, 1, 1, 3);
     const nodes = Array.from({ length: count }, (_, index) => ({ id: index + 1, isBroker: true, isController: index < voters }));

@@ -93,6 +93,11 @@ export class TopicModel {
     const batches = storedBatches(disk, log);
     const damagedBytes = log.sizeInBytes - batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
     if (damagedBytes > 0) this.#fail(who, `still has ${damagedBytes} damaged bytes`);
+    for (const { path, position, bytes } of batches) {
+      const file = disk.tree.find('read', path);
+      if (file?.isDirectory === false && disk.isUnreadable(file, position, bytes.length)) this.#fail(who, `still cannot read ${path}`);
+    }
+    if (log.damage.needsRepair) this.#fail(who, 'has not completed its repair');
     const replay = new Replay();
     for (const batch of batches) replay.add(batch);
     const start = this.#settings['remote.storage.enable'] === 'true' ? log.localLogStartOffset : log.logStartOffset;

@@ -6,7 +6,10 @@ import {
   type PartitionOffsets,
   parseOffsetRange,
   reportedDamage,
+  SKIP_ABORT_SETTING,
+  SKIP_COMMIT_SETTING,
   SKIP_DAMAGED_SETTING,
+  UNDECIDED_TRANSACTIONS_ENTRY,
 } from '@millrace/config/internal';
 import type { Command } from 'commander';
 import { describedConfigs, describedTopics } from '../cli/admin-results.js';
@@ -18,8 +21,18 @@ import { type Tool, ToolError } from '../cli/tool.js';
 
 interface LogDamageOptions extends CommonOptions {
   skip?: string;
+  commit?: string;
+  abort?: string;
   force?: boolean;
 }
+
+/** The transactions that the operator has decided, each as the range of its intact records. */
+interface Decisions {
+  readonly commit: readonly string[];
+  readonly abort: readonly string[];
+}
+
+type Entries = Awaited<ReturnType<typeof describedConfigs>>;
 
 interface Damage extends PartitionOffsets {
   readonly broker: number;
@@ -33,10 +46,12 @@ const MAX_CHECKS = 1200;
 export const logDamageTool: Tool = {
   async run(args, io) {
     const options = parseFlags<LogDamageOptions>(logDamageCommand(io), args);
-    const ranges = options.skip?.split(',').map(rangeOf);
-    if (ranges === undefined && options.force === true) throw new ToolError('--force requires --skip');
+    const ranges = options.skip === undefined ? undefined : rangesOf('--skip', options.skip);
+    for (const flag of ['force', 'commit', 'abort'] as const)
+      if (ranges === undefined && options[flag] !== undefined) throw new ToolError(`--${flag} requires --skip`);
+    const decisions = decisionsOf(options);
     await withAdmin(options, io, async (admin) => {
-      const damage = ranges === undefined ? await damageOf(admin) : await skip(admin, ranges, options.force === true);
+      const damage = ranges === undefined ? damageIn(await reportsOf(admin)) : await skip(admin, ranges, decisions, options.force === true);
       if (options.json) return printJson(io, damage);
       if (damage.length === 0) io.out('No running broker knows of damage.');
       for (const one of damage) {
@@ -52,29 +67,46 @@ export const logDamageTool: Tool = {
 function logDamageCommand(io: ToolIo): Command {
   return withJson(withBootstrap(toolCommand('List corrupt offset ranges, or skip those that no replica has intact.', io)))
     .option('--skip <topic-partition:first-last,…>', 'permanently discard the unrepairable records in these ranges')
+    .option('--commit <topic-partition:first-last,…>', 'commit these transactions, if --skip says that it cannot decide them')
+    .option('--abort <topic-partition:first-last,…>', 'abort these transactions, if --skip says that it cannot decide them')
     .option('--force', 'skip even if a replica that may have the records is down');
 }
 
-function rangeOf(text: string): PartitionOffsets {
-  const range = parseOffsetRange(text.trim());
-  if (range === null) throw new ToolError(`--skip contains ${text}: expected topic-partition:first-last, such as orders-0:120-139`);
-  return range;
+function rangesOf(flag: string, list: string | undefined): PartitionOffsets[] {
+  return (list?.split(',') ?? []).map((text) => {
+    const range = parseOffsetRange(text.trim());
+    if (range === null) throw new ToolError(`${flag} contains ${text}: expected topic-partition:first-last, such as orders-0:120-139`);
+    return range;
+  });
+}
+
+function decisionsOf(options: LogDamageOptions): Decisions {
+  const commit = rangesOf('--commit', options.commit).map(formatOffsetRange);
+  const abort = rangesOf('--abort', options.abort).map(formatOffsetRange);
+  const both = commit.find((name) => abort.includes(name));
+  if (both !== undefined) throw new ToolError(`${both} is in both --commit and --abort`);
+  return { commit, abort };
 }
 
 async function runningBrokers(admin: Admin): Promise<number[]> {
   return (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId).toSorted((left, right) => left - right);
 }
 
-async function damageOf(admin: Admin): Promise<Damage[]> {
-  const ofBrokers = (await runningBrokers(admin)).map(async (broker) =>
-    reportedDamage(await describedConfigs(admin, { type: 'broker', name: String(broker) })).map((range) => ({ broker, ...range })),
+/** The settings of each running broker, among which it reports its damage. */
+async function reportsOf(admin: Admin): Promise<{ broker: number; entries: Entries }[]> {
+  const brokers = await runningBrokers(admin);
+  return Promise.all(
+    brokers.map(async (broker) => ({ broker, entries: await describedConfigs(admin, { type: 'broker', name: String(broker) }) })),
   );
-  return (await Promise.all(ofBrokers)).flat();
+}
+
+function damageIn(reports: readonly { broker: number; entries: Entries }[]): Damage[] {
+  return reports.flatMap(({ broker, entries }) => reportedDamage(entries).map((range) => ({ broker, ...range })));
 }
 
 /** Returns what was skipped. */
-async function skip(admin: Admin, ranges: readonly PartitionOffsets[], isForced: boolean): Promise<Damage[]> {
-  const lost = (await damageOf(admin)).filter((one) => one.isUnrepairable && ranges.some((range) => covers(range, one)));
+async function skip(admin: Admin, ranges: readonly PartitionOffsets[], decisions: Decisions, isForced: boolean): Promise<Damage[]> {
+  const lost = damageIn(await reportsOf(admin)).filter((one) => one.isUnrepairable && ranges.some((range) => covers(range, one)));
   const running = await runningBrokers(admin);
   for (const range of ranges) {
     const name = formatOffsetRange(range);
@@ -85,9 +117,9 @@ async function skip(admin: Admin, ranges: readonly PartitionOffsets[], isForced:
     if (down !== undefined && !isForced) throw new ToolError(`broker ${down} is down and may have ${name}. Start it, or add --force`);
   }
   const value = [...new Set(lost.map(formatOffsetRange))].join(',');
-  await setSkipped(admin, value);
+  await setSkipped(admin, value, decisions);
   try {
-    for (let checks = 0; (await damageOf(admin)).some((one) => lost.some((range) => covers(one, range))); checks++) {
+    for (let checks = 0; !(await isSkipped(admin, lost, decisions)); checks++) {
       if (checks === MAX_CHECKS)
         throw new ToolError(
           `the brokers have not skipped ${value}. Name all listed ranges of the partition, and see the logs of the brokers`,
@@ -96,13 +128,33 @@ async function skip(admin: Admin, ranges: readonly PartitionOffsets[], isForced:
     }
   } finally {
     // The permission must not apply to a later topic with the same name.
-    await setSkipped(admin, null);
+    await setSkipped(admin, '', { commit: [], abort: [] });
   }
   return lost;
 }
 
-async function setSkipped(admin: Admin, value: string | null): Promise<void> {
-  const [result] = await admin.alterConfigs([{ type: 'broker', name: '', changes: [{ name: SKIP_DAMAGED_SETTING, value }] }]);
+/** @throws ToolError if a broker waits for a decision that the operator has not made */
+async function isSkipped(admin: Admin, lost: readonly Damage[], { commit, abort }: Decisions): Promise<boolean> {
+  const reports = await reportsOf(admin);
+  const names = reports.flatMap(
+    ({ entries }) => entries.find(({ name }) => name === UNDECIDED_TRANSACTIONS_ENTRY)?.value?.split(',') ?? [],
+  );
+  const undecided = [...new Set(names)].filter(
+    (name) =>
+      lost.some(({ topic, partition }) => name.startsWith(`${topic}-${partition}:`)) && !commit.includes(name) && !abort.includes(name),
+  );
+  if (undecided.length > 0)
+    throw new ToolError(
+      `the damaged offsets may include the markers of the transactions with the records ${undecided.join(',')}, and nothing says how they ended. ` +
+        'Run the command again, and name each of these ranges in --commit or --abort',
+    );
+  return !damageIn(reports).some((one) => lost.some((range) => covers(one, range)));
+}
+
+async function setSkipped(admin: Admin, ranges: string, { commit, abort }: Decisions): Promise<void> {
+  const values = { [SKIP_DAMAGED_SETTING]: ranges, [SKIP_COMMIT_SETTING]: commit.join(','), [SKIP_ABORT_SETTING]: abort.join(',') };
+  const changes = Object.entries(values).map(([name, value]) => ({ name, value: value === '' ? null : value }));
+  const [result] = await admin.alterConfigs([{ type: 'broker', name: '', changes }]);
   if (result?.error) throw new ToolError(`cannot change ${SKIP_DAMAGED_SETTING}: ${result.error.message}`);
 }
 

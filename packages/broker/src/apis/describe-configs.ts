@@ -12,6 +12,7 @@ import {
 import {
   DAMAGED_OFFSETS_ENTRY,
   formatOffsetRange,
+  UNDECIDED_TRANSACTIONS_ENTRY,
   UNREPAIRABLE_OFFSETS_ENTRY,
   UNWRITABLE_PARTITIONS_ENTRY,
 } from '@millrace/config/internal';
@@ -144,6 +145,9 @@ function damageEntries({ partitions }: NodeServices): ConfigDescription[] {
       partition.lostOffsets.map((range) => formatOffsetRange(offsetsOf(partition, range))),
     ),
     [UNWRITABLE_PARTITIONS_ENTRY]: [...partitions.all()].filter(({ isUnwritable }) => isUnwritable).map(({ name }) => name),
+    [UNDECIDED_TRANSACTIONS_ENTRY]: damaged.flatMap((partition) =>
+      partition.undecidedTransactions.map((range) => formatOffsetRange(offsetsOf(partition, range))),
+    ),
   };
   const common = { ...report, typeCode: configTypeCodes.LIST };
   return Object.entries(entries)

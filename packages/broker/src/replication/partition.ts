@@ -58,6 +58,8 @@ export class Partition {
   throttled: { readonly asLeader: boolean; readonly asFollower: boolean } = { asLeader: false, asFollower: false };
   /** The damaged offsets that no reachable replica can supply. */
   lostOffsets: readonly OffsetRange[] = [];
+  /** The intact records of the transactions for which a skip of damaged offsets needs the operator's decision. */
+  undecidedTransactions: readonly OffsetRange[] = [];
   readonly #node: ReplicaNode;
   readonly #copies = new FollowerCopies((id) => this.#replicas?.follower(id) !== undefined && this.#node.activeBrokerEpoch(id) !== null);
   /** The offset of the last response with records, for each follower and for all consumers together. */

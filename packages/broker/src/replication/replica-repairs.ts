@@ -1,5 +1,12 @@
-/** Runs the scrubber, and repairs the damaged replicas of this broker from the other replicas, one at a time. */
-import { formatOffsetRange, type PartitionOffsets, parseOffsetRange, SKIP_DAMAGED_SETTING } from '@millrace/config/internal';
+/** Runs the scrubber, and repairs the damaged replicas of this broker from the other replicas or from remote storage, one at a time. */
+import {
+  formatOffsetRange,
+  type PartitionOffsets,
+  parseOffsetRange,
+  SKIP_ABORT_SETTING,
+  SKIP_COMMIT_SETTING,
+  SKIP_DAMAGED_SETTING,
+} from '@millrace/config/internal';
 import type { MetadataImage } from '@millrace/metadata';
 import { FileError, type Meter, type Platform, type Timer } from '@millrace/platform';
 import { backoffMs } from '@millrace/platform/internal/waiting';
@@ -10,6 +17,7 @@ import {
   JobAborted,
   LogScrubber,
   type OffsetRange,
+  REMOTE_STORAGE_ID,
   repairLog,
   type RepairResult,
   type ReplicaRead,
@@ -104,7 +112,7 @@ export class ReplicaRepairs {
       bytesPerSecond: broker.long('millrace.log.scrubber.bytes.per.second'),
       intervalMs: broker.long('millrace.log.scrubber.interval.ms'),
     });
-    // The operator may have given up offsets.
+    // The operator may have given up offsets, or decided transactions.
     for (const repair of this.#repairs.values()) repair.dueMs = 0;
   }
 
@@ -120,6 +128,7 @@ export class ReplicaRepairs {
       const { log } = partition;
       if (!log.damage.needsRepair || log.isClosed || partition.isOffline) {
         partition.lostOffsets = [];
+        partition.undecidedTransactions = [];
         this.#repairs.delete(partition);
         continue;
       }
@@ -154,6 +163,7 @@ export class ReplicaRepairs {
       const result = await repairLog(partition.log, {
         sources: this.#otherReplicas(partition).map((id) => ({ id, read: (offset) => read(id, offset) })),
         maySkip: (range) => this.#maySkip(offsetsOf(partition, range)),
+        outcomeOf: (records) => this.#outcomeOf(offsetsOf(partition, records)),
         mayMerge: ++repair.failures > PATIENT_ATTEMPTS,
       });
       this.#report(partition, repair, result);
@@ -169,11 +179,13 @@ export class ReplicaRepairs {
     repair.dueMs = Math.min(repair.dueMs, clock.monotonic() + pauseMs);
   }
 
-  #report(partition: Partition, repair: Repair, { copied, skipped, lost, unreachableIds }: RepairResult): void {
+  #report(partition: Partition, repair: Repair, { copied, skipped, lost, undecided, unreachableIds }: RepairResult): void {
     const { logger } = this.#node.platform;
+    partition.undecidedTransactions = undecided;
     for (const range of copied) {
       this.#repaired.mark();
-      const fields = { ...offsetsOf(partition, range), fromBroker: range.sourceId };
+      const source = range.sourceId === REMOTE_STORAGE_ID ? { from: 'remote storage' } : { fromBroker: range.sourceId };
+      const fields = { ...offsetsOf(partition, range), ...source };
       if (range.isMerged === true) logger.warn('repaired a compacted log from an incomplete replica; a deleted key may be back', fields);
       else logger.info('repaired damaged records', fields);
     }
@@ -188,11 +200,25 @@ export class ReplicaRepairs {
     }
     if (repair.failures <= PATIENT_ATTEMPTS && this.#otherReplicas(partition).length > 0) return;
     partition.lostOffsets = lost;
-    const ranges = lost.map((range) => formatOffsetRange(offsetsOf(partition, range))).join(',');
-    const waiting = unreachableIds.length === 0 ? '' : `Broker ${unreachableIds.join(', ')} cannot be read and may have one. `;
-    const line = `no replica has an intact copy of ${ranges}. ${waiting}To give these records up, run: millrace log-damage --skip ${ranges}`;
+    const named = (ranges: readonly OffsetRange[]): string =>
+      ranges.map((range) => formatOffsetRange(offsetsOf(partition, range))).join(',');
+    const brokers = unreachableIds.filter((id) => id !== REMOTE_STORAGE_ID);
+    const sentences = [`no replica has an intact copy of ${named(lost)}.`];
+    if (brokers.length > 0) sentences.push(`Broker ${brokers.join(', ')} cannot be read and may have one.`);
+    if (undecided.length > 0) sentences.push(`The outcome of the transactions with the records ${named(undecided)} is unknown.`);
+    if (unreachableIds.includes(REMOTE_STORAGE_ID))
+      sentences.push('Remote storage cannot be read and may have one, so nothing is skipped.');
+    else sentences.push(`To give these records up, run: millrace log-damage --skip ${named(lost)}`);
+    const line = sentences.join(' ');
     if (line !== repair.logged) logger.error(line);
     repair.logged = line;
+  }
+
+  #outcomeOf(records: PartitionOffsets): 'COMMIT' | 'ABORT' | null {
+    const { broker } = this.#node.dynamicConfig;
+    const name = formatOffsetRange(records);
+    if (broker.list(SKIP_ABORT_SETTING).includes(name)) return 'ABORT';
+    return broker.list(SKIP_COMMIT_SETTING).includes(name) ? 'COMMIT' : null;
   }
 
   #maySkip({ topic, partition, firstOffset, lastOffset }: PartitionOffsets): boolean {

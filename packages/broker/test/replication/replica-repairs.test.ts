@@ -249,7 +249,7 @@ test.each(['ABORT', 'COMMIT'] as const)('a skipped %s marker still ends its tran
   }),
 );
 
-test('two damaged replicas that were compacted differently repair each other without reviving a key', () =>
+test('two damaged replicas that were compacted differently merge only on command, and without reviving a key', () =>
   tellCluster(2, { ...settings, 'log.cleaner.backoff.ms': '600000' }, async (story) => {
     await story.createTopic('t', 1, 2, compacted);
     await inSync(story);
@@ -266,7 +266,8 @@ test('two damaged replicas that were compacted differently repair each other wit
     const before = latest(committed(logOf(story, 2)));
     damageAt(logOf(story, 1), 0);
     damageAt(logOf(story, 2), 4);
-    await story.wait(1000);
+    await story.until(() => [1, 2].every((id) => story.replica(id, 't').lostOffsets.length > 0));
+    await skip(story, 't-0:0-9');
     await inSync(story);
     for (const id of [1, 2]) expect(latest(committed(logOf(story, id)))).toEqual(before);
     expect(Object.keys(before)).toEqual(['a', 'b', 'c', 'e', 'f']);

@@ -396,6 +396,8 @@ export interface BrokerNames {
     | 'log.dir'
     | 'log.dirs'
     | 'metric.reporters'
+    | 'millrace.log.skip.abort.offsets'
+    | 'millrace.log.skip.commit.offsets'
     | 'millrace.log.skip.damaged.offsets'
     | 'process.roles'
     | 'sasl.enabled.mechanisms'

@@ -49,10 +49,14 @@ export class SimulatedDisk {
     this.#unreadable.set(inode, [...(this.#unreadable.get(inode) ?? []), { position, endPosition: position + length }]);
   }
 
+  isUnreadable(inode: FileInode, position: number, length: number): boolean {
+    const end = Math.min(position + length, inode.content.size);
+    return this.#unreadable.get(inode)?.some((range) => range.position < end && position < range.endPosition) === true;
+  }
+
   /** Throws if some of these bytes are unreadable. */
   checkRead(inode: FileInode, path: string, position: number, length: number): void {
-    const end = Math.min(position + length, inode.content.size);
-    if (this.#unreadable.get(inode)?.some((range) => range.position < end && position < range.endPosition) !== true) return;
+    if (!this.isUnreadable(inode, position, length)) return;
     this.#counts.fileErrors++;
     throw new FileError('EIO', 'read', path);
   }

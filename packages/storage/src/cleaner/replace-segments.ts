@@ -7,6 +7,7 @@
  */
 import { syncSegment } from '../log/log-flusher.js';
 import type { Claim } from '../log/log-removals.js';
+import { summarize } from '../log/log-summaries.js';
 import type { Log } from '../log/log.js';
 import { CLEANED_SUFFIX, LOG_SUFFIX, SWAP_SUFFIX } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
@@ -72,6 +73,8 @@ export class Replacement {
  */
 export async function replaceSegments(log: Log, claim: Claim, replacements: readonly Replacement[]): Promise<void> {
   try {
+    // After a crash, the new segments must not be compared with these.
+    for (const source of replacements.flatMap(({ sources }) => sources)) source.setSummary(null);
     for (const { segment } of replacements.toReversed()) segment.renameWithSuffix(SWAP_SUFFIX);
     for (const { sources, segment } of replacements) {
       for (const source of sources) claim.remove(source);
@@ -79,6 +82,7 @@ export async function replaceSegments(log: Log, claim: Claim, replacements: read
       log.segments.replace(sources, segment);
       for (const source of sources.slice(1)) log.producerState.snapshots.remove(source.baseOffset);
     }
+    for (const { segment } of replacements) summarize(log, segment);
     await log.files.syncDirectoryAsync(log.directory);
   } catch (error) {
     throw log.fail(error);

@@ -347,6 +347,7 @@ export class LogDirectory {
     logs.set(name, log);
     log.space = this.space;
     log.removals.checkpointStart = () => this.checkpointLogStartOffsets();
+    log.damage.checkpointRecoveryPoint = () => this.checkpointRecoveryPoints();
     log.onFailed = (_log, error) => void this.fail(error);
     // After a crash the old offset would make new records count as cleaned.
     log.onCleanedOffsetLowered = () => renewBeforeWrites(this.#cleanedOffsets, log);

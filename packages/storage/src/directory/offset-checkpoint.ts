@@ -3,8 +3,13 @@
  *
  * The file identifies partitions by name, as Kafka's does, but a name can be used again: the offsets of a deleted topic must never
  * apply to a new topic of the same name. So the file is written again before the new log writes a record.
+ *
+ * A wrong digit would delete records or commit them. So the last entry has a checksum of the others, as the offset of a partition that does
+ * not exist. Apache Kafka ignores such an entry, and drops it when it writes the file.
  */
 import { FileError, type Files, type Logger } from '@millrace/platform';
+import { crc32c } from '@millrace/protocol';
+import { readDerived } from '../segment/unreadable.js';
 import { StorageError } from '../storage-error.js';
 import { checkpointNumber, formatCheckpoint, parseCheckpoint } from './checkpoint-text.js';
 
@@ -13,6 +18,9 @@ export interface PartitionOffset {
   partition: number;
   offset: number;
 }
+
+/** No topic can have this name. */
+const CHECKSUM_TOPIC = 'millrace:crc32c';
 
 export class OffsetCheckpoint {
   readonly path: string;
@@ -42,9 +50,9 @@ export class OffsetCheckpoint {
     const offsets = new Map<string, number>();
     if (!this.#files.exists(this.path)) return offsets;
     try {
-      const bytes = this.#files.readAll(this.path);
+      const bytes = readDerived(this.#files, this.path);
       // Apache Kafka creates the file empty, and it stays so until there is an offset.
-      for (const [topic, partition, offset] of bytes.length === 0 ? [] : parseCheckpoint(bytes, this.path, 3)) {
+      for (const [topic, partition, offset] of bytes.length === 0 ? [] : checkedEntries(bytes, this.path)) {
         offsets.set(`${topic!}-${checkpointNumber(partition!, this.path)}`, checkpointNumber(offset!, this.path));
       }
     } catch (error) {
@@ -125,5 +133,19 @@ function nameOf({ topic, partition }: PartitionOffset): string {
 }
 
 function formatOffsets(offsets: readonly PartitionOffset[]): Uint8Array {
-  return formatCheckpoint(offsets.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`));
+  const lines = offsets.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`);
+  return formatCheckpoint(lines.length === 0 ? [] : [...lines, checksumLine(lines)]);
+}
+
+/** Files of Apache Kafka and of earlier releases have no checksum. */
+function checkedEntries(bytes: Uint8Array, path: string): string[][] {
+  const entries = parseCheckpoint(bytes, path, 3);
+  if (entries.at(-1)?.[0] !== CHECKSUM_TOPIC) return entries;
+  const lines = entries.map((words) => words.join(' '));
+  if (lines.at(-1) !== checksumLine(lines.slice(0, -1))) throw new StorageError('corrupt', path, 'the checksum does not match');
+  return entries.slice(0, -1);
+}
+
+function checksumLine(lines: readonly string[]): string {
+  return `${CHECKSUM_TOPIC} 0 ${crc32c(new TextEncoder().encode(lines.join('\n')))}`;
 }

@@ -3,9 +3,10 @@
  * sealed and flushed; after a crash they are built again from the log. Entries of a sealed segment are searched in the file, of which
  * only the parts that were read last take memory. Kafka preallocates the index of an active segment, so zeros at the end are not entries.
  */
-import type { File, Files } from '@millrace/platform';
+import { type File, FileError, type Files } from '@millrace/platform';
 import { StorageError } from '../storage-error.js';
 import { writeFully } from '../segment/held-file.js';
+import { isUnreadable } from '../segment/unreadable.js';
 
 const INITIAL_ENTRIES = 16;
 const PAGE_ENTRIES = 512;
@@ -50,6 +51,8 @@ function recentPagesOf(files: Files): RecentPages {
 
 export class IndexFile {
   path: string;
+  /** Why the file cannot be used; null if it can. The index then has no entries, which makes searches slow but not wrong. */
+  lostBecause: string | null = null;
   readonly #files: Files;
   readonly #entryBytes: number;
   /** All entries; null if they are only in the file. */
@@ -108,17 +111,44 @@ export class IndexFile {
 
   /** Removes all entries. */
   reset(): void {
+    this.lostBecause = null;
     this.#recentFile = 0;
     this.#content = new Uint8Array(INITIAL_ENTRIES * this.#entryBytes);
     this.#count = 0;
     this.#stored = -1;
   }
 
+  /** Takes the entries of an index that was built in memory. */
+  adopt(other: IndexFile): void {
+    this.reset();
+    this.#content = other.#loaded();
+    this.#count = other.count;
+  }
+
+  /** A copy of all entries. If they are not in memory, it reads what the file has now, in the thread pool. */
+  async read(): Promise<Uint8Array> {
+    const bytes = new Uint8Array(this.count * this.#entryBytes);
+    if (this.#content !== null) bytes.set(this.#content.subarray(0, bytes.length));
+    if (this.#content !== null || bytes.length === 0) return bytes;
+    let file: File | undefined;
+    try {
+      file = this.#files.open(this.path, 'read');
+      if ((await file.read(bytes, 0, bytes.length, 0)) < bytes.length)
+        throw new StorageError('corrupt', this.path, 'the file is too short');
+      return bytes;
+    } catch (error) {
+      this.#lose(error);
+      return new Uint8Array(0);
+    } finally {
+      file?.close();
+    }
+  }
+
   /** Removes all entries but the first `entries`. */
   keep(entries: number): void {
     if (entries >= this.count) return;
     this.#loaded().fill(0, entries * this.#entryBytes);
-    this.#count = entries;
+    this.#count = Math.min(entries, this.#count);
     if (this.#stored > entries) this.#stored = -1;
   }
 
@@ -126,13 +156,13 @@ export class IndexFile {
   at<T>(index: number, read: (bytes: Uint8Array, at: number) => T): T | undefined {
     if (index < 0 || index >= this.count) return undefined;
     if (this.#content !== null) return read(this.#content, index * this.#entryBytes);
-    return this.#searching(() => read(this.#pageOf(index), this.#atInPage(index)));
+    return this.#searching(() => read(this.#pageOf(index), this.#atInPage(index)), undefined);
   }
 
   /** The index of the last entry for which `isAfter` is false; -1 if there is none. */
   floor(isAfter: (bytes: Uint8Array, at: number) => boolean): number {
     const count = this.count;
-    return count === 0 ? -1 : this.#searching(() => this.#floorWithin(count, isAfter));
+    return count === 0 ? -1 : this.#searching(() => this.#floorWithin(count, isAfter), -1);
   }
 
   /** Writes the entries that the file lacks. The caller syncs and closes the returned file. Returns null if the file is complete. */
@@ -161,7 +191,12 @@ export class IndexFile {
     if (this.#content !== null) return this.#content;
     const count = this.count;
     const content = new Uint8Array(Math.max(INITIAL_ENTRIES, count) * this.#entryBytes);
-    if (count > 0) this.#searching(() => this.#open().readSync(content, 0, count * this.#entryBytes, 0));
+    const readAll = (): boolean => {
+      const length = count * this.#entryBytes;
+      if (this.#open().readSync(content, 0, length, 0) < length) throw new StorageError('corrupt', this.path, 'the file is too short');
+      return true;
+    };
+    if (count > 0 && !this.#searching(readAll, false)) return this.#content!;
     this.#recentFile = 0;
     this.#content = content;
     // If preallocated zeros follow the entries, the next write must replace the file.
@@ -174,7 +209,7 @@ export class IndexFile {
     const size = this.#files.stat(this.path)?.size ?? 0;
     const entries = Math.floor(size / this.#entryBytes);
     if (entries === 0) return 0;
-    return this.#searching(() => this.#floorWithin(entries, (bytes, at) => isZero(bytes, at, this.#entryBytes))) + 1;
+    return this.#searching(() => this.#floorWithin(entries, (bytes, at) => isZero(bytes, at, this.#entryBytes)), -1) + 1;
   }
 
   #floorWithin(count: number, isAfter: (bytes: Uint8Array, at: number) => boolean): number {
@@ -190,13 +225,24 @@ export class IndexFile {
     return low;
   }
 
-  #searching<T>(search: () => T): T {
+  #searching<T>(search: () => T, ifLost: T): T {
     try {
       return search();
+    } catch (error) {
+      this.#lose(error);
+      return ifLost;
     } finally {
       this.#searched?.close();
       this.#searched = null;
     }
+  }
+
+  /** Throws errors on that are not about this one file. */
+  #lose(error: unknown): void {
+    const isMissing = error instanceof FileError && error.code === 'ENOENT';
+    if (!(error instanceof StorageError || isMissing || isUnreadable(error))) throw error;
+    this.reset();
+    this.lostBecause = error.message;
   }
 
   #open(): File {

@@ -15,24 +15,24 @@ export interface TimeEntry {
 }
 
 export class TimeIndex {
-  readonly #entries: IndexFile;
+  readonly entries: IndexFile;
   readonly #baseOffset: number;
 
   constructor(files: Files, path: string, baseOffset: number, isNew: boolean) {
-    this.#entries = isNew ? IndexFile.empty(files, path, TIME_ENTRY_BYTES) : IndexFile.existing(files, path, TIME_ENTRY_BYTES);
+    this.entries = isNew ? IndexFile.empty(files, path, TIME_ENTRY_BYTES) : IndexFile.existing(files, path, TIME_ENTRY_BYTES);
     this.#baseOffset = baseOffset;
   }
 
   get path(): string {
-    return this.#entries.path;
+    return this.entries.path;
   }
 
   set path(path: string) {
-    this.#entries.path = path;
+    this.entries.path = path;
   }
 
   get count(): number {
-    return this.#entries.count;
+    return this.entries.count;
   }
 
   /** Ignores timestamps that are not larger than the last entry. */
@@ -41,45 +41,45 @@ export class TimeIndex {
     if (last === undefined ? timestamp.high < 0 : compareInt64(timestamp.high, timestamp.low, last.timestamp.high, last.timestamp.low) <= 0)
       return;
     if (last !== undefined && offset < last.offset) return;
-    const { bytes, at } = this.#entries.append();
+    const { bytes, at } = this.entries.append();
     writeRawInt64(bytes, at, timestamp);
     writeInt32(bytes, at + 8, offset - this.#baseOffset);
   }
 
   last(): TimeEntry | undefined {
-    return this.#entryAt(this.#entries.count - 1);
+    return this.#entryAt(this.entries.count - 1);
   }
 
   /** Returns an offset such that no batch that ends before it has a timestamp of at least `timestamp`. */
   offsetFor(timestamp: number): number {
-    const found = this.#entries.floor((bytes, at) => readInt64(bytes, at) > timestamp);
+    const found = this.entries.floor((bytes, at) => readInt64(bytes, at) > timestamp);
     return this.#entryAt(found)?.offset ?? this.#baseOffset;
   }
 
   /** Removes the entries from this offset on. */
   truncateTo(offset: number): void {
     const relative = offset - this.#baseOffset;
-    this.#entries.keep(this.#entries.floor((bytes, at) => readInt32(bytes, at + 8) >= relative) + 1);
+    this.entries.keep(this.entries.floor((bytes, at) => readInt32(bytes, at + 8) >= relative) + 1);
   }
 
   reset(): void {
-    this.#entries.reset();
+    this.entries.reset();
   }
 
   write(): File | null {
-    return this.#entries.write();
+    return this.entries.write();
   }
 
   get isDirty(): boolean {
-    return this.#entries.isDirty;
+    return this.entries.isDirty;
   }
 
   releaseMemory(): void {
-    this.#entries.releaseMemory();
+    this.entries.releaseMemory();
   }
 
   #entryAt(index: number): TimeEntry | undefined {
-    return this.#entries.at(index, (bytes, at) => ({
+    return this.entries.at(index, (bytes, at) => ({
       timestamp: readRawInt64(bytes, at),
       offset: this.#baseOffset + readInt32(bytes, at + 8),
     }));

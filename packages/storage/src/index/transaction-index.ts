@@ -1,12 +1,14 @@
 /**
  * The aborted transactions of a segment, in the order in which they ended. An entry has 34 bytes: version int16 = 0, producerId int64,
  * firstOffset int64, lastOffset int64, lastStableOffset int64. Without an entry there is no file.
+ * The file is read once, when the log is opened and the summary of the segment can confirm it.
  */
 import { readInt16, readInt64 } from '@millrace/protocol';
 import { type RawInt64, readRawInt64, writeInt16, writeInt64, writeRawInt64 } from '../raw-int64.js';
 import type { File, Files } from '@millrace/platform';
 import { StorageError } from '../storage-error.js';
 import { writeFully } from '../segment/held-file.js';
+import { readDerived } from '../segment/unreadable.js';
 
 export const TRANSACTION_ENTRY_BYTES = 34;
 
@@ -30,6 +32,18 @@ export class TransactionIndex {
     this.path = path;
     this.#entries = isNew ? [] : null;
     this.#stored = isNew ? -1 : 0;
+  }
+
+  get entries(): readonly AbortedTransaction[] {
+    return this.#loaded();
+  }
+
+  /** The entries from this one on, as the file has them. */
+  encoded(from: number = 0): Uint8Array {
+    const entries = this.#loaded();
+    const bytes = new Uint8Array((entries.length - from) * TRANSACTION_ENTRY_BYTES);
+    for (let index = from; index < entries.length; index++) encode(entries[index]!, bytes, (index - from) * TRANSACTION_ENTRY_BYTES);
+    return bytes;
   }
 
   append(transaction: AbortedTransaction): void {
@@ -73,8 +87,7 @@ export class TransactionIndex {
     if (!this.isDirty) return null;
     const entries = this.#entries!;
     const from = Math.max(0, this.#stored);
-    const bytes = new Uint8Array((entries.length - from) * TRANSACTION_ENTRY_BYTES);
-    for (let index = from; index < entries.length; index++) encode(entries[index]!, bytes, (index - from) * TRANSACTION_ENTRY_BYTES);
+    const bytes = this.encoded(from);
     const file = this.#files.open(this.path, this.#stored < 0 ? 'truncate' : 'create');
     try {
       if (bytes.length > 0) writeFully(file, bytes, bytes.length, from * TRANSACTION_ENTRY_BYTES);
@@ -86,12 +99,8 @@ export class TransactionIndex {
     }
   }
 
-  releaseMemory(): void {
-    if (!this.isDirty) {
-      this.#entries = null;
-      this.#stored = 0;
-    }
-  }
+  /** The entries stay in memory, because nothing would confirm them after another read. */
+  releaseMemory(): void {}
 
   /** Returns what is wrong with the file; null if nothing is. */
   check(baseOffset: number): string | null {
@@ -107,7 +116,7 @@ export class TransactionIndex {
 
   #loaded(): AbortedTransaction[] {
     if (this.#entries === null) {
-      const entries = this.#files.exists(this.path) ? decodeTransactionIndex(this.#files.readAll(this.path), this.path) : [];
+      const entries = this.#files.exists(this.path) ? decodeTransactionIndex(readDerived(this.#files, this.path), this.path) : [];
       this.#entries = entries;
       this.#stored = entries.length;
     }

@@ -4,7 +4,9 @@
  * A write must use the current path for each file call, because the directory can be renamed while a write is under way.
  */
 import type { Files } from '@millrace/platform';
+import { crc32c } from '@millrace/protocol';
 import { writeFully } from '../segment/held-file.js';
+import { readDerived } from '../segment/unreadable.js';
 import { checkpointNumber, formatCheckpoint, parseCheckpoint } from '../directory/checkpoint-text.js';
 
 export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint';
@@ -43,7 +45,7 @@ export class LeaderEpochs {
   static load(files: Files, directory: string): LeaderEpochs {
     const path = `${directory}/${LEADER_EPOCH_FILE}`;
     if (!files.exists(path)) return new LeaderEpochs(files, directory, []);
-    return new LeaderEpochs(files, directory, decodeLeaderEpochs(files.readAll(path), path));
+    return new LeaderEpochs(files, directory, decodeLeaderEpochs(readDerived(files, path), path));
   }
 
   get entries(): readonly EpochEntry[] {
@@ -68,6 +70,12 @@ export class LeaderEpochs {
   /** The epoch of the record at this offset; -1 if it is unknown. */
   epochAt(offset: number): number {
     return this.#entries.findLast((entry) => entry.startOffset <= offset)?.epoch ?? -1;
+  }
+
+  /** Changes if the epoch of any offset in this range does. */
+  checksum(firstOffset: number, endOffset: number): number {
+    const later = this.#entries.filter(({ startOffset }) => startOffset > firstOffset && startOffset < endOffset);
+    return crc32c(encodeLeaderEpochs([{ epoch: this.epochAt(firstOffset), startOffset: firstOffset }, ...later]));
   }
 
   /** The largest known epoch up to this one, and its end offset; -1 and -1 if there is none. */

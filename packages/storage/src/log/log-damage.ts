@@ -1,13 +1,17 @@
 /**
  * The damage that is known in a log, whoever has found it. Damaged bytes stay in their segment until a repair replaces them, and reads go around
  * them. A `.damaged` file marks the segment until the repair is complete, so that the next start verifies it again.
+ * Missing and unreadable bytes are damage like wrong ones. A wrong index only marks its segment, and the repair rebuilds it.
  */
+import { METADATA_TOPIC } from '../directory/directory-names.js';
+import { IndexCheck, type IndexFault } from '../index/index-check.js';
 import { BatchScan } from '../segment/batch-scan.js';
 import { lastOffsetOf } from '../segment/batch-fields.js';
 import { boundaryBefore, CHECKED_CHUNK_BYTES, checkedBatches, type CheckOptions } from '../segment/checked-batches.js';
 import { DAMAGED_SUFFIX, LOG_SUFFIX, offsetFileName, offsetOfFileName } from '../segment/file-names.js';
 import { writeFully } from '../segment/held-file.js';
 import type { DamagedBytes, LogSegment } from '../segment/log-segment.js';
+import { isUnreadable } from '../segment/unreadable.js';
 import { isDiskFull } from '../storage-error.js';
 import type { Log } from './log.js';
 
@@ -16,6 +20,7 @@ export interface DamagedRange extends DamagedBytes {
 }
 
 export const DAMAGE_FOUND_METRIC = 'kafka.log:type=LogRepair,name=DamagedRangesPerSec';
+export const READ_ERRORS_METRIC = 'kafka.log:type=LogScrubber,name=ReadErrorsPerSec';
 const READ_AHEAD_BYTES = 1_048_576;
 /** Nobody looks at its content, so all reads can share it. */
 let readAheadBuffer: Uint8Array | undefined;
@@ -25,10 +30,13 @@ export class LogDamage {
   onFound: (() => void) | null = null;
   /** Called by a reader that could not make sense of the batch at this offset. */
   onSuspect: ((offset: number) => void) | null = null;
+  /** Writes the recovery point to its checkpoint. Null for a log without a log directory. */
+  checkpointRecoveryPoint: (() => Promise<boolean>) | null = null;
   readonly #log: Log;
   /** The base offsets of the marked segments. */
   readonly #marks = new Set<number>();
   #unstableOffset = Infinity;
+  #findings = 0;
 
   /** @param names of the files in the directory of the log */
   constructor(log: Log, names: readonly string[]) {
@@ -37,7 +45,7 @@ export class LogDamage {
       const offset = offsetOfFileName(name, DAMAGED_SUFFIX);
       if (offset < 0) continue;
       this.#marks.add(offset);
-      const text = new TextDecoder().decode(log.files.readAll(this.#markPath(offset)));
+      const text = new TextDecoder().decode(this.#readMark(offset));
       if (/^\d+\n$/.test(text)) this.#unstableOffset = Math.min(this.#unstableOffset, Number(text));
     }
   }
@@ -45,6 +53,11 @@ export class LogDamage {
   /** Whether the log has damage, or a repair is not complete. */
   get needsRepair(): boolean {
     return this.#marks.size > 0;
+  }
+
+  /** How often damage or a wrong index was found. What was read before this number changed may be wrong. */
+  get findings(): number {
+    return this.#findings;
   }
 
   get markedOffsets(): number[] {
@@ -76,14 +89,42 @@ export class LogDamage {
     return isFound;
   }
 
+  /** Like `checkAt`, for a reader that has got too few bytes. If the damage cannot be noted, the whole disk has failed. */
+  checkFailedRead(offset: number, bytes: number): void {
+    const log = this.#log;
+    try {
+      if (!log.isClosed && log.failure === null) this.checkAt(offset, bytes);
+    } catch (error) {
+      log.fail(error);
+    }
+  }
+
+  /** Forgets the damage of a segment that the disk can read again, and verifies those bytes. */
+  async retryUnreadable(segment: LogSegment): Promise<void> {
+    const { held, unreadable } = segment;
+    const readable: DamagedBytes[] = [];
+    held.hold();
+    try {
+      for (const bytes of segment.damage)
+        if (bytes.isUnreadable === true && (await unreadable.retry(held.file, bytes))) readable.push(bytes);
+    } finally {
+      held.release();
+    }
+    if (readable.length === 0) return;
+    // No reader may get the bytes before they are verified, so nothing waits from here on.
+    segment.damage = segment.damage.filter((bytes) => !readable.includes(bytes));
+    if (segment.isClosed) return;
+    for (const { firstOffset, position, endPosition } of readable) this.checkAt(firstOffset, endPosition - position);
+  }
+
   /** Verifies these segments, by default all, without blocking the event loop. Rejects with a `FileError`. */
   async verify(segments: readonly LogSegment[] = this.#log.segments.all.slice()): Promise<void> {
     for (const segment of segments) for await (const _ of this.read(segment)) void _;
   }
 
-  /** Verifies the marked segments of a log that is being loaded. */
+  /** Verifies the marked segments of a log that is being loaded, and those that have lost bytes. */
   *verifyMarked(): Generator<void, void, void> {
-    for (const segment of this.#log.segments.all.filter(({ baseOffset }) => this.#marks.has(baseOffset))) {
+    for (const segment of this.#log.segments.all.filter(({ baseOffset, hasLostBytes }) => hasLostBytes || this.#marks.has(baseOffset))) {
       for (const item of this.#checked(segment)) {
         if (!(item instanceof BatchScan)) this.note(segment, item);
         yield;
@@ -91,10 +132,16 @@ export class LogDamage {
     }
   }
 
-  /** Yields the intact batches and the damage of a segment, and notes new damage. Ends early if the segment is removed or truncated. */
+  /**
+   * Yields the intact batches and the damage of a segment, and notes new damage. In the end it notes an index that does not fit the batches.
+   * Ends early if the segment is removed or truncated.
+   */
   async *read(segment: LogSegment): AsyncGenerator<BatchScan | DamagedBytes, void, void> {
     const { truncations, size } = segment;
     const isGone = (): boolean => segment.isClosed || segment.truncations !== truncations || this.#log.removals.isRetired;
+    const findings = this.#findings;
+    // A repair rebuilds the indexes anyway.
+    const indexes = this.needsRepair || isGone() ? null : await IndexCheck.of(this.#log, segment);
     let items: ReturnType<typeof checkedBatches> | undefined;
     for (let position = 0, cached = 0; !isGone() && position < size;) {
       if (cached < Math.min(position + READ_AHEAD_BYTES, size)) {
@@ -103,11 +150,14 @@ export class LogDamage {
         continue;
       }
       const { done, value: item } = (items ??= this.#checked(segment)).next();
-      if (done === true) return;
-      if (!(item instanceof BatchScan)) this.note(segment, item);
+      if (done === true) break;
+      if (item instanceof BatchScan) indexes?.add(item);
+      else this.note(segment, item);
       position = item instanceof BatchScan ? item.position + item.size : item.endPosition;
       yield item;
     }
+    const fault = isGone() || findings !== this.#findings ? null : (indexes?.finish() ?? null);
+    if (fault !== null) this.noteWrongIndex(segment, fault);
   }
 
   #checked(segment: LogSegment, options?: Partial<CheckOptions>): ReturnType<typeof checkedBatches> {
@@ -123,12 +173,24 @@ export class LogDamage {
     return true;
   }
 
+  noteWrongIndex(segment: LogSegment, { path, reason, isOfTransactions = false }: IndexFault): void {
+    const { environment, topic, partition, logStartOffset } = this.#log;
+    if (this.#marks.has(segment.baseOffset) || topic === METADATA_TOPIC) return;
+    // Nobody knows which transactions the index should have.
+    if (isOfTransactions) this.#unstableOffset = Math.min(this.#unstableOffset, logStartOffset);
+    this.mark(segment.baseOffset);
+    environment.logger.warn('found a damaged index; rebuilding it', { topic, partition, index: path, reason });
+    this.#announce();
+  }
+
   /** Takes up the damage that recovery or a replay has added to the segments. */
   report(): void {
-    const { segments, environment, topic, partition, removals } = this.#log;
+    const { segments, environment, topic, partition } = this.#log;
     for (const segment of segments.all) {
       for (const damage of segment.damage) {
         const { firstOffset, endOffset, position, endPosition, reason, unstableOffset = Infinity, isReported = false } = damage;
+        // Nothing repairs the metadata log, so its node must stop.
+        if (damage.isUnreadable === true && topic === METADATA_TOPIC) throw segment.unreadable.error!;
         if (isReported && unstableOffset >= this.#unstableOffset) continue;
         this.#unstableOffset = Math.min(this.#unstableOffset, unstableOffset);
         this.mark(segment.baseOffset);
@@ -137,10 +199,29 @@ export class LogDamage {
         const place = { segment: segment.pathOf(LOG_SUFFIX), position, bytes: endPosition - position };
         environment.logger.error('found damaged records', { topic, partition, firstOffset, lastOffset: endOffset - 1, ...place, reason });
         environment.metrics?.meter(DAMAGE_FOUND_METRIC, 'ranges').mark();
-        removals.revoke('the log is damaged');
-        this.onFound?.();
+        if (damage.isUnreadable === true) environment.metrics?.meter(READ_ERRORS_METRIC, 'errors').mark();
+        this.#moveRecoveryPoint();
+        this.#announce();
       }
     }
+  }
+
+  #announce(): void {
+    this.#findings++;
+    this.#log.removals.revoke('the log is damaged');
+    this.onFound?.();
+  }
+
+  /** After a crash, recovery would take damage behind the recovery point for a torn write, and remove all records after it. */
+  #moveRecoveryPoint(): void {
+    const log = this.#log;
+    if (this.checkpointRecoveryPoint === null) return;
+    const move = async (): Promise<void> => {
+      if (!log.removals.isRetired) await log.flush();
+      if (!log.removals.isRetired) await this.checkpointRecoveryPoint?.();
+    };
+    // The caller may be in the middle of a truncation. After an error the log has failed, and has reported that.
+    log.environment.timers.soon(() => void move().catch(() => {}));
   }
 
   mark(baseOffset: number): void {
@@ -167,18 +248,31 @@ export class LogDamage {
     this.#unstableOffset = Infinity;
   }
 
+  /** An unreadable mark counts as one that holds back all transactions. */
+  #readMark(baseOffset: number): Uint8Array {
+    try {
+      return this.#log.files.readAll(this.#markPath(baseOffset));
+    } catch (error) {
+      if (isUnreadable(error)) return new TextEncoder().encode('0\n');
+      throw error;
+    }
+  }
+
   #markPath(baseOffset: number): string {
     return `${this.#log.directory}/${offsetFileName(baseOffset, DAMAGED_SUFFIX)}`;
   }
 }
 
 /** Waits for the disk in the thread pool. The synchronous scan then finds the bytes in the page cache. */
-async function readAhead({ held, writtenSize }: LogSegment, position: number): Promise<void> {
-  if (position >= writtenSize) return;
+async function readAhead({ held, writtenSize, unreadable }: LogSegment, position: number): Promise<void> {
+  if (position >= writtenSize || unreadable.overlap({ position, endPosition: position + CHECKED_CHUNK_BYTES })) return;
   readAheadBuffer ??= new Uint8Array(CHECKED_CHUNK_BYTES);
   held.hold();
   try {
     await held.file.read(readAheadBuffer, 0, Math.min(CHECKED_CHUNK_BYTES, writtenSize - position), position);
+  } catch (error) {
+    // The scan finds out which bytes are unreadable.
+    if (!isUnreadable(error)) throw error;
   } finally {
     held.release();
   }

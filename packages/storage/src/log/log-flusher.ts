@@ -2,6 +2,7 @@
 import type { File } from '@millrace/platform';
 import type { LogSegment } from '../segment/log-segment.js';
 import { isDiskFull, StorageError } from '../storage-error.js';
+import { summarize, summarizeEpochsAtStart } from './log-summaries.js';
 import type { Log } from './log.js';
 
 const FLUSH_METRIC = 'kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs';
@@ -176,7 +177,8 @@ export class LogFlusher {
     const log = this.#log;
     while (log.barrier.isUp) await this.#passBarrier();
     log.producerState.snapshots.finishWrites();
-    if (log.leaderEpochs.isDirty) log.hasNewNames = true;
+    const hasNewEpochs = log.leaderEpochs.isDirty;
+    if (hasNewEpochs) log.hasNewNames = true;
     const syncs = new Syncs();
     syncs.add(log.leaderEpochs.flush());
     if (log.syncCreation !== null) syncs.add(log.syncCreation());
@@ -199,6 +201,8 @@ export class LogFlusher {
     if (ready.length > 0) metrics?.timer(FLUSH_METRIC, 'calls').record(clock.monotonic() - begunMs);
     if (log.failure !== null) throw log.failure;
     log.syncCreation = null;
+    if (hasNewEpochs && !log.isClosed) summarizeEpochsAtStart(log);
+    for (const segment of ready) if (segment.isSealed && segment.isSynced && !segment.isClosed) summarize(log, segment);
     // Without its mark, recovery may not scan the segment. So the names of its indexes must be durable first.
     if (segments.some(hasSpentMark)) await log.files.syncDirectoryAsync(log.directory);
     const marked = ready.filter((segment, index) => this.#needsMark(segment) && segment.truncations === truncations[index]);

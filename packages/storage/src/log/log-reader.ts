@@ -76,7 +76,12 @@ function readWhole(log: Log, offset: number, maxBytes: number, options: ReadOpti
     length === end - position || options.upTo !== 'lastStable'
       ? Math.min(bound, log.segments.endOffsetOf(place.index, log.logEndOffset))
       : Math.min(bound, upperBoundOf(log, place, length));
-  return readResult(log, 0, new LogSlice(segment, position, length, log.readPace, options.upTo !== 'logEnd'), upperBound);
+  return readResult(
+    log,
+    0,
+    new LogSlice(segment, position, length, log.readPace, options.upTo !== 'logEnd', log.damage, offset),
+    upperBound,
+  );
 }
 
 /** The result for a log whose files have failed. */
@@ -133,6 +138,8 @@ function searchHeaders(log: Log, segment: LogSegment, offset: number): BatchScan
     if (recent >= 0) return scanTo(segment, offset, recent, BATCH_HEADER_BYTES);
   }
   const indexed = segment.offsetIndex.positionFor(offset);
+  const { path, lostBecause } = segment.offsetIndex.entries;
+  if (lostBecause !== null) log.damage.noteWrongIndex(segment, { path, reason: lostBecause });
   if (indexed > 0 && indexed < segment.size) {
     const scan = scanTo(segment, offset, indexed, 4096);
     // If the index is wrong, search the whole segment.
@@ -159,9 +166,15 @@ function positionOfBound(log: Log, from: Place, bound: number): number {
   return isInside && log.damage.checkAt(bound) ? findBatch(log, from.segment, bound).position : position;
 }
 
-function upperBoundOf(log: Log, from: Place, length: number): number {
-  const indexed = from.segment.offsetIndex.offsetFromPosition(from.position + length);
-  return indexed === null ? log.segments.endOffsetOf(from.index, log.logEndOffset) : indexed;
+/** Too low a bound would hide aborted transactions, so the header of a batch must confirm what the index says. */
+function upperBoundOf(log: Log, { segment, index, position }: Place, length: number): number {
+  const indexed = segment.offsetIndex.offsetFromPosition(position + length);
+  const segmentEnd = log.segments.endOffsetOf(index, log.logEndOffset);
+  if (indexed === null) return segmentEnd;
+  const indexedPosition = segment.offsetIndex.positionFor(indexed);
+  if (indexedPosition < position + length) return segmentEnd;
+  const scan = scanTo(segment, 0, indexedPosition, BATCH_HEADER_BYTES);
+  return scan.size > 0 && firstOffsetOf(scan.buffer, scan.at) <= indexed && indexed < segmentEnd ? indexed : segmentEnd;
 }
 
 /** The aborted transactions with records in [fromOffset, toOffset), for read_committed consumers. */

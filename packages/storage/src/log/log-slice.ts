@@ -2,7 +2,9 @@
 import type { Connection } from '@millrace/platform';
 import type { ExternalRecords } from '@millrace/protocol';
 import type { LogSegment } from '../segment/log-segment.js';
+import { isUnreadable } from '../segment/unreadable.js';
 import { StorageError } from '../storage-error.js';
+import type { LogDamage } from './log-damage.js';
 import type { ReadPace } from './read-pace.js';
 
 export class LogSlice implements ExternalRecords {
@@ -13,10 +15,26 @@ export class LogSlice implements ExternalRecords {
   readonly #truncations: number;
   readonly #pace: ReadPace;
   readonly #isCommitted: boolean;
+  readonly #damage: LogDamage | undefined;
+  readonly #offset: number;
   #isReleased = false;
 
-  /** @param isCommitted whether the range ends at or below the high watermark */
-  constructor(segment: LogSegment, position: number, byteLength: number, pace: ReadPace, isCommitted: boolean) {
+  /**
+   * @param isCommitted whether the range ends at or below the high watermark
+   * @param damage learns of a failed read, so that no reader has to report it
+   * @param offset an offset of the first batch
+   */
+  constructor(
+    segment: LogSegment,
+    position: number,
+    byteLength: number,
+    pace: ReadPace,
+    isCommitted: boolean,
+    damage?: LogDamage,
+    offset: number = 0,
+  ) {
+    this.#damage = damage;
+    this.#offset = offset;
     this.#segment = segment;
     this.#position = position;
     this.byteLength = byteLength;
@@ -29,7 +47,7 @@ export class LogSlice implements ExternalRecords {
 
   /**
    * Copies `length` bytes, starting at `from`. Returns their number, or a promise if the bytes are read in the thread pool.
-   * Throws or rejects with a `StorageError` if the log was truncated meanwhile.
+   * Throws or rejects with a `StorageError` if the log was truncated meanwhile, or if the bytes are missing or unreadable.
    */
   readInto(target: Uint8Array, targetOffset: number, from: number, length: number): number | Promise<number> {
     this.#checkRange(from, length);
@@ -63,15 +81,23 @@ export class LogSlice implements ExternalRecords {
   }
 
   async #readCold(target: Uint8Array, targetOffset: number, length: number, position: number): Promise<number> {
-    const count = await this.#pace.readInPool(this.#segment.held.file.read(target, targetOffset, length, position));
+    const inPool = await this.#pace
+      .readInPool(this.#segment.held.file.read(target, targetOffset, length, position))
+      .catch((error: unknown) => {
+        if (isUnreadable(error)) return null;
+        throw error;
+      });
     this.#check();
+    // The second attempt finds out which bytes are unreadable.
+    const count = inPool ?? this.#segment.readSync(target, targetOffset, length, position);
     this.#segment.warm.add(position, count);
     return this.#complete(count, length, position);
   }
 
   #complete(count: number, length: number, position: number): number {
-    if (count < length) throw this.#segment.corrupt(`read ${count} bytes, expected ${length}`, position);
-    return count;
+    if (count === length) return count;
+    this.#damage?.checkFailedRead(this.#offset, this.byteLength);
+    throw this.#segment.corrupt(`read ${count} bytes, expected ${length}`, position);
   }
 
   #checkRange(from: number, length: number): void {

@@ -6,6 +6,9 @@
  */
 import { ErrorCode } from '@millrace/protocol';
 import { encodeProducerSnapshot } from '../producer-state/producer-snapshot.js';
+import { ProducerState } from '../producer-state/producer-state.js';
+import { replayFromSnapshot } from '../recovery/replay-producers.js';
+import type { ReplicaRead } from '../repair/other-replica.js';
 import type { EpochEntry } from './leader-epochs.js';
 import { ownOffsets } from './log-offsets.js';
 import type { LogRead, ReadOptions } from './log-reader.js';
@@ -31,6 +34,8 @@ export interface RemoteReads {
   read(log: Log, offset: number, bound: number, maxBytes: number, minOneBatch: boolean): RemoteRead;
   /** Like `Log.collectAborted`, for the records that `read` has just returned. */
   collectAborted(log: Log, fromOffset: number, toOffset: number): { producerId: number; firstOffset: number }[] | null;
+  /** Reads what remote storage has, also of local segments, and waits for it. For the broker's own use. */
+  copiesOf?(log: Log): (offset: number) => Promise<ReplicaRead>;
 }
 
 /** What a replica needs to continue at `offset` without the records before it. */
@@ -66,10 +71,13 @@ export function restartLike(original: Log, copy: Log): void {
   restartAfterRemote(copy, { offset, logStartOffset, leaderEpochs, producerSnapshot: snapshotAt(original, offset) });
 }
 
-/** The producer snapshot at the base offset of a segment. If recovery has removed it as damaged, one without producers. */
+/** The producer snapshot at the base offset of a segment. If it is missing or damaged, the state that the earlier local segments give. */
 export function snapshotAt(log: Log, offset: number): Uint8Array {
-  const { snapshots } = log.producerState;
-  return snapshots.offsets.includes(offset) ? snapshots.read(offset) : encodeProducerSnapshot([]);
+  const { segments, producerState } = log;
+  const state = new ProducerState(producerState.snapshots, producerState.expirationMs);
+  for (const _ of replayFromSnapshot(state, segments.all, Math.max(0, segments.floorIndex(offset)))) void _;
+  log.damage.report();
+  return encodeProducerSnapshot(state.entries());
 }
 
 /** Removes all local records. The log continues after those in remote storage, durably after the next flush. Throws a `StorageError`. */

@@ -104,7 +104,10 @@ function attempt(log: Log, step: () => void): void {
 
 /** Ends a segment at `position`, removes the later ones, and makes it the active one. */
 function cutSegments(log: Log, segment: LogSegment, position: number, endOffset: number): void {
-  if (removeAfter(log, segment)) log.barrier.add(() => log.files.syncDirectoryAsync(log.directory));
+  const hadFiles = removeAfter(log, segment);
+  // If a loss of power kept the cut and brought the summary back, the removed batches would count as lost.
+  const hadSummary = segment.setSummary(null);
+  if (hadFiles || hadSummary) log.barrier.add(() => log.files.syncDirectoryAsync(log.directory));
   if (log.barrier.isUp && position < segment.size) deferCut(log, segment);
   segment.truncateTo(position, endOffset, !log.barrier.isUp && !log.writer.isWriting(segment));
 }

@@ -100,7 +100,8 @@ function* findInBatch(
   fromOffset: number,
 ): Steps<TimestampOffset | null> {
   const batch = new Uint8Array(size);
-  segment.readSync(batch, 0, size, position);
+  if (segment.readSync(batch, 0, size, position) < size)
+    throw new ProtocolError('malformed', `the batch at position ${position} cannot be read`);
   const searched = { batch, timestamp, fromOffset };
   try {
     if (size <= MAX_BYTES_IN_PLACE) return findRecord(searched, MAX_BYTES_IN_PLACE);

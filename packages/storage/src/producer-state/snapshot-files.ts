@@ -2,6 +2,7 @@
 import type { File, Files } from '@millrace/platform';
 import { offsetFileName, offsetOfFileName, SNAPSHOT_SUFFIX } from '../segment/file-names.js';
 import { writeFully } from '../segment/held-file.js';
+import { readDerived } from '../segment/unreadable.js';
 import { isDiskFull } from '../storage-error.js';
 
 export class SnapshotFiles {
@@ -41,8 +42,9 @@ export class SnapshotFiles {
     return this.#offsets.findLast((candidate) => candidate <= offset) ?? -1;
   }
 
+  /** Throws a `StorageError` of kind 'corrupt' if the file is missing or unreadable. */
   read(offset: number): Uint8Array {
-    return this.#unwritten.get(offset) ?? this.#files.readAll(this.pathOf(offset));
+    return this.#unwritten.get(offset) ?? readDerived(this.#files, this.pathOf(offset));
   }
 
   /** If the disk is full, the snapshot stays in memory until `finishWrites`. So rolling a segment needs no room. */
@@ -83,7 +85,7 @@ export class SnapshotFiles {
 
   /** Blocks until the content of this snapshot is durable. Does nothing if it has no file. */
   syncNow(offset: number): void {
-    if (!this.#offsets.includes(offset) || this.#unwritten.has(offset)) return;
+    if (!this.#hasFile(offset)) return;
     const file = this.#files.open(this.pathOf(offset), 'readWrite');
     try {
       file.syncSync();
@@ -94,13 +96,17 @@ export class SnapshotFiles {
 
   /** The same in the thread pool. */
   async sync(offset: number): Promise<void> {
-    if (!this.#offsets.includes(offset) || this.#unwritten.has(offset)) return;
+    if (!this.#hasFile(offset)) return;
     const file = this.#files.open(this.pathOf(offset), 'readWrite');
     try {
       await file.sync();
     } finally {
       file.close();
     }
+  }
+
+  #hasFile(offset: number): boolean {
+    return this.#offsets.includes(offset) && !this.#unwritten.has(offset) && this.#files.exists(this.pathOf(offset));
   }
 
   remove(offset: number): void {

@@ -1,21 +1,23 @@
 /** Opens a log: finishes interrupted file operations, opens the segments, recovers those that a crash may have damaged, and rebuilds the producer state. */
 import { batchMagic, batchSizeInBytes } from '@millrace/protocol';
+import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { Log } from '../log/log.js';
-import { LeaderEpochs } from '../log/leader-epochs.js';
+import { LEADER_EPOCH_FILE, LeaderEpochs } from '../log/leader-epochs.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { JobAborted } from '../log/log-removals.js';
+import { summarize } from '../log/log-summaries.js';
 import { ProducerState } from '../producer-state/producer-state.js';
 import { SnapshotFiles } from '../producer-state/snapshot-files.js';
 import { rebuildProducers } from '../repair/rebuild-producers.js';
-import { lastOffsetOf } from '../segment/batch-fields.js';
+import { lastOffsetOf, leaderEpochOf } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
 import { boundaryBefore, checkedBatches, headerAt } from '../segment/checked-batches.js';
-import { DELETED_SUFFIX } from '../segment/file-names.js';
+import { DELETED_SUFFIX, offsetOfFileName, PURGED_SUFFIX } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
 import { StorageError } from '../storage-error.js';
 import { hasPreallocatedIndex, openSegments } from './open-segments.js';
 import { hasValidCrc, recoverSegment } from './recover-segment.js';
-import { replaySteps } from './replay-producers.js';
+import { replayFromSnapshot, replaySteps } from './replay-producers.js';
 import { tidyNames } from './tidy-names.js';
 
 export interface OpenLogOptions {
@@ -71,29 +73,25 @@ class Loading {
   #segments: LogSegment[] = [];
   #unindexed: Map<LogSegment, string> = new Map();
   #logEndOffset = 0;
-  #recoveryPoint: number;
+  /** The leader epochs must be taken from all batches. */
+  #lacksEpochs = false;
   #wasClosed: boolean;
 
   constructor(environment: LogEnvironment, options: OpenLogOptions) {
     this.#environment = environment;
     this.#options = options;
     const { files } = environment;
-    this.#recoveryPoint = options.recoveryPoint;
     this.#wasClosed = options.wasClosed;
     const names = tidyNames(files, options.directory);
     this.#state = new ProducerState(new SnapshotFiles(files, options.directory, names), options.config.producerIdExpirationMs);
-    const { epochs, error } = this.#loadEpochs();
-    this.#epochs = epochs;
-    this.#storedEpochs = new LeaderEpochs(files, options.directory, [...epochs.entries]);
     this.#names = names;
     this.#isFromApacheCrash = !options.wasClosed && hasPreallocatedIndex(files, options.directory, names);
     const opened = openSegments(environment, options.directory, names, options.config);
     this.#segments = opened.segments;
     this.#unindexed = opened.unindexed;
     if (this.#segments.some((segment) => segment.hasMark)) this.#wasClosed = false;
-    // Apache Kafka leaves the file of the epochs empty in a follower without records. That is not damage.
-    if (error !== null && this.#segments.some((segment) => segment.size > 0))
-      environment.logger.warn('rebuilding the leader epochs from the whole log', { error });
+    this.#epochs = this.#loadEpochs();
+    this.#storedEpochs = new LeaderEpochs(files, options.directory, [...this.#epochs.entries]);
   }
 
   *steps(): Generator<void, Log, void> {
@@ -128,20 +126,55 @@ class Loading {
       flushedOffset: this.#wasClosed ? recoveryPoint : Math.min(recoveryPoint, unsynced.baseOffset),
       highWatermark: Math.max(localStart, Math.min(highWatermark, this.#logEndOffset)),
     });
+    this.#summarize(log);
+    this.#warnOfLostEnd();
     if (this.#gapEnd > 0) log.removals.copies.noteGap(this.#gapEnd);
     return log;
   }
 
-  #loadEpochs(): { epochs: LeaderEpochs; error: StorageError | null } {
-    const { files } = this.#environment;
+  /** The last segment has no summary after a crash, so only the checkpoint can show that it is gone. A truncation can explain that too. */
+  #warnOfLostEnd(): void {
+    const { topic, partition, recoveryPoint } = this.#options;
+    const fields = { topic, partition, logEndOffset: this.#logEndOffset, recoveryPoint };
+    if (this.#logEndOffset < recoveryPoint && topic !== METADATA_TOPIC)
+      this.#environment.logger.warn(
+        'a log ends before its recovery point; unless it was being truncated, it has lost synced records',
+        fields,
+      );
+  }
+
+  /** Apache Kafka and earlier releases write no summaries, and a crash can come before one is written. */
+  #summarize(log: Log): void {
+    for (const [index, segment] of this.#segments.entries()) {
+      if (segment.summary?.size === segment.size || segment.hasMark) continue;
+      const isSynced = this.#wasClosed || (this.#segments[index + 1]?.baseOffset ?? Infinity) <= log.recoveryPoint;
+      if (isSynced) summarize(log, segment);
+    }
+  }
+
+  #loadEpochs(): LeaderEpochs {
+    const { files, logger } = this.#environment;
+    const { directory } = this.#options;
     try {
-      return { epochs: LeaderEpochs.load(files, this.#options.directory), error: null };
+      const epochs = LeaderEpochs.load(files, directory);
+      const wrong = this.#segments.find((segment) => !this.#fitsEpochs(segment, epochs));
+      if (wrong === undefined) return epochs;
+      throw new StorageError('corrupt', `${directory}/${LEADER_EPOCH_FILE}`, `it does not fit the segment at offset ${wrong.baseOffset}`);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      this.#recoveryPoint = 0;
-      this.#wasClosed = false;
-      return { epochs: new LeaderEpochs(files, this.#options.directory, []), error };
+      // Apache Kafka leaves the file empty in a follower without records. That is not damage.
+      this.#lacksEpochs = this.#segments.some((segment) => segment.size > 0);
+      if (this.#lacksEpochs) logger.warn('rebuilding the leader epochs from the whole log', { error });
+      return new LeaderEpochs(files, directory, []);
     }
+  }
+
+  #fitsEpochs(segment: LogSegment, epochs: LeaderEpochs): boolean {
+    const { summary, baseOffset, size } = segment;
+    if (summary !== null) return summary.epochChecksum === epochs.checksum(baseOffset, summary.endOffset);
+    // The file is written by the first flush. The batches of the oldest formats have no epoch.
+    const wasFlushed = size > 0 && baseOffset < this.#options.recoveryPoint;
+    return epochs.latestEpoch !== null || !wasFlushed || leaderEpochOf(headerAt(segment, 0), 0) < 0;
   }
 
   /** Scans the segments that may be damaged. Returns true if the producer state is then complete. */
@@ -152,7 +185,9 @@ class Loading {
     for (const [index, segment] of this.#segments.entries()) {
       if (index >= first || !this.#unindexed.has(segment)) continue;
       // The records are durable. Only the indexes are rebuilt.
-      yield* this.#recoverOne(index, this.#segments[index + 1]!.baseOffset);
+      const state = new ProducerState(this.#state.snapshots, this.#state.expirationMs);
+      yield* replayFromSnapshot(state, this.#segments, index);
+      yield* this.#recoverOne(index, this.#segments[index + 1]!.baseOffset, state);
     }
     if (first < this.#segments.length) {
       // The file may have epochs of records that a truncation removed before the crash.
@@ -160,7 +195,9 @@ class Loading {
       yield* this.#loadProducersAt(this.#segments[first]!.baseOffset);
       for (let index = first; index < this.#segments.length; index++) {
         if (index > first) this.#snapshotAtBase(index);
-        yield* this.#recoverOne(index, this.#options.recoveryPoint);
+        const { baseOffset, summary } = this.#segments[index]!;
+        if (this.#state.endOffset !== baseOffset && baseOffset > this.#options.logStartOffset) yield* this.#loadProducersAt(baseOffset);
+        yield* this.#recoverOne(index, Math.max(this.#options.recoveryPoint, summary?.endOffset ?? 0), this.#state);
         if (this.#segments[index]!.hasMark) this.#checkEnd(index);
       }
       return true;
@@ -191,11 +228,12 @@ class Loading {
 
   /** The index of the first segment that a crash may have damaged. */
   #firstToScan(endsDamaged: boolean): number {
+    if (this.#lacksEpochs) return 0;
     const last = this.#segments.length - 1;
     if (this.#wasClosed) return endsDamaged || (last >= 0 && this.#unindexed.has(this.#segments[last]!)) ? last : this.#segments.length;
     // A segment that ends exactly at the recovery point may lack its last index entries.
     const first = this.#segments.findIndex(
-      (segment, index) => index === last || segment.hasMark || this.#segments[index + 1]!.baseOffset >= this.#recoveryPoint,
+      (segment, index) => index === last || segment.hasMark || this.#segments[index + 1]!.baseOffset >= this.#options.recoveryPoint,
     );
     return first < 0 ? this.#segments.length : first;
   }
@@ -224,7 +262,7 @@ class Loading {
   }
 
   *#loadProducersAt(offset: number): Generator<void, void, void> {
-    this.#reload(offset);
+    this.#reload(this.#options.logStartOffset, offset);
     yield* replaySteps(this.#state, this.#segments, this.#options.logStartOffset, offset);
   }
 
@@ -234,15 +272,13 @@ class Loading {
     this.#state.takeSnapshot();
   }
 
-  *#recoverOne(index: number, recoveryPoint: number): Generator<void, void, void> {
-    const { config, logStartOffset } = this.#options;
+  *#recoverOne(index: number, recoveryPoint: number, state: ProducerState): Generator<void, void, void> {
+    const { config } = this.#options;
     const segment = this.#segments[index]!;
-    const isAlone = this.#state.endOffset !== segment.baseOffset && segment.baseOffset > logStartOffset;
-    if (isAlone) yield* this.#loadProducersAt(segment.baseOffset);
     const endOffset = this.#segments[index + 1]?.baseOffset ?? Infinity;
     const isWholeSegment = !segment.hasMark && (this.#options.wasClosed || (endOffset < Infinity && !this.#isFromApacheCrash));
     const synced = { recoveryPoint, isWholeSegment, endOffset, epochs: this.#storedEpochs };
-    const recovered = yield* recoverSegment(segment, config.indexIntervalBytes, this.#state, this.#epochs, synced, () => {
+    const recovered = yield* recoverSegment(segment, config.indexIntervalBytes, state, this.#epochs, synced, () => {
       if (endOffset > recoveryPoint) this.#dropAfter(index);
     });
     this.#gapEnd = Math.max(this.#gapEnd, recovered.gapEnd);
@@ -273,21 +309,17 @@ class Loading {
     segment.removeFiles().catch((error: unknown) => this.#environment.logger.warn('cannot remove a deleted segment', { error }));
   }
 
-  #reload(offset: number): void {
+  #reload(start: number, offset: number): void {
     const { logger, clock } = this.#environment;
-    this.#state.reload(this.#options.logStartOffset, offset, clock.now(), (error) =>
-      logger.warn('ignoring a damaged producer snapshot', { error }),
-    );
+    const state = this.#state;
+    state.reload(start, offset, clock.now(), (error) => logger.warn('ignoring a damaged producer snapshot', { error }));
+    // The marker of a transaction that an old snapshot has as open may have been purged since. That transaction would never end.
+    const isOutdated = this.#names.some((name) => offsetOfFileName(name, PURGED_SUFFIX) > state.endOffset);
+    if (isOutdated && state.transactions.firstOpenOffset < Infinity) state.clear(start);
   }
 
   *#rebuildProducers(start: number): Generator<void, void, void> {
-    const { logger, clock } = this.#environment;
-    if (this.#wasClosed && this.#state.snapshots.offsets.length === 0) {
-      // A log that was closed in order without a snapshot had no producers.
-      this.#state.clear(this.#logEndOffset);
-      return;
-    }
-    this.#state.reload(start, this.#logEndOffset, clock.now(), (error) => logger.warn('ignoring a damaged producer snapshot', { error }));
+    this.#reload(start, this.#logEndOffset);
     yield* replaySteps(this.#state, this.#segments, start, this.#logEndOffset);
   }
 

@@ -10,10 +10,14 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
+import { lastOffsetOf, maxTimestampOf, NO_TIMESTAMP } from '../segment/batch-fields.js';
+import { BatchScan } from '../segment/batch-scan.js';
+import { parseSummaryName, type SegmentSummary } from '../segment/segment-summary.js';
+import { isUnreadable } from '../segment/unreadable.js';
+import { numberOfRaw } from '../raw-int64.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { OFFSET_ENTRY_BYTES } from '../index/offset-index.js';
 import { TIME_ENTRY_BYTES } from '../index/time-index.js';
-import { StorageError } from '../storage-error.js';
 
 export interface OpenedSegments {
   segments: LogSegment[];
@@ -21,8 +25,11 @@ export interface OpenedSegments {
   unindexed: Map<LogSegment, string>;
 }
 
-export function openSegments(environment: LogEnvironment, directory: string, names: readonly string[], config: LogConfig): OpenedSegments {
+export function openSegments(environment: LogEnvironment, directory: string, listed: readonly string[], config: LogConfig): OpenedSegments {
   const { files, clock, random } = environment;
+  const summaries = new Map<number, SegmentSummary>();
+  for (const summary of listed.map(parseSummaryName)) if (summary !== null) summaries.set(summary.baseOffset, summary);
+  const names = withLostSegments(environment, directory, listed, summaries);
   removeOrphans(environment, directory, names);
   const jitterLimit = Math.min(config.segmentJitterMs, config.segmentMs);
   const opened: OpenedSegments = { segments: [], unindexed: new Map() };
@@ -30,7 +37,15 @@ export function openSegments(environment: LogEnvironment, directory: string, nam
     const baseOffset = offsetOfFileName(name, LOG_SUFFIX);
     if (baseOffset < 0) continue;
     const rollJitterMs = jitterLimit < 1 ? 0 : random.below(jitterLimit);
-    const segment = new LogSegment({ files, directory, baseOffset, isNew: false, createdMs: clock.now(), rollJitterMs });
+    const segment = new LogSegment({
+      files,
+      directory,
+      baseOffset,
+      isNew: false,
+      createdMs: clock.now(),
+      rollJitterMs,
+      summary: summaries.get(baseOffset),
+    });
     segment.isSealed = true;
     opened.segments.push(segment);
     const wrong = indexFault(environment, segment);
@@ -53,9 +68,28 @@ export function hasPreallocatedIndex(files: Files, directory: string, names: rea
     const entry = new Uint8Array(OFFSET_ENTRY_BYTES);
     const position = file.size() - entry.length;
     return position >= 0 && file.readSync(entry, 0, entry.length, position) === entry.length && entry.every((byte) => byte === 0);
+  } catch (error) {
+    if (isUnreadable(error)) return false;
+    throw error;
   } finally {
     file.close();
   }
+}
+
+/** Creates an empty file for each summary without its segment, so that the offsets are damage and no gap. Returns all names. */
+function withLostSegments(
+  { files, logger }: LogEnvironment,
+  directory: string,
+  names: readonly string[],
+  summaries: ReadonlyMap<number, SegmentSummary>,
+): readonly string[] {
+  const present = new Set(names);
+  const lost = Array.from(summaries.keys(), (baseOffset) => offsetFileName(baseOffset, LOG_SUFFIX)).filter((name) => !present.has(name));
+  for (const name of lost) {
+    logger.error('a segment is missing', { segment: `${directory}/${name}` });
+    files.open(`${directory}/${name}`, 'create').close();
+  }
+  return lost.length === 0 ? names : [...names, ...lost].sort();
 }
 
 function removeOrphans(environment: LogEnvironment, directory: string, names: readonly string[]): void {
@@ -70,7 +104,7 @@ function removeOrphans(environment: LogEnvironment, directory: string, names: re
   }
 }
 
-/** Checks the indexes without reading the log. Returns null if they are valid. */
+/** Checks the indexes, and reads only a few headers of the log. Returns null if they are valid. */
 function indexFault({ files }: LogEnvironment, segment: LogSegment): string | null {
   const { offsetIndex, timeIndex, transactionIndex } = segment;
   for (const [index, entryBytes] of [
@@ -81,17 +115,31 @@ function indexFault({ files }: LogEnvironment, segment: LogSegment): string | nu
     if (stat === null) return `${index.path} is missing`;
     if (stat.size % entryBytes !== 0) return `${index.path} has ${stat.size} bytes, expected a multiple of ${entryBytes}`;
   }
-  try {
-    const lastOffset = offsetIndex.last();
-    if (lastOffset !== undefined && (lastOffset.offset < segment.baseOffset || lastOffset.position >= segment.size))
-      return `the last entry of ${offsetIndex.path} is outside the segment`;
-    const lastTime = timeIndex.last();
-    if (lastTime !== undefined && lastTime.offset < segment.baseOffset) return `the last entry of ${timeIndex.path} is outside the segment`;
-    // The oldest message format has no timestamps.
-    if (lastTime === undefined && segment.firstBatchTimestamp() >= 0) return `${timeIndex.path} is empty`;
-  } catch (error) {
-    if (error instanceof StorageError) return error.message;
-    throw error;
+  const lastOffset = offsetIndex.last();
+  const lastTime = timeIndex.last();
+  const lost = offsetIndex.entries.lostBecause ?? timeIndex.entries.lostBecause ?? transactionIndex.check(segment.baseOffset);
+  if (lost !== null) return lost;
+  if (
+    lastOffset !== undefined &&
+    (lastOffset.offset < segment.baseOffset || lastOffset.position < 0 || lastOffset.position >= segment.size)
+  )
+    return `the last entry of ${offsetIndex.path} is outside the segment`;
+  if (lastTime !== undefined && lastTime.offset < segment.baseOffset) return `the last entry of ${timeIndex.path} is outside the segment`;
+  if (segment.summary === null) return hasLargestTimestamp(segment) ? null : `${timeIndex.path} lacks the largest timestamp`;
+  if (segment.summary.size !== segment.size) return 'the segment has grown since its indexes were written';
+  return segment.summary.indexChecksum === segment.indexChecksum ? null : 'the indexes have changed since the segment was closed';
+}
+
+/** Retention relies on the last entry of the time index. Its own batch must confirm it, and so must the last batches of the segment. */
+function hasLargestTimestamp(segment: LogSegment): boolean {
+  const { offsetIndex, maxTimestamp, maxTimestampOffset } = segment;
+  let largest = NO_TIMESTAMP;
+  for (const offset of [maxTimestampOffset, Infinity]) {
+    const scan = new BatchScan(segment, Math.max(0, offsetIndex.positionFor(offset)), { whole: false, chunkBytes: 4096 });
+    while (scan.next()) {
+      largest = Math.max(largest, maxTimestampOf(scan.buffer, scan.at));
+      if (lastOffsetOf(scan.buffer, scan.at) >= offset) break;
+    }
   }
-  return transactionIndex.check(segment.baseOffset);
+  return largest === (maxTimestamp === null ? NO_TIMESTAMP : numberOfRaw(maxTimestamp));
 }

@@ -53,6 +53,8 @@ export function* recoverSegment(
     if (!(scan instanceof BatchScan)) {
       const keptEnd = endOfSynced(segment, scan, synced);
       if (keptEnd === null) {
+        // Unreadable bytes may be intact, so they must not be removed like a torn write.
+        if (scan.isUnreadable === true) throw segment.unreadable.error!;
         damage = scan.reason;
         break;
       }
@@ -96,7 +98,7 @@ export function* recoverSegment(
 /** The offset at which the log continues behind these bytes; null if a crash explains them. */
 function endOfSynced(segment: LogSegment, bytes: DamagedBytes, { recoveryPoint, isWholeSegment }: Synced): number | null {
   const { position, endPosition, firstOffset, endOffset } = bytes;
-  if (endPosition < segment.size) return firstOffset < recoveryPoint || isWholeSegment ? endOffset : null;
+  if (endPosition < segment.size) return firstOffset < recoveryPoint || isWholeSegment || bytes.isUnreadable === true ? endOffset : null;
   if (firstOffset < recoveryPoint) return isWholeSegment && endOffset < Infinity ? endOffset : Math.min(endOffset, recoveryPoint);
   // Apache Kafka begins a segment before the previous one is synced, so its logs can have an incomplete batch at the end of any segment.
   const header = headerAt(segment, position);

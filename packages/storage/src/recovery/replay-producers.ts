@@ -9,6 +9,13 @@ export function replayProducers(state: ProducerState, segments: readonly LogSegm
   for (const _ of replaySteps(state, segments, logStartOffset, endOffset)) void _;
 }
 
+/** Gives an empty state everything before a segment, from the nearest valid snapshot on. Changes no file. */
+export function* replayFromSnapshot(state: ProducerState, segments: readonly LogSegment[], index: number): Generator<void, void, void> {
+  let first = index;
+  while (!state.tryToLoad(segments[first]!.baseOffset) && first > 0) first--;
+  yield* replaySteps(state, segments, segments[first]!.baseOffset, segments[index]!.baseOffset);
+}
+
 /** Takes a step per batch, so that loading does not block the event loop. Damage is added to its segment and skipped. */
 export function* replaySteps(
   state: ProducerState,

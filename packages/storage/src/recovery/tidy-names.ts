@@ -14,6 +14,7 @@ import {
   PURGED_SUFFIX,
   segmentSuffixes,
   SNAPSHOT_SUFFIX,
+  SUMMARY_SUFFIX,
   SWAP_SUFFIX,
 } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
@@ -25,7 +26,7 @@ export function tidyNames(files: Files, directory: string): string[] {
   const firstCleaned = Math.min(Infinity, ...cleaned.map(offsetOf));
   const isIncomplete = (name: string): boolean => name.endsWith(SWAP_SUFFIX) && offsetOf(name) >= firstCleaned;
   const isDeleted = (name: string): boolean =>
-    name.endsWith(DELETED_SUFFIX) && !name.endsWith(MARK_SUFFIX) && !name.endsWith(PURGED_SUFFIX);
+    name.endsWith(DELETED_SUFFIX) && ![MARK_SUFFIX, PURGED_SUFFIX, SUMMARY_SUFFIX].some((suffix) => name.endsWith(suffix));
   const surplus = names.filter((name) => isDeleted(name) || name.endsWith(CLEANED_SUFFIX) || isIncomplete(name));
   // A process may have been killed before it synced a truncation. The removed segments must not come back behind new records.
   if (names.findLast((name) => /\.log(\.deleted)?$/.test(name))?.endsWith(DELETED_SUFFIX) === true) files.syncDirectory(directory);
@@ -61,6 +62,7 @@ function endOfSwap(files: Files, directory: string, name: string): number {
     let end = baseOffset;
     const scan = new BatchScan(segment, 0, { whole: false });
     while (scan.next()) end = lastOffsetOf(scan.buffer, scan.at) + 1;
+    if (segment.unreadable.error !== null) throw segment.unreadable.error;
     return end;
   } finally {
     segment.close();

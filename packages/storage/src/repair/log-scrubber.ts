@@ -1,10 +1,10 @@
-/** Reads all logs at a limited pace and verifies their batches, so that damage is found while other replicas are still intact. */
-import { FileError, type Timer } from '@millrace/platform';
+/** Reads all logs at a limited pace and verifies their batches and indexes, so that damage is found while other replicas are still intact. */
+import type { Timer } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import type { LogEnvironment } from '../log/log-config.js';
+import { READ_ERRORS_METRIC } from '../log/log-damage.js';
 import type { Log } from '../log/log.js';
 import { BatchScan } from '../segment/batch-scan.js';
-import { LOG_SUFFIX } from '../segment/file-names.js';
 import type { LogSegment } from '../segment/log-segment.js';
 
 export interface LogScrubberSettings {
@@ -19,7 +19,6 @@ const SMALLEST_BATCH_COST = 2048;
 const SEGMENT_COST = 16_384;
 const SHORTEST_PAUSE_MS = 100;
 const BYTES_METRIC = 'kafka.log:type=LogScrubber,name=ScrubbedBytesPerSec';
-const ERRORS_METRIC = 'kafka.log:type=LogScrubber,name=ReadErrorsPerSec';
 
 export class LogScrubber {
   readonly #environment: LogEnvironment;
@@ -44,7 +43,7 @@ export class LogScrubber {
     this.#initialDelayMs = initialDelayMs;
     this.#endedMs = clock.monotonic();
     metrics?.meter(BYTES_METRIC, 'bytes');
-    metrics?.meter(ERRORS_METRIC, 'errors');
+    metrics?.meter(READ_ERRORS_METRIC, 'errors');
     metrics?.gauge('kafka.log:type=LogScrubber,name=TimeSinceLastPassMs', () => Math.round(clock.monotonic() - this.#endedMs));
   }
 
@@ -92,7 +91,7 @@ export class LogScrubber {
   }
 
   async #scrub(log: Log, segment: LogSegment): Promise<void> {
-    const { metrics, logger, timers } = this.#environment;
+    const { metrics, timers } = this.#environment;
     const meter = metrics?.meter(BYTES_METRIC, 'bytes');
     try {
       for await (const item of log.damage.read(segment)) {
@@ -106,10 +105,8 @@ export class LogScrubber {
         await sleep(timers, pauseMs, { keepAlive: false, signal: this.#changed.signal });
       }
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-      // Taking the directory offline would stop the broker after every start, for a sector that no client may ever read.
-      metrics?.meter(ERRORS_METRIC, 'errors').mark();
-      logger.error('the scrubber cannot read a segment; check the disk', { segment: segment.pathOf(LOG_SUFFIX), error });
+      // Unreadable bytes are only damage, so this is a failure of the whole disk.
+      log.fail(error);
     }
   }
 }

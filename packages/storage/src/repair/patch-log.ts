@@ -178,7 +178,7 @@ class OrderedWriter {
       claim.check();
       await this.#replacement.appendUnindexed(bytesOf(source, { position: from, endPosition: damage.endPosition }, WRITE_BYTES));
     }
-    segment.addDamage({ ...damage, position, endPosition: segment.size });
+    segment.addDamage({ ...damage, position, endPosition: segment.size, isUnreadable: false });
   }
 
   async flush(): Promise<void> {

@@ -1,8 +1,7 @@
 /**
- * Builds the producer state, its snapshots and the indexes of aborted transactions again after a repair. They may have been derived from the
- * damaged bytes, or without them.
+ * Builds the producer state, its snapshots and the indexes again after a repair. They may have been derived from the damaged bytes, or without
+ * them.
  */
-import { BATCH_HEADER_BYTES } from '@millrace/protocol';
 import type { AbortedTransaction } from '../index/transaction-index.js';
 import { JobAborted } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
@@ -25,17 +24,13 @@ export function* rebuildProducers(log: Log, replacing: ReadonlyMap<LogSegment, L
   const trustsSnapshots = log.removals.copies.purgedOffset <= segments.at(0)!.baseOffset;
   let index = trustsSnapshots ? Math.max(0, segments.floorIndex(Math.min(...damage.markedOffsets))) : 0;
   if (trustsSnapshots) while (!state.tryToLoad(segments.at(index)!.baseOffset) && index > 0) index--;
-  // Remote storage can have an intact copy of skipped records, which only the old index shows as aborted. That index is too wide only if
-  // recovery has missed a marker.
-  const keepsAborted = log.config.tiering !== null && damage.unstableOffset === Infinity;
-  let hasSkipped = false;
   const changes: (() => void)[] = [];
   for (; ; index++) {
     const segment = replacing.get(segments.at(index)!) ?? segments.at(index)!;
-    const replayed = yield* replay(log, index, segment, state);
-    hasSkipped ||= replayed.hasEmptyBatch;
-    const aborted = keepsAborted && hasSkipped ? withIndexed(replayed.aborted, segments.at(index)!) : replayed.aborted;
+    const scratch = damage.markedOffsets.includes(segment.baseOffset) && !replacing.has(segments.at(index)!) ? segment.scratch() : null;
+    const aborted = yield* replay(log, index, segment, state, scratch);
     changes.push(() => {
+      if (scratch !== null) segment.adoptIndexes(scratch);
       segment.transactionIndex.reset();
       for (const transaction of aborted) segment.transactionIndex.append(transaction);
       if (segment.transactionIndex.isDirty) segment.isDirty = true;
@@ -62,14 +57,14 @@ export function* rebuildProducers(log: Log, replacing: ReadonlyMap<LogSegment, L
   return () => changes.forEach((change) => change());
 }
 
-interface Replayed {
-  readonly aborted: readonly AbortedTransaction[];
-  /** In a log without compaction, such a batch stands for skipped offsets. */
-  readonly hasEmptyBatch: boolean;
-}
-
-function* replay(log: Log, index: number, segment: LogSegment, state: ProducerState): Generator<void, Replayed, void> {
-  let hasEmptyBatch = false;
+/** @param scratch gets the entries of the offset index and the time index */
+function* replay(
+  log: Log,
+  index: number,
+  segment: LogSegment,
+  state: ProducerState,
+  scratch: LogSegment | null,
+): Generator<void, AbortedTransaction[], void> {
   const aborted: AbortedTransaction[] = [];
   // The active segment can grow meanwhile.
   for (let from = { position: 0, offset: segment.baseOffset }; from.position < segment.size;) {
@@ -78,7 +73,7 @@ function* replay(log: Log, index: number, segment: LogSegment, state: ProducerSt
         log.damage.note(segment, item);
         throw new JobAborted('the log has more damage');
       }
-      hasEmptyBatch ||= item.size === BATCH_HEADER_BYTES;
+      scratch?.noteBatch(item.buffer, item.at, item.position, log.config.indexIntervalBytes);
       const completed = hasProducerId(item.buffer, item.at) ? state.apply(item.buffer, item.at) : null;
       if (completed?.aborted === true) aborted.push(completed);
       state.transactions.onHighWatermark(log.highWatermark);
@@ -86,20 +81,7 @@ function* replay(log: Log, index: number, segment: LogSegment, state: ProducerSt
       if (from.position < segment.size || segment.isSealed) yield;
     }
   }
-  return { aborted, hasEmptyBatch };
-}
-
-/** Where both have a transaction, it begins at the lower offset. */
-function withIndexed(replayed: readonly AbortedTransaction[], { transactionIndex }: LogSegment): AbortedTransaction[] {
-  const all = [...replayed];
-  transactionIndex.collect(0, Infinity, all);
-  const byMarker = new Map<number, AbortedTransaction>();
-  for (const one of all) {
-    const other = byMarker.get(one.lastOffset) ?? one;
-    const firstOffset = Math.min(one.firstOffset, other.firstOffset);
-    byMarker.set(one.lastOffset, { ...other, firstOffset, lastStableOffset: Math.min(one.lastStableOffset, other.lastStableOffset) });
-  }
-  return [...byMarker.values()].sort((left, right) => left.lastOffset - right.lastOffset);
+  return aborted;
 }
 
 function summaryOf(state: ProducerState): string {

@@ -8,6 +8,7 @@ import { type Claim, JobAborted } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
 import { firstOffsetOf, isLegacy, lastOffsetOf, maxTimestampOf, showsCompaction } from '../segment/batch-fields.js';
 import type { DamagedBytes } from '../segment/log-segment.js';
+import { lostMarkers, type Outcome, type Skip } from './lost-markers.js';
 import { mergedBatches } from './merge-replicas.js';
 import { MissingBatch, OtherReplica, type RepairSource } from './other-replica.js';
 import { bytesOf, type OffsetRange, type Patch, patchLog } from './patch-log.js';
@@ -18,7 +19,9 @@ export interface RepairOptions {
   readonly sources: readonly RepairSource[];
   /** Whether the operator has given up these offsets. */
   readonly maySkip: (range: OffsetRange) => boolean;
-  /** Whether the other replicas have had time to repair themselves. */
+  /** The operator's decision for the transaction whose intact records have these offsets. */
+  readonly outcomeOf?: (records: OffsetRange) => Outcome | null;
+  /** Whether the other replicas have had time to repair themselves. A merge also needs `maySkip`, because it can bring a deleted key back. */
   readonly mayMerge: boolean;
 }
 
@@ -28,8 +31,13 @@ export interface RepairResult {
   readonly skipped: OffsetRange[];
   /** The offsets that no reachable replica can supply. */
   readonly lost: OffsetRange[];
+  /** The intact records of the transactions that hold up a skip, because their markers may be lost and their outcome is unknown. */
+  readonly undecided: OffsetRange[];
   readonly unreachableIds: number[];
 }
+
+/** Stands for remote storage among the IDs of brokers. */
+export const REMOTE_STORAGE_ID = -1;
 
 /** What one replica has of a damaged range. */
 interface Offer extends OffsetRange {
@@ -43,7 +51,7 @@ interface Offer extends OffsetRange {
 interface Mismatch {
   readonly damage: DamagedBytes;
   readonly offers: readonly Offer[];
-  readonly skip: () => Patch;
+  readonly read: () => Uint8Array;
 }
 
 /** Two different batches differ in more bytes: in those of the CRC, and in at least one of the offset. */
@@ -66,32 +74,44 @@ class LogRepair {
   readonly #claim: Claim;
   readonly #options: RepairOptions;
   readonly #replicas: OtherReplica[];
-  readonly #result: RepairResult = { copied: [], skipped: [], lost: [], unreachableIds: [] };
+  readonly #result: RepairResult = { copied: [], skipped: [], lost: [], undecided: [], unreachableIds: [] };
   readonly #mismatches: Mismatch[] = [];
+  #hasNewMarkers = false;
 
   constructor(log: Log, claim: Claim, options: RepairOptions) {
     this.#log = log;
     this.#claim = claim;
     this.#options = options;
-    this.#replicas = options.sources.map((source) => new OtherReplica(source, log, claim));
+    const remote = log.config.tiering === null ? undefined : log.environment.remoteReads?.copiesOf?.(log);
+    const sources = remote === undefined ? options.sources : [...options.sources, { id: REMOTE_STORAGE_ID, read: remote }];
+    this.#replicas = sources.map((source) => new OtherReplica(source, log, claim));
   }
 
   async run(): Promise<RepairResult> {
     const log = this.#log;
+    for (const segment of log.segments.all.filter(({ damage }) => damage.length > 0)) {
+      await log.damage.retryUnreadable(segment);
+      this.#claim.check();
+    }
     const damaged = log.segments.all.filter(({ damage }) => damage.length > 0);
     if (damaged.length === 0) await patchLog(log, this.#claim, []);
-    for (const segment of damaged) {
+    // The last damage comes first, because a skip must know the next marker of each transaction.
+    for (const segment of damaged.toReversed()) {
       const patches: Patch[] = [];
-      for (const damage of segment.damage) {
+      for (const damage of segment.damage.toReversed()) {
         this.#claim.check();
-        patches.push(...(await this.#patchesFor(damage, () => bytesOf(segment, damage))));
+        patches.unshift(...(await this.#patchesFor(damage, () => bytesOf(segment, damage))));
+        // The scan for earlier damage must see these markers.
+        if (this.#hasNewMarkers) break;
       }
       if (patches.length === 0) continue;
       await patchLog(log, this.#claim, patches);
       // One segment at a time, so that retention is not held up and each repair is reported.
       return this.#result;
     }
+    this.#mismatches.reverse();
     if (this.#mismatches.length > 0 && this.#result.lost.length === 0 && !(await this.#replaceCompacted())) await this.#giveUpMismatches();
+    this.#result.lost.sort((left, right) => left.firstOffset - right.firstOffset);
     this.#result.unreachableIds.push(...this.#replicas.flatMap(({ id, isUnreachable }) => (isUnreachable ? [id] : [])));
     return this.#result;
   }
@@ -122,7 +142,7 @@ class LogRepair {
       offers.push(offer);
     }
     if (offers.length === 0) return this.#collect(damage, bytes);
-    this.#mismatches.push({ damage, offers, skip: () => ({ firstOffset, endOffset, batches: placeholders(log, damage, read()) }) });
+    this.#mismatches.push({ damage, offers, read });
     return [];
   }
 
@@ -163,26 +183,29 @@ class LogRepair {
       else parts.push(part);
       firstOffset = end;
     }
-    if (lost.every(this.#options.maySkip)) return this.#assemble(damage, parts, lost, bytes);
+    // The operator can give up a broker, but consumers would still get the records from remote storage.
+    const mayBeRemote = lost.length > 0 && this.#replicas.some(({ id, isUnreachable }) => id === REMOTE_STORAGE_ID && isUnreachable);
+    if (!mayBeRemote && lost.every(this.#options.maySkip)) return this.#assemble(damage, parts, lost, bytes);
     this.#result.lost.push(...lost);
     return [];
   }
 
-  /** Placeholders stand for all offsets without a part: skipped ones, and those before the start of the log. */
-  #assemble(
-    { firstOffset, endOffset }: OffsetRange,
+  /** Placeholders stand for all offsets without a part: skipped ones, and those before the start of the log. Returns one patch or none. */
+  async #assemble(
+    damage: DamagedBytes,
     parts: readonly Offer[],
     skipped: readonly OffsetRange[],
-    damaged: Uint8Array,
-  ): Patch[] {
+    damagedBytes: Uint8Array,
+  ): Promise<Patch[]> {
     const log = this.#log;
+    const { firstOffset, endOffset } = damage;
     const ends = [...parts.map((part) => part.firstOffset), endOffset];
-    const between = ends.map((end, index) =>
-      placeholders(log, { firstOffset: parts[index - 1]?.endOffset ?? firstOffset, endOffset: end }, damaged),
-    );
-    async function* batches(): AsyncGenerator<Uint8Array, void, void> {
-      for (const [index, part] of parts.entries()) {
-        yield* between[index]!;
+    const between = ends.map((end, index) => ({ firstOffset: parts[index - 1]?.endOffset ?? firstOffset, endOffset: end }));
+    async function* content(): AsyncGenerator<Uint8Array | OffsetRange, void, void> {
+      for (const [index, range] of between.entries()) {
+        if (range.firstOffset < range.endOffset) yield range;
+        const part = parts[index];
+        if (part === undefined) return;
         let bytes = 0;
         for await (const batch of part.replica.batches(Math.max(part.firstOffset, log.logStartOffset), part.endOffset)) {
           bytes += batch.length;
@@ -190,7 +213,18 @@ class LogRepair {
         }
         if (bytes !== part.bytes) throw new JobAborted('the other replica has changed');
       }
-      yield* between.at(-1)!;
+    }
+    const skip: Skip = { damage, damagedBytes, content: content(), outcomeOf: this.#options.outcomeOf };
+    const isWhole = between.every((range) => range.firstOffset >= range.endOffset);
+    const lost = isWhole ? { markers: new Map(), undecided: [] } : await lostMarkers(log, this.#claim, skip);
+    if (lost.undecided.length > 0) {
+      this.#result.undecided.push(...lost.undecided);
+      this.#result.lost.push(...(skipped.length > 0 ? skipped : [{ firstOffset, endOffset }]));
+      return [];
+    }
+    this.#hasNewMarkers ||= lost.markers.size > 0;
+    async function* batches(): AsyncGenerator<Uint8Array, void, void> {
+      for await (const item of content()) yield* item instanceof Uint8Array ? [item] : placeholders(log, item, lost.markers);
     }
     this.#result.skipped.push(...skipped);
     for (const part of parts)
@@ -206,8 +240,9 @@ class LogRepair {
     const endOffset = Math.max(mismatches.at(-1)!.damage.endOffset, log.removals.copies.purgedOffset);
     const offeredBytes = ({ offers }: Mismatch, replica: OtherReplica): number =>
       offers.find((one) => one.replica === replica)?.bytes ?? Infinity;
+    const mayMerge = this.#options.mayMerge && mismatches.every(({ damage }) => this.#options.maySkip(damage));
     for (const isMerged of [false, true]) {
-      if (isMerged && (!this.#options.mayMerge || this.#replicas.some(({ isUnreachable }) => isUnreachable))) return false;
+      if (isMerged && (!mayMerge || this.#replicas.some(({ isUnreachable }) => isUnreachable))) return false;
       for (const replica of this.#replicas.filter((one) => mismatches.every((mismatch) => offeredBytes(mismatch, one) < Infinity))) {
         const addsNothing = mismatches.every((one) => offeredBytes(one, replica) <= one.damage.endPosition - one.damage.position);
         const batches = isMerged
@@ -228,11 +263,11 @@ class LogRepair {
 
   async #giveUpMismatches(): Promise<void> {
     const rangeOf = ({ damage: { firstOffset, endOffset } }: Mismatch): OffsetRange => ({ firstOffset, endOffset });
-    const given = this.#mismatches.find((mismatch) => this.#options.mayMerge && this.#options.maySkip(rangeOf(mismatch)));
+    const given = this.#mismatches.findLast((mismatch) => this.#options.mayMerge && this.#options.maySkip(rangeOf(mismatch)));
     if (given === undefined) return void this.#result.lost.push(...this.#mismatches.map(rangeOf));
     this.#claim.check();
-    await patchLog(this.#log, this.#claim, [given.skip()]);
-    this.#result.skipped.push(rangeOf(given));
+    const patches = await this.#assemble(given.damage, [], [rangeOf(given)], given.read());
+    if (patches.length > 0) await patchLog(this.#log, this.#claim, patches);
   }
 }
 

@@ -55,13 +55,15 @@ export function* checkedBatches(segment: LogSegment, options: CheckOptions): Gen
       const next = isOnlyEpoch
         ? { position: position + scan.size, offset: lastOffsetOf(scan.buffer, scan.at) + 1 }
         : nextIntact(segment, last, { position: limit, offset: options.endOffset });
+      const isUnreadable = segment.unreadable.overlap({ position, endPosition: next.position });
       damage = {
         position,
         endPosition: next.position,
         firstOffset: offset,
         endOffset: next.offset,
-        reason,
+        reason: isUnreadable ? 'the disk cannot read some of the bytes' : reason,
         isOnlyEpoch,
+        isUnreadable,
       };
     }
     yield damage;
@@ -167,7 +169,12 @@ function nextIntact(segment: LogSegment, damaged: Boundary, segmentEnd: Boundary
   const chunk = new Uint8Array(Math.min(CHECKED_CHUNK_BYTES, end.position - damaged.position));
   for (let start = damaged.position + 1; ;) {
     const count = segment.readSync(chunk, 0, Math.min(chunk.length, end.position - start), start);
-    if (count <= MAGIC_AT) return end;
+    if (count <= MAGIC_AT) {
+      const readable = segment.unreadable.endAt(start + count);
+      if (readable === null || readable >= end.position) return end;
+      start = readable;
+      continue;
+    }
     for (let at = 0; at + MAGIC_AT < count; at++) {
       if (batchMagic(chunk, at) !== 2 || !segment.takesOffset(firstOffsetOf(chunk, at))) continue;
       const found = tryAt(start + at);

@@ -11,6 +11,8 @@ export const SWAP_SUFFIX = '.swap';
 export const MARK_SUFFIX = '.unsynced.deleted';
 /** See `LogCopies`. Apache Kafka removes this file too, which matters because its cleaner would not update it. */
 export const PURGED_SUFFIX = '.purged.deleted';
+/** See `SegmentSummary`. Apache Kafka and earlier releases remove this file too, because they would not update it. */
+export const SUMMARY_SUFFIX = '.summary.deleted';
 /** See `LogDamage`. */
 export const DAMAGED_SUFFIX = '.damaged';
 /** Damaged bytes that a repair has replaced. */

@@ -2,13 +2,13 @@
  * One segment of a log: its file, its indexes, and appended bytes that are not written yet. `size` includes those bytes, `writtenSize`
  * does not.
  */
-import { batchSizeInBytes } from '@millrace/protocol';
+import { batchSizeInBytes, crc32c } from '@millrace/protocol';
 import type { Files } from '@millrace/platform';
 import { OffsetIndex, OFFSET_ENTRY_BYTES } from '../index/offset-index.js';
 import { TimeIndex, TIME_ENTRY_BYTES } from '../index/time-index.js';
 import { TransactionIndex } from '../index/transaction-index.js';
 import { compareInt64, numberOfRaw, type RawInt64 } from '../raw-int64.js';
-import { StorageError } from '../storage-error.js';
+import { isDiskFull, StorageError } from '../storage-error.js';
 import { lastOffsetOf, maxTimestampOf, NO_TIMESTAMP, rawMaxTimestampOf } from './batch-fields.js';
 import { BatchScan } from './batch-scan.js';
 import {
@@ -21,6 +21,8 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from './file-names.js';
 import { HeldFile } from './held-file.js';
+import { type SegmentSummary, summaryName } from './segment-summary.js';
+import { UnreadableBytes } from './unreadable.js';
 import { WarmRange } from './warm-range.js';
 
 export interface PendingWrite {
@@ -40,6 +42,8 @@ export interface DamagedBytes {
   readonly reason: string;
   /** The bytes begin with a batch of which only the leader epoch is wrong. */
   readonly isOnlyEpoch?: boolean;
+  /** The disk cannot read some of the bytes. They may still be intact. */
+  readonly isUnreadable?: boolean;
   /** The first offset of the transactions that were open when a replay skipped these bytes. */
   unstableOffset?: number;
   isReported?: boolean;
@@ -56,6 +60,8 @@ export interface SegmentOptions {
   rollJitterMs: number;
   /** `.swap` for the result of a compaction that is not in use yet. */
   nameSuffix?: string;
+  /** If the file is shorter than this says, the segment has the size of the summary, and the missing bytes are damage. */
+  summary?: SegmentSummary | undefined;
 }
 
 export interface RollLimits {
@@ -73,6 +79,9 @@ export class LogSegment {
   readonly timeIndex: TimeIndex;
   readonly transactionIndex: TransactionIndex;
   readonly warm: WarmRange = new WarmRange();
+  readonly unreadable: UnreadableBytes = new UnreadableBytes();
+  /** Whether the file was shorter than its summary says when it was opened. */
+  readonly hasLostBytes: boolean;
   readonly createdMs: number;
   readonly rollJitterMs: number;
   /** Whether this process has created the segment. */
@@ -112,6 +121,7 @@ export class LogSegment {
   readonly #files: Files;
   #directory: string;
   #nameSuffix = '';
+  #summary: SegmentSummary | null;
   #bytesSinceIndexEntry = 0;
   #maxTimestamp: RawInt64 | null | undefined;
   #maxTimestampOffset: number;
@@ -129,7 +139,10 @@ export class LogSegment {
     this.offsetIndex = new OffsetIndex(files, this.pathOf(INDEX_SUFFIX), baseOffset, isNew);
     this.timeIndex = new TimeIndex(files, this.pathOf(TIME_INDEX_SUFFIX), baseOffset, isNew);
     this.transactionIndex = new TransactionIndex(files, this.pathOf(TRANSACTION_INDEX_SUFFIX), isNew);
-    this.size = isNew ? 0 : this.held.file.size();
+    const fileSize = isNew ? 0 : this.held.file.size();
+    this.#summary = options.summary ?? null;
+    this.size = Math.max(fileSize, this.#summary?.size ?? 0);
+    this.hasLostBytes = fileSize < this.size;
     this.writtenSize = this.size;
     this.isNew = isNew;
     this.isDirty = isNew;
@@ -140,6 +153,34 @@ export class LogSegment {
 
   pathOf(suffix: string): string {
     return `${this.#directory}/${offsetFileName(this.baseOffset, suffix)}${this.#nameSuffix}`;
+  }
+
+  get summary(): SegmentSummary | null {
+    return this.#summary;
+  }
+
+  /** Returns whether a name has changed. On a full disk the segment goes without a summary. */
+  setSummary(summary: SegmentSummary | null): boolean {
+    const from = this.#summary === null ? null : `${this.#directory}/${summaryName(this.#summary)}`;
+    const to = summary === null ? null : `${this.#directory}/${summaryName(summary)}`;
+    if (from === to) return false;
+    try {
+      if (to === null) this.#files.removeSync(from!);
+      else if (from !== null && this.#files.exists(from)) this.#files.rename(from, to);
+      else this.#files.open(to, 'create').close();
+    } catch (error) {
+      if (!isDiskFull(error)) throw error;
+      return this.setSummary(null);
+    }
+    this.#summary = summary;
+    return true;
+  }
+
+  /** Covers what retention and `read_committed` take from the indexes. Reads confirm an entry of the offset index themselves. */
+  get indexChecksum(): number {
+    const { offsetIndex, timeIndex, transactionIndex, maxTimestamp } = this;
+    const fields = [offsetIndex.count, timeIndex.count, maxTimestamp?.high, maxTimestamp?.low, this.maxTimestampOffset];
+    return crc32c(new TextEncoder().encode([...fields, crc32c(transactionIndex.encoded())].join()));
   }
 
   damageAt(position: number): DamagedBytes | undefined {
@@ -173,7 +214,10 @@ export class LogSegment {
   /** The age of the segment for retention: its largest timestamp, or else the time of the last write to the file. */
   largestTimestampMs(): number {
     const max = this.maxTimestamp;
-    return max === null ? (this.#files.stat(this.pathOf(LOG_SUFFIX))?.modifiedMs ?? this.createdMs) : numberOfRaw(max);
+    if (max !== null && this.damage.length === 0) return numberOfRaw(max);
+    const modifiedMs = this.#files.stat(this.pathOf(LOG_SUFFIX))?.modifiedMs ?? this.createdMs;
+    // The index may have been rebuilt without the damaged batches, and those may be the youngest.
+    return max === null ? modifiedMs : Math.max(modifiedMs, numberOfRaw(max));
   }
 
   /** Notes a batch at `position`, and adds an index entry per `intervalBytes`. */
@@ -310,11 +354,11 @@ export class LogSegment {
     return endOffset;
   }
 
-  /** Reads from the file and from the bytes that are not written yet. Returns fewer bytes only at the end of the segment. */
+  /** Reads from the file and from the bytes that are not written yet. Returns fewer bytes at the end of the segment, and before missing or unreadable ones. */
   readSync(target: Uint8Array, targetOffset: number, length: number, position: number): number {
     const wanted = Math.max(0, Math.min(length, this.size - position));
     const stored = Math.max(0, Math.min(wanted, this.writtenSize - position));
-    let done = stored === 0 ? 0 : this.held.file.readSync(target, targetOffset, stored, position);
+    let done = stored === 0 ? 0 : this.unreadable.readSync(this.held.file, target, targetOffset, stored, position, this.writtenSize);
     if (done < stored) return done;
     if (done < wanted) done += this.readPending(target, targetOffset + done, wanted - done, position + done);
     return done;
@@ -342,6 +386,7 @@ export class LogSegment {
     this.truncations++;
     this.lowestTruncation = Math.min(this.lowestTruncation, position);
     this.damage = this.damage.filter((bytes) => bytes.position < position);
+    this.unreadable.truncateTo(position);
     this.pending = this.pending.filter((write) => write.position < position);
     const last = this.pending.at(-1);
     if (last !== undefined && last.position + last.bytes.length > position) {
@@ -390,6 +435,22 @@ export class LogSegment {
     this.hasNewName = true;
   }
 
+  /** An empty segment with the same offsets and no files. `noteBatch` builds indexes in it for `adoptIndexes`. */
+  scratch(): LogSegment {
+    const { baseOffset, createdMs, rollJitterMs } = this;
+    return new LogSegment({ files: this.#files, directory: this.#directory, baseOffset, isNew: true, createdMs, rollJitterMs });
+  }
+
+  /** Takes the offset index and the time index. The next flush of a sealed segment writes them. */
+  adoptIndexes(scratch: LogSegment): void {
+    if (this.isSealed) scratch.finish();
+    this.offsetIndex.entries.adopt(scratch.offsetIndex.entries);
+    this.timeIndex.entries.adopt(scratch.timeIndex.entries);
+    this.#maxTimestamp = scratch.maxTimestamp;
+    this.#maxTimestampOffset = scratch.maxTimestampOffset;
+    this.isDirty = true;
+  }
+
   /** Seals the segment. As in Kafka, the last entry of the time index is the largest timestamp. */
   finish(): void {
     this.#indexTime();
@@ -404,6 +465,7 @@ export class LogSegment {
   }
 
   renameWithSuffix(suffix: string): void {
+    this.setSummary(null);
     const from = segmentSuffixes.map((name) => this.pathOf(name));
     this.#nameSuffix = suffix;
     for (const [index, name] of segmentSuffixes.entries()) {
