@@ -1,7 +1,7 @@
 /** Dead-letter topics of share groups (KIP-1191): they get the records that a group has rejected, or could not process. */
 import { type BrokerConfig, topicConfig } from '@millrace/config';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder } from '@millrace/protocol';
+import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
 import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { produceApi } from '@millrace/protocol/messages/produce';
 import { readBatches } from '../log-records.js';
@@ -87,13 +87,33 @@ function topicSettings({ dynamicConfig, image }: DeadLetterParts, topic: string)
 
 async function readCopies(node: DeadLetterParts, { source, firstOffset, lastOffset }: DeadLetters): Promise<Map<number, Copy>> {
   const copies = new Map<number, Copy>();
-  const from = Math.max(firstOffset, source.log.localLogStartOffset);
-  for await (const batch of readBatches(node.platform.timers, source, from, lastOffset + 1)) {
+  const take = (batch: RecordReader): void => {
     for (let record = batch.nextRecord(); record !== undefined; record = batch.nextRecord()) {
       if (record.offset >= firstOffset && record.offset <= lastOffset) copies.set(record.offset, { key: record.key, value: record.value });
     }
+  };
+  let offset = Math.max(firstOffset, source.log.logStartOffset);
+  // The local start can move during each wait.
+  while (offset < Math.min(lastOffset + 1, source.log.localLogStartOffset)) {
+    const records = await readRemote(node, source, offset);
+    if (records === null) break;
+    for (const reader = new RecordReader(records); offset <= lastOffset && reader.nextBatch(); offset = reader.lastOffset + 1) take(reader);
   }
+  const from = Math.max(offset, source.log.localLogStartOffset);
+  for await (const batch of readBatches(node.platform.timers, source, from, lastOffset + 1)) take(batch);
   return copies;
+}
+
+/** Returns null if the store stays unreadable. A dead letter that only names its record is better than none. */
+async function readRemote({ platform }: DeadLetterParts, source: Partition, offset: number): Promise<Uint8Array | null> {
+  for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+    const read = (await source.log.environment.remoteReads?.copiesOf?.(source.log)(offset)) ?? 'absent';
+    if (typeof read !== 'string') return read.records;
+    if (read !== 'unreachable') break;
+    await sleep(platform.timers, backoffMs(attempt, RETRY_MS));
+  }
+  platform.logger.error(`cannot read offset ${offset} of ${source.name} from remote storage; its dead letter has no key and value`);
+  return null;
 }
 
 function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offset: number) {

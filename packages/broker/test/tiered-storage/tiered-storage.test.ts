@@ -1,8 +1,9 @@
 /** Tiered storage over the network: reads from remote segments, retention, and changes of the leader. */
 import { ErrorCode } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
+import { writeDeadLetters } from '../../src/share-groups/dead-letters.js';
 import { alterReplicaLogDirs, deleteRecords, deleteTopics, electLeaders, fetch } from '../apis.js';
-import { batch } from '../story.js';
+import { batch, valuesIn } from '../story.js';
 import { range, tellTiered } from './tiered-story.js';
 
 const [EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL, LATEST_TIERED, EARLIEST_PENDING_UPLOAD] = [-2, -3, -4, -5, -6];
@@ -29,6 +30,32 @@ describe('reads', () => {
       await story.cluster.restart(1);
       expect(await story.values()).toEqual(range(0, 20));
       expect(await story.offsetAt(EARLIEST)).toMatchObject({ offset: 0, leaderEpoch: 0 });
+    }));
+
+  test('repair the only replica from remote storage', () =>
+    tellTiered(1, {}, async (story) => {
+      await story.create({ 'local.retention.bytes': '-1' });
+      await story.produce(10);
+      await story.cluster.until(() => story.log().copiedOffset === 9);
+      const { files, segments, damage } = story.log();
+      files.open(segments.at(1)!.pathOf('.log'), 'truncate').close();
+      expect(damage.checkAt(3)).toBe(true);
+      await story.cluster.until(() => !damage.needsRepair);
+      expect([story.log().localLogStartOffset, await story.values()]).toEqual([0, range(0, 10)]);
+    }));
+
+  test('give the dead letters of a share group their values', () =>
+    tellTiered(1, {}, async (story) => {
+      await story.create();
+      await story.cluster.createTopic('dlq.t', 1, 1, { 'errors.deadletterqueue.group.enable': 'true' });
+      await story.produce(11);
+      await story.untilTiered();
+      const letters = { groupId: 'g', source: story.cluster.replica(1, 't'), firstOffset: 4, lastOffset: 9, deliveryCount: 1, reason: '' };
+      await writeDeadLetters(story.cluster.node(1).node, { topic: 'dlq.t', copiesRecords: true }, letters);
+      const { records } = story.cluster.replica(1, 'dlq.t').log.read(0, 10_000, { upTo: 'logEnd', minOneBatch: true });
+      const bytes = new Uint8Array(records!.byteLength);
+      await records!.readInto(bytes, 0, 0, bytes.length);
+      expect([story.log().localLogStartOffset, valuesIn(bytes)]).toEqual([9, range(4, 10).map((offset) => `${offset - 4}:${offset}`)]);
     }));
 
   test('return segments of several chunks, and a batch that is larger than a chunk', () =>
