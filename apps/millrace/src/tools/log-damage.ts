@@ -6,6 +6,7 @@ import {
   type PartitionOffsets,
   parseOffsetRange,
   reportedDamage,
+  reportedUnwritable,
   SKIP_ABORT_SETTING,
   SKIP_COMMIT_SETTING,
   SKIP_DAMAGED_SETTING,
@@ -51,13 +52,16 @@ export const logDamageTool: Tool = {
       if (ranges === undefined && options[flag] !== undefined) throw new ToolError(`--${flag} requires --skip`);
     const decisions = decisionsOf(options);
     await withAdmin(options, io, async (admin) => {
-      const damage = ranges === undefined ? damageIn(await reportsOf(admin)) : await skip(admin, ranges, decisions, options.force === true);
+      const reports = ranges === undefined ? await reportsOf(admin) : [];
+      const damage = ranges === undefined ? damageIn(reports) : await skip(admin, ranges, decisions, options.force === true);
       if (options.json) return printJson(io, damage);
       if (damage.length === 0) io.out('No running broker knows of damage.');
       for (const one of damage) {
         const state = ranges !== undefined ? 'skipped' : one.isUnrepairable ? 'no intact copy' : 'being repaired';
         io.out(`${formatOffsetRange(one)} on broker ${one.broker}: ${state}`);
       }
+      for (const { broker, entries } of reports)
+        for (const name of reportedUnwritable(entries)) io.out(`${name} on broker ${broker}: cannot append, the disk is full`);
     });
     return 0;
   },
