@@ -574,7 +574,7 @@ interface StandardIssue {
   })[] | undefined;
 }
 interface StandardOptions {
-  allowInput?: boolean;
+  writes?: 'input' | 'output';
 }
 type StandardOutput<S extends StandardSchema> = NonNullable<S['~standard']['types']>['output'];
 type StandardPart = StandardSchema | {

@@ -44,3 +44,9 @@ test.each([
 ])('explains what is wrong with: %s', async (source, flags, message) => {
   await expect(exported(source, ...flags)).rejects.toThrow(message);
 });
+
+test('describes the input with --writes input', async () => {
+  const source = 'module.exports = z.coerce.number();';
+  expect(await exported(source, '--writes', 'output')).toEqual({ $schema: expect.any(String), type: 'number' });
+  expect(await exported(source, '--writes', 'input')).toEqual({ $schema: expect.any(String) });
+});

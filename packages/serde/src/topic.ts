@@ -161,11 +161,11 @@ export function defineTopic(
 ): Topic<unknown, unknown> {
   if (typeof name !== 'string' || name === '') throw new TypeError(`defineTopic(): expected the name of a topic, got ${valueText(name)}`);
   const caller = `defineTopic('${name}')`;
-  checkOptionNames(caller, serdes, { key: {}, value: {}, allowInput: {} }, '{ value: json() }');
-  const { key = text(), value, allowInput } = serdes;
-  if (allowInput !== undefined && !isStandardSchema(key) && !isStandardSchema(value))
-    throw new TypeError(`${caller}: allowInput needs a Standard Schema as key or value; with a registry, pass it to jsonSerializer()`);
-  return new Topic(name, { key: serdeOf(caller, 'key', key, allowInput), value: serdeOf(caller, 'value', value, allowInput) });
+  checkOptionNames(caller, serdes, { key: {}, value: {}, writes: {} }, '{ value: json() }');
+  const { key = text(), value, writes } = serdes;
+  if (writes !== undefined && !isStandardSchema(key) && !isStandardSchema(value))
+    throw new TypeError(`${caller}: writes needs a Standard Schema as key or value; with a registry, pass it to jsonSerializer()`);
+  return new Topic(name, { key: serdeOf(caller, 'key', key, writes), value: serdeOf(caller, 'value', value, writes) });
 }
 
 /** Whether it is an array, or the argument of `eachMessage` or `eachBatch`. These have no value, so they would be read as tombstones. */
@@ -179,7 +179,7 @@ function originOf({ headers }: RecordToDecode): string {
   return new TextDecoder().decode(headerOf(headers, '__consumer.errors.topic'));
 }
 
-function serdeOf(caller: string, part: Part, given: unknown, allowInput: boolean | undefined): Serde<unknown> {
+function serdeOf(caller: string, part: Part, given: unknown, writes: StandardOptions['writes']): Serde<unknown> {
   if (!isStandardSchema(given)) {
     checkSerde(caller, part, given);
     return given;
@@ -187,7 +187,7 @@ function serdeOf(caller: string, part: Part, given: unknown, allowInput: boolean
   const { serializer, deserializer } = json();
   const warn = (message: string): void => emitWarning(`${caller}: ${message}`);
   return {
-    serializer: standardSerializer(given, serializer, part, { allowInput, warn }),
+    serializer: standardSerializer(given, serializer, part, { writes, warn }),
     deserializer: standardDeserializer(given, deserializer, part),
   };
 }

@@ -10,7 +10,10 @@ type Library = (typeof libraries)[number];
 
 export interface Sample {
   readonly given: unknown;
+  /** The record without `writes`. */
   readonly written: unknown;
+  /** The record with `writes: 'input'`. */
+  readonly input: unknown;
   readonly read: unknown;
 }
 
@@ -23,9 +26,9 @@ interface Shape {
 
 const mask = (card: string) => `****${card.slice(-4)}`;
 const cents = (euros: number) => euros * 100;
-const same = (value: unknown): Sample => ({ given: value, written: value, read: value });
-const asOutput = (given: unknown, read: unknown): Sample => ({ given, written: read, read });
-const asInput = (given: unknown, read: unknown): Sample => ({ given, written: given, read });
+const same = (value: unknown): Sample => ({ given: value, written: value, input: value, read: value });
+const asOutput = (given: unknown, read: unknown): Sample => ({ given, written: read, input: given, read });
+const asInput = (given: unknown, read: unknown): Sample => ({ given, written: given, input: given, read });
 const renamed = (object: object) => Object.fromEntries(Object.entries(object).map(([name, member]) => [`new_${name}`, member]));
 
 export class RandomStandardSchema {
@@ -115,7 +118,7 @@ export class RandomStandardSchema {
           valibot: () => v.pipe(v.string(), v.transform(mask)),
           arktype: () => type('string').pipe(mask),
         },
-        sample: () => asOutput(this.#pick(['SECRET-1234', '****1234']), '****1234'),
+        sample: () => asOutput(this.#pick(['4111-1234', '****1234']), '****1234'),
       },
       { build: { zod: () => z.coerce.number() }, sample: () => asOutput(this.#pick(['12', 12]), 12) },
       {
@@ -160,6 +163,7 @@ export class RandomStandardSchema {
       return {
         given: { ...side('given'), ...this.#pick([{}, { passwordHash: 'SECRET' }, { session: { token: 'SECRET' } }]) },
         written: { ...side('written'), ...defaults },
+        input: { ...side('input'), ...defaults },
         read: isRenamed ? renamed(read) : read,
       };
     };
@@ -176,7 +180,12 @@ export class RandomStandardSchema {
     const sample = (): Sample => {
       const samples = Array.from({ length: this.#random.below(3) }, () => item.sample());
       const read = samples.map((one) => one.read);
-      return { given: samples.map((one) => one.given), written: samples.map((one) => one.written), read: isSet ? toSet(read) : read };
+      return {
+        given: samples.map((one) => one.given),
+        written: samples.map((one) => one.written),
+        input: samples.map((one) => one.input),
+        read: isSet ? toSet(read) : read,
+      };
     };
     return { build, sample };
   }
@@ -208,6 +217,7 @@ export class RandomStandardSchema {
       return {
         given: { pin: 'SECRET', ...kept, body: body.given },
         written: { ...kept, body: body.written },
+        input: { ...kept, body: body.input },
         read: { ...kept, body: body.read },
       };
     };

@@ -29,18 +29,23 @@ test.each([
 
 test.each([
   [z.object({ a: z.number().default(Math.random) })],
+  [z.object({ a: z.number().default(process.pid) })],
+  [z.object({ a: z.string().default('EUR') })],
   [z.object({ a: z.number().default(Date.UTC(2026, 0)) })],
   [z.object({ a: z.string().default(() => '2026-08-22') })],
   [z.object({ a: z.string().default(randomUUID()) })],
   [toStandardJsonSchema(v.object({ a: v.optional(v.number(), Math.random) }))],
   [type({ a: ['number', '=', Math.random] })],
-])('registers a property with a varying default as optional (%#)', async (schema) => {
+])('registers a property with a default as optional (%#)', async (schema) => {
   const { properties, required = [] } = await registered(schema);
   expect([properties.a, required]).toEqual([{ type: expect.any(String) }, []]);
 });
 
 test('does not take properties and constants for keywords', async () => {
-  const schema = z.object({ default: z.string(), pattern: z.object({ pattern: z.string() }).default({ pattern: 'x' }) });
+  const schema = z.object({
+    default: z.string(),
+    pattern: z.object({ pattern: z.string() }).meta({ examples: [{ pattern: 'x', default: 1 }] }),
+  });
   expect(await registered(schema)).toEqual(JSON.parse(JSON.stringify(z.toJSONSchema(schema))));
 });
 
@@ -80,6 +85,13 @@ describe('a subject with the text that the library prints', () => {
       expect((await write(fake, own, options))[4]).toBe(1);
       expect(fake.stored).toHaveLength(1);
     }
+  });
+
+  test.each([undefined, 'input', 'output'])('keeps its defaults, and takes a new property with one, with writes: %s', async (writes) => {
+    const own = z.object({ ...fields, unit: z.string().default('kg') });
+    const fake = subjectWith(z.toJSONSchema(own), 'BACKWARD');
+    expect((await write(fake, own, { writes, autoRegister: false }))[4]).toBe(1);
+    expect((await write(fake, own.extend({ pid: z.number().default(process.pid) }), { writes }))[4]).toBe(2);
   });
 
   test('can evolve at a level that forbids removing a pattern', async () => {

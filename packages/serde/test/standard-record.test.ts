@@ -1,6 +1,6 @@
 import { type } from 'arktype';
 import * as v from 'valibot';
-import { expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { defineTopic, json, jsonSerializer } from '@millrace/serde';
 import { FakeRegistry } from './fake-registry.js';
@@ -8,13 +8,13 @@ import { FakeRegistry } from './fake-registry.js';
 const mask = (card) => `****${card.slice(-4)}`;
 const cents = z.number().transform((euros) => euros * 100);
 
-async function withRegistry(schema, value, options: object = { allowInput: true }) {
+async function withRegistry(schema, value, options: object = { onWarning() {} }) {
   const bytes = await jsonSerializer({ registry: new FakeRegistry().client(), schema, ...options }).serialize('t', value);
   return JSON.parse(String(bytes.subarray(5)));
 }
 
-async function withoutRegistry(schema, value) {
-  const record = await defineTopic('t', { value: schema, allowInput: true }).encode({ value });
+async function withoutRegistry(schema, value, options: object = {}) {
+  const record = await defineTopic('t', { value: schema, ...options }).encode({ value });
   return JSON.parse(Buffer.from(record.value).toString());
 }
 
@@ -90,11 +90,55 @@ test('needs no JSON Schema to find the members that are stripped', async () => {
 test('keeps to the registered type of a field', async () => {
   const schema = z.object({ count: z.coerce.string().transform(Number), day: z.string().transform((text) => new Date(text)) });
   expect(await withRegistry(schema, { count: '12', day: '1970-01-01' })).toEqual({ count: '12', day: '1970-01-01' });
+  await expect(withRegistry(schema, { count: '12', day: '1970-01-01' }, { writes: 'output' })).rejects.toThrow('back at $.count');
 });
 
-test.fails('coerces a field that a transformation renames', async () => {
-  const schema = z.object({ item_count: z.coerce.number() }).transform(({ item_count }) => ({ itemCount: item_count }));
-  expect(await withRegistry(schema, { item_count: '12' })).toEqual({ item_count: 12 });
+describe.each([withRegistry, withoutRegistry])('a declared side (%#)', (write) => {
+  const asInput = (schema, value) => write(schema, value, { writes: 'input' });
+
+  test('coerces a field that a transformation renames', async () => {
+    const schema = z
+      .object({ item_count: z.coerce.number(), item_code: z.string().trim().max(3) })
+      .transform(({ item_count, item_code }) => ({ itemCount: item_count, itemCode: item_code }));
+    const value = { item_count: '12', item_code: ' abc ' };
+    expect(await asInput(schema, value)).toEqual(value);
+  });
+
+  test('the input is what preprocess and catch were given', async () => {
+    const schema = z.object({ count: z.preprocess(Number, z.number()), size: z.number().catch(0) });
+    expect(await asInput(schema, { count: '1', size: 'big' })).toEqual({ count: '1', size: 'big' });
+  });
+
+  test('the input has defaults, but no member that the schema computes', async () => {
+    let calls = 0;
+    const fields = { id: z.number().default(() => ++calls), price: cents.default(500), note: z.string().optional() };
+    const schema = z.strictObject(fields).transform((one) => ({ ...one, note: one.note ?? null, total: one.price }));
+    expect(await asInput(schema, {})).toEqual({ id: expect.any(Number) });
+  });
+
+  test('the input is rejected if a reader would compute another default', async () => {
+    let calls = 0;
+    const schema = z.object({ user_id: z.number().default(() => ++calls) }).transform(({ user_id }) => ({ userId: user_id }));
+    await expect(asInput(schema, {})).rejects.toThrow(/pass a random or time-dependent value.*\$\.userId/);
+  });
+
+  test('an instance with private fields is not taken for its JSON', async () => {
+    const schema = z.object({ box: z.object({ note: z.string().optional() }).transform((one) => new Hidden(one)) });
+    const value = { box: { note: 'n' } };
+    await expect(write(schema, value, { writes: 'output' })).rejects.toThrow('back at $.box;');
+    expect([await asInput(schema, value), await write(schema, value)]).toEqual([value, value]);
+  });
+
+  test('the output of a Date is its JSON', async () => {
+    const schema = z.string().transform((text) => new Date(text));
+    expect(await write(schema, '1970-01-01', { writes: 'output' })).toBe('1970-01-01T00:00:00.000Z');
+    expect(await asInput(schema, '1970-01-01')).toBe('1970-01-01');
+  });
+});
+
+test.fails('writes a default of the process that a transformation renames', async () => {
+  const schema = z.object({ host_name: z.string().default('a') }).transform(({ host_name }) => ({ hostName: host_name }));
+  expect(await withoutRegistry(schema, {}, { writes: 'input' })).toEqual({ host_name: 'a' });
 });
 
 test('validates a long list a few times, not once for each item', async () => {
@@ -113,28 +157,28 @@ test('handles values that contain themselves', async () => {
   });
 });
 
-test('warns once about a field that holds its input, unless allowInput is set', async () => {
+test('warns once about a field that holds its input, unless writes is set', async () => {
   const schema = z.object({ price: cents });
   const onWarning = vi.fn();
   const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, onWarning });
   for (const price of [0, 2, 3]) await serializer.serialize('t', { price });
-  await withRegistry(schema, { price: 2 }, { allowInput: true, onWarning });
-  expect(onWarning.mock.calls).toEqual([[expect.stringContaining('back at $.price, so records hold its input')]]);
+  await withRegistry(schema, { price: 2 }, { writes: 'input', onWarning });
+  expect(onWarning.mock.calls).toEqual([[expect.stringMatching(/back at \$\.price, .* Set writes: 'input'/)]]);
 });
 
-test('writes only outputs with allowInput: false', async () => {
-  const options = { allowInput: false };
+test('rejects an output that a reader would not get back', async () => {
+  const options = { writes: 'output' } as const;
   expect(await withRegistry(z.string().transform(mask), '41111234', options)).toBe('****1234');
   await expect(withRegistry(z.object({ price: cents }), { price: 2 }, options)).rejects.toMatchObject({
     message: expect.stringContaining('back at $.price; transform the value before you write it'),
     isBadRecord: false,
   });
-  await expect(defineTopic('t', { value: cents, ...options }).encode({ value: 2 })).rejects.toThrow('allowInput: true');
+  await expect(defineTopic('t', { value: cents, ...options }).encode({ value: 2 })).rejects.toThrow("set writes: 'input'");
 });
 
 test('refuses options that cannot work', async () => {
-  await expect(withRegistry({ type: 'number' }, 1)).rejects.toThrow('allowInput: it needs a Standard Schema');
-  await expect(withRegistry(cents, 1, { allowInput: 'false' })).rejects.toThrow('allowInput: expected true or false');
+  await expect(withRegistry({ type: 'number' }, 1, { writes: 'input' })).rejects.toThrow('writes: it needs a Standard Schema');
+  await expect(withRegistry(cents, 1, { writes: true })).rejects.toThrow("writes: expected 'input' or 'output'");
   await expect(withRegistry(cents, 1, { draft: '4' })).rejects.toThrow("draft: expected '7' or '2020-12'");
-  expect(() => defineTopic('t', { value: json(), allowInput: true })).toThrow('allowInput needs a Standard Schema');
+  expect(() => defineTopic('t', { value: json(), writes: 'input' })).toThrow('writes needs a Standard Schema');
 });

@@ -23,7 +23,7 @@ test.each([
   expect(String((await serializer.serialize('t', { total: 1 })).subarray(5))).toBe('{"total":1,"currency":"EUR"}');
   expect(JSON.parse(fake.stored[0].schema).properties).toMatchObject({
     total: { type: 'number' },
-    currency: { type: 'string', default: 'EUR' },
+    currency: { type: 'string' },
   });
   expect(() => serializer.serialize('t', { total: 'a lot' })).toThrow('at $.total');
   expect([serializer.serialize('t', null), deserializer.deserialize('t', null)]).toEqual([null, null]);

@@ -1,33 +1,43 @@
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { defineTopic, jsonDeserializer, jsonSerializer } from '@millrace/serde';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { FakeRegistry } from './fake-registry.js';
 import { libraries, RandomStandardSchema } from './random-standard-schema.js';
 
-describe.each(libraries)('%s', (library) => {
+const cases = libraries.flatMap((library) => ([undefined, 'input', 'output'] as const).map((writes) => ({ library, writes })));
+
+describe.each(cases)('$library with writes: $writes', ({ library, writes }) => {
   test.each(seeds({ short: 60, full: 2000 }))('a record holds what its schema keeps, seed %i', async (seed) => {
     const random = new RandomStandardSchema(library, seed);
     const schema = random.build();
     const fake = new FakeRegistry();
     const registry = fake.client();
-    const serializer = jsonSerializer({ registry, schema, allowInput: true });
+    // The serializer and the deserializer check each record against the registered JSON Schema.
+    const serializer = jsonSerializer({ registry, schema, writes, onWarning() {} });
     const ways = [
       { prefixLength: 5, topic: defineTopic('t', { value: { serializer, deserializer: jsonDeserializer({ registry, schema }) } }) },
-      { prefixLength: 0, topic: defineTopic('t', { value: schema, allowInput: true }) },
+      { prefixLength: 0, topic: defineTopic('t', { value: schema, writes }) },
     ];
     for (let count = 0; count < 6; count++) {
-      const { given, written, read } = random.sample();
+      const { given, written, input, read } = random.sample();
       const before = structuredClone(given);
+      // A declared side is the same for each field of each record.
+      const expected = writes === undefined ? written : { input, output: read }[writes];
       for (const { prefixLength, topic } of ways) {
+        if (writes === 'output' && !isDeepStrictEqual(written, read)) {
+          await expect(topic.encode({ value: given })).rejects.toThrow(/back at \$.*set writes: 'input'/);
+          continue;
+        }
         const record = await topic.encode({ value: given });
         const text = Buffer.from(record.value).subarray(prefixLength).toString();
         expect(text).not.toContain('SECRET');
-        expect(JSON.parse(text)).toEqual(written);
+        expect(JSON.parse(text)).toEqual(expected);
         expect((await topic.decode(record)).value).toEqual(read);
         expect(given).toEqual(before);
       }
     }
-    await jsonSerializer({ registry: fake.client(), schema: random.build() }).prepare('t');
+    await jsonSerializer({ registry: fake.client(), schema: random.build(), writes }).prepare('t');
     expect(fake.stored).toHaveLength(1);
   });
 });

@@ -2,10 +2,10 @@
 import { valueText } from '@millrace/config/internal/options';
 import { hasMembers } from '@millrace/serialization/internal';
 import { messageOf } from '../serde-error.js';
-import { LibraryHooks } from './library-hooks.js';
+import { inputOptions, LibraryHooks } from './library-hooks.js';
 import { CONVERTERS } from './schema-text.js';
 import { stableSchema, type IsOwnPattern } from './stable-schema.js';
-import type { StandardSchema } from './standard-schema.js';
+import type { StandardOptions, StandardSchema } from './standard-schema.js';
 
 export type JsonSchemaDraft = '7' | '2020-12';
 
@@ -30,11 +30,12 @@ export function checkDraft(draft: unknown): void {
 
 /**
  * Converts by Standard JSON Schema. The output side is preferred, because zod closes its objects there, and a registry allows new
- * properties only in closed objects. If the schema transforms values into other types, the input side is used.
+ * properties only in closed objects. If the schema transforms values into other types, the input side is used. The side does not
+ * depend on `writes`, so that setting the option keeps a subject compatible.
  *
  * @throws TypeError if the library cannot convert the schema
  */
-export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft): ConvertedSchema {
+export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft, writes?: StandardOptions['writes']): ConvertedSchema {
   const { vendor, jsonSchema } = schema['~standard'] as { readonly vendor: string; readonly jsonSchema?: Converter };
   if (typeof jsonSchema?.input !== 'function')
     throw new TypeError(
@@ -49,14 +50,13 @@ export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft)
     const describesInput = output instanceof Error || typesOf(input) !== typesOf(output);
     return { json: JSON.parse(JSON.stringify(describesInput ? input : withDefaultsOf(input, output))), describesInput };
   };
-  const { json, describesInput } = convert();
-  const hooks = new LibraryHooks(vendor);
-  // A default that a function computes shows itself by a second conversion.
-  const stable = stableSchema(convert(hooks.options).json, convert(hooks.options).json, hooks.isOwnPattern);
+  const { json, describesInput } = convert(writes === 'input' ? inputOptions(vendor) : undefined);
+  const hooks = new LibraryHooks(vendor, writes === 'input');
+  const stable = stableSchema(convert(hooks.options).json, hooks.isOwnPattern);
   return { text: JSON.stringify(stable), libraryText: JSON.stringify(json), describesInput, isOwnPattern: hooks.isOwnPattern };
 }
 
-/** ArkType names defaults only on the input side. Without them, a registry rejects a new property that the output requires. */
+/** ArkType names defaults only on the input side. They show which of the properties that the output requires are optional. */
 function withDefaultsOf(input: unknown, output: unknown): unknown {
   if (Array.isArray(input) && Array.isArray(output)) return output.map((item, index) => withDefaultsOf(input[index], item));
   if (!hasMembers(input) || !hasMembers(output)) return output;

@@ -53,7 +53,7 @@ const serializerNames: OptionNames<JsonSerializerOptions> = {
   ...valueNames,
   schema: {},
   draft: {},
-  allowInput: {},
+  writes: {},
 };
 const deserializerNames: OptionNames<JsonDeserializerOptions> = { ...deserializerOptionNames, ...valueNames, schema: {}, references: {} };
 
@@ -67,7 +67,7 @@ export function jsonSerializer<T = unknown>(options: JsonSerializerOptions): Ser
 export function jsonSerializer(options: JsonSerializerOptions): Serializer<unknown> {
   checkOptionNames('jsonSerializer()', options, serializerNames, '{ registry, schema }');
   const { schema } = options;
-  for (const name of ['draft', 'allowInput'] as const)
+  for (const name of ['draft', 'writes'] as const)
     if (options[name] !== undefined && !isStandardSchema(schema))
       throw new TypeError(`${name}: it needs a Standard Schema, such as one of zod, in the option schema`);
   const serializer = isStandardSchema(schema)
@@ -77,12 +77,12 @@ export function jsonSerializer(options: JsonSerializerOptions): Serializer<unkno
 }
 
 function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOptions): Serializer<unknown> {
-  const { part = 'value', inexactNumbers = 'refuse', draft, allowInput } = options;
+  const { part = 'value', inexactNumbers = 'refuse', draft, writes } = options;
   checkDraft(draft);
   const isOwn = writesOwnSchema(options);
   let converted: ConvertedSchema | undefined;
   try {
-    converted = convertedSchema(schema, draft);
+    converted = convertedSchema(schema, draft, writes);
   } catch (error) {
     // With a schema from the registry, the library only has to validate.
     if (isOwn) throw error;
@@ -94,8 +94,8 @@ function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOpt
     checkWritten(value, inexactNumbers);
     return parsedJson(writtenJson(value, inexactNumbers), inexactNumbers);
   };
-  const fitsInput = converted?.describesInput === true && allowInput !== false ? inputCheckOf(converted) : undefined;
-  return standardSerializer(schema, serializer, part, { allowInput, warn: warnOf(options), throughJson, fitsInput });
+  const misfitOf = converted?.describesInput === true ? inputCheckOf(converted) : undefined;
+  return standardSerializer(schema, serializer, part, { writes, warn: warnOf(options), throughJson, misfitOf });
 }
 
 export function jsonDeserializer<S extends StandardSchema>(

@@ -6,6 +6,9 @@ import { patternsOf, type IsOwnPattern, type SchemaObject } from './stable-schem
 
 interface ZodDefinition {
   readonly type?: string;
+  readonly check?: string;
+  readonly coerce?: boolean;
+  readonly in?: ZodPart;
   readonly format?: string;
   readonly pattern?: RegExp;
   readonly local?: boolean;
@@ -20,6 +23,13 @@ interface ZodPart {
   readonly _zod: { readonly def: ZodDefinition; readonly optin?: string; readonly values?: unknown };
 }
 
+interface ZodContext {
+  readonly zodSchema: ZodPart;
+  readonly jsonSchema: SchemaObject;
+}
+
+const annotations: ReadonlySet<string> = new Set(['$schema', 'id', 'title', 'description', 'default', 'examples', 'deprecated']);
+
 /** The checks whose pattern is an argument. Both libraries have these names. */
 const checksWithArgument: ReadonlySet<unknown> = new Set(['regex', 'starts_with', 'ends_with', 'includes']);
 
@@ -30,8 +40,12 @@ export class LibraryHooks {
   readonly isOwnPattern: IsOwnPattern;
   readonly #patterns = new Set<string>();
 
-  constructor(vendor: string) {
-    if (vendor === 'zod') this.options = { override: this.#ofZod.bind(this) };
+  constructor(vendor: string, writesInput: boolean) {
+    const override = (context: ZodContext): void => {
+      this.#ofZod(context);
+      if (writesInput) widenToInput(context);
+    };
+    if (vendor === 'zod') this.options = { override };
     if (vendor === 'valibot') this.options = { overrideAction: this.#ofValibot.bind(this) };
     const byFormat: IsOwnPattern = (pattern, node) => node['format'] === undefined || node['pattern'] !== pattern;
     this.isOwnPattern = this.options === undefined ? byFormat : (pattern) => this.#patterns.has(pattern);
@@ -41,7 +55,7 @@ export class LibraryHooks {
     if (checksWithArgument.has(valibotAction.type)) for (const pattern of patternsOf(jsonSchema)) this.#patterns.add(pattern);
   }
 
-  #ofZod({ zodSchema, jsonSchema }: { zodSchema: ZodPart; jsonSchema: SchemaObject }): void {
+  #ofZod({ zodSchema, jsonSchema }: ZodContext): void {
     const { def } = zodSchema._zod;
     if (def.type === 'tuple') boundTuple(def, jsonSchema);
     if (def.type === 'record') nameKeys(def, jsonSchema);
@@ -54,6 +68,23 @@ export class LibraryHooks {
     const last = checks.at(-1);
     if (checksWithArgument.has(jsonSchema['format']) || last?.format === 'time' || last?.local === true) delete jsonSchema['format'];
   }
+}
+
+/** The `libraryOptions` with which a conversion describes all inputs, and is otherwise as the library prints it. */
+export function inputOptions(vendor: string): object | undefined {
+  return vendor === 'zod' ? { override: widenToInput } : undefined;
+}
+
+/** Even on the input side, zod describes a value as it is after a coercion, `preprocess`, `catch`, or a check such as `trim`. */
+function widenToInput({ zodSchema, jsonSchema }: ZodContext): void {
+  const { def } = zodSchema._zod;
+  const takesAnyType = def.coerce === true || def.type === 'catch' || def.in?._zod.def.type === 'transform';
+  const checks = (def.checks ?? []).map(({ _zod }) => _zod.def.check);
+  const firstChange = checks.indexOf('overwrite');
+  const checksChangedValue = firstChange >= 0 && checks.slice(firstChange).some((check) => check !== 'overwrite' && check !== 'custom');
+  if (!takesAnyType && !checksChangedValue) return;
+  for (const keyword of Object.keys(jsonSchema))
+    if (!annotations.has(keyword) && (takesAnyType || keyword !== 'type')) delete jsonSchema[keyword];
 }
 
 /** zod prints the required keys of a record since 4.3, and numeric keys as strings since 4.5. */

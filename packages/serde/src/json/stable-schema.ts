@@ -11,12 +11,9 @@ const holdsSchemas: ReadonlySet<string> = new Set(
 );
 const namesSchemas: ReadonlySet<string> = new Set(['properties', 'patternProperties', 'dependentSchemas', '$defs', 'definitions']);
 
-/** `twin` is a second conversion of the same schema. A schema that has nothing to remove keeps its text. */
-export function stableSchema(schema: unknown, twin: unknown, isOwnPattern: IsOwnPattern): unknown {
-  const varies = (node: SchemaObject, other: unknown): boolean =>
-    JSON.stringify(node['default']) !== JSON.stringify(memberOf(other, 'default')) || hasTimeOrId(node['default']);
-  const withoutVarying = withoutDefaults(schema, twin, varies);
-  return mapped(withoutVarying, undefined, (node) => inOneSpelling(withPatterns(node, isOwnPattern)));
+/** A schema that has nothing to remove keeps its text. */
+export function stableSchema(schema: unknown, isOwnPattern: IsOwnPattern): unknown {
+  return withoutLibraryPatterns(withoutDefaults(schema), isOwnPattern);
 }
 
 /**
@@ -24,31 +21,27 @@ export function stableSchema(schema: unknown, twin: unknown, isOwnPattern: IsOwn
  * property with a default counts as optional.
  */
 export function looseKey(schema: unknown, isOwnPattern: IsOwnPattern): string {
-  const loose = mapped(
-    withoutDefaults(schema, undefined, () => true),
-    undefined,
-    (node) => {
-      const copy = inOneSpelling(withPatterns(node, isOwnPattern, '*'));
-      if (isTuple(copy))
-        for (const name of ['items', 'additionalItems', 'minItems', 'maxItems']) if (typeof copy[name] !== 'object') delete copy[name];
-      // Where there is a pattern, versions of zod differ in whether they also name a format.
-      if (/^(?:starts_with|ends_with|includes|time)$/.test(String(copy['format']))) delete copy['format'];
-      if (copy['format'] === 'date-time' && 'pattern' in copy) delete copy['format'];
-      // They also differ in what they say about the keys of a record.
-      const keys = copy['propertyNames'];
-      if (hasMembers(keys) && !('properties' in copy)) delete copy['required'];
-      if (hasMembers(keys) && (keys['type'] === 'number' || keys['pattern'] === '*')) copy['propertyNames'] = { type: 'string' };
-      if (Array.isArray(copy['required'])) copy['required'] = (copy['required'] as string[]).toSorted();
-      return copy;
-    },
-  );
+  const loose = mapped(withoutDefaults(schema), (node) => {
+    const copy = inOneSpelling(withPatterns(node, isOwnPattern, '*'));
+    if (isTuple(copy))
+      for (const name of ['items', 'additionalItems', 'minItems', 'maxItems']) if (typeof copy[name] !== 'object') delete copy[name];
+    // Where there is a pattern, versions of zod differ in whether they also name a format.
+    if (/^(?:starts_with|ends_with|includes|time)$/.test(String(copy['format']))) delete copy['format'];
+    if (copy['format'] === 'date-time' && 'pattern' in copy) delete copy['format'];
+    // They also differ in what they say about the keys of a record.
+    const keys = copy['propertyNames'];
+    if (hasMembers(keys) && !('properties' in copy)) delete copy['required'];
+    if (hasMembers(keys) && (keys['type'] === 'number' || keys['pattern'] === '*')) copy['propertyNames'] = { type: 'string' };
+    if (Array.isArray(copy['required'])) copy['required'] = (copy['required'] as string[]).toSorted();
+    return copy;
+  });
   const sorted = (_name: string, part: unknown): unknown =>
     hasMembers(part) ? Object.fromEntries(Object.entries(part).toSorted(([one], [other]) => (one < other ? -1 : 1))) : part;
   return JSON.stringify(loose, sorted);
 }
 
 export function withoutLibraryPatterns(schema: unknown, isOwnPattern: IsOwnPattern): unknown {
-  return mapped(schema, undefined, (node) => inOneSpelling(withPatterns(node, isOwnPattern)));
+  return mapped(schema, (node) => inOneSpelling(withPatterns(node, isOwnPattern)));
 }
 
 /** zod and ArkType put further patterns of a string into `allOf`. */
@@ -58,44 +51,36 @@ export function patternsOf(node: SchemaObject): string[] {
     .filter((one) => typeof one === 'string');
 }
 
-/** Calls `change` for each schema object, inner ones first, with the part of `twin` at the same place. */
-function mapped(schema: unknown, twin: unknown, change: (node: SchemaObject, twin: unknown) => SchemaObject): unknown {
-  if (Array.isArray(schema)) return schema.map((item, index) => mapped(item, listOf(twin)[index], change));
+/** Calls `change` for each schema object, inner ones first. */
+function mapped(schema: unknown, change: (node: SchemaObject) => SchemaObject): unknown {
+  if (Array.isArray(schema)) return schema.map((item) => mapped(item, change));
   if (!hasMembers(schema)) return schema;
   const members = Object.entries(schema).map(([keyword, member]): [string, unknown] => {
-    const other = memberOf(twin, keyword);
     // The patterns of a string belong to the string's own object.
     if (keyword === 'allOf' && schema['type'] === 'string' && listOf(member).every(isBarePattern)) return [keyword, member];
-    if (holdsSchemas.has(keyword)) return [keyword, mapped(member, other, change)];
+    if (holdsSchemas.has(keyword)) return [keyword, mapped(member, change)];
     if (!namesSchemas.has(keyword) || !hasMembers(member)) return [keyword, member];
-    return [keyword, Object.fromEntries(Object.entries(member).map(([name, one]) => [name, mapped(one, memberOf(other, name), change)]))];
+    return [keyword, Object.fromEntries(Object.entries(member).map(([name, one]) => [name, mapped(one, change)]))];
   });
-  return change(Object.fromEntries(members), twin);
+  return change(Object.fromEntries(members));
 }
 
-/** A property that loses its default becomes optional, because a registry accepts a new required property only with a default. */
-function withoutDefaults(schema: unknown, twin: unknown, isRemoved: (node: SchemaObject, twin: unknown) => boolean): unknown {
+/**
+ * Nothing shows whether a default is a constant or was computed at the start, like a host name, so none is registered. Its property becomes
+ * optional, because a registry accepts a new required property only with a default.
+ */
+function withoutDefaults(schema: unknown): unknown {
   const stripped = new Set<unknown>();
-  return mapped(schema, twin, (node, other) => {
+  return mapped(schema, (node) => {
     const required = listOf(node['required']);
     const remaining = required.filter((name) => !stripped.has(memberOf(node['properties'], String(name))));
     if (remaining.length < required.length) node['required'] = remaining;
     if (remaining.length === 0 && required.length > 0) delete node['required'];
-    if (!('default' in node) || !isRemoved(node, other)) return node;
+    if (!('default' in node)) return node;
     delete node['default'];
     stripped.add(node);
     return node;
   });
-}
-
-/**
- * Two conversions get the same value from a clock, and from an expression that ran when the module was loaded. So dates, times since 1970
- * and UUIDs are never registered as defaults. Records lose nothing by that, because the library fills in the default.
- */
-function hasTimeOrId(value: unknown): boolean {
-  if (typeof value === 'string') return /\d{4}-\d\d-\d\d|[\da-f]{8}(?:-[\da-f]{4}){3}-/i.test(value);
-  if (typeof value === 'number') return [value, value / 1000].some((seconds) => seconds >= 1.5e9 && seconds < 2 ** 31 - 1);
-  return typeof value === 'object' && value !== null && Object.values(value).some(hasTimeOrId);
 }
 
 /** Drops the library's patterns, or puts `standIn` in their place. */

@@ -31,12 +31,12 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
   };
 }
 
-/** Whether a record is valid for the converted schema. The library has checked the patterns. */
-export function inputCheckOf({ text }: ConvertedSchema): (record: unknown) => boolean {
+/** Returns the place at which a record violates the converted schema. The library has checked the patterns. */
+export function inputCheckOf({ text }: ConvertedSchema): (record: unknown) => string | undefined {
   let check: JsonCheck | undefined;
   return (record) => {
     check ??= jsonValueCheck(parseSchema('JSON', { schema: text }), { patterns: 'linear', onSkippedPattern: () => {} });
-    return check(record) === undefined;
+    return check(record)?.place;
   };
 }
 

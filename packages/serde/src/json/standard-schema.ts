@@ -1,14 +1,17 @@
 /** Validates values with zod, Valibot, ArkType or any other library that implements Standard Schema. None of them is imported. */
 import { isPromise, valueText } from '@millrace/config/internal/options';
 import type { Deserializer, Part, Serializer } from '@millrace/serialization';
-import { jsonProblem, pathText } from '@millrace/serialization/internal';
+import { jsonProblem } from '@millrace/serialization/internal';
 import { captured } from '../captured.js';
 import { andThen, mappedDeserializer, mappedSerializer } from '../mapped-serde.js';
 import { refusePromise, ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
-import type { Path } from './output-differences.js';
-import { recordOf, type RecordRules } from './standard-record.js';
+import { inputRecord } from './input-record.js';
+import { isSameJson } from './output-differences.js';
+import { outputRecord } from './output-record.js';
+import { resultOf, type RecordRules, type Steps } from './read-back.js';
 import { outputOf, type StandardResult } from './standard-result.js';
+import { undeclaredRecords } from './undeclared-record.js';
 
 /** The part of Standard Schema version 1 that validates values and gives their types. */
 export interface StandardSchema<Input = unknown, Output = Input> {
@@ -40,41 +43,33 @@ export function isStandardSchema(schema: unknown): schema is StandardSchema {
 
 export interface StandardOptions {
   /**
-   * Whether a field may hold its input if a reader of the schema would not get its output back, as after `euros => euros * 100`. With
-   * false, such a value is rejected. Default: it may, with one warning.
+   * The side of a Standard Schema that records hold. `output` rejects a value whose output a reader would not get back, as after
+   * `euros => euros * 100`. `input` writes the value as it was given, with defaults and without the members that the schema strips.
+   * Default: the output, but with one warning instead of a rejection.
    */
-  allowInput?: boolean;
+  writes?: 'input' | 'output';
 }
 
-export interface StandardWriting extends Partial<Pick<RecordRules, 'throughJson' | 'fitsInput'>> {
-  readonly allowInput?: boolean | undefined;
+export interface StandardWriting extends Partial<Pick<RecordRules, 'throughJson' | 'misfitOf'>> {
+  readonly writes: StandardOptions['writes'];
   readonly warn: Warn;
 }
 
-/** Validates values, and writes what `recordOf` chooses. */
+/** Validates values, and writes the side that `writes` names. */
 export function standardSerializer(
   schema: StandardSchema,
   inner: Serializer<unknown>,
   part: Part,
-  { allowInput, warn, fitsInput, throughJson = throughPlainJson }: StandardWriting,
+  { writes, warn, misfitOf, throughJson = throughPlainJson }: StandardWriting,
 ): Serializer<unknown> {
-  if (allowInput !== undefined && typeof allowInput !== 'boolean')
-    throw new TypeError(`allowInput: expected true or false, got ${valueText(allowInput)}`);
   const standard = schema['~standard'];
-  let hasWarned = false;
-  const onInput = (path: Path): void => {
-    if (allowInput === true || hasWarned) return;
-    const cause = `a reader would not get the output of the ${standard.vendor} schema back at ${pathText(path)}`;
-    if (allowInput === false) throw new TypeError(`${cause}; transform the value before you write it, or set allowInput: true`);
-    hasWarned = true;
-    warn(`${cause}, so records hold its input. Set allowInput: true if they may, or false to reject such values`);
-  };
-  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, fitsInput, onInput };
+  const stepsOf = recordSteps(writes, { validate: (value) => standard.validate(value), throughJson, misfitOf }, warn);
+  const recordOf = (input: unknown, output: unknown): unknown => (isSameJson(input, output) ? input : resultOf(stepsOf(input, output)));
   let isAsync = false;
   const convert = (given: unknown): unknown => {
     refusePromise(given);
     const input = isAsync ? captured(given, 'json') : given;
-    const result = andThen(standard.validate(input), (validated) => recordOf(input, outputOf(validated), rules));
+    const result = andThen(standard.validate(input), (validated) => recordOf(input, outputOf(validated)));
     if (isAsync || !isPromise(result)) return result;
     // Only a call shows that a schema is asynchronous. It must not see later changes of the value, so it starts again on a copy.
     isAsync = true;
@@ -87,6 +82,20 @@ export function standardSerializer(
 export function standardDeserializer(schema: StandardSchema, inner: Deserializer<unknown>, part: Part): Deserializer<unknown> {
   const standard = schema['~standard'];
   return mappedDeserializer(inner, part, (value) => andThen(standard.validate(value), outputOf));
+}
+
+function recordSteps(writes: unknown, rules: RecordRules, warn: Warn): (input: unknown, output: unknown) => Steps<unknown> {
+  if (writes === 'output') return (input, output) => outputRecord(input, output, rules, rejectOutput);
+  if (writes === 'input') return (input, output) => inputRecord(input, output, rules);
+  if (writes === undefined) return undeclaredRecords(rules, warn);
+  throw new TypeError(`writes: expected 'input' or 'output', got ${valueText(writes)}`);
+}
+
+/** The schema is at fault, and not the record. */
+function rejectOutput(place: string): never {
+  throw new TypeError(
+    `a reader would not get the output of the schema back at ${place}; transform the value before you write it, or set writes: 'input'`,
+  );
 }
 
 function throughPlainJson(value: unknown): unknown {

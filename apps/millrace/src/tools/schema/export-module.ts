@@ -12,7 +12,7 @@ export async function exportModule(call: SchemaCall, path: string): Promise<numb
   const schema = chosenExport(await loaded(call, path), path, flags.name);
   let text: string;
   try {
-    text = convertedSchema(schema, flags.draft).text;
+    text = convertedSchema(schema, flags.draft, flags.writes).text;
   } catch (error) {
     throw new ToolError(`${path}: ${oneLine(error).replace(/^schema: |, or set useLatestVersion/g, '')}`);
   }

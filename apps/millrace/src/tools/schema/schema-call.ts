@@ -31,6 +31,7 @@ export interface SchemaFlags extends TlsFlags {
   strict?: true;
   exclude?: readonly string[];
   draft?: '7' | '2020-12';
+  writes?: 'input' | 'output';
 }
 
 export interface SchemaCall {

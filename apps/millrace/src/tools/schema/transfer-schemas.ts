@@ -9,7 +9,9 @@ import { argument, writeOut, type SchemaCall } from './schema-call.js';
 export async function exportSchemas(call: SchemaCall): Promise<number> {
   const { client, flags, io } = call;
   const [module] = call.args;
-  const misplaced = (module === undefined ? (['name', 'draft'] as const) : (['prefix'] as const)).find((name) => flags[name] !== undefined);
+  const misplaced = (module === undefined ? (['name', 'draft', 'writes'] as const) : (['prefix'] as const)).find(
+    (name) => flags[name] !== undefined,
+  );
   if (misplaced !== undefined)
     throw new ToolError(`Option --${misplaced} cannot be used ${module === undefined ? 'without' : 'with'} a module.`);
   if (module !== undefined) return (await import('./export-module.js')).exportModule(call, module);

@@ -1,0 +1,52 @@
+/** Finds the changes of an input with which a reader still gets the same output. */
+import { suspectsOf, withChanges, type FieldChange } from './field-changes.js';
+import { failuresOf, type RecordRules, type Steps } from './read-back.js';
+import type { KeptInput } from './stripped-input.js';
+
+export interface ChangeLimits {
+  /** Such a change is not tried, but the removals inside of its field are. */
+  readonly isBarred?: (change: FieldChange) => boolean;
+  readonly fits?: (record: unknown) => boolean;
+}
+
+/** Each trial validates the whole value. Usually there are one or two, because one trial settles all fields that a failure names. */
+const MAX_TRIALS = 200;
+
+export function* withReadableChanges(
+  { kept, varying }: KeptInput,
+  wanted: readonly FieldChange[],
+  output: unknown,
+  rules: RecordRules,
+  { isBarred = () => false, fits = () => true }: ChangeLimits = {},
+): Steps<unknown> {
+  const accepted: FieldChange[] = [];
+  const trials: FieldChange[][] = [];
+  const reject = (changes: readonly FieldChange[]): void => {
+    if (changes.length > 0) plan(changes.flatMap(({ inner }) => inner()));
+  };
+  const plan = (changes: readonly FieldChange[]): void => {
+    const allowed = changes.filter((change) => !isBarred(change));
+    if (allowed.length > 0) trials.push(allowed);
+    reject(changes.filter(isBarred));
+  };
+  plan(wanted);
+  for (let count = 0; trials.length > 0 && count < MAX_TRIALS; count++) {
+    const trial = trials.pop()!;
+    const record = withChanges(kept, [...accepted, ...trial]);
+    const { places, isRejected } = yield* failuresOf(record, output, rules);
+    const groups = suspectsOf(trial, places, isRejected ? new Set() : varying);
+    if (groups.length === 0 && fits(record)) {
+      for (const change of trial) accepted.push(change);
+      continue;
+    }
+    if (groups.length === 0) groups.push(trial);
+    reject(groups.filter(({ length }) => length === 1).flat());
+    // The groups fail in different places, so one trial can test a change of each.
+    const rounds: FieldChange[][] = [];
+    for (const group of groups.filter(({ length }) => length > 1)) group.forEach((change, index) => (rounds[index] ??= []).push(change));
+    for (const round of rounds) trials.push(round);
+    const suspects = new Set(groups.flat());
+    plan(trial.filter((change) => !suspects.has(change)));
+  }
+  return withChanges(kept, accepted);
+}
