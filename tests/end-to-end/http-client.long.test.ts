@@ -21,7 +21,11 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
   const proxied = [];
   let certificates, tls, plain, secure, proxy, keys;
 
-  async function serve(request, response) {
+  function serve(request, response) {
+    void respond(request, response);
+  }
+
+  async function respond(request, response) {
     const { pathname, searchParams } = new URL(request.url, 'http://localhost');
     const body = await text(request);
     if (pathname === '/silent') return;

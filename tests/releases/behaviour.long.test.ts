@@ -12,11 +12,11 @@ import * as serializers from './behaviour/corrections/serializers.js';
 import * as streams from './behaviour/corrections/streams.js';
 import { generateSerializers, printSerializers, runSerializers, smallerSerializers, Subjects } from './behaviour/serializer-programs.js';
 import { generateStreams, printStreams, runStreams, smallerStreams } from './behaviour/streams-programs.js';
-import { librariesOf, missingCommit, RELEASES } from './earlier-release.js';
+import { librariesOf, missingCommit, comparedReleases } from './earlier-release.js';
 import { addressesOf, call, startNodes } from './installation.js';
 
-const missing = RELEASES.map(missingCommit).find((reason) => reason !== null) ?? null;
-const versions = RELEASES.map(({ version }) => version);
+const missing = comparedReleases.map(missingCommit).find((reason) => reason !== null) ?? null;
+const versions = comparedReleases.map(({ version }) => version);
 const hasOwnSeeds = Boolean(process.env['MILLRACE_SEED'] || process.env['MILLRACE_SEEDS']);
 
 async function expectNoDifference(area, counts: { short: number; full: number }): Promise<void> {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Packages } from './installation.js';
 
-export const DAMAGED_TOPICS = ['damaged', 'skipped', 'undecided'] as const;
+export const damagedTopics = ['damaged', 'skipped', 'undecided'] as const;
 export const DAMAGED_OFFSET = 2;
 
 /** Each batch has one offset. In `undecided`, the damaged offset is the marker that commits the first two records. */

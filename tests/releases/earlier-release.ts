@@ -16,11 +16,11 @@ export interface Release {
 }
 
 /** The releases whose behaviour is compared with today's, oldest first. */
-export const RELEASES: readonly Release[] = [
+export const comparedReleases: readonly Release[] = [
   { version: '0.3', commit: 'db212a05' },
   { version: '0.4', commit: '4be72aa1' },
 ];
-export const LAST_RELEASE: Release = RELEASES.at(-1)!;
+export const LAST_RELEASE: Release = comparedReleases.at(-1)!;
 
 export interface Libraries {
   readonly client: typeof import('@millrace/client');
@@ -55,7 +55,7 @@ export function registryOf(version: string): Promise<typeof import('@millrace/sc
 
 function bundled<Exports>(name: string, version: string, contents: string): Promise<Exports> {
   const directory = sharedDirectory(`${name}-${version}`, (outdir) => {
-    const release = RELEASES.find((one) => one.version === version);
+    const release = comparedReleases.find((one) => one.version === version);
     const sources = release === undefined ? root : (builtDirectory(release) ?? sourcesOf(release));
     buildSync({
       stdin: { contents, resolveDir: sources },

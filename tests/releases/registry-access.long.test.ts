@@ -5,9 +5,9 @@ import { hasOpenssl } from '../end-to-end/certificates.js';
 import { accessOf, allSetups, callers, type AccessSetup } from '../end-to-end/schema-registry-access-model.js';
 import { AccessBench } from '../end-to-end/schema-registry-access.js';
 import { seeds } from '../settings/seeds.js';
-import { missingCommit, registryOf, RELEASES } from './earlier-release.js';
+import { missingCommit, registryOf, comparedReleases } from './earlier-release.js';
 
-const release = RELEASES.find(({ version }) => version === '0.4')!;
+const release = comparedReleases.find(({ version }) => version === '0.4')!;
 /** With the first listener of these setups, 0.4 can forward only over https. */
 const setups = [...allSetups()].filter((setup) => setup.interInstanceProtocol === 'https' && setup.clientAuthentication !== 'NONE');
 /** It shares no factor with the number of setups. */

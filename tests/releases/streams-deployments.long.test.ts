@@ -14,9 +14,9 @@ import { streamsGroupSettings } from '../compatibility/streams-group-suite.js';
 import { sharedDirectory } from '../settings/run-directory.js';
 import { seeds } from '../settings/seeds.js';
 import { runDeployment } from '../simulation/streams-deployments.js';
-import { librariesOf, missingCommit, RELEASES } from './earlier-release.js';
+import { librariesOf, missingCommit, comparedReleases } from './earlier-release.js';
 
-const missing = missingCommit(RELEASES.find(({ version }) => version === '0.4')!);
+const missing = missingCommit(comparedReleases.find(({ version }) => version === '0.4')!);
 const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 const patiently = { timeout: 60_000, interval: 100 };
 

@@ -14,7 +14,7 @@ import { pathToFileURL } from 'node:url';
 import { readFiles, writeArchive } from './archive.js';
 import { CAPTURED_TOPIC, startDatabase } from './captured-databases.js';
 import { clusterContents, connectContents, registryContents, topicContents } from './contents.js';
-import { DAMAGED_OFFSET, DAMAGED_TOPICS, damageLog, lastStableOffset, logDamage, writeIntactRecords } from './damaged-logs.js';
+import { DAMAGED_OFFSET, damagedTopics, damageLog, lastStableOffset, logDamage, writeIntactRecords } from './damaged-logs.js';
 import {
   addressesOf,
   call,
@@ -130,15 +130,15 @@ async function writeStores(): Promise<object> {
 }
 
 async function writeDamage(): Promise<object> {
-  for (const topic of DAMAGED_TOPICS) await create(topic, 1);
+  for (const topic of damagedTopics) await create(topic, 1);
   await writeIntactRecords(packages, bootstrapServers);
   await until(async () => (await lastStableOffset(packages, bootstrapServers, 'undecided')) === 5);
   await nodes[0]!.stop();
-  for (const topic of DAMAGED_TOPICS) damageLog(join(directory, 'node-1', `${topic}-0`));
+  for (const topic of damagedTopics) damageLog(join(directory, 'node-1', `${topic}-0`));
   nodes.splice(0, 1, ...(await startNodes(program, directory, shape)));
   const servers = addressesOf(nodes);
   const tool = join(clone, 'apps/millrace/dist/millrace.js');
-  await until(async () => (await logDamage(tool, servers)).filter((range) => range.isUnrepairable).length === DAMAGED_TOPICS.length);
+  await until(async () => (await logDamage(tool, servers)).filter((range) => range.isUnrepairable).length === damagedTopics.length);
   await logDamage(tool, servers, '--skip', `skipped-0:${DAMAGED_OFFSET}-${DAMAGED_OFFSET}`);
   const changes = [{ name: 'millrace.log.scrubber.bytes.per.second', value: '0' }];
   const [altered] = await new packages.admin.Admin({ bootstrapServers: servers }).alterConfigs([{ type: 'broker', name: '', changes }]);

@@ -36,14 +36,14 @@ const tokens = {
   'oauthbearer.expected.issuer': 'i',
   'oauthbearer.expected.audience': 'a',
 };
-const identity = 'millrace.authentication.certificate.identity';
+const IDENTITY = 'millrace.authentication.certificate.identity';
 
 test.each([
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED' }, 'needs no password or token'],
   [{ ...tokens, 'ssl.client.authentication': 'REQUESTED', 'authentication.method': 'BEARER' }, null],
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', 'authentication.method': 'BEARER' }, null],
-  [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', [identity]: true }, null],
-  [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', [identity]: false }, null],
+  [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', [IDENTITY]: true }, null],
+  [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', [IDENTITY]: false }, null],
   [{ 'ssl.client.authentication': 'REQUIRED', 'authentication.roles': 'admins' }, 'authentication.roles has no effect'],
   [{ 'millrace.authorization.grants': 'schemas:write:write' }, 'write "schemas:write":write.'],
   [{ 'millrace.authorization.grants': '"schemas":write:write,a:read:readings' }, null],
@@ -57,7 +57,7 @@ test.each([
 test.each([
   [{ 'millrace.authorization.grants': ',' }, 'must have the form'],
   [{ 'millrace.authorization.grants': '@system:serviceaccount:shop:write' }, 'in double quotes'],
-  [{ 'oauthbearer.jwks.endpoint.url': 'http://127.0.0.1:1', 'ssl.client.authentication': 'REQUIRED', [identity]: false }, 'oauthbearer'],
+  [{ 'oauthbearer.jwks.endpoint.url': 'http://127.0.0.1:1', 'ssl.client.authentication': 'REQUIRED', [IDENTITY]: false }, 'oauthbearer'],
 ])('%j prevents the start', async (properties, message) => {
   await expect(authenticationOf(load(properties), [parseListener('https://a:1')], nodePlatform())).rejects.toThrow(message);
 });

@@ -1,5 +1,6 @@
 import { batchDamage, updateCrc } from '@millrace/protocol';
 import { expect, test } from 'vitest';
+// @boundaries-ignore The checksum is not a part of the codec's public interface.
 import { xxhash32 } from '../../protocol/src/compression/xxhash32.js';
 import { withRecords } from '../src/log/recompress.js';
 import { asClient, batchOf, bytesAt, newLog, valuesFrom } from './world.js';

@@ -29,7 +29,7 @@ const billing = consuming("groupId: 'sales-billing'");
 const mailer = consuming("groupId: 'mailer'");
 const tax = consuming("groupId: 'sales-tax'");
 const audit = consuming("groupId: 'sales-audit'");
-const closeConsumer = 'consumer.close({ timeoutMs: 20_000 })';
+const CLOSE_CONSUMER = 'consumer.close({ timeoutMs: 20_000 })';
 /** A transaction that a pause or a slow handler keeps open for a minute ends its producer. */
 const timedOut = ['PRODUCER_FENCED', 'INVALID_TXN_STATE'];
 
@@ -72,7 +72,7 @@ const ofInvoices = { groupId: 'invoices', input: 'orders', results: { topic: 'in
 
 export const recipes: readonly Recipe[] = [
   { name: 'dead letters', code: billing, ...ofBilling, limitsShutdown: true },
-  { name: 'a shutdown by stop', code: edited(billing, { [closeConsumer]: 'consumer.stop()' }), ...ofBilling },
+  { name: 'a shutdown by stop', code: edited(billing, { [CLOSE_CONSUMER]: 'consumer.stop()' }), ...ofBilling },
   { name: 'order by key', code: consuming("groupId: 'parcel-tracker'"), groupId: 'parcel-tracker', input: 'parcel-scans', isByKey: true },
   {
     name: 'waiting out an outage',

@@ -6,7 +6,7 @@ import type { Partition } from './partition.js';
 import type { Partitions } from './partitions.js';
 import { linesOfTag, LOG_ENDS_TAG, type Tagged, tagOfLines } from '../metadata/tagged-fields.js';
 
-const LINE = /^([\w-]{22}) (\d{1,10}) (\d{1,10}) (?:none|(-1|\d{1,10}) (\d{1,16}) (fit|unfit))$/;
+const linePattern = /^([\w-]{22}) (\d{1,10}) (\d{1,10}) (?:none|(-1|\d{1,10}) (\d{1,16}) (fit|unfit))$/;
 
 /** No field if all partitions of the broker have a leader or no other replica. */
 export function logEndsTags(nodeId: number, image: MetadataImage, partitions: Partitions): UnknownTag[] {
@@ -35,7 +35,7 @@ function logEndText(partition: Partition | undefined): string {
 }
 
 function parseLine(line: string): LogEndReport | null {
-  const found = LINE.exec(line);
+  const found = linePattern.exec(line);
   if (found === null) return null;
   const [, topicId = '', partition, leaderEpoch, epoch, offset, health] = found;
   const end = health === undefined ? null : { epoch: Number(epoch), offset: Number(offset), isFit: health === 'fit' };
