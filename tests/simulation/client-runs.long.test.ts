@@ -151,7 +151,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
       let calls = 0;
       void consumer.run({
         eachBatch: async () => {
-          if (++calls > 1) return consumer.commit();
+          if (++calls > 1) return consumer.commit([{ ...first, offset: 20 }]);
           await scene.broker.faults.evictMember({ groupId: 'g' });
           await scene.until(() => calls > 1);
           for (const commit of [
@@ -215,21 +215,31 @@ test('close commits a seek that came after the run', () =>
     expect(await scene.committed()).toBe(3);
   }));
 
-test.each([
-  ['succeeds', 6],
-  ['fails', 5],
-])('commit() in a handler includes its record only if the handler then %s', (outcome, committed) =>
+test.each([1, 10])('commit() in a handler leaves out its record, which it may only have buffered: %i at once', (atOnce) =>
   inScene({}, async (scene) => {
+    await scene.kafka.producer().sendBatch(
+      'out',
+      twenty.map((value) => ({ key: 'one', value })),
+    );
     const consumer = scene.consumer({ enableAutoCommit: false });
-    await consumer.run({
+    consumer.subscribe('out');
+    const saved: number[] = [];
+    const buffer: number[] = [];
+    void consumer.run({
+      recordsConcurrentlyProcessed: atOnce,
       eachMessage: async ({ message }) => {
-        await consumer.commit();
-        if (message.offset < 5) return;
-        void consumer.close();
-        if (outcome === 'fails') throw new Error('no');
+        if (buffer.length === 6) {
+          saved.push(...buffer.splice(0));
+          await consumer.commit();
+        }
+        buffer.push(message.offset);
       },
     });
-    expect(await scene.committed()).toBe(committed);
+    await scene.until(() => buffer.includes(19));
+    await scene.wait(2_000);
+    await consumer.close();
+    expect(saved).toEqual(numbers(0, 18));
+    expect(await scene.committed()).toBe(18);
   }),
 );
 

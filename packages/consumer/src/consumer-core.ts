@@ -95,7 +95,7 @@ export class ConsumerCore {
     this.poller = new Poller(parts);
     this.runs = new RunLoop(parts, this.poller);
     const { assigned, poller } = this;
-    this.handlerOffsets = new HandlerOffsets({ ...parts, assigned, consumed: () => this.consumed() });
+    this.handlerOffsets = new HandlerOffsets({ ...parts, assigned });
     const subscribed = (): GroupMembership | null => (subscription.kind === 'none' ? null : membership());
     this.departure = new Departure({ ...parts, assigned, poller, membership: subscribed });
   }
@@ -152,7 +152,6 @@ export class ConsumerCore {
       onAssigned: (states) => this.departure.onAssigned(states),
       beforeRevoke: async (states) => {
         await this.runs.release(states);
-        this.handlerOffsets.commitDue();
         await this.commits.autoCommit();
         await this.commits.flush();
       },

@@ -254,7 +254,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /**
    * Commits these offsets, or the positions after all polled records. @throws KafkaError; after REBALANCE_IN_PROGRESS,
    * ILLEGAL_GENERATION and UNKNOWN_MEMBER_ID the partitions may belong to another member. In a handler of `run`, it waits for a rebalance,
-   * and without offsets it also commits the handler's records once they are processed.
+   * and without offsets it leaves out the handler's own records, which may only be in a buffer.
    */
   commit(options?: SignalOptions): Promise<void>;
   commit(offsets?: readonly OffsetToCommit[], options?: SignalOptions): Promise<void>;
@@ -269,7 +269,6 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     if (commits.isTransactional && runs.runner !== null) throw new TypeError('commit: the transactions of this run commit the offsets');
     const call = handlerOffsets.calls.current;
     if (call === undefined && departure.hasLeft) return abortable(signal, departure.commit(offsets, signal));
-    if (call !== undefined && offsets === undefined) call.wantsCommit = !this.#settings.enableAutoCommit;
     await abortable(signal, handlerOffsets.commit(call, offsets ?? this.#acceptedOffsets(), signal));
   }
 

@@ -90,13 +90,13 @@ export const recipes: readonly Recipe[] = [
     deadLetters: 'shipping.dead',
     retryTopics: ['shipping.retry-1', 'shipping.retry-2', 'shipping.retry-3'],
   },
-  { name: 'manual commits in run', code: audit, ...ofAudit },
   {
-    name: 'manual commits of offsets in run',
-    code: edited(audit, { 'commit()': 'commit([{ topic: message.topic, partition: message.partition, offset: message.offset + 1 }])' }),
+    name: 'manual commits in run',
+    code: edited(audit, { 'await consumer.commit(': 'await consumer.commit(); await consumer.commit(' }),
     commitsOwnRecord: true,
     ...ofAudit,
   },
+  { name: 'manual commits of offsets in run', code: audit, commitsOwnRecord: true, ...ofAudit },
   {
     name: 'manual commits after poll',
     code: consuming("groupId: 'sales-accounting'"),

@@ -21,8 +21,6 @@ export interface HandlerCall {
   /** The member when the records were polled. */
   readonly member: Committer;
   readonly isAbandoned: boolean;
-  /** The handler has called `commit()`, which could not include the records that it is still processing. */
-  wantsCommit: boolean;
 }
 
 /** Sends offsets as the current member, and again as its successor if a rebalance came in between. */
@@ -35,7 +33,6 @@ export interface HandlerOffsetsParts {
   readonly changed: ChangeSignal;
   readonly commits: Commits;
   membership(): GroupMembership | null;
-  consumed(): OffsetToCommit[];
 }
 
 const generationCodes: ReadonlySet<number> = new Set([
@@ -48,8 +45,6 @@ const generationCodes: ReadonlySet<number> = new Set([
 export class HandlerOffsets {
   readonly calls: HandlerCalls<HandlerCall>;
   readonly #parts: HandlerOffsetsParts;
-  /** The offsets after the records whose handlers have called `commit()` and then succeeded. */
-  readonly #due = new Map<PartitionState, { readonly call: HandlerCall; readonly offset: OffsetToCommit }>();
   /** A commit that has waited sends these in place of its own, or it would undo the commits that have overtaken it. */
   readonly #latest = new WeakMap<PartitionState, OffsetToCommit>();
 
@@ -71,7 +66,6 @@ export class HandlerOffsets {
     for (const [index, state] of states.entries()) {
       if (state === undefined) continue;
       this.#latest.set(state, offsets[index]!);
-      this.#due.delete(state);
     }
     if (call === undefined) return commits.commit(offsets, signal);
     const afterWait = (): OffsetToCommit[] =>
@@ -91,28 +85,6 @@ export class HandlerOffsets {
     const call = suspect ?? caller;
     if (call === undefined) return null;
     return (send) => this.#whileAssigned(call, undefined, () => this.#sendAsMember(send));
-  }
-
-  /** Call when the records of a call count as processed. */
-  onProcessed(call: HandlerCall): void {
-    if (!call.wantsCommit) return;
-    call.wantsCommit = false;
-    if (this.isLost(call)) return;
-    const { state } = call;
-    const offset = this.#parts.consumed().find(({ topic, partition }) => topic === state.topic && partition === state.partition);
-    if (offset !== undefined) this.#due.set(state, { call, offset });
-  }
-
-  /** Polls call this, so that a handler that commits each record does not send two requests for it. */
-  commitDue(): void {
-    const { client, commits, settings } = this.#parts;
-    if (this.#due.size === 0 || commits.mustWait) return;
-    for (const { call, offset } of this.#due.values()) {
-      this.commit(call, [offset]).catch((error: Error) =>
-        client.platform.logger.warn('offsets could not be committed', { group: settings.groupId, error: error.message }),
-      );
-    }
-    this.#due.clear();
   }
 
   async #sendAsMember(send: (member: Committer) => Promise<void>): Promise<void> {

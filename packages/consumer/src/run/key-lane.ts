@@ -90,7 +90,7 @@ export class KeyLane extends RecordLane {
   }
 
   async #process(chain: Chain, call: LaneCall, abort: AbortController): Promise<void> {
-    const { slice, offsets } = this.run;
+    const { slice } = this.run;
     const retries = this.newRetries();
     this.#aborts.add(abort);
     try {
@@ -108,7 +108,6 @@ export class KeyLane extends RecordLane {
         }
         if (this.isOver) return;
         hasMore = this.#freeing(() => this.#queue.advance(chain));
-        offsets.onProcessed(call);
         this.#admitPolls();
       }
     } finally {

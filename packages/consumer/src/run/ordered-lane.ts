@@ -33,7 +33,7 @@ export class OrderedLane extends RecordLane {
   }
 
   async #process(call: LaneCall): Promise<void> {
-    const { slice, settings, offsets } = this.run;
+    const { slice, settings } = this.run;
     const retries = this.newRetries();
     while (!this.isDone && !this.isStopping) {
       const record = this.firstUnprocessed!;
@@ -49,7 +49,6 @@ export class OrderedLane extends RecordLane {
         // With resolveOffset, the call may have got further than its first record.
         if (await this.recover(this.firstUnprocessed ?? record, retries, error, call)) this.#next++;
       }
-      offsets.onProcessed(call);
     }
   }
 

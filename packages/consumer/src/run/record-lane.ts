@@ -38,7 +38,6 @@ export class LaneCall implements HandlerCall {
   readonly state: PartitionState;
   readonly member: Committer;
   readonly signal: AbortSignal;
-  wantsCommit = false;
   readonly #lane: Lane;
 
   constructor(lane: Lane, member: Committer, signal: AbortSignal) {

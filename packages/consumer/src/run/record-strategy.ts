@@ -42,13 +42,11 @@ export function recordStrategy(
     },
     onRound() {
       runner.abandonUnassigned();
-      offsets.commitDue();
       return true;
     },
     onEnding() {
       for (const lane of runner.lanes.values()) runner.stop(lane, lane.highestBegun);
     },
-    onReleased: async () => offsets.commitDue(),
     onEnded: () => departure.afterRun(),
   };
 }
