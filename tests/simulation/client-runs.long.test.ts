@@ -243,6 +243,16 @@ test.each([1, 10])('commit() in a handler leaves out its record, which it may on
   }),
 );
 
+test.fails('a consumer commits in a group with other members long after its run has ended', () =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer({ enableAutoCommit: false });
+    await scene.runUntil(consumer, 9);
+    void scene.consumer({ enableAutoCommit: false }).run({ eachMessage: () => {} });
+    await scene.wait(12_000);
+    await consumer.commit();
+    expect(await scene.committed()).toBe(10);
+  }));
+
 test.each(['close', 'stop'] as const)('a handler can await %s, and its record is committed', (method) =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer();
