@@ -253,6 +253,19 @@ test.fails('a consumer commits in a group with other members long after its run 
     expect(await scene.committed()).toBe(10);
   }));
 
+test('a handler that bypasses the transaction of its run is told to use it', () =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer({ isolationLevel: 'read_committed' });
+    const producer = scene.kafka.producer({ transactionalId: 'p' });
+    const record = { topic: 'out', value: 'x' };
+    const sending = consumer.run({ transaction: producer, retries: 0, eachMessage: () => producer.send(record) });
+    await expect(sending).rejects.toThrow('a transaction is open, so use its send');
+    void consumer.run({ transaction: producer, eachMessage: () => producer.transaction((nested) => nested.send(record)) });
+    const startMs = scene.simulation.timeMs;
+    await scene.until(() => scene.log.some((line) => line.includes('transactions cannot be nested')));
+    expect(scene.simulation.timeMs - startMs).toBeLessThan(15_000);
+  }));
+
 test.each(['close', 'stop'] as const)('a handler can await %s, and its record is committed', (method) =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer();

@@ -94,7 +94,7 @@ export class Producer<K = Data, V = Data> {
     });
     ({ accumulator: this.#accumulator, sender: this.#sender, blocked: this.#blocked } = this.#core);
     this.#partitioner = options.partitioner;
-    this.#transactions = new TransactionQueue(platform.timers, this.#settings.maxBlockMs);
+    this.#transactions = new TransactionQueue(platform, this.#settings.maxBlockMs);
     metadata.isUnused = (topic) => {
       const isUnused = this.#core.isUnused(topic);
       if (isUnused) this.#metrics.forget(topic);
@@ -240,8 +240,10 @@ export class Producer<K = Data, V = Data> {
   }
 
   #needsTransaction(caller: string): Error {
+    // The caller may be inside that transaction, where another one would wait for it.
+    const hint = this.#core.transaction === null ? '' : `; a transaction is open, so use its ${caller} if the record belongs to it`;
     const example = `producer.transaction((txn) => txn.${caller}(…))`;
-    return new TypeError(`${caller}: this producer has a transactionalId, so records need a transaction: ${example}`);
+    return new TypeError(`${caller}: this producer has a transactionalId, so records need a transaction: ${example}${hint}`);
   }
 
   #send(record: ProducerRecord<K, V>, transaction: OpenTransaction | null, options: SignalOptions | undefined): Promise<RecordMetadata> {

@@ -1,16 +1,20 @@
 /** A producer has one transaction at a time, so concurrent calls of `producer.transaction` take turns, in the order of the calls. */
 import { abortable, withTimeout } from '@millrace/network-client/internal';
-import type { Timers } from '@millrace/platform';
+import type { Platform } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 
+/** A nested call waits for itself. Only an asynchronous context could tell, and that slows down all promises, so a long wait is logged. */
+const WARN_AFTER_MS = 5_000;
+
 export class TransactionQueue {
-  readonly #timers: Timers;
+  readonly #platform: Platform;
   readonly #maxBlockMs: number;
   /** The call that has its turn, followed by those that wait. Each is the function that lets it begin. */
   readonly #calls = new Set<() => void>();
+  #warnedOf: (() => void) | undefined;
 
-  constructor(timers: Timers, maxBlockMs: number) {
-    this.#timers = timers;
+  constructor(platform: Platform, maxBlockMs: number) {
+    this.#platform = platform;
     this.#maxBlockMs = maxBlockMs;
   }
 
@@ -22,12 +26,30 @@ export class TransactionQueue {
     });
     this.#calls.add(begin);
     try {
-      if (this.#calls.size > 1) await withTimeout(this.#timers, this.#maxBlockMs, abortable(signal, turn), () => this.#timeOut());
+      if (this.#calls.size > 1) await this.#wait(abortable(signal, turn));
       return await transaction();
     } finally {
       this.#calls.delete(begin);
       const [first] = this.#calls;
       first?.();
+    }
+  }
+
+  async #wait(turn: Promise<void>): Promise<void> {
+    const { timers, logger } = this.#platform;
+    const [running] = this.#calls;
+    const warning = timers.schedule(WARN_AFTER_MS, () => {
+      // A queue that moves is only busy, and one warning is enough for all calls behind the same transaction.
+      if (!this.#calls.has(running!) || this.#warnedOf === running) return;
+      this.#warnedOf = running;
+      logger.warn(
+        'a transaction waits for the open one; transactions cannot be nested, so inside one, use the transaction that you were given',
+      );
+    });
+    try {
+      await withTimeout(timers, this.#maxBlockMs, turn, () => this.#timeOut());
+    } finally {
+      warning.cancel();
     }
   }
 

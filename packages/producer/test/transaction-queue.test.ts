@@ -4,7 +4,7 @@ import { TransactionQueue } from '../src/transaction-queue.js';
 
 test('calls take turns in order, also after one has failed, was aborted or has waited too long', async () => {
   const simulation = new Simulation(1);
-  const queue = new TransactionQueue(simulation.node('client').platform.timers, 1_000);
+  const queue = new TransactionQueue(simulation.node('client').platform, 1_000);
   const events: string[] = [];
   const call = (name: string, durationMs: number, signal?: AbortSignal): Promise<string> =>
     queue
