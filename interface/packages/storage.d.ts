@@ -176,6 +176,8 @@ declare class IndexFile {
   releaseMemory(): void;
 }
 declare class LeaderEpochs {
+  needsChecksum: boolean;
+  checksumName: string | null;
   constructor(files: Files, directory: string, entries: EpochEntry[]);
   static load(files: Files, directory: string): LeaderEpochs;
   get entries(): readonly EpochEntry[];

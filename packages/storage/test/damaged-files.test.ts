@@ -201,3 +201,21 @@ test('a reader reports unreadable bytes, and the only replica keeps them if the 
   };
   await simulation.complete(run());
 });
+
+test('a tiered log does not trust a changed leader epoch of its remote offsets', async () => {
+  const tiering = { localRetentionMs: -1, localRetentionBytes: 1, isCopyDisabled: false, copyLagMs: 0, copyLagBytes: 0 };
+  const environment = memoryEnvironment();
+  const first = await newLog(environment, { tiering });
+  for (const leaderEpoch of [0, 3]) {
+    first.append(batchOf(['a']), { ...asClient, leaderEpoch });
+    first.roll();
+  }
+  await first.flush();
+  first.updateHighWatermark(2);
+  first.updateCopiedOffset(1);
+  expect(first.applyRetention(START_MS)).toBe(1);
+  await first.close();
+  environment.files.replace(`${DIRECTORY}/leader-epoch-checkpoint`, Buffer.from('0\n2\n1 0\n3 1\n'));
+  const log = await openLog(environment, logOptions({ tiering }, { wasClosed: true, recoveryPoint: 2 }));
+  expect(log.leaderEpochs.entries).toEqual([{ epoch: 3, startOffset: 1 }]);
+});

@@ -126,7 +126,11 @@ export class IndexFile {
   }
 
   /** A copy of all entries. If they are not in memory, it reads what the file has now, in the thread pool. */
-  async read(): Promise<Uint8Array> {
+  read(): Promise<Uint8Array> {
+    return this.#read(true);
+  }
+
+  async #read(mayRetry: boolean): Promise<Uint8Array> {
     const bytes = new Uint8Array(this.count * this.#entryBytes);
     if (this.#content !== null) bytes.set(this.#content.subarray(0, bytes.length));
     if (this.#content !== null || bytes.length === 0) return bytes;
@@ -137,6 +141,7 @@ export class IndexFile {
         throw new StorageError('corrupt', this.path, 'the file is too short');
       return bytes;
     } catch (error) {
+      if (mayRetry && isUnreadable(error)) return await this.#read(false);
       this.#lose(error);
       return new Uint8Array(0);
     } finally {
@@ -225,10 +230,11 @@ export class IndexFile {
     return low;
   }
 
-  #searching<T>(search: () => T, ifLost: T): T {
+  #searching<T>(search: () => T, ifLost: T, mayRetry: boolean = true): T {
     try {
       return search();
     } catch (error) {
+      if (mayRetry && isUnreadable(error)) return this.#searching(search, ifLost, false);
       this.#lose(error);
       return ifLost;
     } finally {

@@ -5,6 +5,7 @@
  */
 import type { Files } from '@millrace/platform';
 import { crc32c } from '@millrace/protocol';
+import { EPOCHS_SUFFIX, offsetFileName } from '../segment/file-names.js';
 import { writeFully } from '../segment/held-file.js';
 import { readDerived } from '../segment/unreadable.js';
 import { checkpointNumber, formatCheckpoint, parseCheckpoint } from '../directory/checkpoint-text.js';
@@ -28,7 +29,16 @@ export function decodeLeaderEpochs(bytes: Uint8Array, path: string): EpochEntry[
   }));
 }
 
+/** The name of the empty file that confirms these entries. */
+export function checksumNameOf(entries: readonly EpochEntry[]): string {
+  return offsetFileName(crc32c(encodeLeaderEpochs(entries)), EPOCHS_SUFFIX);
+}
+
 export class LeaderEpochs {
+  /** Whether the log is tiered. No summary covers the epochs of remote offsets, and wrong ones would get the remote segments deleted. */
+  needsChecksum = false;
+  /** The file whose name has the checksum of the stored entries; null if there is none. */
+  checksumName: string | null = null;
   readonly #files: Files;
   #directory: string;
   /** Ascending by epoch and by offset. */
@@ -128,6 +138,7 @@ export class LeaderEpochs {
   async #write(): Promise<void> {
     this.#isDirty = false;
     const content = encodeLeaderEpochs(this.#entries);
+    const checksumName = this.needsChecksum ? checksumNameOf(this.#entries) : null;
     try {
       const file = this.#files.open(`${this.#path}.tmp`, 'truncate');
       try {
@@ -136,7 +147,11 @@ export class LeaderEpochs {
       } finally {
         file.close();
       }
+      if (this.checksumName !== null) this.#files.removeSync(`${this.#directory}/${this.checksumName}`);
+      this.checksumName = null;
       this.#files.rename(`${this.#path}.tmp`, this.#path);
+      if (checksumName !== null) this.#files.open(`${this.#directory}/${checksumName}`, 'create').close();
+      this.checksumName = checksumName;
     } catch (error) {
       this.#isDirty = true;
       throw error;

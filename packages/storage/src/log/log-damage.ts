@@ -237,7 +237,8 @@ export class LogDamage {
       }
     } catch (error) {
       // Without the file, the scrubber finds the damage again after a restart.
-      if (!isDiskFull(error)) throw error;
+      // Any other error shows that more than some bytes are broken, whichever reader has met them.
+      if (!isDiskFull(error)) throw this.#log.fail(error);
     }
   }
 

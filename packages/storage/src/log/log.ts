@@ -234,6 +234,7 @@ export class Log {
     // The cleaner never cleans the active segment, so records must leave it in time.
     const segmentMs = config.cleanupCompact ? Math.min(config.segmentMs, config.maxCompactionLagMs) : config.segmentMs;
     this.rollLimits = { segmentBytes: config.segmentBytes, segmentMs, segmentIndexBytes: config.segmentIndexBytes };
+    this.leaderEpochs.needsChecksum = config.tiering !== null;
     this.producerState.expirationMs = config.producerIdExpirationMs;
     if (config.compressionType === 'zstd') void ensureCodec(ZSTD);
   }

@@ -2,7 +2,7 @@
 import { batchMagic, batchSizeInBytes } from '@millrace/protocol';
 import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { Log } from '../log/log.js';
-import { LEADER_EPOCH_FILE, LeaderEpochs } from '../log/leader-epochs.js';
+import { checksumNameOf, LEADER_EPOCH_FILE, LeaderEpochs } from '../log/leader-epochs.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { JobAborted } from '../log/log-removals.js';
 import { summarize } from '../log/log-summaries.js';
@@ -12,7 +12,7 @@ import { rebuildProducers } from '../repair/rebuild-producers.js';
 import { lastOffsetOf, leaderEpochOf } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
 import { boundaryBefore, checkedBatches, headerAt } from '../segment/checked-batches.js';
-import { DELETED_SUFFIX, offsetOfFileName, PURGED_SUFFIX } from '../segment/file-names.js';
+import { DELETED_SUFFIX, EPOCHS_SUFFIX, offsetOfFileName, PURGED_SUFFIX } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
 import { StorageError } from '../storage-error.js';
 import { hasPreallocatedIndex, openSegments } from './open-segments.js';
@@ -90,7 +90,9 @@ class Loading {
     this.#segments = opened.segments;
     this.#unindexed = opened.unindexed;
     if (this.#segments.some((segment) => segment.hasMark)) this.#wasClosed = false;
-    this.#epochs = this.#loadEpochs();
+    const checksumName = names.find((name) => name.endsWith(EPOCHS_SUFFIX)) ?? null;
+    this.#epochs = this.#loadEpochs(checksumName);
+    this.#epochs.checksumName = checksumName;
     this.#storedEpochs = new LeaderEpochs(files, options.directory, [...this.#epochs.entries]);
   }
 
@@ -152,11 +154,13 @@ class Loading {
     }
   }
 
-  #loadEpochs(): LeaderEpochs {
+  #loadEpochs(checksumName: string | null): LeaderEpochs {
     const { files, logger } = this.#environment;
     const { directory } = this.#options;
     try {
       const epochs = LeaderEpochs.load(files, directory);
+      if (checksumName !== null && checksumName !== checksumNameOf(epochs.entries))
+        throw new StorageError('corrupt', `${directory}/${LEADER_EPOCH_FILE}`, 'the checksum does not match');
       const wrong = this.#segments.find((segment) => !this.#fitsEpochs(segment, epochs));
       if (wrong === undefined) return epochs;
       throw new StorageError('corrupt', `${directory}/${LEADER_EPOCH_FILE}`, `it does not fit the segment at offset ${wrong.baseOffset}`);

@@ -8,6 +8,7 @@ import { BatchScan } from '../segment/batch-scan.js';
 import {
   CLEANED_SUFFIX,
   DELETED_SUFFIX,
+  EPOCHS_SUFFIX,
   LOG_SUFFIX,
   MARK_SUFFIX,
   offsetOfFileName,
@@ -26,7 +27,7 @@ export function tidyNames(files: Files, directory: string): string[] {
   const firstCleaned = Math.min(Infinity, ...cleaned.map(offsetOf));
   const isIncomplete = (name: string): boolean => name.endsWith(SWAP_SUFFIX) && offsetOf(name) >= firstCleaned;
   const isDeleted = (name: string): boolean =>
-    name.endsWith(DELETED_SUFFIX) && ![MARK_SUFFIX, PURGED_SUFFIX, SUMMARY_SUFFIX].some((suffix) => name.endsWith(suffix));
+    name.endsWith(DELETED_SUFFIX) && ![MARK_SUFFIX, PURGED_SUFFIX, SUMMARY_SUFFIX, EPOCHS_SUFFIX].some((suffix) => name.endsWith(suffix));
   const surplus = names.filter((name) => isDeleted(name) || name.endsWith(CLEANED_SUFFIX) || isIncomplete(name));
   // A process may have been killed before it synced a truncation. The removed segments must not come back behind new records.
   if (names.findLast((name) => /\.log(\.deleted)?$/.test(name))?.endsWith(DELETED_SUFFIX) === true) files.syncDirectory(directory);

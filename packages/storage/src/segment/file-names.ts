@@ -13,6 +13,8 @@ export const MARK_SUFFIX = '.unsynced.deleted';
 export const PURGED_SUFFIX = '.purged.deleted';
 /** See `SegmentSummary`. Apache Kafka and earlier releases remove this file too, because they would not update it. */
 export const SUMMARY_SUFFIX = '.summary.deleted';
+/** See `LeaderEpochs.checksumName`. */
+export const EPOCHS_SUFFIX = '.epochs.deleted';
 /** See `LogDamage`. */
 export const DAMAGED_SUFFIX = '.damaged';
 /** Damaged bytes that a repair has replaced. */
