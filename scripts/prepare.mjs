@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { removeUnfinished, whileLocked } from './installation-guard.mjs';
 import { packagesOf, selectedPackages } from './lock-file.mjs';
 
 export const root = join(import.meta.dirname, '..');
@@ -23,18 +24,30 @@ export function installToBuild(workspaces) {
 
 /** Other packages stay installed, because a running broker may still load modules from them. */
 async function install(part) {
+  if (planFor(part) === null) return;
+  await whileLocked(root, async () => {
+    // Another command may have installed the packages while this one waited.
+    const plan = planFor(part);
+    if (plan === null) return;
+    removeUnfinished(root);
+    await timed(`Installing ${plan.count} packages`, () => npm(plan.args));
+  });
+}
+
+/** Returns the number of missing packages and the arguments of npm that install them, or null if none is missing. */
+function planFor(part) {
   const wanted = packagesOf(join(root, 'package-lock.json'));
   const installed = packagesOf(join(root, 'node_modules/.package-lock.json'));
   const missingOf = (selection) =>
     selectedPackages(wanted, selection).filter((path) => !(path in installed) || installed[path].version !== wanted[path].version);
   // npm may leave out an optional package, which must not cause an installation at each start.
-  if (missingOf(part).every((path) => wanted[path].optional === true)) return;
+  if (missingOf(part).every((path) => wanted[path].optional === true)) return null;
   // Updating only a part of a complete installation would remove development tools.
   const selection = 'node_modules/vitest' in installed ? null : part;
   const command = selection === null && !existsSync(join(root, 'node_modules')) ? ['ci'] : ['install', '--no-save'];
   // No package needs its install script, and npm 12 warns of each one that it blocks.
   const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
-  await timed(`Installing ${missingOf(selection).length} packages`, () => npm([...command, ...flags, ...selectionFlags(selection)]));
+  return { count: missingOf(selection).length, args: [...command, ...flags, ...selectionFlags(selection)] };
 }
 
 function selectionFlags(selection) {
@@ -68,11 +81,20 @@ export function npm(args, { cwd = root, output = 'inherit' } = {}) {
   // Ctrl-C reaches the child by itself. A SIGTERM to this process alone must be passed on.
   const passOn = () => child.kill('SIGTERM');
   process.on('SIGTERM', passOn);
+  // After Ctrl-C, npm removes what it has unpacked. If this process ended first, npm would remove the next command's packages too.
+  let isStopping = false;
+  const keepWaiting = () => {
+    if (!isStopping) console.error('Waiting for npm to stop …');
+    isStopping = true;
+  };
+  process.on('SIGINT', keepWaiting);
   return new Promise((resolve, reject) => {
     child.on('error', reject);
-    child.on('close', (code) => {
+    child.on('close', (code, signal) => {
       process.off('SIGTERM', passOn);
+      process.off('SIGINT', keepWaiting);
       if (code === 0) resolve();
+      else if (signal !== null) reject(new Error(`npm ${args[0]} was stopped by ${signal}`));
       else reject(new Error(`npm ${args.join(' ')} failed with exit code ${code}`));
     });
   });
