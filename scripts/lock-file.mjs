@@ -14,13 +14,12 @@ export function selectedPackages(packages, selection) {
   const links = Object.keys(packages).filter((path) => packages[path].link === true);
   const selected = selection === null ? ['', ...links] : links.filter((path) => selection.workspaces.includes(packages[path].resolved));
   const tools = (selection?.tools ?? []).map((name) => `node_modules/${name}`);
-  const namesOf = (entry, path) => {
-    const names = Object.keys({ ...entry.dependencies, ...entry.optionalDependencies, ...entry.peerDependencies });
-    // Even without the development dependencies, npm installs those of them that another workspace needs at run time.
-    const isInstalled = (name) => selection?.isWithDev !== false || packages[find(name, path, packages)]?.dev !== true;
-    return [...names, ...Object.keys(entry.devDependencies ?? {}).filter(isInstalled)];
-  };
-  return reachable(packages, [...selected, ...tools], namesOf).filter((path) => path.includes('node_modules/'));
+  const namesOf = (entry) =>
+    Object.keys({ ...entry.dependencies, ...entry.optionalDependencies, ...entry.peerDependencies, ...entry.devDependencies });
+  const ofTools = reachable(packages, tools, namesOf);
+  // npm follows the development dependencies too, and then omits only the packages that no workspace needs at run time.
+  const isInstalled = (path) => selection?.isWithDev !== false || packages[path].dev !== true || ofTools.includes(path);
+  return reachable(packages, [...selected, ...tools], namesOf).filter((path) => path.includes('node_modules/') && isInstalled(path));
 }
 
 /** The paths of the third-party packages that these workspaces load at run time on this platform. */
@@ -38,7 +37,7 @@ function reachable(packages, first, namesOf) {
   for (const path of paths) {
     const entry = packages[path];
     if (entry.link === true) paths.add(entry.resolved);
-    for (const name of namesOf(entry, path)) {
+    for (const name of namesOf(entry)) {
       const found = find(name, path, packages);
       if (found !== undefined && fitsPlatform(packages[found])) paths.add(found);
     }
