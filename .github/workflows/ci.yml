@@ -50,8 +50,14 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm install --global "$(node -p "require('./package.json').packageManager")"
-      - run: sudo apt-get update && sudo apt-get install -y faketime kcat protobuf-compiler
+      - run: .ci/install short
       - run: npm test
+      - name: Run the short tests with the seeds of this night
+        if: github.event_name == 'schedule'
+        run: |
+          seed=$(.ci/nightly-seed)
+          echo "To repeat this run: npm test -- --first-seed $seed" | tee -a "$GITHUB_STEP_SUMMARY"
+          npm test -- --first-seed "$seed"
       - if: github.event_name == 'schedule' || inputs.full
         run: npm test -- --days-ahead 40 && npm test -- --days-ahead 1826
 

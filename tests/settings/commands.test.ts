@@ -8,7 +8,7 @@ import { root } from '../../scripts/prepare.mjs';
 // @boundaries-ignore The scripts are not a package.
 import { readArguments } from '../../scripts/test-arguments.mjs';
 // @boundaries-ignore The scripts are not a package.
-import { suites } from '../../scripts/test-suites.mjs';
+import { suiteOf, suites } from '../../scripts/test-suites.mjs';
 import { seeds } from './seeds.js';
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -58,6 +58,26 @@ test.skipIf(process.platform !== 'linux')('each suite installs only its own prog
   expect(programsOf('simulation')).toBe('curl openssl procps\n');
   expect(programsOf('crash')).toBe('curl iproute2 jars:kafka kcat openssl procps prometheus\n');
   expect(programsOf(...suites)).toBe(programsOf());
+});
+
+test.skipIf(process.platform !== 'linux').each([
+  ['javaClients(', 'jars:kafka'],
+  ['javaTools(', 'jars:kafka-tools'],
+  ['javaStreams(', 'jars:kafka-streams'],
+  ['javaConnect(', 'jars:connect'],
+  ['javaFormats(', 'jars:formats'],
+  ['javaAvroIdl(', 'jars:formats'],
+  ['missingKcat(', 'kcat'],
+  ['missingPostgres', 'postgresql'],
+  ['missingMongodb', 'conda:mongodb'],
+  ['missing: Deno', 'npm:deno'],
+])('each job whose tests contain %s installs %s (needs Linux)', (text, program) => {
+  const search = ['grep', '-lF', text, '--', '*.test.ts', ':!tests/settings'];
+  const files = execFileSync('git', search, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+  for (const job of new Set(files.map((file) => (file.endsWith('.long.test.ts') ? suiteOf(file) : 'short')))) {
+    const programs = execFileSync(`${root}/.ci/install`, ['--list', job], { encoding: 'utf8' });
+    expect(programs.trim().split(' '), `the programs of ${job}`).toContain(program);
+  }
 });
 
 test.skipIf(process.platform !== 'linux')('each night has its own first seed (needs Linux)', () => {
