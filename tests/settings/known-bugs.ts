@@ -6,8 +6,12 @@ export interface ExpectedFailures {
   readonly seeds: readonly { readonly job: string; readonly seed: number }[];
 }
 
-const anyExpectedFailure = /\b(?:test|it|describe)(?:\.\w+)*\.fails\b|\b(?:test|it|describe)\(.*\bfails: true/g;
+// A test that is always skipped hides a bug as well as one that is expected to fail.
+const anyExpectedFailure =
+  /(?:\b(?:test|it|describe)(?:\.\w+)*|\))\s*\.fails\b|\b(?:test|it|describe)(?:\.\w+)*\.(?:skip|todo)\b|['"`],\s*\{[^{}]*\b(?:fails|skip|todo): true[^{}]*\},\s*(?:async\b|\(|\w+\))/g;
+const commentLines = /^\s*(?:\/\/|\/?\*).*$/gm;
 const withPlainTitle = /\b(?:test|it)\.fails\(\s*(['"])((?:(?!\1).)+)\1/g;
+const listMarker = /^(?:[-*+]|\d+\.) /;
 const references = /Test: `[^`]+` in `[^`]+`|Seed: `[^`]+`/g;
 
 /** Returns one message for each entry without a failing test, and for each failing test without an entry. */
@@ -16,10 +20,11 @@ export function knownBugProblems(page: string, { sources, seeds }: ExpectedFailu
   if (section === undefined) return ['the page has no section "Known bugs"'];
   const problems: string[] = [];
   const expected = seeds.map(({ job, seed }) => `Seed: \`npm run simulate -- 1 ${seed} ${job}\``);
-  for (const [path, source] of sources) {
+  for (const [path, text] of sources) {
+    const source = text.replaceAll(commentLines, '');
     const titles = [...source.matchAll(withPlainTitle)].map((match) => match[2]);
     if ([...source.matchAll(anyExpectedFailure)].length > titles.length)
-      problems.push(`${path}: write an expected failure as test.fails('a plain title', …)`);
+      problems.push(`${path}: write a failing or skipped test as test.fails('a plain title', …)`);
     for (const title of titles) expected.push(`Test: \`${title}\` in \`${path}\``);
   }
   const listed: string[] = [];
@@ -33,8 +38,9 @@ export function knownBugProblems(page: string, { sources, seeds }: ExpectedFailu
   return problems;
 }
 
-/** The items of the section's list, each on one line. */
+/** The items of the section's lists, and each paragraph after its introduction, each on one line. */
 function entriesOf(section: string): string[] {
-  const items = section.split(/^- /m).slice(1);
-  return items.map((item) => item.trim().replaceAll(/\s+/g, ' '));
+  const blocks = section.trim().split(/\n\n(?=\S)|\n(?=(?:[-*+]|\d+\.) )/);
+  const items = blocks.filter((block, index) => index > 0 || listMarker.test(block));
+  return items.map((item) => item.replace(listMarker, '').trim().replaceAll(/\s+/g, ' '));
 }
