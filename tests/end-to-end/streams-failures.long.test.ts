@@ -278,6 +278,27 @@ test.each(['at_least_once', 'exactly_once_v2'] as const)("with %s, 'retry' outla
   expect([isDown, await values(dead)]).toEqual([false, []]);
 });
 
+// Each program has written something when the call fails, so the transaction times out during the backoff and the task restarts.
+test.each(['an input record', 'a row from a cache'])('the attempts for %s go on after a transaction has timed out', async (kind) => {
+  const { input, output, send, application, untilCommitted } = await scene();
+  await send([1]);
+  const seen: number[] = [];
+  const onFailedRecord: StreamsOptions['onFailedRecord'] = ({ attempts }) => {
+    seen.push(attempts);
+    return attempts < 5 ? 'retry' : 'continue';
+  };
+  const program = (b: StreamsBuilder) => {
+    const stream = b.stream(input);
+    const results = kind === 'an input record' ? stream : stream.toTable({ store: 'rows' }).toStream();
+    results.to(output);
+    results.foreach(() => Promise.reject(new Error('the service refuses it')));
+  };
+  await application(program, { processingGuarantee: 'exactly_once_v2', onFailedRecord, producer: { transactionTimeoutMs: 1_000 } }).start();
+  await untilCommitted(1);
+  await expect.poll(() => values(output), patiently).toEqual([1]);
+  expect(seen.slice(0, 5)).toEqual([1, 2, 3, 4, 5]);
+});
+
 test.each([true, false])('the last commit has what close() forwards after an await, and is made if that ends or not: %s', async (ends) => {
   const { input, output, send, application, committed } = await scene();
   await send([1]);

@@ -94,6 +94,12 @@ describe("'retry'", () => {
         await expect(driven).rejects.toThrow(/cannot be called again.*it has failed/);
       }
     });
+
+    test('stops the application if the processor buffers, and gives that as the reason', async () => {
+      const program = (b: Loose) => b.stream('in').process(() => ({ process: fail }), { buffers: true });
+      const driven = drive(program, { onFailedRecord: () => 'retry', deadLetterTopic });
+      await expect(driven).rejects.toThrow(/cannot be called again.*buffers: true.*it has failed/);
+    });
   });
 });
 
@@ -160,6 +166,30 @@ test('an async generator that yields an object twice gets one warning', async ()
   for (const time of [1, 2]) pipe('in', 'k', 1, time);
   while (!task.isIdle) if (!task.step()) await task.progress();
   expect(warnings).toEqual([expect.stringContaining('yielded the same object twice')]);
+});
+
+test.fails('each result of an async generator has the content with which it was yielded', async () => {
+  async function* pages() {
+    const reused = { page: 1 };
+    yield reused;
+    reused.page = 2;
+    yield reused;
+  }
+  const driver = await drive((b) => b.stream('in').flatMapValues(pages).to('out'), {});
+  expect(driver.createOutputTopic('out').readKeyValues()).toEqual([
+    ['k', { page: 1 }],
+    ['k', { page: 2 }],
+  ]);
+});
+
+test.fails('an async function does not see what a later branch changes in its argument', async () => {
+  const program = (b: Loose) => {
+    const orders = b.stream('in').mapValues(() => ({ card: 7 }));
+    orders.mapValues(async (order: Loose) => (await Promise.resolve(order)).card).to('out');
+    orders.mapValues((order: Loose) => Object.assign(order, { card: 0 })).to('masked');
+  };
+  const driver = await drive(program, {});
+  expect(driver.createOutputTopic('out').readKeyValues()).toEqual([['k', 7]]);
 });
 
 test('buffers must be true or false', () => {

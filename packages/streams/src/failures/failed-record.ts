@@ -29,9 +29,12 @@ export interface FailedRecord {
 export type Origin = Omit<FailedRecord, 'phase' | 'error' | 'processor'>;
 
 export interface FailedAttempt extends FailedRecord {
-  /** How often this call has failed since its task started. */
+  /** How often this call has failed on this instance, also before a restart of its task. */
   readonly attempts: number;
-  /** False if the call has written to a store or has forwarded a result. Then 'retry' stops the application. */
+  /**
+   * False if the call has written to a store or has forwarded a result, and for a processor with `buffers: true`. Then 'retry' stops the
+   * application.
+   */
   readonly canRetry: boolean;
 }
 

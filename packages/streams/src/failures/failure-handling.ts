@@ -43,7 +43,8 @@ export class FailureHandling {
       if (response === 'continue') return { kind: 'end', act: () => this.#skip(failed) };
       if (response !== 'retry') return this.#stop(placeOf(failed), error);
       if (canRetry) return { kind: 'retry', wait: backOff(error, attempts - 1) };
-      const reason = `onFailedRecord returned 'retry', but ${processor} cannot be called again for this record, because part of its work is done`;
+      const cause = 'part of its work is done, or it has buffers: true';
+      const reason = `onFailedRecord returned 'retry', but ${processor} cannot be called again for this record, because ${cause}`;
       return this.#stop(placeOf(failed), new ProgramError(`${reason}: check canRetry. It failed with: ${error.message}`, { cause: error }));
     } catch (ofHandler) {
       return this.#stop(placeOf(failed), ofHandler);

@@ -1,11 +1,12 @@
 /** Decides about records that cannot be read, processed or written, and keeps the skipped ones in the dead-letter topic. */
 import { ErrorCode } from '@millrace/consumer';
-import type { Platform } from '@millrace/platform';
+import type { LogFields, Platform } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
 import { immediate } from '../promises.js';
 import { isPassing, type FailedAttemptHandler, type FailurePolicy, type SkippedRecord } from '../failures/failed-record.js';
 import type { OutputRecord, RecordCollector } from '../task/stream-task.js';
+import { AttemptCounts } from './attempt-counts.js';
 import type { StreamsSettings } from './streams-options.js';
 
 /** Errors that a record always gets. */
@@ -27,6 +28,7 @@ export class RecordFailures {
   readonly #settings: StreamsSettings;
   readonly #platform: Platform;
   readonly #send: RecordCollector['send'];
+  readonly #attempts = new AttemptCounts();
   #warnedAtMs = -Infinity;
 
   constructor(settings: StreamsSettings, platform: Platform, send: RecordCollector['send']) {
@@ -35,14 +37,14 @@ export class RecordFailures {
     this.#send = send;
   }
 
-  /** Null if the first failure ends the application. */
+  /** For one run of a task. Null if the first failure ends the application. */
   policy(onSkipped: () => void): FailurePolicy | null {
     const { onFailedRecord, deadLetterTopic } = this.#settings;
     if (onFailedRecord === null && deadLetterTopic === null) return null;
     return {
       rollsBack: deadLetterTopic !== null,
-      decide: decisionOf(onFailedRecord),
-      backOff: (error, attempts, signal) => this.backOff(error, attempts, signal, "onFailedRecord has returned 'retry'"),
+      decide: this.#countingAttempts(decisionOf(onFailedRecord)),
+      backOff: (_error, attempts, signal) => this.#sleep(attempts, signal),
       onSkipped: (skipped) => {
         const { phase, taskId, processor, topic, partition, offset, error } = skipped;
         const fields = { phase, taskId, processor, topic, partition, offset, error: error.message };
@@ -53,14 +55,10 @@ export class RecordFailures {
     };
   }
 
-  /** Waits before a serde or a call is tried again, or until the abort. */
-  backOff(error: Error, attempts: number, signal: AbortSignal, cause = 'a registry or a broker has failed'): Promise<void> {
-    const { clock, logger, timers } = this.#platform;
-    if (clock.monotonic() - this.#warnedAtMs >= MAX_BACKOFF_MS) {
-      this.#warnedAtMs = clock.monotonic();
-      logger.warn(`a record waits, because ${cause}`, { error: error.message });
-    }
-    return sleep(timers, backoffMs(attempts + 1, FIRST_BACKOFF_MS, MAX_BACKOFF_MS), { signal });
+  /** Waits before a serde is tried again, or until the abort. */
+  backOff(error: Error, attempts: number, signal: AbortSignal): Promise<void> {
+    this.#warnOfWait('a registry or a broker has failed', { error: error.message });
+    return this.#sleep(attempts, signal);
   }
 
   /** Repeats `work` after passing failures, until the abort. */
@@ -73,6 +71,38 @@ export class RecordFailures {
         await this.backOff(error as Error, attempts, signal);
       }
     }
+  }
+
+  #countingAttempts(decide: FailedAttemptHandler): FailedAttemptHandler {
+    const run = Symbol('run of a task');
+    return (failed) => {
+      const attempts = this.#attempts.inEarlierRuns(run, failed) + failed.attempts;
+      const response = decide({ ...failed, attempts });
+      if (response !== 'retry' || !failed.canRetry) return response;
+      this.#attempts.onRetry(run, failed);
+      const { taskId, processor, topic, partition, offset, error } = failed;
+      this.#warnOfWait("onFailedRecord has returned 'retry'", {
+        taskId,
+        processor,
+        topic,
+        partition,
+        offset,
+        attempts,
+        error: error.message,
+      });
+      return response;
+    };
+  }
+
+  #warnOfWait(cause: string, fields: LogFields): void {
+    const { clock, logger } = this.#platform;
+    if (clock.monotonic() - this.#warnedAtMs < MAX_BACKOFF_MS) return;
+    this.#warnedAtMs = clock.monotonic();
+    logger.warn(`a record waits, because ${cause}`, fields);
+  }
+
+  #sleep(attempts: number, signal: AbortSignal): Promise<void> {
+    return sleep(this.#platform.timers, backoffMs(attempts + 1, FIRST_BACKOFF_MS, MAX_BACKOFF_MS), { signal });
   }
 
   /** A dead letter that is too large goes without its content. Its headers still say where the record is. */
