@@ -72,6 +72,8 @@ describe.skipIf(!hasOpenssl)('a registry that requires a client certificate', ()
     await expect(subjects({ tls: { ca: tls.ca } })).rejects.toThrow('cannot reach the schema registry');
     await expect(subjects({ tls: { ...tls, ca: undefined } })).rejects.toThrow('certificate');
     await expect(subjects({ tls: { cert: tls.cert } })).rejects.toThrow('needs both cert and key');
+    for (const name of ['ca', 'cert', 'key'])
+      await expect(subjects({ tls: { ...tls, [name]: 'client.pem' } })).rejects.toThrow(`tls.${name}: expected PEM text`);
     await expect(subjects({ tls: { authority: tls.ca } })).rejects.toThrow('authority');
     await expect(subjects({ tls, fetch })).rejects.toThrow('cannot be used with your own fetch');
     await expect(subjects({ tls, urls: 'http://127.0.0.1:1' })).rejects.toThrow('needs a URL with https');

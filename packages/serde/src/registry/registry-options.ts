@@ -133,8 +133,15 @@ function fetchOf({ fetch, tls, proxy }: SchemaRegistryOptions): Fetch {
   if (tls !== undefined) checkOptionNames('new SchemaRegistryClient(): tls', tls, tlsNames, '{ ca, cert, key }');
   if (tls !== undefined && (tls.cert === undefined) !== (tls.key === undefined))
     throw new TypeError('tls: a client certificate needs both cert and key');
+  for (const name of ['ca', 'cert', 'key'] as const) checkPem(name, tls?.[name]);
   // Each request has a signal for requestTimeoutMs.
   return httpClient({ tls, proxy, timeoutMs: Infinity, maxResponseBytes: MAX_RESPONSE_BYTES }).fetch;
+}
+
+/** Node.js ignores a `ca` that is not PEM. The message leaves the value out, because it may be a private key. */
+function checkPem(name: string, value: HttpTls['ca']): void {
+  if ([value].flat().some((part) => typeof part === 'string' && part !== '' && !part.includes('-----BEGIN')))
+    throw new TypeError(`tls.${name}: expected PEM text. If it is the path of a file, pass readFileSync(path)`);
 }
 
 function registryUrl(text: string): { base: string; auth: RegistryAuth | undefined } {
