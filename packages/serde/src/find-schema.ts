@@ -39,11 +39,28 @@ export async function findSchema(
     const mayHaveSpelling = isRegistering ? error.status === INCOMPATIBLE && own.isSameAs !== undefined : error.isNotFound;
     if (!mayHaveSpelling) throw error;
     let found = await inOtherSpelling(registry, subject, own, options);
-    if (isRegistering && alternative !== undefined)
-      found ??= await registry.register(subject, alternative, { normalize }).catch(undefinedIfUnusable);
+    if (isRegistering) found ??= await registerAfterLatest(registry, subject, own, options);
     if (found === undefined) throw error;
     return found;
   }
+}
+
+async function registerAfterLatest(
+  registry: SchemaRegistry,
+  subject: string,
+  own: OwnSchema,
+  { normalize }: FindOptions,
+): Promise<RegisteredSchema | undefined> {
+  if (own.textsAfter === undefined) return undefined;
+  const latest = await newestVersion(registry, subject).catch(undefinedIfUnusable);
+  const rejected = await own.toRegister(subject);
+  // A client that may not read the subject has only its own text to go by.
+  const texts = own.textsAfter(latest?.schemaType === own.parsed.schemaType ? latest.schema : rejected.schema);
+  for (const schema of new Set(texts)) {
+    const registered = await registry.register(subject, { ...rejected, schema }, { normalize }).catch(undefinedIfUnusable);
+    if (registered !== undefined) return registered;
+  }
+  return undefined;
 }
 
 async function inOtherSpelling(

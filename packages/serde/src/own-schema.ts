@@ -14,8 +14,10 @@ export interface OwnSchema {
   readonly isPrinted: boolean;
   /** Whether a registered schema is a spelling of this one. Default: their normalized forms are equal. */
   readonly isSameAs?: (registered: AnySchema) => Promise<boolean>;
-  /** Another text of the same schema. It is used if the subject has it, or rejects this one. */
+  /** Another text of the same schema. It is used if the subject has it, but never added to a subject. */
   readonly alternative?: OwnSchema;
+  /** The texts to try in turn if the subject rejects this one. It gets the text of the latest version. */
+  readonly textsAfter?: (latest: string) => readonly string[];
   /** Whether a registered schema can read this one's data although their texts are not compatible. */
   readonly isReadableBy?: (registered: AnySchema) => boolean;
   /** May register imported files in the context of the subject. */

@@ -99,6 +99,25 @@ describe('a subject with the text that the library prints', () => {
     expect((await write(fake, z.object(fields).describe('A user')))[4]).toBe(2);
   });
 
+  test('can evolve at level FULL after the library has changed a pattern', async () => {
+    const text = JSON.parse(JSON.stringify(z.toJSONSchema(z.object(fields))));
+    text.properties.email.pattern = '^.+@.+$';
+    expect((await write(subjectWith(text, 'FULL'), z.object(fields).describe('A user')))[4]).toBe(2);
+    const changed = z.object({ ...fields, code: z.string().regex(/a$/) });
+    await expect(write(subjectWith(text, 'FULL'), changed)).rejects.toMatchObject({ reason: 'REGISTRY' });
+  });
+
+  test.each(['FULL', 'FORWARD'])('gets no default in a new version at level %s', async (level) => {
+    const first = z.object({ ...fields, id: z.string().default(randomUUID), host: z.string() });
+    const next = () => first.extend({ host: z.string().default(randomUUID()) }).describe('A user');
+    for (const text of [z.toJSONSchema(first), await registered(first)]) {
+      const fake = subjectWith(text, level);
+      for (const options of [{}, {}, { autoRegister: false }, { useLatestVersion: true }])
+        expect((await write(fake, next(), options))[4]).toBe(2);
+      expect(fake.stored[1].schema).not.toContain('default');
+    }
+  });
+
   test.each([{}, { autoRegister: false }])(
     'does not stand for a schema with another pattern of the application, with %j',
     async (options) => {

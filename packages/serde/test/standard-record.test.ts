@@ -77,6 +77,41 @@ test.each([
   expect(await withoutRegistry(schema, value)).toEqual(expected);
 });
 
+describe('a key without writes has the bytes of Millrace 0.4', () => {
+  const lower = z.string().transform((text) => text.toLowerCase());
+  const day = z.string().transform((text) => new Date(text));
+  const tags = z.array(z.string()).transform((items) => new Set(items));
+  const unit = z.string().default('kg');
+  const flag = z.object({ id: z.string(), kind: z.string().optional() }).transform(({ id, kind }) => [id, kind === 'b']);
+  const wrapped = z.union([user.extend({ pin: z.number() }), user]).transform((one) => [one.user_id]);
+
+  test.each([
+    ['a lower-cased string', lower, 'Ab', '"Ab"', '"ab"'],
+    ['a string that keeps its type', z.string().toLowerCase(), 'Ab', '"ab"'],
+    ['a Date', z.object({ day }), { day: '1970-01-01' }, '{"day":"1970-01-01"}', '{"day":"1970-01-01T00:00:00.000Z"}'],
+    ['the order of the schema', z.object({ unit, lower, cents }), { cents: 2, lower: 'A' }, '{"unit":"kg","lower":"A","cents":2}'],
+    ['a Set', z.object({ unit, id: z.string(), tags }), { tags: ['a'], id: 'b' }, '{"tags":["a"],"id":"b"}'],
+    ['a computed member', z.object({ cents }).transform((one) => ({ ...one, n: 1 })), { cents: 2 }, '{"cents":2,"n":1}'],
+    ['a member without effect', flag, { id: 'a', kind: 'a' }, '{"id":"a","kind":"a"}'],
+    ['but not a stripped member', renamed, { secret: 'x', user_id: 'u1' }, '{"user_id":"u1"}'],
+    ['nor one of another branch', wrapped, { user_id: 'u1', pin: 'x' }, '{"user_id":"u1"}'],
+  ])('%s', async (_name, schema, key, registered, plain = registered) => {
+    const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, part: 'key', onWarning() {} });
+    expect(String((await serializer.serialize('t', key)).subarray(5))).toBe(registered);
+    const record = await defineTopic('t', { key: schema, value: json() }).encode({ key, value: null });
+    expect(Buffer.from(record.key).toString()).toBe(plain);
+  });
+
+  test('with one warning if that is not the output', async () => {
+    const onWarning = vi.fn();
+    const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema: z.object({ unit, lower }), part: 'key', onWarning });
+    await serializer.serialize('t', { lower: 'a' });
+    expect(onWarning).not.toHaveBeenCalled();
+    for (const text of ['A', 'B']) await serializer.serialize('t', { lower: text });
+    expect(onWarning.mock.calls).toEqual([[expect.stringMatching(/keys hold the input .*\$\.lower.*another partition/)]]);
+  });
+});
+
 test('needs no JSON Schema to find the members that are stripped', async () => {
   const schema = v.pipe(
     v.object({ id: v.string() }),

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { defineTopic, jsonDeserializer, jsonSerializer } from '@millrace/serde';
+import { defineTopic, json, jsonDeserializer, jsonSerializer } from '@millrace/serde';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { FakeRegistry } from './fake-registry.js';
 import { libraries, RandomStandardSchema } from './random-standard-schema.js';
@@ -39,5 +39,21 @@ describe.each(cases)('$library with writes: $writes', ({ library, writes }) => {
     }
     await jsonSerializer({ registry: fake.client(), schema: random.build(), writes }).prepare('t');
     expect(fake.stored).toHaveLength(1);
+  });
+});
+
+describe.each(libraries)('%s without writes', (library) => {
+  test.each(seeds({ short: 40, full: 2000 }))('a key holds one side in all of its fields, seed %i', async (seed) => {
+    const random = new RandomStandardSchema(library, seed);
+    const topic = defineTopic('t', { key: random.build(), value: json() });
+    // A key may lack the default `unit`, which its reader adds.
+    const parsed = (text: string) => JSON.parse(text, (name, member) => (name === 'unit' ? undefined : member));
+    for (let count = 0; count < 6; count++) {
+      const { given, input, read } = random.sample();
+      const record = await topic.encode({ key: given, value: null });
+      const sides = [input, read].map((side) => parsed(JSON.stringify(side)));
+      expect(sides).toContainEqual(parsed(Buffer.from(record.key).toString()));
+      expect((await topic.decode(record)).key).toEqual(read);
+    }
   });
 });

@@ -4,7 +4,7 @@ import { hasMembers } from '@millrace/serialization/internal';
 import { messageOf } from '../serde-error.js';
 import { inputOptions, LibraryHooks } from './library-hooks.js';
 import { CONVERTERS } from './schema-text.js';
-import { stableSchema, type IsOwnPattern } from './stable-schema.js';
+import { stableSchema, withoutDefaultsAfter, withoutLibraryPatterns, type IsOwnPattern } from './stable-schema.js';
 import type { StandardOptions, StandardSchema } from './standard-schema.js';
 
 export type JsonSchemaDraft = '7' | '2020-12';
@@ -14,6 +14,8 @@ export interface ConvertedSchema {
   readonly text: string;
   /** As the library prints it. Subjects that Millrace 0.4 registered have this form. */
   readonly libraryText: string;
+  /** For a subject that rejects `text`: the forms without defaults that require what its version does, without and with the library's patterns. */
+  readonly textsAfter: (registered: string) => string[];
   readonly describesInput: boolean;
   readonly isOwnPattern: IsOwnPattern;
 }
@@ -52,8 +54,14 @@ export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft,
   };
   const { json, describesInput } = convert(writes === 'input' ? inputOptions(vendor) : undefined);
   const hooks = new LibraryHooks(vendor, writes === 'input');
-  const stable = stableSchema(convert(hooks.options).json, hooks.isOwnPattern);
-  return { text: JSON.stringify(stable), libraryText: JSON.stringify(json), describesInput, isOwnPattern: hooks.isOwnPattern };
+  const hooked = convert(hooks.options).json;
+  const { isOwnPattern } = hooks;
+  const textsAfter = (registered: string): string[] =>
+    [withoutLibraryPatterns(hooked, isOwnPattern), json].map((form) =>
+      JSON.stringify(withoutDefaultsAfter(form, JSON.parse(registered), isOwnPattern)),
+    );
+  const text = JSON.stringify(stableSchema(hooked, isOwnPattern));
+  return { text, libraryText: JSON.stringify(json), textsAfter, describesInput, isOwnPattern };
 }
 
 /** ArkType names defaults only on the input side. They show which of the properties that the output requires are optional. */

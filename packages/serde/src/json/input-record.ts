@@ -7,14 +7,12 @@ import { withReadableChanges } from './change-trials.js';
 import { fieldChanges, type FieldChange } from './field-changes.js';
 import { isPlainObject, MAX_DEPTH, type Path } from './output-differences.js';
 import { asJson, failuresOf, type RecordRules, type Steps } from './read-back.js';
-import { strippedInput } from './stripped-input.js';
+import { strippedInput, type KeptInput } from './stripped-input.js';
 
 /** @throws ValueError if a reader would get another output */
 export function* inputRecord(input: unknown, output: unknown, rules: RecordRules): Steps<unknown> {
   const start = yield* strippedInput(input, output, rules);
-  // A union also reads members for the branches that do not match. Only a trial shows that the output does not need them.
-  const isBarred = (change: FieldChange): boolean => change.output !== undefined || start.isOpaque;
-  const kept = yield* withReadableChanges(start, fieldChanges(start.kept, output, start.varying), output, rules, { isBarred });
+  const kept = yield* neededInput(start, output, rules);
   const defaults = yield* defaultsOf(kept, output, rules);
   const record = yield* withReadableChanges({ ...start, kept }, defaults, output, rules);
   const { places } = yield* failuresOf(record, output, rules);
@@ -23,6 +21,12 @@ export function* inputRecord(input: unknown, output: unknown, rules: RecordRules
     [...places[0]],
     'a reader would get another output; pass a random or time-dependent value in the input, instead of computing it in the schema',
   );
+}
+
+/** A union also reads members for the branches that do not match. Only a trial shows that the output does not need them. */
+export function neededInput(start: KeptInput, output: unknown, rules: RecordRules): Steps<unknown> {
+  const isBarred = (change: FieldChange): boolean => change.output !== undefined || start.isOpaque;
+  return withReadableChanges(start, fieldChanges(start.kept, output, start.varying), output, rules, { isBarred });
 }
 
 /** The members that only the output has, and that the schema looks for in the input. It does not look for those that it computes. */

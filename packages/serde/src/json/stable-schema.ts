@@ -17,6 +17,28 @@ export function stableSchema(schema: unknown, isOwnPattern: IsOwnPattern): unkno
 }
 
 /**
+ * Like `withoutDefaults`, for the version after `registered`. A property stays required if it is there, because its readers may have no
+ * default. A format keeps the pattern that it has there, which another version of the library may have printed.
+ */
+export function withoutDefaultsAfter(schema: unknown, registered: unknown, isOwnPattern: IsOwnPattern): unknown {
+  const hasLibraryPattern = (node: SchemaObject): boolean => typeof node['pattern'] === 'string' && !isOwnPattern(node['pattern'], node);
+  const aligned = (stripped: unknown, original: unknown, earlier: unknown): unknown => {
+    if (Array.isArray(stripped)) return stripped.map((item, index) => aligned(item, listOf(original)[index], listOf(earlier)[index]));
+    if (!hasMembers(stripped) || !hasMembers(earlier)) return stripped;
+    const node = Object.fromEntries(
+      Object.entries(stripped).map(([name, member]) => [name, aligned(member, memberOf(original, name), memberOf(earlier, name))]),
+    );
+    const wanted = new Set([...listOf(stripped['required']), ...listOf(earlier['required'])]);
+    const required = listOf(memberOf(original, 'required')).filter((name) => wanted.has(name));
+    if (required.length > 0) node['required'] = required;
+    const hasSameFormat = node['format'] !== undefined && node['format'] === earlier['format'];
+    if (hasSameFormat && hasLibraryPattern(node) && hasLibraryPattern(earlier)) node['pattern'] = earlier['pattern'];
+    return node;
+  };
+  return aligned(withoutDefaults(schema), schema, registered);
+}
+
+/**
  * A string that is equal for all conversions of one schema, whatever the version of the library and the values of the defaults. A
  * property with a default counts as optional.
  */

@@ -8,11 +8,11 @@ import { looseKey, withoutLibraryPatterns } from './stable-schema.js';
 export function ownConverted(converted: ConvertedSchema | undefined, options: SerializerOptions & SchemaContract): OwnSchemas<unknown> {
   const stable = ownText('JSON', converted?.text, options);
   if (converted === undefined) return stable;
-  const { text, libraryText, isOwnPattern } = converted;
+  const { text, libraryText, textsAfter, isOwnPattern } = converted;
   const printed = ownText('JSON', libraryText === text ? undefined : libraryText, options);
   const keyOf = (schema: string): string => looseKey(JSON.parse(schema), isOwnPattern);
-  const keys = new Set([keyOf(text), keyOf(libraryText)]);
-  const isSame = (registered: AnySchema): boolean => keys.has(keyOf(registered.canonicalString));
+  const isSame = ({ canonicalString }: AnySchema): boolean =>
+    [text, libraryText, ...textsAfter(canonicalString)].map(keyOf).includes(keyOf(canonicalString));
   return {
     ...stable,
     schemaFor: async (kind, topic) => {
@@ -26,7 +26,7 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
         const schema = JSON.stringify(withoutLibraryPatterns(JSON.parse(registered.canonicalString), isOwnPattern));
         return canRead(parseSchema('JSON', { schema }), own.parsed);
       };
-      return { ...own, ...(alternative && { alternative }), isReadableBy, isSameAs: async (registered) => isSame(registered) };
+      return { ...own, ...(alternative && { alternative }), textsAfter, isReadableBy, isSameAs: async (registered) => isSame(registered) };
     },
   };
 }

@@ -11,6 +11,7 @@ import { isSameJson } from './output-differences.js';
 import { outputRecord } from './output-record.js';
 import { resultOf, type RecordRules, type Steps } from './read-back.js';
 import { outputOf, type StandardResult } from './standard-result.js';
+import { undeclaredKeys } from './undeclared-key.js';
 import { undeclaredRecords } from './undeclared-record.js';
 
 /** The part of Standard Schema version 1 that validates values and gives their types. */
@@ -45,7 +46,7 @@ export interface StandardOptions {
   /**
    * The side of a Standard Schema that records hold. `output` rejects a value whose output a reader would not get back, as after
    * `euros => euros * 100`. `input` writes the value as it was given, with defaults and without the members that the schema strips.
-   * Default: the output, but with one warning instead of a rejection.
+   * Default: the output, but with one warning instead of a rejection. Keys have the bytes that Millrace 0.4 writes.
    */
   writes?: 'input' | 'output';
 }
@@ -63,7 +64,7 @@ export function standardSerializer(
   { writes, warn, misfitOf, throughJson = throughPlainJson }: StandardWriting,
 ): Serializer<unknown> {
   const standard = schema['~standard'];
-  const stepsOf = recordSteps(writes, { validate: (value) => standard.validate(value), throughJson, misfitOf }, warn);
+  const stepsOf = recordSteps(writes, part, { validate: (value) => standard.validate(value), throughJson, misfitOf }, warn);
   const recordOf = (input: unknown, output: unknown): unknown => (isSameJson(input, output) ? input : resultOf(stepsOf(input, output)));
   let isAsync = false;
   const convert = (given: unknown): unknown => {
@@ -84,10 +85,10 @@ export function standardDeserializer(schema: StandardSchema, inner: Deserializer
   return mappedDeserializer(inner, part, (value) => andThen(standard.validate(value), outputOf));
 }
 
-function recordSteps(writes: unknown, rules: RecordRules, warn: Warn): (input: unknown, output: unknown) => Steps<unknown> {
+function recordSteps(writes: unknown, part: Part, rules: RecordRules, warn: Warn): (input: unknown, output: unknown) => Steps<unknown> {
   if (writes === 'output') return (input, output) => outputRecord(input, output, rules, rejectOutput);
   if (writes === 'input') return (input, output) => inputRecord(input, output, rules);
-  if (writes === undefined) return undeclaredRecords(rules, warn);
+  if (writes === undefined) return part === 'key' ? undeclaredKeys(rules, warn) : undeclaredRecords(rules, warn);
   throw new TypeError(`writes: expected 'input' or 'output', got ${valueText(writes)}`);
 }
 
