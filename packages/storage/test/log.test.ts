@@ -136,3 +136,15 @@ describe('a reopened log', () => {
     expect((await valuesFrom(again, 0)).length).toBe(21);
   });
 });
+
+test('the metadata log has the epochs of all its records when a restart brings back its start', async () => {
+  const environment = memoryEnvironment();
+  const open = (wasClosed: boolean) => openLog(environment, logOptions({}, { topic: '__cluster_metadata', wasClosed }));
+  const first = await open(false);
+  for (const leaderEpoch of [1, 2, 3]) first.append(batchOf(['a']), { ...asClient, leaderEpoch });
+  first.updateHighWatermark(3);
+  first.deleteRecordsBefore(2);
+  await first.close();
+  const log = await open(true);
+  expect([log.logStartOffset, log.endOffsetForEpoch(1)]).toEqual([0, { epoch: 1, endOffset: 1 }]);
+});

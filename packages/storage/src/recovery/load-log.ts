@@ -161,6 +161,9 @@ class Loading {
       const epochs = LeaderEpochs.load(files, directory);
       if (checksumName !== null && checksumName !== checksumNameOf(epochs.entries))
         throw new StorageError('corrupt', `${directory}/${LEADER_EPOCH_FILE}`, 'the checksum does not match');
+      // The start of the metadata log is not stored, so it returns to the first segment. Its epochs must return with it.
+      const firstKnown = epochs.entries[0]?.startOffset ?? 0;
+      this.#lacksEpochs = this.#options.topic === METADATA_TOPIC && firstKnown > (this.#segments[0]?.baseOffset ?? Infinity);
       const wrong = this.#segments.find((segment) => !this.#fitsEpochs(segment, epochs));
       if (wrong === undefined) return epochs;
       throw new StorageError('corrupt', `${directory}/${LEADER_EPOCH_FILE}`, `it does not fit the segment at offset ${wrong.baseOffset}`);
