@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { type Goal, planMoves } from '../src/planner/plan-moves.js';
 import type { Cluster } from '../src/planner/cluster.js';
 import { applied, broker, bytesIn, GIB, partition, range, sizes, stripedCluster, times } from './clusters.js';
-import { caseCount } from '@millrace/tests/settings/seeds.js';
+import { caseCount, firstSeed } from '@millrace/tests/settings/seeds.js';
 
-const runs = { numRuns: caseCount({ short: 150, full: 20_000 }), seed: 1 };
+const runs = { numRuns: caseCount({ short: 150, full: 20_000 }), seed: firstSeed() };
 const balance: Goal = { type: 'balance' };
 const between = (min: number, max: number) => fc.integer({ min, max });
 

@@ -4,7 +4,10 @@ import { type Log, openLog } from '../src/index.js';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
 
 test('begins a large write in the thread pool at once, and keeps the order of the small batches around it', async () => {
-  const log = await newLog();
+  const environment = memoryEnvironment();
+  // On a busy machine the first write would count as slow, and send the next one to the thread pool too.
+  vi.spyOn(environment.clock, 'monotonic').mockReturnValue(0);
+  const log = await newLog(environment);
   const pooled = vi.spyOn(log.segments.active.held.file, 'writev');
   const values = ['before', 'x'.repeat(300_000), 'after'];
   for (const value of values) log.append(batchOf([value]), asClient);

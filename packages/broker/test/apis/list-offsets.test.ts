@@ -55,7 +55,7 @@ describe('ListOffsets', () => {
     withBroker({}, async (story) => {
       await story.createTopic('t');
       await story.produceTo('t', 0, batch([{ value: 'a', timestamp: 100 }]));
-      story.host.disk.failNext('read', 'EIO', '/t-0/');
+      story.host.disk.failNext('read', 'EACCES', '/t-0/');
       expect(await offsetAt(story, 100)).toEqual([ErrorCode.KAFKA_STORAGE_ERROR, -1, -1, -1]);
       await story.node.failed;
     }));

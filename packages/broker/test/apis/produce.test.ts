@@ -308,10 +308,11 @@ function holdTasks(story: Story) {
 
 test('many compressed batches in one request are checked in several turns', () =>
   withBroker({}, async (story) => {
-    await story.createTopic('t', {}, 30);
+    // A simulated turn takes up to 32 steps.
+    await story.createTopic('t', {}, 40);
     const records = batch([randomBytes(10_000).toString('hex')], { codec: 1 });
     const turns = new Set<number>();
-    const partitionData = Array.from({ length: 30 }, (_, index) => {
+    const partitionData = Array.from({ length: 40 }, (_, index) => {
       const partition = story.partition('t', index)!;
       const { checkAhead } = partition;
       partition.checkAhead = (...args) => {
