@@ -26,6 +26,8 @@ export class LogDirectory {
   /** The broker epoch at the last clean shutdown; -1 after a crash. */
   readonly previousBrokerEpoch: number;
   readonly wasClosed: boolean;
+  /** Whether a partition is missing or ends before its recovery point, as after an operator has removed it or restored a copy. */
+  lacksRecords = false;
   readonly space: DiskSpace;
   /** Why the directory is offline; null while it is online. */
   error: StorageError | null = null;
@@ -148,11 +150,23 @@ export class LogDirectory {
       if (!isFuture) this.#unloaded!.delete(name);
     }
     this.#checkpointFormerStrays();
+    if (this.wasClosed) this.#checkEnds(recoveryPoints);
     // A crash may have come before a checkpoint was renewed. An offset beyond the end of a log must not apply to its next records.
     for (const [name, log] of [...this.logs, ...this.futureLogs]) {
       if ((recoveryPoints.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#recoveryPoints, log);
       if ((highWatermarks.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#highWatermarks, log);
       if ((cleanedOffsets.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#cleanedOffsets, log);
+    }
+  }
+
+  #checkEnds(recoveryPoints: ReadonlyMap<string, number>): void {
+    for (const [name, recoveryPoint] of recoveryPoints) {
+      const log = this.logs.get(name) ?? this.futureLogs.get(name);
+      if ((log?.logEndOffset ?? 0) >= recoveryPoint) continue;
+      this.lacksRecords = true;
+      // A log that exists has logged its own warning.
+      if (log === undefined)
+        this.#environment.logger.warn('a partition has left its log directory since the shutdown', { path: `${this.path}/${name}` });
     }
   }
 

@@ -170,11 +170,11 @@ export class LogManager {
 
   /**
    * The broker epoch of the last shutdown; null if any log directory was not shut down cleanly then. With another epoch it may be an older
-   * copy, such as a backup, and lack records.
+   * copy, such as a backup, and lack records. A broker that lacks records must count as crashed, or it could lead and make the others truncate.
    */
   get cleanShutdownBrokerEpoch(): number | null {
     const [epoch = null, ...others] = new Set(
-      this.directories.map(({ wasClosed, previousBrokerEpoch }) => (wasClosed ? previousBrokerEpoch : null)),
+      this.directories.map(({ wasClosed, lacksRecords, previousBrokerEpoch }) => (wasClosed && !lacksRecords ? previousBrokerEpoch : null)),
     );
     return others.length === 0 ? epoch : null;
   }
