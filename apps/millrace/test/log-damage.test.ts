@@ -28,6 +28,13 @@ test('shows damage without an intact copy in the tool, the metrics and the conso
   file.writeSync(Uint8Array.of(0), 0, 1, Buffer.from(files.readAll(path)).indexOf('second'));
   file.close();
 
+  // No repair can begin while another job has the log.
+  const log = first.running.node.logs.get('orders', 0);
+  const claim = log.removals.claim();
+  log.damage.checkAt(1);
+  expect(await tool('--skip', 'orders-0:1-1')).toMatch(/^1 .*still looking for a copy of orders-0:1-1/);
+  claim.release();
+
   await expect.poll(tool, { timeout: 60_000, interval: 300 }).toBe('0 orders-0:1-1 on broker 1: no intact copy');
   expect(await (await fetch(`http://127.0.0.1:${first.running.metricsPort}/metrics`)).text()).toMatch(/unrepairablereplicacount\S* 1/i);
   await using running = await startConsole({ bootstrapServers: client.bootstrapServers, port: 0 });

@@ -110,12 +110,15 @@ function damageIn(reports: readonly { broker: number; entries: Entries }[]): Dam
 
 /** Returns what was skipped. */
 async function skip(admin: Admin, ranges: readonly PartitionOffsets[], decisions: Decisions, isForced: boolean): Promise<Damage[]> {
-  const lost = damageIn(await reportsOf(admin)).filter((one) => one.isUnrepairable && ranges.some((range) => covers(range, one)));
+  const named = damageIn(await reportsOf(admin)).filter((one) => ranges.some((range) => covers(range, one)));
+  const lost = named.filter(({ isUnrepairable }) => isUnrepairable);
   const running = await runningBrokers(admin);
   for (const range of ranges) {
     const name = formatOffsetRange(range);
-    if (!lost.some((one) => covers(range, one)))
+    if (!named.some((one) => covers(range, one)))
       throw new ToolError(`${name} includes no whole range without an intact copy. Run millrace log-damage to list the ranges`);
+    if (!lost.some((one) => covers(range, one)))
+      throw new ToolError(`the brokers are still looking for a copy of ${name}. Try again when millrace log-damage says "no intact copy"`);
     const [topic] = await describedTopics(admin, [range.topic]);
     const down = topic?.partitions.find(({ partition }) => partition === range.partition)?.replicas.find((id) => !running.includes(id));
     if (down !== undefined && !isForced) throw new ToolError(`broker ${down} is down and may have ${name}. Start it, or add --force`);
