@@ -42,7 +42,7 @@ export function filesEnding(directory: string, ...suffixes: string[]): string[] 
 /** What a power failure can destroy if everything below `flushedEnd` was flushed: the end of one segment, and all later ones. */
 export function unsyncedTails(directory: string, flushedEnd: number): UnsyncedTail[] {
   // A segment gets its summary only after its sync, which can be later than the last checkpoint.
-  const summarized = readdirSync(directory).map((name) => Number(/^\d{20}\.(\d+)-.*\.summary\.deleted$/.exec(name)?.[1] ?? 0));
+  const summarized = readdirSync(directory).map((name) => Number(/^segment-\d{20}\.(\d+)-.*\.summary\.deleted$/.exec(name)?.[1] ?? 0));
   const durableEnd = Math.max(flushedEnd, ...summarized);
   const segments = segmentFiles(directory);
   return segments.flatMap(({ path, baseOffset, size }, index) => {

@@ -3,7 +3,7 @@
  * missing or cut: a gap looks like compaction, and a missing `.txnindex` like a segment without aborts. The summary shows both.
  *
  * It is a name, so it needs no sync of its own, and the file system keeps it in order with the renames of the segment. Whatever removes or
- * shortens a segment must remove the summary first.
+ * shortens a segment must remove the summary first. The name does not begin with the offset, so that it survives `rm 00000000000000000042.*`.
  */
 import { offsetFileName, SUMMARY_SUFFIX } from './file-names.js';
 
@@ -19,13 +19,13 @@ export interface SegmentSummary {
 }
 
 export function summaryName({ baseOffset, endOffset, size, indexChecksum, epochChecksum }: SegmentSummary): string {
-  return offsetFileName(baseOffset, `.${endOffset}-${size}-${indexChecksum}-${epochChecksum}${SUMMARY_SUFFIX}`);
+  return `segment-${offsetFileName(baseOffset, `.${endOffset}-${size}-${indexChecksum}-${epochChecksum}${SUMMARY_SUFFIX}`)}`;
 }
 
 /** Null for other names. */
 export function parseSummaryName(name: string): SegmentSummary | null {
   if (!name.endsWith(SUMMARY_SUFFIX)) return null;
-  const found = /^(\d{20})\.(\d{1,16})-(\d{1,10})-(\d{1,10})-(\d{1,10})$/.exec(name.slice(0, -SUMMARY_SUFFIX.length));
+  const found = /^segment-(\d{20})\.(\d{1,16})-(\d{1,10})-(\d{1,10})-(\d{1,10})$/.exec(name.slice(0, -SUMMARY_SUFFIX.length));
   if (found === null) return null;
   return {
     baseOffset: Number(found[1]),
