@@ -408,6 +408,7 @@ declare class LogDirectory {
   onFailed: ((directory: LogDirectory, error: StorageError) => void) | null;
   private constructor();
   static open(environment: LogEnvironment, path: string, clusterId: string, nodeId: number): LogDirectory;
+  get lacksRecords(): boolean;
   get outgoing(): readonly string[];
   load(configOf: (topic: string) => LogConfig): Generator<void, void, void>;
   straysOf(partition: number, topicId: string): {

@@ -26,8 +26,6 @@ export class LogDirectory {
   /** The broker epoch at the last clean shutdown; -1 after a crash. */
   readonly previousBrokerEpoch: number;
   readonly wasClosed: boolean;
-  /** Whether a partition is missing or ends before its recovery point, as after an operator has removed it or restored a copy. */
-  lacksRecords = false;
   readonly space: DiskSpace;
   /** Why the directory is offline; null while it is online. */
   error: StorageError | null = null;
@@ -50,6 +48,7 @@ export class LogDirectory {
   #namesSynced: Promise<void> | null = Promise.resolve();
   /** Whether that sync has yet to begin, and so covers further changes. */
   #isSyncPlanned = false;
+  #lacksRecords = false;
   /** Names of partitions that are in the directory but not loaded; null while not even the names are known. */
   #unloaded: Set<string> | null = null;
 
@@ -123,6 +122,11 @@ export class LogDirectory {
     return [...this.logs.values(), ...this.futureLogs.values()];
   }
 
+  /** Whether a partition is missing or ends before its recovery point, as after an operator has removed it or restored a copy. */
+  get lacksRecords(): boolean {
+    return this.#lacksRecords;
+  }
+
   /** Directories of deleted partitions that still have to be removed. */
   get outgoing(): readonly string[] {
     return this.#outgoing;
@@ -163,7 +167,7 @@ export class LogDirectory {
     for (const [name, recoveryPoint] of recoveryPoints) {
       const log = this.logs.get(name) ?? this.futureLogs.get(name);
       if ((log?.logEndOffset ?? 0) >= recoveryPoint) continue;
-      this.lacksRecords = true;
+      this.#lacksRecords = true;
       // A log that exists has logged its own warning.
       if (log === undefined)
         this.#environment.logger.warn('a partition has left its log directory since the shutdown', { path: `${this.path}/${name}` });
