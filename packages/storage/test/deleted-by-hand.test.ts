@@ -4,6 +4,7 @@ import { openLog } from '@millrace/storage';
 import { repairLog } from '@millrace/storage/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
+import { DiskSpace } from '../src/directory/disk-space.js';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog, recordsFrom } from './world.js';
 
 const DIRECTORY = '/data/orders-0';
@@ -45,4 +46,43 @@ test('segments that a pattern such as 00000000000000000042.* has deleted are rep
 
 test.fails('a segment that is deleted together with its summary is repaired', async () => {
   expect(await offsetsAfterDeleting((names, [oldest]) => names.filter((name) => name.includes(`${oldest}.`)))).toEqual(OFFSETS);
+});
+
+test('an older copy on top of a partition leaves no summary that outlives its segment', async () => {
+  const environment = memoryEnvironment();
+  const { files } = environment;
+  const open = (recoveryPoint) =>
+    openLog(environment, logOptions(CONFIG, { wasClosed: true, recoveryPoint, highWatermark: recoveryPoint }));
+  const first = await open(0);
+  first.append(batchOf(['a']), asClient);
+  await first.close();
+  const summary = files.list(DIRECTORY).find((name) => name.endsWith('.summary.deleted'));
+  const second = await open(1);
+  for (const value of 'bcd') second.append(batchOf([value]), asClient);
+  await second.close();
+  files.open(`${DIRECTORY}/${summary}`, 'create').close();
+  const third = await open(4);
+  third.updateConfig({ ...third.config, retentionBytes: third.segments.active.size, retentionMs: -1 });
+  expect(third.applyRetention(0)).toBe(1);
+  await third.close();
+  const fourth = await open(4);
+  expect([fourth.logStartOffset, fourth.damage.needsRepair]).toEqual([2, false]);
+  fourth.abandon();
+});
+
+test.fails('a repair leaves the reserve of a full disk alone', async () => {
+  const environment = memoryEnvironment();
+  const log = await newLog(environment, CONFIG);
+  const batches = OFFSETS.map((offset) => batchOf([`value ${offset}`]));
+  for (const batch of batches) log.append(batch, asClient);
+  await log.flush();
+  const path = log.segments.at(0).pathOf('.log');
+  log.files.open(path, 'readWrite').truncate(0);
+  await log.damage.verify();
+  using space = new DiskSpace({ ...environment, files: { freeBytes: () => ({ total: 16_000, usable: 200 }) } }, '/data');
+  log.space = space;
+  const read = async (offset) => ({ records: batches[offset], committedOffset: batches.length });
+  await Promise.allSettled([repairLog(log, { sources: [{ id: 2, read }], maySkip: () => false, mayMerge: false })]);
+  log.abandon();
+  expect(log.files.stat(path).size).toBe(0);
 });

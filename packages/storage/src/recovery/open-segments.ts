@@ -12,7 +12,7 @@ import {
 import { LogSegment } from '../segment/log-segment.js';
 import { lastOffsetOf, maxTimestampOf, NO_TIMESTAMP } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
-import { parseSummaryName, type SegmentSummary } from '../segment/segment-summary.js';
+import { parseSummaryName, type SegmentSummary, summaryName } from '../segment/segment-summary.js';
 import { isUnreadable } from '../segment/unreadable.js';
 import { numberOfRaw } from '../raw-int64.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
@@ -27,8 +27,7 @@ export interface OpenedSegments {
 
 export function openSegments(environment: LogEnvironment, directory: string, listed: readonly string[], config: LogConfig): OpenedSegments {
   const { files, clock, random } = environment;
-  const summaries = new Map<number, SegmentSummary>();
-  for (const summary of listed.map(parseSummaryName)) if (summary !== null) summaries.set(summary.baseOffset, summary);
+  const summaries = takeSummaries(files, directory, listed);
   const names = withLostSegments(environment, directory, listed, summaries);
   removeOrphans(environment, directory, names);
   const jitterLimit = Math.min(config.segmentJitterMs, config.segmentMs);
@@ -74,6 +73,17 @@ export function hasPreallocatedIndex(files: Files, directory: string, names: rea
   } finally {
     file.close();
   }
+}
+
+/** A copy that was restored on top of the log adds summaries. One that outlived its segment would report it as lost, so only the longest stays. */
+function takeSummaries(files: Files, directory: string, names: readonly string[]): Map<number, SegmentSummary> {
+  const summaries = new Map<number, SegmentSummary>();
+  const longestFirst = names.flatMap((name) => parseSummaryName(name) ?? []).sort((left, right) => right.endOffset - left.endOffset);
+  for (const summary of longestFirst) {
+    if (summaries.has(summary.baseOffset)) files.removeSync(`${directory}/${summaryName(summary)}`);
+    else summaries.set(summary.baseOffset, summary);
+  }
+  return summaries;
 }
 
 /** Creates an empty file for each summary without its segment, so that the offsets are damage and no gap. Returns all names. */
