@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { checkCompatibility, parseSchema } from '@millrace/schema';
 import { afterAll, expect, test } from 'vitest';
 import { runSchema } from '../src/tools/schema/schema.js';
 import { fakeIo } from './fake-io.js';
@@ -49,4 +50,12 @@ test('describes the input with --writes input', async () => {
   const source = 'module.exports = z.coerce.number();';
   expect(await exported(source, '--writes', 'output')).toEqual({ $schema: expect.any(String), type: 'number' });
   expect(await exported(source, '--writes', 'input')).toEqual({ $schema: expect.any(String) });
+});
+
+test.fails('exports an unchanged schema so that it is fully compatible with the version of 0.4', async () => {
+  const { z } = createRequire(import.meta.url)(zod);
+  const parsed = (schema) => parseSchema('JSON', { schema: JSON.stringify(schema) });
+  const registered = parsed(z.toJSONSchema(z.object({ email: z.email() })));
+  const file = parsed(await exported('exports.user = z.object({ email: z.email() });'));
+  expect(checkCompatibility(file, [{ schema: registered, version: 1 }], 'FULL').isCompatible).toBe(true);
 });

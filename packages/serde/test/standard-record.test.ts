@@ -217,3 +217,9 @@ test('refuses options that cannot work', async () => {
   await expect(withRegistry(cents, 1, { draft: '4' })).rejects.toThrow("draft: expected '7' or '2020-12'");
   expect(() => defineTopic('t', { value: json(), writes: 'input' })).toThrow('writes needs a Standard Schema');
 });
+
+test.fails('writes the same bytes for equal keys whose properties are in another order', async () => {
+  const topic = defineTopic('t', { key: z.object({ shop: z.string(), id: z.int() }), value: z.string(), writes: 'output' });
+  const bytesOf = async (key) => Buffer.from((await topic.encode({ key, value: '' })).key).toString();
+  expect(await bytesOf({ id: 1, shop: 'a' })).toBe(await bytesOf({ shop: 'a', id: 1 }));
+});
