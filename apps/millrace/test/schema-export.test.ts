@@ -2,14 +2,17 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { checkCompatibility, parseSchema } from '@millrace/schema';
-import { afterAll, expect, test } from 'vitest';
+import { startBroker } from '@millrace/broker';
+import { startRegistry } from '@millrace/schema-registry';
+import { jsonSerializer, SchemaRegistryClient } from '@millrace/serde';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runSchema } from '../src/tools/schema/schema.js';
 import { fakeIo } from './fake-io.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'millrace-export-'));
 afterAll(() => rmSync(directory, { recursive: true }));
-const zod = createRequire(import.meta.url).resolve('zod');
+const require = createRequire(import.meta.url);
+const zod = require.resolve('zod');
 let count = 0;
 
 async function exported(source, ...flags) {
@@ -52,10 +55,91 @@ test('describes the input with --writes input', async () => {
   expect(await exported(source, '--writes', 'input')).toEqual({ $schema: expect.any(String) });
 });
 
-test.fails('exports an unchanged schema so that it is fully compatible with the version of 0.4', async () => {
-  const { z } = createRequire(import.meta.url)(zod);
-  const parsed = (schema) => parseSchema('JSON', { schema: JSON.stringify(schema) });
-  const registered = parsed(z.toJSONSchema(z.object({ email: z.email() })));
-  const file = parsed(await exported('exports.user = z.object({ email: z.email() });'));
-  expect(checkCompatibility(file, [{ schema: registered, version: 1 }], 'FULL').isCompatible).toBe(true);
+describe('with a subject', () => {
+  let broker;
+  let server;
+  let registry;
+  beforeAll(async () => {
+    broker = await startBroker();
+    server = await startRegistry({
+      properties: {
+        'kafkastore.bootstrap.servers': broker.bootstrapServers,
+        'kafkastore.timeout.ms': '30000',
+        'kafkastore.topic.replication.factor': '1',
+        listeners: 'http://127.0.0.1:0',
+        'millrace.log.level': 'error',
+      },
+    });
+    registry = new SchemaRegistryClient({ urls: server.url });
+  });
+  afterAll(async () => {
+    await server.stop();
+    await broker.stop();
+  });
+
+  const arktype = `require(${JSON.stringify(require.resolve('arktype'))}).type`;
+  const users = {
+    zod: (age = 'number') => `z.object({ email: z.email(), id: z.string().default(() => String(Math.random())), age: z.${age}() })`,
+    arktype: (age = 'number') => `${arktype}({ email: 'string.email', unit: 'string = "kg"', age: '${age}' })`,
+  };
+  const cases = Object.keys(users).flatMap((library) => ['FORWARD', 'FULL'].map((level) => ({ library, level })));
+
+  function schemaOf(source) {
+    const path = join(directory, `${count++}.cjs`);
+    writeFileSync(path, `const { z } = require(${JSON.stringify(zod)}); module.exports = ${source};`);
+    return require(path);
+  }
+
+  /** Millrace 0.4 registers what the library prints. */
+  async function subjectOf04(source, level) {
+    const subject = `users${count++}`;
+    const printed = schemaOf(source)['~standard'].jsonSchema.output({ target: 'draft-2020-12' });
+    await registry.register(subject, { schemaType: 'JSON', schema: JSON.stringify(printed) });
+    await registry.updateConfig({ compatibility: level }, subject);
+    return subject;
+  }
+
+  const exportedFor = (subject, source) => exported(`exports.user = ${source};`, '--subject', subject, '--url', server.url);
+
+  async function run(action, subject, file) {
+    const io = fakeIo({ files: { 'user.json': JSON.stringify(file) } });
+    const code = await runSchema([action, subject, 'user.json', '--url', server.url], io);
+    return { code, printed: io.printed(), errors: io.complaints.join('\n') };
+  }
+
+  test.each(cases)(
+    'exports an unchanged schema so that it is compatible with the version of 0.4: $library, $level',
+    async ({ library, level }) => {
+      const source = users[library]();
+      const subject = await subjectOf04(source, level);
+      const plain = await exported(`exports.user = ${source};`);
+      const advice = `export it with --subject ${subject},`;
+      expect(await run('check', subject, plain)).toMatchObject({ code: 1, errors: expect.stringContaining(advice) });
+      await expect(run('register', subject, plain)).rejects.toThrow(advice);
+      const file = await exportedFor(subject, source);
+      expect(await run('check', subject, file)).toMatchObject({ code: 0, errors: '' });
+      expect((await run('register', subject, file)).printed).toContain('version 1,');
+    },
+  );
+
+  test.each(cases)('exports a compatible change, and rejects another one: $library, $level', async ({ library, level }) => {
+    const subject = await subjectOf04(users[library](), level);
+    const rejection = await exportedFor(subject, users[library]('string')).catch((error) => error.message);
+    expect(rejection).toMatch(/not compatible with subject users.*TYPE_CHANGED/s);
+    expect(rejection).not.toContain('PATTERN_ADDED');
+    const source = `${users[library]()}.describe('A user')`;
+    const file = await exportedFor(subject, source);
+    expect(file.description).toBe('A user');
+    expect(await registry.versions(subject)).toEqual([1]);
+    expect((await run('register', subject, file)).printed).toContain('version 2,');
+    expect(await exportedFor(subject, source)).toEqual(file);
+    const serializer = jsonSerializer({ registry, schema: schemaOf(source), autoRegister: false, subjectName: () => subject });
+    const bytes = await serializer.serialize('t', { email: 'ann@example.com', age: 1 });
+    expect(bytes.readInt32BE(1)).toBe((await registry.version(subject, 2)).id);
+  });
+
+  test('exports the plain form for a new subject, and registers nothing', async () => {
+    expect(await exportedFor('new', 'z.email()')).toEqual(await exported('exports.user = z.email();'));
+    expect(await registry.subjects()).not.toContain('new');
+  });
 });

@@ -15,7 +15,7 @@ export interface FindOptions extends Pick<SchemaContract, 'metadata' | 'ruleSet'
 
 /** Each version costs a request. An older one is found only by its exact text. */
 export const MAX_SEARCHED_VERSIONS = 100;
-const INCOMPATIBLE = 409;
+export const INCOMPATIBLE = 409;
 
 export async function findSchema(
   registry: SchemaRegistry,

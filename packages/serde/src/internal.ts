@@ -15,5 +15,6 @@ export { AvroInput } from './avro/avro-bytes.js';
 export { avroReader } from './avro/read-avro.js';
 export { branchName } from './json-text/avro-json.js';
 export type { AmbiguousDecimal, LogicalForm } from './json-text/logical-json.js';
-export { convertedSchema } from './json/converted-schema.js';
+export { convertedSchema, type ConvertedSchema } from './json/converted-schema.js';
+export { plannedSchema } from './json/planned-schema.js';
 export { isStandardSchema } from './json/standard-schema.js';

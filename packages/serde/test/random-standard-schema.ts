@@ -51,6 +51,16 @@ export class RandomStandardSchema {
     return this.#shape.sample();
   }
 
+  /** An equal value whose objects have their members in a random order. */
+  shuffled(value: unknown): unknown {
+    if (Array.isArray(value)) return value.map((item) => this.shuffled(item));
+    if (typeof value !== 'object' || value === null) return value;
+    const members: [string, unknown][] = [];
+    for (const [name, member] of Object.entries(value))
+      members.splice(this.#random.below(members.length + 1), 0, [name, this.shuffled(member)]);
+    return Object.fromEntries(members);
+  }
+
   #pick<T>(items: readonly T[]): T {
     return items[this.#random.below(items.length)]!;
   }
@@ -78,7 +88,7 @@ export class RandomStandardSchema {
       },
       {
         build: { zod: () => z.unknown(), valibot: () => v.unknown(), arktype: () => type('unknown') },
-        sample: () => same(this.#pick([1, null, { free: { form: [1] } }])),
+        sample: () => same(this.#pick([1, null, { free: { form: [1], extra: 2 } }])),
       },
     ];
   }

@@ -218,8 +218,43 @@ test('refuses options that cannot work', async () => {
   expect(() => defineTopic('t', { value: json(), writes: 'input' })).toThrow('writes needs a Standard Schema');
 });
 
-test.fails('writes the same bytes for equal keys whose properties are in another order', async () => {
+test('writes the same bytes for equal keys whose properties are in another order', async () => {
   const topic = defineTopic('t', { key: z.object({ shop: z.string(), id: z.int() }), value: z.string(), writes: 'output' });
   const bytesOf = async (key) => Buffer.from((await topic.encode({ key, value: '' })).key).toString();
   expect(await bytesOf({ id: 1, shop: 'a' })).toBe(await bytesOf({ shop: 'a', id: 1 }));
+});
+
+test.each([
+  [{ b: [{ z: 1, y: 2 }], a: 1, B: 1, 10: 1, 9: 1, é: 1 }, '{"9":1,"10":1,"B":1,"a":1,"b":[{"y":2,"z":1}],"é":1}'],
+  [JSON.parse('{"b":1,"__proto__":2}'), '{"__proto__":2,"b":1}'],
+  [{ b: { toJSON: () => ({ z: 1, y: 2 }) }, a: undefined }, '{"b":{"y":2,"z":1}}'],
+  [{ day: new Date(0), a: 1 }, '{"a":1,"day":"1970-01-01T00:00:00.000Z"}'],
+])('sorts the members of a key with writes (%#)', async (key, text) => {
+  const topic = defineTopic('t', {
+    key: 'day' in key ? z.object({ day: z.coerce.date(), a: z.int() }) : z.unknown(),
+    value: json(),
+    writes: 'input',
+  });
+  expect(Buffer.from((await topic.encode({ key, value: null })).key).toString()).toBe(text);
+});
+
+test('sorts what may be a key, but no value', async () => {
+  const schema = z.object({ b: z.int(), a: z.int() }).refine(async () => true);
+  const namesWith = async (options) => Object.keys(await withRegistry(schema, { b: 1, a: 2 }, { writes: 'output', ...options }));
+  expect(await namesWith({ part: 'key' })).toEqual(['a', 'b']);
+  expect(await namesWith({ subjectName: () => 's' })).toEqual(['a', 'b']);
+  expect(await namesWith({ subjectName: () => 's', part: 'value' })).toEqual(['b', 'a']);
+  expect(await namesWith({})).toEqual(['b', 'a']);
+});
+
+test('warns once about keys in two orders without writes, and keeps their bytes', async () => {
+  const onWarning = vi.fn();
+  const schema = z.record(z.string(), z.unknown());
+  const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, part: 'key', onWarning });
+  const write = async (key) => expect(String((await serializer.serialize('t', key)).subarray(5))).toBe(JSON.stringify(key));
+  for (const x of [1, 2]) await write({ from: { x, y: 2 }, to: { y: 2, x } });
+  for (let count = 0; count < 200; count++) await write({ [`name${count}`]: 1 });
+  expect(onWarning).not.toHaveBeenCalled();
+  for (const x of [1, 2]) await write({ from: { y: 2, x }, to: { y: 2, x } });
+  expect(onWarning.mock.calls).toEqual([[expect.stringMatching(/different orders.*Setting writes can move existing keys/)]]);
 });

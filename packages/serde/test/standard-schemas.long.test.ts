@@ -57,3 +57,27 @@ describe.each(libraries)('%s without writes', (library) => {
     }
   });
 });
+
+describe.each(cases.filter(({ writes }) => writes !== undefined))('$library with writes: $writes', ({ library, writes }) => {
+  test.each(seeds({ short: 30, full: 2000 }))('the bytes of a key depend only on its content, seed %i', async (seed) => {
+    const random = new RandomStandardSchema(library, seed);
+    const schema = random.build();
+    const options = { registry: new FakeRegistry().client(), schema, part: 'key', onWarning() {} } as const;
+    const registered = { serializer: jsonSerializer({ ...options, writes }), deserializer: jsonDeserializer(options) };
+    const topics = [defineTopic('t', { key: registered, value: json() }), defineTopic('t', { key: schema, value: json(), writes })];
+    for (let count = 0; count < 4; count++) {
+      const { given, written, input, read } = random.sample();
+      for (const topic of topics) {
+        const encoded = (key) => topic.encode({ key, value: null });
+        if (writes === 'output' && !isDeepStrictEqual(written, read)) {
+          await expect(encoded(given)).rejects.toThrow("set writes: 'input'");
+          continue;
+        }
+        const record = await encoded(given);
+        expect((await topic.decode(record)).key).toEqual(read);
+        // `input` has the defaults, and lacks the members that the schema strips.
+        for (const equal of [given, input]) expect((await encoded(random.shuffled(equal))).key).toEqual(record.key);
+      }
+    }
+  });
+});

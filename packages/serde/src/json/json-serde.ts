@@ -95,7 +95,9 @@ function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOpt
     return parsedJson(writtenJson(value, inexactNumbers), inexactNumbers);
   };
   const misfitOf = converted?.describesInput === true ? inputCheckOf(converted) : undefined;
-  return standardSerializer(schema, serializer, part, { writes, warn: warnOf(options), throughJson, misfitOf });
+  // A serializer with its own subject name strategy is accepted for keys without the option `part`.
+  const mayWriteKeys = (options.part ?? serializer.part) !== 'value';
+  return standardSerializer(schema, serializer, part, { writes, warn: warnOf(options), throughJson, misfitOf, mayWriteKeys });
 }
 
 export function jsonDeserializer<S extends StandardSchema>(

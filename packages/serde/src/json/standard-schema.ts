@@ -7,6 +7,7 @@ import { andThen, mappedDeserializer, mappedSerializer } from '../mapped-serde.j
 import { refusePromise, ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
 import { inputRecord } from './input-record.js';
+import { orderWatcher, sortedKey } from './key-order.js';
 import { isSameJson } from './output-differences.js';
 import { outputRecord } from './output-record.js';
 import { resultOf, type RecordRules, type Steps } from './read-back.js';
@@ -46,7 +47,8 @@ export interface StandardOptions {
   /**
    * The side of a Standard Schema that records hold. `output` rejects a value whose output a reader would not get back, as after
    * `euros => euros * 100`. `input` writes the value as it was given, with defaults and without the members that the schema strips.
-   * Default: the output, but with one warning instead of a rejection. Keys have the bytes that Millrace 0.4 writes.
+   * Both sort the members of a key. Default: the output, but with one warning instead of a rejection, and keys have the bytes that
+   * Millrace 0.4 writes.
    */
   writes?: 'input' | 'output';
 }
@@ -54,6 +56,8 @@ export interface StandardOptions {
 export interface StandardWriting extends Partial<Pick<RecordRules, 'throughJson' | 'misfitOf'>> {
   readonly writes: StandardOptions['writes'];
   readonly warn: Warn;
+  /** Default: whether the part is `key`. */
+  readonly mayWriteKeys?: boolean;
 }
 
 /** Validates values, and writes the side that `writes` names. */
@@ -61,10 +65,11 @@ export function standardSerializer(
   schema: StandardSchema,
   inner: Serializer<unknown>,
   part: Part,
-  { writes, warn, misfitOf, throughJson = throughPlainJson }: StandardWriting,
+  { writes, warn, misfitOf, throughJson = throughPlainJson, mayWriteKeys = part === 'key' }: StandardWriting,
 ): Serializer<unknown> {
   const standard = schema['~standard'];
-  const stepsOf = recordSteps(writes, part, { validate: (value) => standard.validate(value), throughJson, misfitOf }, warn);
+  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf };
+  const stepsOf = recordSteps(writes, part, rules, warn);
   const recordOf = (input: unknown, output: unknown): unknown => (isSameJson(input, output) ? input : resultOf(stepsOf(input, output)));
   let isAsync = false;
   const convert = (given: unknown): unknown => {
@@ -77,7 +82,11 @@ export function standardSerializer(
     Promise.resolve(result).catch(() => {});
     return convert(given);
   };
-  return mappedSerializer(inner, part, convert);
+  if (writes !== undefined && mayWriteKeys)
+    return mappedSerializer(inner, part, (given) => andThen(convert(given), (key) => sortedKey(key, rules)));
+  if (part !== 'key') return mappedSerializer(inner, part, convert);
+  const watched = orderWatcher(warn);
+  return mappedSerializer(inner, part, (given) => andThen(convert(given), watched));
 }
 
 export function standardDeserializer(schema: StandardSchema, inner: Deserializer<unknown>, part: Part): Deserializer<unknown> {

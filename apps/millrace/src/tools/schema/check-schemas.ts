@@ -3,6 +3,7 @@ import { checkCompatibility, type AnySchema } from '@millrace/schema';
 import { printJson } from '../../cli/output.js';
 import { ToolError } from '../../cli/tool.js';
 import { checkSubject, compared, uncompared, type Verdict } from './check-subject.js';
+import { exportAdvice } from './export-advice.js';
 import { localSchemas, stemOf, type LocalSchema } from './local-schemas.js';
 import { argument, naming, schemaOfFile, type SchemaCall } from './schema-call.js';
 
@@ -33,6 +34,7 @@ export async function checkSchemas(call: SchemaCall): Promise<number> {
   const verdicts = all.filter((one) => !invalid.some(({ file }) => file === one.file));
   if (flags.json) printJson(io, [...verdicts, ...invalid]);
   else for (const one of verdicts) print(call, one.subject === undefined ? one.file : `${one.file} (${one.subject})`, one);
+  for (const one of verdicts) if (one.subject !== undefined) advise(call, one.subject, one);
   for (const { messages } of invalid) io.err(messages[0]!);
   if (invalid.length > 0 || verdicts.some((verdict) => fails(call, verdict))) return 1;
   const lacksSubject = flags.against === undefined && verdicts.some(({ subject }) => subject === undefined);
@@ -45,6 +47,7 @@ async function checkFile(call: SchemaCall, subject: string, file: string): Promi
   const verdict = await checkSubject(call, subject, await schemaOfFile(call, file), withImports(call, file)).catch(naming(file));
   if (call.flags.json) printJson(call.io, { subject, ...verdict });
   else print(call, subject, verdict);
+  advise(call, subject, verdict);
   return fails(call, verdict) ? 1 : 0;
 }
 
@@ -113,6 +116,11 @@ function againstFiles(
 
 function fails({ flags }: SchemaCall, { isCompatible, isCompared }: Verdict): boolean {
   return !isCompatible || (!isCompared && flags.strict === true);
+}
+
+function advise({ io }: SchemaCall, subject: string, { isCompatible, messages }: Verdict): void {
+  const advice = isCompatible ? undefined : exportAdvice(subject, messages);
+  if (advice !== undefined) io.err(advice);
 }
 
 function print({ io }: SchemaCall, name: string, { isCompatible, isCompared, messages }: Verdict): void {

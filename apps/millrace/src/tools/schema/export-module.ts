@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { StandardSchema } from '@millrace/serde';
-import { convertedSchema, isStandardSchema } from '@millrace/serde/internal';
+import { convertedSchema, isStandardSchema, plannedSchema, type ConvertedSchema } from '@millrace/serde/internal';
 import { oneLine } from '../../cli/run-tool.js';
 import { ToolError } from '../../cli/tool.js';
 import { writeOut, type SchemaCall } from './schema-call.js';
@@ -10,15 +10,22 @@ import { writeOut, type SchemaCall } from './schema-call.js';
 export async function exportModule(call: SchemaCall, path: string): Promise<number> {
   const { flags, io } = call;
   const schema = chosenExport(await loaded(call, path), path, flags.name);
-  let text: string;
+  let converted: ConvertedSchema;
   try {
-    text = convertedSchema(schema, flags.draft, flags.writes).text;
+    converted = convertedSchema(schema, flags.draft, flags.writes);
   } catch (error) {
     throw new ToolError(`${path}: ${oneLine(error).replace(/^schema: |, or set useLatestVersion/g, '')}`);
   }
+  const text = flags.subject === undefined ? converted.text : await textInSubject(call, flags.subject, converted, path);
   writeOut(call, `${JSON.stringify(JSON.parse(text), null, 2)}\n`);
   if (flags.out !== undefined) io.out(`Schema written to ${flags.out}`);
   return 0;
+}
+
+async function textInSubject({ client }: SchemaCall, subject: string, converted: ConvertedSchema, path: string): Promise<string> {
+  const planned = await plannedSchema(client, subject, converted);
+  if ('text' in planned) return planned.text;
+  throw new ToolError(`${path}: the schema is not compatible with subject ${subject}: ${planned.reasons.join('; ')}`);
 }
 
 async function loaded({ io }: SchemaCall, path: string): Promise<Readonly<Record<string, unknown>>> {

@@ -25,6 +25,7 @@ export interface SchemaFlags extends TlsFlags {
   out?: string;
   record?: string;
   name?: string;
+  subject?: string;
   against?: string;
   level?: 'BACKWARD' | 'FORWARD' | 'FULL';
   allowNew?: true;

@@ -125,6 +125,7 @@ const actions: Readonly<Record<string, Action>> = {
         .option('--name <export>', 'the schema to use, if the module exports several')
         .addOption(new Option('--draft <draft>', 'the draft of JSON Schema for a module (default: 2020-12)').choices(['7', '2020-12']))
         .addOption(new Option('--writes <side>', "the serializer's option writes, for a module").choices(['input', 'output']))
+        .option('--subject <subject>', "print a module's schema in the form that a serializer would use in this subject of the registry")
         .option('--prefix <prefix>', 'only subjects with this prefix')
         .option('--out <file>', 'write to this file'),
     load: async () => (await import('./transfer-schemas.js')).exportSchemas,

@@ -1,20 +1,32 @@
 /** `millrace schema register`, `get`, `list` and `delete`. */
-import type { RegisteredSchema } from '@millrace/serde/registry';
+import { RegistryError, type RegisteredSchema } from '@millrace/serde/registry';
 import { formatJson } from '@millrace/text';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
 import { ToolError } from '../../cli/tool.js';
+import { exportAdvice } from './export-advice.js';
 import { argument, naming, schemaOfFile, versionOf, type SchemaCall } from './schema-call.js';
 
 export async function registerSchema(call: SchemaCall): Promise<number> {
   const subject = argument(call, 0, 'subject');
   const schema = await schemaOfFile(call, argument(call, 1, 'file'));
   const normalize = call.flags.normalize === true;
-  const { id, version: returned } = await call.client.register(subject, schema, { normalize }).catch(naming(argument(call, 1, 'file')));
+  const { id, version: returned } = await call.client
+    .register(subject, schema, { normalize })
+    .catch(naming(argument(call, 1, 'file')))
+    .catch(advising(subject));
   // Registries before 8.0 return only the ID.
   const version = returned ?? (await call.client.lookup(subject, schema, { normalize })).version;
   if (call.flags.json) printJson(call.io, { subject, version, id });
   else call.io.out(`${subject}: version ${version}, id ${id}`);
   return 0;
+}
+
+function advising(subject: string): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof RegistryError)) throw error;
+    const advice = exportAdvice(subject, [error.message]);
+    throw advice === undefined ? error : new ToolError(`${error.message.replace(/\.$/, '')}. ${advice}`);
+  };
 }
 
 export async function getSchema(call: SchemaCall): Promise<number> {

@@ -9,7 +9,7 @@ import { argument, writeOut, type SchemaCall } from './schema-call.js';
 export async function exportSchemas(call: SchemaCall): Promise<number> {
   const { client, flags, io } = call;
   const [module] = call.args;
-  const misplaced = (module === undefined ? (['name', 'draft', 'writes'] as const) : (['prefix'] as const)).find(
+  const misplaced = (module === undefined ? (['name', 'draft', 'writes', 'subject'] as const) : (['prefix'] as const)).find(
     (name) => flags[name] !== undefined,
   );
   if (misplaced !== undefined)

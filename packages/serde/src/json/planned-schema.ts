@@ -1,0 +1,40 @@
+/** The text that a serializer would write with in a subject. The serializer's own search finds it, in a dry run. */
+import { findSchema, INCOMPATIBLE } from '../find-schema.js';
+import type { RegisteredSchema, SchemaRegistry, SchemaToRegister } from '../registry/registry-api.js';
+import type { SchemaRegistryClient } from '../registry/registry-client.js';
+import { RegistryError, undefinedIfNotFound } from '../registry/registry-error.js';
+import type { ConvertedSchema } from './converted-schema.js';
+import { ownConverted } from './standard-contract.js';
+
+export type PlannedSchema = { readonly text: string } | { readonly reasons: readonly string[] };
+
+/** Changes nothing in the registry. If the subject accepts no form of the schema, the reasons are those of the closest one. */
+export async function plannedSchema(client: SchemaRegistryClient, subject: string, converted: ConvertedSchema): Promise<PlannedSchema> {
+  let reasons: readonly string[] | undefined;
+  const register = async (_subject: string, sent: SchemaToRegister): Promise<RegisteredSchema> => {
+    const accepted = { ...sent, schemaType: 'JSON', id: -1 } as const;
+    if ((await client.lookup(subject, sent).catch(undefinedIfNotFound)) !== undefined) return accepted;
+    const { is_compatible: isCompatible, messages = [] } = await client.checkCompatibility(subject, sent, 'all');
+    if (isCompatible) return accepted;
+    if (reasons === undefined || messages.length < reasons.length) reasons = messages;
+    throw new RegistryError('the schema is not compatible', { status: INCOMPATIBLE, errorCode: INCOMPATIBLE, url: '' });
+  };
+  const registry: SchemaRegistry = {
+    register,
+    lookup: client.lookup.bind(client),
+    schemaById: client.schemaById.bind(client),
+    schemaByGuid: client.schemaByGuid.bind(client),
+    latestVersion: client.latestVersion.bind(client),
+    latestWithMetadata: client.latestWithMetadata.bind(client),
+    version: client.version.bind(client),
+    latestTtlMs: client.latestTtlMs,
+  };
+  const own = (await ownConverted(converted, { registry }).schemaFor('', ''))!;
+  try {
+    const { schema } = await findSchema(registry, subject, own, { isRegistering: true, normalize: false });
+    return { text: schema };
+  } catch (error) {
+    if (reasons === undefined || !(error instanceof RegistryError) || error.status !== INCOMPATIBLE) throw error;
+    return { reasons };
+  }
+}
