@@ -9,6 +9,7 @@ import { joinGroupApi, type JoinGroupResponse } from '@millrace/protocol/message
 import { leaveGroupApi } from '@millrace/protocol/messages/leave-group';
 import { syncGroupApi } from '@millrace/protocol/messages/sync-group';
 import { forgetIfMoved, type Committer } from './committed-offsets.js';
+import { leaveGroup } from './leave-group.js';
 import type { NetworkClient } from './network-client.js';
 
 const NO_GENERATION = -1;
@@ -200,8 +201,8 @@ export class GroupMember {
   async #sendLeave(memberId: string, reason: string, timeoutMs?: number, isForGood: boolean = false): Promise<void> {
     const { groupId, groupInstanceId } = this.#options;
     if (memberId === '' || (groupInstanceId !== null && !isForGood)) return;
-    await this.#client
-      .sendToCoordinator(
+    const send = (): Promise<{ readonly errorCode: number }> =>
+      this.#client.sendToCoordinator(
         'group',
         groupId,
         leaveGroupApi,
@@ -210,8 +211,9 @@ export class GroupMember {
           return { groupId, members: [{ memberId, groupInstanceId, ...(version >= 5 ? { reason } : {}) }] };
         },
         { ...(this.#isJoining ? { channel: LEAVING_CHANNEL } : {}), ...(timeoutMs === undefined ? {} : { timeoutMs }) },
-      )
-      .catch((error: Error) => this.#client.platform.logger.debug('could not leave the group', { group: groupId, error: error.message }));
+      );
+    // The time limit of a caller is for the whole departure, so it leaves no room for a second request.
+    await leaveGroup(this.#client, groupId, send, timeoutMs === undefined ? undefined : 0);
   }
 
   async #join(protocols: readonly GroupProtocol[], departures: number): Promise<Decoded<JoinGroupResponse> | undefined> {

@@ -11,6 +11,7 @@ export { RetryPolicy, type RetryRule } from './retry.js';
 export { authenticatorOf, callProvider, type Authenticator, type SaslExchange } from './sasl-login.js';
 export { recordOutputs, recordScopes, type RecordOutputs } from './piped-records.js';
 export { ChangeSignal, waitForFarewell, withTimeout } from './waits.js';
+export { leaveGroup } from './leave-group.js';
 export { pacedRefresh } from './paced-refresh.js';
 export { fetchStoredOffsets } from './committed-offsets.js';
 export { asyncContext } from './async-context.js';

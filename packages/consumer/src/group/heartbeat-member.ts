@@ -3,6 +3,7 @@
  * member joins with epoch 0. The responses to its heartbeats have its epoch, and its assignment whenever that changes.
  */
 import { forgetIfMoved, type NetworkClient } from '@millrace/network-client';
+import { leaveGroup } from '@millrace/network-client/internal';
 import { NetworkError, type Timer } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
@@ -126,9 +127,8 @@ export class HeartbeatMember<Assignment> {
       if (!this.#isKnown) return;
       this.#isKnown = false;
       const { groupId, groupInstanceId } = this.#options;
-      await this.#options
-        .send(this.memberId, groupInstanceId === null || isForGood ? LEAVING : LEAVING_FOR_NOW)
-        .catch((error: Error) => this.#client.platform.logger.debug('could not leave the group', { group: groupId, error: error.message }));
+      const epoch = groupInstanceId === null || isForGood ? LEAVING : LEAVING_FOR_NOW;
+      await leaveGroup(this.#client, groupId, () => this.#options.send(this.memberId, epoch));
     };
     this.#last = this.#last.then(leave);
     return this.#last;
