@@ -142,6 +142,27 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
       await expect(consumer.commit()).rejects.toThrow("this consumer left group 'g' when its run ended");
     }));
 
+  test('a late transaction does not commit its records without the offsets of the run', () =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit: false });
+      await scene.runUntil(consumer, 9);
+      await scene.wait(7_000);
+      const late = scene.kafka.producer({ transactionalId: 'p' }).transaction((txn) => txn.sendOffsets(consumer));
+      await expect(late).rejects.toThrow('the transaction can only be aborted');
+    }));
+
+  test('a member leaves its group although the coordinator has moved', () =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit: false });
+      await scene.runUntil(consumer, 9);
+      const api = 'groupProtocol' in protocol && protocol.groupProtocol === 'consumer' ? 'ConsumerGroupHeartbeat' : 'LeaveGroup';
+      scene.broker.faults.inject({ api, error: 'NOT_COORDINATOR', times: 2 });
+      await consumer.close();
+      const closedMs = scene.simulation.timeMs;
+      await scene.runUntil(scene.consumer(), 0);
+      expect(scene.simulation.timeMs - closedMs).toBeLessThan(9_000);
+    }));
+
   test('a handler that has lost its partition is fenced, although its member has got it back', () =>
     inScene(protocol, async (scene) => {
       const consumer = scene.consumer({ enableAutoCommit: false });
@@ -250,6 +271,28 @@ test.fails('a consumer commits in a group with other members long after its run 
     void scene.consumer({ enableAutoCommit: false }).run({ eachMessage: () => {} });
     await scene.wait(12_000);
     await consumer.commit();
+    expect(await scene.committed()).toBe(10);
+  }));
+
+test.fails('a consumer commits past a failed record in a group with other members', () =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer();
+    const other = scene.consumer();
+    other.subscribe('out');
+    void other.run({ eachMessage: () => {} });
+    await scene.wait(5_000);
+    await consumer.run({ retries: 0, eachMessage: () => Promise.reject(new Error('bad record')) }).catch(() => {});
+    consumer.seek(first, 1);
+    await consumer.commit();
+    expect(await scene.committed()).toBe(1);
+  }));
+
+test.fails('a transaction commits the offsets of a run that ended long before', () =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer({ enableAutoCommit: false });
+    await scene.runUntil(consumer, 9);
+    await scene.wait(7_000);
+    await scene.kafka.producer({ transactionalId: 'p' }).transaction((txn) => txn.sendOffsets(consumer));
     expect(await scene.committed()).toBe(10);
   }));
 

@@ -166,6 +166,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       throw new TypeError('consumedOffsets: run has not finished with these records; pass the offsets that you have processed');
     if (this.#settings.enableAutoCommit)
       throw new TypeError('consumedOffsets: the consumer commits by itself; set enableAutoCommit: false');
+    // With an empty list, the transaction would commit its records without their offsets.
+    if (this.#core.departure.hasLeft) return this.#core.departure.positions();
     return this.#acceptedOffsets();
   }
 

@@ -61,6 +61,11 @@ export class Departure {
     return this.hasRunEnded && this.former.size > 0;
   }
 
+  /** Where the run ended in the former partitions. */
+  positions(): OffsetToCommit[] {
+    return positionsOf(this.#former.values());
+  }
+
   /** Whether the partition is still the application's to resume, although the member may have left and joined meanwhile. */
   isKept(state: PartitionState): boolean {
     const successor = this.#successors.get(state);
@@ -125,7 +130,7 @@ export class Departure {
   async commit(given: readonly OffsetToCommit[] | undefined, signal?: AbortSignal): Promise<void> {
     const { client, settings, commits } = this.#parts;
     const groupId = settings.groupId!;
-    const wanted = given ?? positionsOf(this.#former.values());
+    const wanted = given ?? this.positions();
     await this.#leaving;
     if (wanted.length === 0) return;
     const found = await fetchCommitted(client.withSignal(signal), groupId, wanted, settings.defaultApiTimeoutMs, null);
