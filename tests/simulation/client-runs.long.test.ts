@@ -51,9 +51,9 @@ class Scene {
     return offsets;
   }
 
-  async committed(): Promise<number | undefined> {
+  async committed(name: string = first.topic): Promise<number | undefined> {
     const offsets = await this.kafka.admin().listConsumerGroupOffsets('g');
-    return offsets.find(({ partition }) => partition === 0)?.offset;
+    return offsets.find(({ topic }) => topic === name)?.offset;
   }
 
   async values(topic: string): Promise<(string | null)[]> {
@@ -260,7 +260,7 @@ test.each([1, 10])('commit() in a handler leaves out its record, which it may on
     await scene.wait(2_000);
     await consumer.close();
     expect(saved).toEqual(numbers(0, 18));
-    expect(await scene.committed()).toBe(18);
+    expect(await scene.committed('out')).toBe(18);
   }),
 );
 
@@ -274,7 +274,7 @@ test.fails('a consumer commits in a group with other members long after its run 
     expect(await scene.committed()).toBe(10);
   }));
 
-test.fails('a consumer commits past a failed record in a group with other members', () =>
+test('a consumer commits past a failed record in a group with other members', () =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer();
     const other = scene.consumer();

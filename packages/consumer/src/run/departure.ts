@@ -16,6 +16,8 @@ import type { Poller } from '../poller.js';
 
 /** How long a member stays after its run if the application may still need the membership. */
 export const LEAVE_DELAY_MS = 5_000;
+/** With automatic commits there is nothing to flush, but the application may commit past a failed record, or run again. */
+const SHORT_LEAVE_DELAY_MS = 1_000;
 /** After a run, a connection closes when it has been idle for this long. */
 export const IDLE_AFTER_RUN_MS = 200;
 export const RUN_HAS_ENDED = 'the run has ended';
@@ -78,11 +80,11 @@ export class Departure {
     const membership = this.#parts.membership();
     this.hasRunEnded = true;
     this.#wasTransactional = commits.isTransactional;
+    if (membership !== null && commits.isTransactional) return this.#leave(membership);
     // Only a member can commit to a group that has others, and only `close` says whether a static member leaves for good.
-    const staysBriefly = !commits.isTransactional && (!settings.enableAutoCommit || settings.groupInstanceId !== null);
-    if (membership !== null && !staysBriefly) return this.#leave(membership);
+    const delayMs = settings.enableAutoCommit && settings.groupInstanceId === null ? SHORT_LEAVE_DELAY_MS : LEAVE_DELAY_MS;
     if (membership === null) client.pool.limitIdleTime(IDLE_AFTER_RUN_MS);
-    else this.#timer = client.platform.timers.schedule(LEAVE_DELAY_MS, () => void this.#leave(membership));
+    else this.#timer = client.platform.timers.schedule(delayMs, () => void this.#leave(membership));
     await commits.autoCommit();
     await commits.flush();
   }
