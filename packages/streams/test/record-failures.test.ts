@@ -1,8 +1,9 @@
-/** What an instance remembers and logs about calls that are retried. */
+/** What an instance remembers and logs about calls that are retried, and about dead letters that come back. */
 import { nodePlatform } from '@millrace/platform';
 import { expect, test } from 'vitest';
-import type { FailedAttempt } from '../src/index.js';
+import { StreamsBuilder, type FailedAttempt } from '../src/index.js';
 import { RecordFailures } from '../src/runtime/record-failures.js';
+import { warnOfDeadLetterInput } from '../src/runtime/topic-warnings.js';
 
 function instance() {
   const seen: number[] = [];
@@ -55,4 +56,21 @@ test('the warning names the record that waits', () => {
   const { warnings, startTask } = instance();
   startTask().decide(failed(1));
   expect(warnings).toEqual([{ taskId: '0_1', processor: 'look-up', topic: 'in', partition: 1, offset: 7, attempts: 1, error: 'down' }]);
+});
+
+test('a record of the dead-letter topic that cannot be read is not written there again', () => {
+  const failures = new RecordFailures({ onFailedRecord: null, deadLetterTopic: 'dead' } as never, nodePlatform(), () => null);
+  const { decide } = failures.policy(() => {})!;
+  expect(() => decide(failed(1, { topic: 'dead', phase: 'deserialization' }))).toThrow('would come back for ever');
+  expect(decide(failed(1, { topic: 'in', phase: 'deserialization' }))).toBe('continue');
+  expect(decide(failed(1, { topic: 'dead', phase: 'processing' }))).toBe('continue');
+});
+
+test('a dead-letter topic that is an input gets a warning', () => {
+  const builder = new StreamsBuilder();
+  builder.stream('in').to('out');
+  const warnings: unknown[] = [];
+  const logger = { warn: (_message: string, fields: unknown) => warnings.push(fields) };
+  for (const topic of ['in', 'out']) warnOfDeadLetterInput({ topology: builder.build(), applicationId: 'app', logger } as never, topic);
+  expect(warnings).toEqual([{ topic: 'in' }]);
 });

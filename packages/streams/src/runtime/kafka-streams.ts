@@ -29,7 +29,13 @@ import { StreamsMetrics, type WorkerMetrics } from './streams-metrics.js';
 import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings, type StreamsState } from './streams-options.js';
 import { StreamsWorker, type WorkerOptions } from './streams-worker.js';
 import type { InstanceMetadata } from './task-assignor.js';
-import { warnOfMissingDeadLetterTopic, warnOfUnreadRepartitions, warnOfUnusedChangelogs, type TopicCheck } from './topic-warnings.js';
+import {
+  warnOfDeadLetterInput,
+  warnOfMissingDeadLetterTopic,
+  warnOfUnreadRepartitions,
+  warnOfUnusedChangelogs,
+  type TopicCheck,
+} from './topic-warnings.js';
 import { nodeStatuses, type TopologyStatus } from './topology-status.js';
 
 export type { StreamsState };
@@ -371,6 +377,7 @@ export class KafkaStreams {
     const prepared = await this.#prepareTopics(admin);
     const check: TopicCheck = { admin, topology: prepared.topology, applicationId, logger: this.#platform.logger };
     await this.#advise(warnOfUnusedChangelogs(check));
+    if (deadLetterTopic !== null) warnOfDeadLetterInput(check, deadLetterTopic);
     if (deadLetterTopic !== null) await this.#advise(warnOfMissingDeadLetterTopic(check, deadLetterTopic));
     if (this.#stateDirectory !== null) await deleteOldState(check, this.#stateDirectory);
     await prepareSerdes(prepared.topology, applicationId);

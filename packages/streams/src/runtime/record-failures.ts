@@ -4,6 +4,7 @@ import type { LogFields, Platform } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
 import { immediate } from '../promises.js';
+import { ProgramError } from '../streams-error.js';
 import { isPassing, type FailedAttemptHandler, type FailurePolicy, type SkippedRecord } from '../failures/failed-record.js';
 import type { OutputRecord, RecordCollector } from '../task/stream-task.js';
 import { AttemptCounts } from './attempt-counts.js';
@@ -24,6 +25,19 @@ const SHORT_ERROR_CHARACTERS = 200;
 const FIRST_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 5_000;
 
+/** A dead letter has the bytes of its record, so one that cannot be read from its own topic would come back for ever. */
+function refusingLoops(decide: FailedAttemptHandler, deadLetterTopic: string | null): FailedAttemptHandler {
+  if (deadLetterTopic === null) return decide;
+  return (failed) => {
+    const response = decide(failed);
+    if (response !== 'continue' || failed.phase !== 'deserialization' || failed.topic !== deadLetterTopic) return response;
+    throw new ProgramError(
+      `a record of the deadLetterTopic ${deadLetterTopic} cannot be read, and its dead letter would come back for ever. Choose a deadLetterTopic that is no input, or read it with bytes(). It failed with: ${failed.error.message}`,
+      { cause: failed.error },
+    );
+  };
+}
+
 export class RecordFailures {
   readonly #settings: StreamsSettings;
   readonly #platform: Platform;
@@ -43,7 +57,7 @@ export class RecordFailures {
     if (onFailedRecord === null && deadLetterTopic === null) return null;
     return {
       rollsBack: deadLetterTopic !== null,
-      decide: this.#countingAttempts(decisionOf(onFailedRecord)),
+      decide: this.#countingAttempts(refusingLoops(decisionOf(onFailedRecord), deadLetterTopic)),
       backOff: (_error, attempts, signal) => this.#sleep(attempts, signal),
       onSkipped: (skipped) => {
         const { phase, taskId, processor, topic, partition, offset, error } = skipped;

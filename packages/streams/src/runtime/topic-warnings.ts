@@ -1,4 +1,4 @@
-/** Warns about topics that an earlier topology has left behind, and about a dead-letter topic that is missing. */
+/** Warns about topics that an earlier topology has left behind, and about a dead-letter topic that is missing or an input. */
 import type { Admin } from '@millrace/admin';
 import { ErrorCode, partitionKey, type TopicPartition } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
@@ -38,6 +38,18 @@ export async function warnOfUnreadRepartitions(check: TopicCheck): Promise<void>
       'the topology does not read a repartition topic of this application that has unprocessed records. To process them, run the topology that wrote them until its lag is 0',
       { topic, lag },
     );
+}
+
+/** It is no error, because a topology can report its own dead letters, or try them again. */
+export function warnOfDeadLetterInput({ topology, applicationId, logger }: TopicCheck, topic: string): void {
+  const inputs = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
+  if (!inputs.includes(topic)) return;
+  logger.warn(
+    'the deadLetterTopic is an input of the topology, so a record that always fails there comes back for ever. Choose another topic',
+    {
+      topic,
+    },
+  );
 }
 
 /** It is no error, because the application works until a record fails. */
