@@ -490,7 +490,9 @@ declare class RecordCache {
   readonly maxBytes: number;
   readonly maxEvictedChanges: number;
   bytes: number;
+  readsFlushed: boolean;
   constructor(maxBytes: number, maxEvictedChanges?: number);
+  asFlushed<T>(read: () => T): T;
 }
 interface RecordContext {
   readonly timestamp: number;
@@ -627,6 +629,7 @@ declare class StoreCache {
   get hasChanges(): boolean;
   get(key: string, keeps: boolean): Entry | undefined;
   peek(key: string): Entry | undefined;
+  replaced(key: string): Entry | null | undefined;
   put(key: string, entry: Entry | null, context: RecordContext): void;
   putWritten(key: string, entry: Entry | null, before: Entry | null, context: RecordContext): void;
   flush(maxChanges?: number): void;
@@ -754,6 +757,7 @@ interface TableJoined<K, KOther> {
 }
 interface TableOperator<K, V> {
   sendOldValues(force: boolean): boolean;
+  sendExactOldValues?(): void;
   view(readsClosed?: boolean): TableView<K, V>;
 }
 interface TableStoreOptions<K, V> extends StoreOptions {

@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { inKeyOrder } from './compare-programs.js';
 import { programs, type ProgramResult } from './programs.js';
-import { runProgram } from './run-program.js';
+import { runWithJoinsOfJava } from './run-program.js';
 
 const lines = gunzipSync(readFileSync(new URL('data/apache-results.jsonl.gz', import.meta.url)))
   .toString()
@@ -15,7 +15,7 @@ describe('agrees with Apache Kafka Streams', () => {
   test.each(programs)('$name', (program) => {
     const apache = results.get(program.name);
     if (apache === undefined) throw new Error('Apache has not run this program: run packages/streams/scripts/apache-results.ts');
-    expect(inKeyOrder(withoutLostWindows(runProgram(program), apache))).toEqual(inKeyOrder(apache));
+    expect(inKeyOrder(withoutLostWindows(runWithJoinsOfJava(program), apache))).toEqual(inKeyOrder(apache));
   });
 });
 

@@ -1,7 +1,7 @@
 /** Compares what a program does here and in Apache Kafka Streams. */
 import type { ApacheDriver } from '../scripts/apache-driver.js';
 import type { Program, ProgramResult, WrittenRecord } from './programs.js';
-import { runProgram } from './run-program.js';
+import { runWithJoinsOfJava } from './run-program.js';
 
 const javaFailures = [
   // Java's search for sliding windows gets the deletions that are in its cache.
@@ -24,7 +24,7 @@ export interface Comparison {
 
 export async function compare(apache: ApacheDriver, program: Program): Promise<Comparison> {
   const pending = apache.run(program);
-  const ours = runProgram(program);
+  const ours = runWithJoinsOfJava(program);
   const theirs = await pending;
   const records = Object.values(ours.topics ?? {}).reduce((sum, { length }) => sum + length, 0);
   if (ours.error !== undefined && theirs.error !== undefined)

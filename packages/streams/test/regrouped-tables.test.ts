@@ -89,6 +89,11 @@ describe('after a restart, the update of a row whose value was skipped', () => {
     expect(() => pipe('in', 'k', 1, 0)).toThrow(/offset 0: a good update cannot be applied.*a bad value/);
   });
 
+  test.fails('a corrected row reaches its group after a restart', () => {
+    const { pipe } = restarted('selector', (rows) => rows.groupBy((_key: string, row: Loose) => ['a', check('selector', row)]).count());
+    expect(() => pipe('in', 'k', 1, 0)).not.toThrow();
+  });
+
   test('passes a filter', () => {
     const { pipe, written } = restarted('filter', (rows) =>
       rows

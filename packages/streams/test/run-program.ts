@@ -29,6 +29,7 @@ import {
   type Windowed,
 } from '../src/index.js';
 import { groupTopology } from '../src/runtime/group-topology.js';
+import { RecordCache } from '../src/state/record-cache.js';
 import type { Options, Program, ProgramResult, Step, WrittenRecord } from './programs.js';
 
 type Key = string | Windowed<string> | null;
@@ -45,6 +46,20 @@ export function topologyOf({ steps, optimization }: Program): Topology {
   let subject: unknown = null;
   for (const step of steps) subject = apply(builder, variables, subject, step);
   return builder.build(optimization === undefined ? {} : { topologyOptimization: optimization });
+}
+
+/**
+ * Java's joins of tables always read the latest rows, so they count a row twice or lose its deletion if both caches have a change of it.
+ * Here they read the same rows, so that all else can be compared exactly. table-joins.test.ts checks the right results.
+ */
+export function runWithJoinsOfJava(program: Program): ProgramResult {
+  const original = Object.getOwnPropertyDescriptor(RecordCache.prototype, 'asFlushed')!;
+  RecordCache.prototype.asFlushed = (read) => read();
+  try {
+    return runProgram(program);
+  } finally {
+    Object.defineProperty(RecordCache.prototype, 'asFlushed', original);
+  }
 }
 
 export function runProgram(program: Program): ProgramResult {

@@ -118,6 +118,7 @@ export class KTable<K, V> {
     const name = graph.nameOr(options.name, 'KTABLE-SELECT-');
     const node = addProcessor(this.flow, name, tableRepartition(synchronous('groupBy() of a table: the selector', selector)));
     this.operator.sendOldValues(true);
+    this.operator.sendExactOldValues?.();
     return new KGroupedTable({ graph, name, node, key: options.key, value: options.value, sources }, options.name);
   }
 
@@ -243,7 +244,8 @@ export class KTable<K, V> {
     });
     const leftName = graph.nameOr(options.name, 'KTABLE-JOINTHIS-', '-join-this');
     const rightName = graph.nameOr(options.name, 'KTABLE-JOINOTHER-', '-join-other');
-    const operator = new TableJoinMerge([left, right], store?.name ?? null);
+    const isCached = store !== null && options.caching !== false && options.historyRetention === undefined;
+    const operator = new TableJoinMerge([left, right], store?.name ?? null, isCached);
     const stores = { left: this.operator.view().stores, right: other.operator.view().stores };
     const node = new GraphNode(name, (topology) => {
       topology.addProcessor(leftName, left.supplier, this.flow.name);

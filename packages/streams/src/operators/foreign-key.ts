@@ -187,7 +187,17 @@ export function resolve<K, V, KForeign, VForeign, VOut>(
         const current = row === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, row.value));
         if ((hash === null) !== (current === null) || (hash !== null && Buffer.compare(hash, current!) !== 0)) return;
         const isResult = row !== null && (foreignValue !== null || isLeft);
-        context.forward({ ...record, value: isResult ? join(row.value, foreignValue) : null });
+        let value: VOut | null;
+        try {
+          value = isResult ? join(row.value, foreignValue) : null;
+        } catch (error) {
+          if (!context.canSkip) throw error;
+          // The response must not count as replayable, because the foreign value in it can be out of date by then.
+          return context.detach(context.recordContext, () => {
+            throw error;
+          });
+        }
+        context.forward({ ...record, value });
       },
     };
   };

@@ -336,6 +336,10 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
     return this.#parent.sendOldValues(force);
   }
 
+  sendExactOldValues(): void {
+    this.#parent.sendExactOldValues?.();
+  }
+
   view(): TableView<K, V> {
     const parent = this.#parent.view(true);
     return {

@@ -57,6 +57,7 @@ export class TableJoinSide<K, V, VOther, VOut> implements TableOperator<K, VOut>
   /** Whether there are results without a value on this side, or on the other one. */
   readonly #accepts: { readonly noValue: boolean; readonly noOther: boolean };
   #sendsOldValues = false;
+  #sendsExactOldValues = false;
 
   constructor(
     own: TableOperator<K, V>,
@@ -73,7 +74,11 @@ export class TableJoinSide<K, V, VOther, VOut> implements TableOperator<K, VOut>
 
   readonly supplier: ProcessorSupplier<K, Change<V>, K, Change<VOut>> = (given) => {
     const context = given as TaskContext<K, Change<VOut>>;
-    const getOther = this.#views.other.open(context);
+    const getLatest = this.#views.other.open(context);
+    const getFlushed: typeof getLatest = (key) => context.asFlushed(() => getLatest(key));
+    // If both caches have a change of the key, the latest rows would make each side report the same new result.
+    const getOther = this.#sendsExactOldValues ? getFlushed : getLatest;
+    const isInner = !this.#accepts.noValue && !this.#accepts.noOther;
     return skippingChanges(context, (key, old) => this.#joined(old, getOther(key)?.value ?? null), {
       // The row of the other table can be the cause of a failure, and its correction needs this one.
       keepsWrites: true,
@@ -81,7 +86,9 @@ export class TableJoinSide<K, V, VOther, VOut> implements TableOperator<K, VOut>
         const { key, value, timestamp } = record;
         if (key === null) return context.drop('it has no key, and cannot be joined');
         if (!value.isLatest) return context.drop(SUPERSEDED_REASON);
-        const found = getOther(key);
+        let found = getOther(key);
+        // If both caches have a deletion of the key, neither side would find a partner and delete the result.
+        if (found === null && isInner && value.newValue === null) found = getFlushed(key);
         const other = found?.value ?? null;
         if (other === null && (!this.#accepts.noOther || (value.newValue === null && value.oldValue === null))) return;
         const newValue = this.#joined(value.newValue, other);
@@ -97,6 +104,11 @@ export class TableJoinSide<K, V, VOther, VOut> implements TableOperator<K, VOut>
     this.#other.sendOldValues(true);
     this.#sendsOldValues = true;
     return true;
+  }
+
+  sendExactOldValues(): void {
+    this.#own.sendExactOldValues?.();
+    this.#sendsExactOldValues = true;
   }
 
   view(): TableView<K, VOut> {
@@ -126,11 +138,13 @@ export class TableJoinSide<K, V, VOther, VOut> implements TableOperator<K, VOut>
 export class TableJoinMerge<K, V> implements TableOperator<K, V> {
   readonly #sides: readonly [TableOperator<K, V>, TableOperator<K, V>];
   readonly #store: string | null;
+  readonly #isCached: boolean;
   #sendsOldValues = false;
 
-  constructor(sides: readonly [TableOperator<K, V>, TableOperator<K, V>], store: string | null) {
+  constructor(sides: readonly [TableOperator<K, V>, TableOperator<K, V>], store: string | null, isCached: boolean) {
     this.#sides = sides;
     this.#store = store;
+    this.#isCached = isCached;
   }
 
   readonly supplier: ProcessorSupplier<K, Change<V>, K, Change<V>> = (context) => {
@@ -147,6 +161,12 @@ export class TableJoinMerge<K, V> implements TableOperator<K, V> {
     for (const side of this.#sides) side.sendOldValues(true);
     this.#sendsOldValues = true;
     return true;
+  }
+
+  sendExactOldValues(): void {
+    // A cache passes on old values of its own.
+    if (this.#isCached) return;
+    for (const side of this.#sides) side.sendExactOldValues?.();
   }
 
   view(): TableView<K, V> {

@@ -33,6 +33,8 @@ export interface TableView<K, V> {
 export interface TableOperator<K, V> {
   /** Returns false if the old values are not there. With `force`, the table gets a store for them. */
   sendOldValues(force: boolean): boolean;
+  /** Each old value must be the new value of the change before it, because an aggregate subtracts it. Only a join needs to be told. */
+  sendExactOldValues?(): void;
   /** Reading a table can require a store. `readsClosed`: windows are looked up after they have closed. */
   view(readsClosed?: boolean): TableView<K, V>;
 }
@@ -220,6 +222,10 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
     this.#hasReadersOfOldValues = true;
     if (this.#store !== null || this.#parent.sendOldValues(force)) this.#sendsOldValues = true;
     return this.#sendsOldValues;
+  }
+
+  sendExactOldValues(): void {
+    if (this.#store === null) this.#parent.sendExactOldValues?.();
   }
 
   view(readsClosed?: boolean): TableView<K, V> {

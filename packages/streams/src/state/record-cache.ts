@@ -13,10 +13,23 @@ export class RecordCache {
   /** The most other changes that are passed on with an evicted one. Java passes on all, which would block the event loop. */
   readonly maxEvictedChanges: number;
   bytes = 0;
+  /** True during `asFlushed`. */
+  readsFlushed = false;
 
   constructor(maxBytes: number, maxEvictedChanges: number = Infinity) {
     this.maxBytes = maxBytes;
     this.maxEvictedChanges = maxEvictedChanges;
+  }
+
+  /** During `read`, lookups in tables ignore the changes that their caches have not passed on. */
+  asFlushed<T>(read: () => T): T {
+    const outer = this.readsFlushed;
+    this.readsFlushed = true;
+    try {
+      return read();
+    } finally {
+      this.readsFlushed = outer;
+    }
   }
 }
 
@@ -64,6 +77,8 @@ export class StoreCache {
   /** Closes both rings: the oldest entry follows it, and the newest one is before it. */
   #end = new CachedEntry('');
   #bytes = 0;
+  /** The changes of a running flush that wait for their turn. */
+  readonly #flushing = new Map<string, FlushedChange>();
   /** For metrics. */
   onRead: ((isHit: boolean) => void) | null = null;
 
@@ -98,6 +113,14 @@ export class StoreCache {
   /** Looks only into the cache, which can have windows that the store has deleted. */
   peek(key: string): Entry | undefined {
     return this.#cached.get(key)?.entry ?? undefined;
+  }
+
+  /** The entry that a waiting change replaces: null if the key is new, and undefined if no change waits. */
+  replaced(key: string): Entry | null | undefined {
+    const flushing = this.#flushing.get(key);
+    if (flushing !== undefined) return flushing.before;
+    const cached = this.#cached.get(key);
+    return cached === undefined || cached.context === null ? undefined : cached.before;
   }
 
   put(key: string, entry: Entry | null, context: RecordContext): void {
@@ -175,7 +198,16 @@ export class StoreCache {
 
   #flush(changes: FlushedChange[], maxChanges: number): void {
     for (let left = maxChanges; left > 0 && this.hasChanges; left--) changes.push(takeChange(this.#end.newerChange));
-    for (const change of changes) this.#onFlush(change);
+    for (let at = 1; at < changes.length; at++) this.#flushing.set(changes[at]!.key, changes[at]!);
+    try {
+      for (const change of changes) {
+        this.#flushing.delete(change.key);
+        this.#onFlush(change);
+      }
+    } catch (error) {
+      this.#flushing.clear();
+      throw error;
+    }
     for (const { key, entry } of changes) {
       const deleted = entry === null ? this.#cached.get(key) : undefined;
       if (deleted?.context === null) this.#drop(deleted);

@@ -76,10 +76,22 @@ export class StoredEntries {
 
   get(key: string): Entry | undefined {
     if (this.#cache === null) return this.entries.get(key);
+    if (this.#readsFlushed) return this.getPastCache(key);
     if (!this.#context.journal) return this.#cache.get(key, this.#options.prefixLength === 0);
     // The cache does not have previews, and must not get them.
     this.#cache.onRead?.(this.#cache.peek(key) !== undefined);
     return this.entries.get(key);
+  }
+
+  /** As `get`, but it neither fills the cache nor counts as a use of it. */
+  getPastCache(key: string): Entry | undefined {
+    const replaced = this.#readsFlushed ? this.#cache?.replaced(key) : undefined;
+    return replaced === undefined ? this.entries.get(key) : (replaced ?? undefined);
+  }
+
+  /** Only a table passes its changes on. Other stores always show their latest entries. */
+  get #readsFlushed(): boolean {
+    return this.#listener !== null && this.#context.cache.readsFlushed;
   }
 
   get hasCache(): boolean {
@@ -89,6 +101,8 @@ export class StoredEntries {
   /** Returns only what is in the cache, or can be on its way there. */
   cached(key: string): Entry | undefined {
     if (this.#cache === null) return undefined;
+    const replaced = this.#readsFlushed ? this.#cache.replaced(key) : undefined;
+    if (replaced !== undefined) return replaced ?? undefined;
     return (this.#context.journal ? this.entries.get(key) : undefined) ?? this.#cache.peek(key);
   }
 

@@ -84,7 +84,7 @@ export class TimeSegments {
   getForJoin(key: string, time: number, rest: string): Entry | undefined {
     if (time >= this.#earliest || !(this.#readsClosed || this.stored.hasCache)) return this.get(key, time, rest);
     const text = this.#textOf(key, time, rest);
-    return time >= this.#keptFromMs ? this.stored.entries.get(text) : this.stored.cached(text);
+    return time >= this.#keptFromMs ? this.stored.getPastCache(text) : this.stored.cached(text);
   }
 
   /** The entries of a key with a time from `from` to `to`, the earliest first. */

@@ -486,6 +486,7 @@ export class StreamTask {
       },
       detach: (recordContext, work) => runner.detach(node, recordContext, work),
       keep: (value) => runner.keep(value),
+      asFlushed: (read) => this.#options.cache.asFlushed(read),
     };
   }
 

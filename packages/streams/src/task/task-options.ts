@@ -122,6 +122,8 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   detach(recordContext: RecordContext, work: () => void): void;
   /** Returns a value that can wait, although a processor or an aggregate before this node goes on changing its objects. */
   keep<T>(value: T): T;
+  /** During `read`, lookups in tables ignore the changes that their caches have not passed on. */
+  asFlushed<T>(read: () => T): T;
   /** The same object for all processors of a task. */
   readonly task: object;
 }
