@@ -138,6 +138,20 @@ describe('with a subject', () => {
     expect(bytes.readInt32BE(1)).toBe((await registry.version(subject, 2)).id);
   });
 
+  async function versionAfterUpdate(subject) {
+    const printed = schemaOf('z.email()')['~standard'].jsonSchema.output({ target: 'draft-2020-12' });
+    await registry.register(subject, { schemaType: 'JSON', schema: JSON.stringify({ ...printed, pattern: '^.+@.+$' }) });
+    return (await run('register', subject, await exportedFor(subject, 'z.email()'))).printed;
+  }
+
+  test('keeps the version of keys after an update of the library', async () => {
+    expect(await versionAfterUpdate('riders-key')).toContain('version 1,');
+  });
+
+  test.fails('keeps the version of keys in a subject with a custom name', async () => {
+    expect(await versionAfterUpdate('rider-ids')).toContain('version 1,');
+  });
+
   test('exports the plain form for a new subject, and registers nothing', async () => {
     expect(await exportedFor('new', 'z.email()')).toEqual(await exported('exports.user = z.email();'));
     expect(await registry.subjects()).not.toContain('new');

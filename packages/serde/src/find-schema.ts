@@ -32,6 +32,11 @@ export async function findSchema(
   // Reading a subject may find it in another context, but registering never does.
   if (alternative !== undefined && known !== undefined)
     return isRegistering ? registry.register(subject, alternative, { normalize }) : known;
+  if (isRegistering && own.keepsSpellingIn?.(subject) === true) {
+    const exact = await registry.lookup(subject, schema, { normalize }).catch(undefinedIfUnusable);
+    const kept = exact === undefined ? await inOtherSpelling(registry, subject, own, options) : undefined;
+    if (kept !== undefined) return kept;
+  }
   try {
     return await (isRegistering ? registry.register(subject, schema, { normalize }) : registry.lookup(subject, schema, { normalize }));
   } catch (error) {

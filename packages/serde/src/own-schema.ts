@@ -16,6 +16,8 @@ export interface OwnSchema {
   readonly isSameAs?: (registered: AnySchema) => Promise<boolean>;
   /** Another text of the same schema. It is used if the subject has it, but never added to a subject. */
   readonly alternative?: OwnSchema;
+  /** Whether the subject keeps a version that has another spelling, although it would accept this text as a new one. */
+  readonly keepsSpellingIn?: (subject: string) => boolean;
   /** The texts to try in turn if the subject rejects this one. It gets the text of the latest version. */
   readonly textsAfter?: (latest: string) => readonly string[];
   /** Whether a registered schema can read this one's data although their texts are not compatible. */

@@ -87,6 +87,40 @@ describe('a subject with the text that the library prints', () => {
     }
   });
 
+  test.each([
+    ['t-key', { part: 'key' }],
+    ['ids', { part: 'key', subjectName: () => 'ids' }],
+    ['shop.t-key', { subjectName: () => 'shop.t-key' }],
+  ])('keeps the schema ID in the keys of %s after an update of the library', async (subject, options) => {
+    const fake = new FakeRegistry();
+    const own = z.object({ email: fields.email, note: fields.note });
+    const { email, note } = ofOlderZod.properties;
+    fake.register(subject, { schemaType: 'JSON', schema: JSON.stringify({ ...z.toJSONSchema(own), properties: { email, note } }) });
+    fake.level = 'BACKWARD';
+    expect((await write(fake, own, options))[4]).toBe(1);
+    expect(fake.stored).toHaveLength(1);
+    expect((await write(fake, own.extend({ added: z.string().optional() }), options))[4]).toBe(2);
+  });
+
+  test.fails('takes a new property although an older zod printed its tuple without a length', async () => {
+    expect((await write(subjectWith(ofOlderZod, 'BACKWARD'), schema.extend({ added: z.string().optional() })))[4]).toBe(2);
+  });
+
+  test('keeps the schema ID of keys that have the current spelling, although a later version has another', async () => {
+    const own = z.object({ note: fields.note });
+    const current = z.toJSONSchema(own);
+    const fake = new FakeRegistry();
+    for (const text of [current, { ...current, properties: { note: ofOlderZod.properties.note } }])
+      fake.register('t-key', { schemaType: 'JSON', schema: JSON.stringify(text) });
+    expect((await write(fake, own, { part: 'key' }))[4]).toBe(1);
+  });
+
+  test('gets a new version for values if a format accepts more', async () => {
+    const fake = subjectWith(z.toJSONSchema(z.iso.datetime()), 'BACKWARD');
+    const serializer = jsonSerializer({ registry: fake.client(), schema: z.iso.datetime({ offset: true }) });
+    expect((await serializer.serialize('t', '2026-08-22T10:00:00+02:00'))[4]).toBe(2);
+  });
+
   test.each([undefined, 'input', 'output'])('keeps its defaults, and takes a new property with one, with writes: %s', async (writes) => {
     const own = z.object({ ...fields, unit: z.string().default('kg') });
     const fake = subjectWith(z.toJSONSchema(own), 'BACKWARD');

@@ -13,6 +13,9 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
   const keyOf = (schema: string): string => looseKey(JSON.parse(schema), isOwnPattern);
   const isSame = ({ canonicalString }: AnySchema): boolean =>
     [text, libraryText, ...textsAfter(canonicalString)].map(keyOf).includes(keyOf(canonicalString));
+  // The schema ID is a part of a key's bytes, so a new version would move keys to other partitions. Values get a new version, because
+  // another pattern may also mean that the application has widened a format.
+  const keepsSpellingIn = (subject: string): boolean => options.part === 'key' || subject.endsWith('-key');
   return {
     ...stable,
     schemaFor: async (kind, topic) => {
@@ -26,7 +29,14 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
         const schema = JSON.stringify(withoutLibraryPatterns(JSON.parse(registered.canonicalString), isOwnPattern));
         return canRead(parseSchema('JSON', { schema }), own.parsed);
       };
-      return { ...own, ...(alternative && { alternative }), textsAfter, isReadableBy, isSameAs: async (registered) => isSame(registered) };
+      return {
+        ...own,
+        ...(alternative && { alternative }),
+        textsAfter,
+        keepsSpellingIn,
+        isReadableBy,
+        isSameAs: async (registered) => isSame(registered),
+      };
     },
   };
 }
