@@ -52,6 +52,7 @@ interface Change<V> {
   readonly newValue: V | null;
   readonly oldValue: V | null;
   readonly isLatest: boolean;
+  readonly followsSkipped?: boolean;
 }
 declare class CogroupedKStream<K, VOut> {
   constructor(graph: TopologyGraph);

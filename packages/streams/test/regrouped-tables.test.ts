@@ -70,6 +70,43 @@ test('bad rows leave nothing behind in a regrouped aggregate', async () => {
   }
 }, 600_000);
 
+test('a join by foreign key follows corrected rows, also after restarts', async () => {
+  for (const seed of seeds({ short: 120, full: 2_000 })) {
+    const random = seededRandom(seed);
+    const pick = <T>(choices: T[]) => choices[random.below(choices.length)]!;
+    const kind = pick(['join', 'leftJoin']);
+    const builder: Loose = new StreamsBuilder();
+    const foreignKeyOf = (row: Loose) => check('selector', row).to;
+    const joined = builder.table('in')[kind](builder.table('foreign'), foreignKeyOf, (row: Loose, n: Loose) => `${row.to} ${n}`);
+    joined.toStream().to('out');
+    const topology = builder.build({ topologyOptimization: pick(['all', 'none']) });
+    const settings = { skips: true, rollsBack: pick([true, false]), cacheMaxBytes: pick([0, 200, 1_000_000]) };
+    const application = new Application(random);
+    await application.start(topology, settings);
+    const latest = new Map<string, Loose>();
+    for (let timestamp = 0; timestamp < 30; timestamp++) {
+      const row = { to: pick(['a', 'b', null]), failsIn: pick([undefined, 'selector']) };
+      const isForeign = random.below(3) === 0;
+      const key = pick(isForeign ? ['a', 'b'] : ['x', 'y']);
+      const value = pick<unknown>(isForeign ? [null, 1, 2] : [null, row, row, row]);
+      latest.set(key, value);
+      const raw = { key: Buffer.from(key), value: value === null ? null : Buffer.from(JSON.stringify(value)) };
+      await application.pipe([{ topic: isForeign ? 'foreign' : 'in', ...raw, timestamp, headers: [] }]);
+      for (const rowKey of ['x', 'y']) {
+        const current = latest.get(rowKey) ?? null;
+        if (current?.failsIn !== undefined) continue;
+        const partner = latest.get(current?.to) ?? null;
+        const hasResult = current !== null && (partner !== null || kind === 'leftJoin');
+        const last = application.topics.get('out')?.findLast((record) => String(Buffer.from(record.key!)) === rowKey)?.value ?? null;
+        expect(last && String(Buffer.from(last)), `seed ${seed}`).toBe(hasResult ? `"${current.to} ${partner}"` : null);
+      }
+      if (random.below(4) > 0) continue;
+      await application.stop(false);
+      await application.start(topology, settings);
+    }
+  }
+}, 600_000);
+
 describe('after a restart, the update of a row whose value was skipped', () => {
   const restarted = (failsIn: string, program: (rows: Loose) => unknown) => {
     const builder = new StreamsBuilder();

@@ -14,6 +14,10 @@ function expected(kind: Kind, left: number | null, right: number | null): number
   return isPresent[kind] ? combine(left, right) : null;
 }
 
+function withoutRemainder(value: number | null, remainder: number | null): number | null {
+  return value !== null && value % 3 === remainder ? null : value;
+}
+
 function writeSum<K>(table: KTable<K, number>): void {
   table
     .groupBy((_key, value) => ['all', value])
@@ -22,13 +26,13 @@ function writeSum<K>(table: KTable<K, number>): void {
     .to('sum');
 }
 
-function lastValues(driver: TopologyTestDriver, topic: string) {
-  const rows = [...driver.createOutputTopic(topic).readKeyValuesToMap()];
-  return Object.fromEntries(rows.filter(([, value]) => value !== null));
+function lastValues(driver: TopologyTestDriver, topic: string, earlier = {}) {
+  const rows = new Map([...Object.entries(earlier), ...driver.createOutputTopic(topic).readKeyValuesToMap()]);
+  return Object.fromEntries([...rows].filter(([, value]) => value !== null));
 }
 
 test('joined rows and their sum do not depend on the cache', () => {
-  for (const seed of seeds({ short: 150, full: 5_000 })) {
+  for (const seed of seeds({ short: 300, full: 5_000 })) {
     const random = seededRandom(seed);
     const pick = <T>(choices: T[]) => choices[random.below(choices.length)]!;
     const builder = new StreamsBuilder();
@@ -40,41 +44,70 @@ test('joined rows and their sum do not depend on the cache', () => {
       ['a', 'b', 'c'],
     ]);
     const kinds = topics.slice(1).map(() => pick<Kind>(['join', 'join', 'leftJoin', 'outerJoin']));
+    const remainders = kinds.map(() => pick([null, 0, 1, 2]));
     let joined = tableOf('a');
     for (const [at, kind] of kinds.entries()) {
       const options = pick([{}, {}, { store: `joined${at}`, caching: pick(cachings) }]);
       joined = mapped(joined[kind as 'outerJoin'](tableOf(topics[at + 1]!), combine, options));
+      const remainder = remainders[at]!;
+      if (remainder === null) continue;
+      const kept = (value: number | null) => withoutRemainder(value, remainder);
+      const store = pick([{}, {}, { store: `kept${at}`, caching: pick(cachings) }]);
+      const isFilter = pick([true, true, false]);
+      joined = isFilter ? joined.filter((_key, value) => kept(value) !== null, store) : joined.mapValues(kept, store);
     }
+    const hasForeignKey = pick([false, false, true]);
+    if (hasForeignKey)
+      joined = joined.join(
+        builder.table('foreign'),
+        (value) => `${value % 2}`,
+        (value) => value,
+      );
     joined.toStream().to('rows');
     const hasSum = pick([true, false]);
     if (hasSum) writeSum(joined);
     const cacheMaxBytes = pick([0, 200, 500, 1_000_000]);
     using driver = new TopologyTestDriver(builder.build(), { cacheMaxBytes, commitsEachRecord: false });
     const flushesEarly = cacheMaxBytes > 0 && (cacheMaxBytes < 1_000_000 || cachings.includes(false));
+    if (hasForeignKey) for (const key of ['0', '1']) driver.createInputTopic('foreign').pipeInput(key, 0);
     const keys = ['x', 'y', 'z'];
     const values = new Map<string, number | null>();
-    for (let step = 0; step < 60; step++) {
-      const topic = pick(topics);
-      const key = pick(keys);
-      const value = pick([null, 1, 2, 3]);
-      // A row that is deleted before its cache has passed it on is a known bug, which has a test below.
-      if (flushesEarly && value === null) driver.commit();
-      values.set(topic + key, value);
-      driver.createInputTopic(topic).pipeInput(key, value);
-      if (random.below(10) === 0) driver.commit();
+    /** The row of a key after each join and each filter. */
+    const stagesOf = (key: string) => {
+      const stages = [values.get(`a${key}`) ?? null];
+      for (const [at, kind] of kinds.entries()) {
+        const row = expected(kind, stages.at(-1)!, values.get(topics[at + 1] + key) ?? null);
+        stages.push(row, withoutRemainder(row, remainders[at]!));
+      }
+      return stages;
+    };
+    const written = { rows: {}, sum: { all: 0 } };
+    for (let round = 0; round < 6; round++) {
+      for (let left = 1 + random.below(16); left > 0; left--) {
+        const topic = pick(topics);
+        const key = pick(keys);
+        const value = pick([null, 1, 2, 3]);
+        const before = stagesOf(key);
+        values.set(topic + key, value);
+        const deletes = value === null || stagesOf(key).some((row, at) => row === null && before[at] !== null);
+        // A row that is deleted before its cache has passed it on is a known bug, which has a test below.
+        if (flushesEarly && deletes) driver.commit();
+        driver.createInputTopic(topic).pipeInput(key, value);
+      }
+      // A commit can end with a write to an internal topic, whose reader has a cache too.
+      for (let commits = 0; commits < 3; commits++) driver.commit();
+      const rows: Record<string, number> = {};
+      for (const key of keys) {
+        const row = stagesOf(key).at(-1)!;
+        if (row !== null) rows[key] = row;
+      }
+      written.rows = lastValues(driver, 'rows', written.rows);
+      expect(written.rows, `seed ${seed}`).toEqual(rows);
+      if (!hasSum) continue;
+      written.sum = lastValues(driver, 'sum', written.sum);
+      const sum = Object.values(rows).reduce((all, row) => all + row, 0);
+      expect(written.sum, `seed ${seed}`).toEqual({ all: sum });
     }
-    driver.commit();
-    // The first commit has only written to the repartition topic of the sum.
-    driver.commit();
-    const rows: Record<string, number> = {};
-    for (const key of keys) {
-      let row = values.get(`a${key}`) ?? null;
-      for (const [at, kind] of kinds.entries()) row = expected(kind, row, values.get(topics[at + 1] + key) ?? null);
-      if (row !== null) rows[key] = row;
-    }
-    expect(lastValues(driver, 'rows'), `seed ${seed}`).toEqual(rows);
-    const sum = Object.values(rows).reduce((all, row) => all + row, 0);
-    if (hasSum) expect(lastValues(driver, 'sum').all ?? 0, `seed ${seed}`).toBe(sum);
   }
 }, 600_000);
 
@@ -142,12 +175,55 @@ function filteredRows(options: { store?: string }) {
   return lastValues(driver, 'rows');
 }
 
-test.fails('a filter deletes a joined row that both tables have changed before a commit', () => {
+test('a filter deletes a joined row that both tables have changed before a commit', () => {
   expect(filteredRows({})).toEqual({});
 });
 
 test('a filter with a store deletes such a row', () => {
   expect(filteredRows({ store: 'filtered' })).toEqual({});
+});
+
+function leftJoinedRows(joinOnlyOnes: (a: Numbers, b: Numbers) => KTable<string, number | null>) {
+  const builder = new StreamsBuilder();
+  const joined = joinOnlyOnes(builder.table('a'), builder.table('b'));
+  joined.leftJoin(builder.table<string, number>('c'), combine).toStream().to('rows');
+  using driver = new TopologyTestDriver(builder.build(), { commitsEachRecord: false });
+  for (const value of [1, 2]) {
+    for (const topic of ['a', 'b']) driver.createInputTopic(topic).pipeInput('x', value);
+    driver.commit();
+  }
+  return lastValues(driver, 'rows');
+}
+
+test('a left join deletes a joined row for which a mapper returns null', () => {
+  expect(leftJoinedRows((a, b) => a.join(b, combine).mapValues((value) => (value === 11 ? value : null)))).toEqual({});
+});
+
+test.fails('a left join deletes a row for which an earlier joiner returns null', () => {
+  expect(leftJoinedRows((a, b) => a.join(b, (left, right) => (combine(left, right) === 11 ? 11 : null)))).toEqual({});
+});
+
+test('such a join with a store deletes the row', () => {
+  expect(leftJoinedRows((a, b) => a.join(b, (left, right) => (combine(left, right) === 11 ? 11 : null), { store: 'joined' }))).toEqual({});
+});
+
+function filteredSelfJoin(options: { store?: string }) {
+  const builder = new StreamsBuilder();
+  const table = builder.table<string, number>('a');
+  const doubled = table.mapValues((value) => 2 * value);
+  const filtered = table.join(doubled, combine, options).filter((_key, value) => value === 12);
+  filtered.toStream().to('rows');
+  using driver = new TopologyTestDriver(builder.build());
+  for (const value of [1, 2]) driver.createInputTopic('a').pipeInput('x', value);
+  return lastValues(driver, 'rows');
+}
+
+test.fails('a filter deletes a row of a join of a table with itself', () => {
+  expect(filteredSelfJoin({})).toEqual({});
+});
+
+test('a filter deletes that row if the join has a store', () => {
+  expect(filteredSelfJoin({ store: 'joined' })).toEqual({});
 });
 
 function sumOfSelfJoin(options: { store?: string }) {

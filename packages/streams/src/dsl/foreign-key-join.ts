@@ -29,6 +29,7 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
   graph.optionUses.add('a join by foreign key', 'tableJoined', options);
   other.operator.sendOldValues(true);
   table.operator.sendOldValues(true);
+  table.operator.sendExactOldValues?.();
   const nameOf = (prefix: string, suffix: string): string => graph.nameOr(options.name, prefix, suffix);
   const sources = new Set<string>();
   /** Sends records through a topic of their own. */

@@ -234,6 +234,9 @@ export class KTable<K, V> {
     const sources = copartition(this.flow, other.flow);
     if (isOuter.left) this.operator.sendOldValues(true);
     if (isOuter.right) other.operator.sendOldValues(true);
+    // Without a partner, an outer side ignores a row that was absent and still is, and a mapper can make a joined row absent.
+    if (isOuter.left && this.operator instanceof TableMap) this.operator.sendExactOldValues();
+    if (isOuter.right && other.operator instanceof TableMap) other.operator.sendExactOldValues();
     const left = new TableJoinSide<K, V, VOther, VOut>(this.operator, other.operator, joiner, {
       noValue: isOuter.right,
       noOther: isOuter.left,

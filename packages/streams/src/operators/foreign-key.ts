@@ -3,11 +3,11 @@
  * foreign value back: at once, and whenever it changes. A response that is older than the row is ignored, which its hash shows.
  */
 import type { Serde } from '@millrace/serialization';
-import type { ProcessorSupplier } from '../processor.js';
+import type { ProcessorSupplier, StreamRecord } from '../processor.js';
 import { concat, ints, now, serdeOf, viewOf, writeNow } from '../serdes.js';
 import type { KeyValueStore, ValueAndTimestamp } from '../state/key-value-store.js';
 import { Steps } from '../task/steps.js';
-import type { TaskContext } from '../task/stream-task.js';
+import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
 import { murmur3 } from './murmur3.js';
 import { skippingChanges } from './skipped-changes.js';
 import { SUPERSEDED_REASON, type Change, type TableView } from './table.js';
@@ -59,18 +59,26 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
     const bytesOf = (key: KForeign | null): Uint8Array => writeNow<KForeign>(foreignKey, `${topic}-fk`, key) ?? new Uint8Array();
     const isSame = (one: KForeign | null, other: KForeign | null): boolean =>
       (one === null) === (other === null) && Buffer.compare(bytesOf(one), bytesOf(other)) === 0;
-    return skippingChanges<K, V>(context, (key, old) => bytesOf(keyOf(old, key)), {
+    const senderOf = (record: StreamRecord<K, Change<V>>): ((to: KForeign | null, instruction: Instruction) => void) => {
+      const { newValue } = record.value;
+      const hash = newValue === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, newValue));
+      return (to, instruction) =>
+        context.forward({
+          ...record,
+          key: to,
+          value: { hash, instruction, primaryKey: record.key, primaryPartition: context.recordMetadata?.partition },
+        });
+    };
+    // The earlier subscription of the row is unknown and stays, but its responses have the hash of another value. This one is always
+    // answered, so it replaces or deletes the earlier result.
+    const withoutOld = (record: StreamRecord<K, Change<V>>): void =>
+      senderOf(record)(keyOf(record.value.newValue, record.key), instructions.respond);
+    const processor: TaskProcessor<K, Change<V>> = {
       process: (record) => {
         const { key, value } = record;
         const { newValue, oldValue, isLatest } = value;
         if (!isLatest) return context.drop(SUPERSEDED_REASON);
-        const hash = newValue === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, newValue));
-        const send = (to: KForeign | null, instruction: Instruction): void =>
-          context.forward({
-            ...record,
-            key: to,
-            value: { hash, instruction, primaryKey: key, primaryPartition: context.recordMetadata?.partition },
-          });
+        const send = senderOf(record);
         const before = keyOf(oldValue, key);
         const after = keyOf(newValue, key);
         if (isLeft) {
@@ -82,14 +90,15 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
         if (before === null) {
           if (after !== null) send(after, instructions.respondIfPresent);
         } else if (after === null) send(before, instructions.deleteAndRespond);
-        // Without a partner, the row had no result before either.
-        else if (isSame(before, after)) send(after, instructions.respondIfPresent);
+        // Without a partner, the row had no result before either, unless it has missed the partner's deletion while it was skipped.
+        else if (isSame(before, after)) send(after, value.followsSkipped === true ? instructions.respond : instructions.respondIfPresent);
         else {
           send(before, instructions.delete);
           send(after, instructions.respond);
         }
       },
-    });
+    };
+    return skippingChanges<K, V>(context, (key, old) => bytesOf(keyOf(old, key)), processor, withoutOld);
   };
 }
 

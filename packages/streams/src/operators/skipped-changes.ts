@@ -19,6 +19,7 @@ interface Values<V> {
   readonly newValue: V | null;
   readonly oldValue: V | null;
   readonly isLatest: boolean;
+  readonly followsSkipped?: boolean;
 }
 
 interface Replaced<V> {
@@ -92,7 +93,7 @@ export function skippingChanges<K, V>(
     process: (given) => {
       const { key, value } = given;
       const old = replaced.size === 0 || value.oldValue === null || !value.isLatest ? undefined : recall(textOf([key, value.oldValue]));
-      const record = old === undefined ? given : { ...given, value: { ...value, oldValue: old.value } };
+      const record = old === undefined ? given : { ...given, value: { ...value, oldValue: old.value, followsSkipped: true } };
       try {
         return processor.process(record);
       } catch (error) {

@@ -18,6 +18,8 @@ export interface Change<V> {
   readonly oldValue: V | null;
   /** False if a versioned table has a later value of the key already. Joins and aggregations ignore such a change (KIP-914). */
   readonly isLatest: boolean;
+  /** True if this operator has skipped the row's previous value. The old value is then the last one that it has used. */
+  readonly followsSkipped?: boolean;
 }
 
 /** Why joins drop a change that is not the latest one. */
@@ -33,7 +35,7 @@ export interface TableView<K, V> {
 export interface TableOperator<K, V> {
   /** Returns false if the old values are not there. With `force`, the table gets a store for them. */
   sendOldValues(force: boolean): boolean;
-  /** Each old value must be the new value of the change before it, because an aggregate subtracts it. Only a join needs to be told. */
+  /** Each old value must be the new value of the change before it, because the reader takes it for what it has. Only a join needs to be told. */
   sendExactOldValues?(): void;
   /** Reading a table can require a store. `readsClosed`: windows are looked up after they have closed. */
   view(readsClosed?: boolean): TableView<K, V>;
@@ -196,6 +198,7 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
     this.#otherStores = otherStores;
     // With old values, a filter need not pass on that something is still filtered out.
     this.#sendsOldValues = isFilter && parent.sendOldValues(false);
+    if (this.#sendsOldValues) this.sendExactOldValues();
   }
 
   readonly supplier: ProcessorSupplier<K, Change<VIn>, K, Change<V>> = (context) => {
