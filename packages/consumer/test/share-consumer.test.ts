@@ -19,6 +19,7 @@ class ShareWorld {
   readonly broker: FakeBroker;
   readonly partitions: { state: 'available' | 'acquired' | 'accepted' | 'rejected'; count: number }[][];
   assigned: number[];
+  assignedTopicId: string = TOPIC_ID;
   readonly heartbeats: Decoded<ShareGroupHeartbeatRequest>[] = [];
   readonly requests: Request[] = [];
   /** Returns the error code of the next fetch. */
@@ -52,7 +53,7 @@ class ShareWorld {
         memberId: request.memberId,
         memberEpoch: Math.max(1, request.memberEpoch),
         heartbeatIntervalMs: 500,
-        assignment: { topicPartitions: [{ topicId: TOPIC_ID, partitions: this.assigned }] },
+        assignment: { topicPartitions: [{ topicId: this.assignedTopicId, partitions: this.assigned }] },
       };
     });
     broker.handle(shareFetchApi, async (request) => {
@@ -174,6 +175,39 @@ async function read(consumer: ShareConsumer, count: number): Promise<ConsumerRec
   while (records.length < count) records.push(...(await consumer.poll()));
   return records;
 }
+
+test('fetches from a recreated topic only once the group has assigned it', async () => {
+  const newTopicId = 'CCCCCCCCCCCCCCCCCCCCCA';
+  const world = new ShareWorld(1, 1, 5);
+  const consumer = world.consumer({ metadataMaxAgeMs: 100 });
+  const requestedIds = (): string[] => world.requests.flatMap(({ topics }) => topics.map(({ topicId }) => topicId));
+  await world.run(async () => {
+    await read(consumer, 5);
+    await consumer.commit();
+    world.broker.topics.set('t', { topicId: newTopicId, leaderEpochs: [0] });
+    await consumer.poll({ timeoutMs: 3000 });
+    expect(requestedIds()).not.toContain(newTopicId);
+    world.assignedTopicId = newTopicId;
+    await consumer.poll({ timeoutMs: 3000 });
+    expect(requestedIds()).toContain(newTopicId);
+    await consumer.close();
+  });
+});
+
+test('refreshes its metadata if the group assigns a recreated topic first', async () => {
+  const newTopicId = 'CCCCCCCCCCCCCCCCCCCCCA';
+  const world = new ShareWorld(1, 1, 5);
+  const consumer = world.consumer();
+  await world.run(async () => {
+    await read(consumer, 5);
+    await consumer.commit();
+    world.broker.topics.set('t', { topicId: newTopicId, leaderEpochs: [0] });
+    world.assignedTopicId = newTopicId;
+    await consumer.poll({ timeoutMs: 3000 });
+    expect(world.requests.flatMap(({ topics }) => topics.map(({ topicId }) => topicId))).toContain(newTopicId);
+    await consumer.close();
+  });
+});
 
 test('opens a session with all partitions, and the next fetch takes along the acknowledgements', async () => {
   const world = new ShareWorld(1, 2, 10);

@@ -414,6 +414,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     if (assignment === this.#followed) return;
     const { partitions, known } = this.#names.partitionsOf(assignment ?? []);
     this.#fetcher.assigned = partitions;
+    this.#fetcher.assignedTopicIds = new Set(known.map(({ topicId }) => topicId));
     if (known !== assignment) return;
     this.#followed = assignment;
     this.#shared.rebalanced();

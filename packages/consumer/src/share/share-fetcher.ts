@@ -27,6 +27,8 @@ export interface Delivery {
 export class ShareFetcher {
   /** The partitions assigned to this consumer. */
   assigned: readonly TopicPartition[] = [];
+  /** The IDs of the assigned topics. A topic that is created again keeps its name, but has no state in the group until it is assigned. */
+  assignedTopicIds: ReadonlySet<string> = new Set();
   /** How long the broker locks records for this consumer; null before the first fetch. */
   lockTimeoutMs: number | null = null;
   readonly #client: NetworkClient;
@@ -191,7 +193,7 @@ export class ShareFetcher {
     for (const { topic, partition } of this.assigned) {
       const leader = view.leader(topic, partition);
       const topicId = view.topics.get(topic)?.topicId;
-      if (leader === undefined || topicId === undefined) {
+      if (leader === undefined || topicId === undefined || !this.assignedTopicIds.has(topicId)) {
         this.#owner.refreshMetadata();
         continue;
       }
