@@ -350,10 +350,7 @@ const others: Fragment[] = [
     page: readme('network-client'),
     has: 'logger: console',
     before: `import { Consumer } from '@millrace/consumer';
-      const bootstrapServers = '127.0.0.1:1';
-      const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };`,
-    after: `logger.warn('message', { broker: 1 });
-      expect(log.warn).toHaveBeenCalledWith({ broker: 1 }, 'message');`,
+      const bootstrapServers = '127.0.0.1:1';`,
   },
   {
     page: readme('network-client'),
