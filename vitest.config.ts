@@ -21,7 +21,7 @@ const directories = new Map([
 const isolated = [
   'packages/platform/test/{node-locks,node-only,thread-pool,descriptors,sendfile}.test.ts',
   'packages/protocol/test/compression.test.ts',
-  'tests/end-to-end/{client-metrics,open-telemetry,zstd-on-demand}.test.ts',
+  'tests/end-to-end/zstd-on-demand.test.ts',
 ];
 
 const filesIn = (directory: string): string => `${directory}/**/*.${long ? 'long.' : ''}test.ts`;

@@ -68,22 +68,23 @@ export function testAlias(packed: string, home: string, env: NodeJS.ProcessEnv):
     expect(await run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
   });
 
-  test.runIf(byForm({ short: false, full: true }))('serve them in NestJS 12, which is made of ES modules', async () => {
-    const newer = join(home, 'orders-12');
-    cpSync(join(root, 'examples/nestjs'), newer, { recursive: true });
-    const inNewer = (...args: string[]) => promisify(execFile)('npm', args, { cwd: newer, env, timeout: 500_000 });
-    const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.6.3`);
-    await inNewer(
-      'install',
-      '--no-audit',
-      '--no-fund',
-      '--ignore-scripts',
-      `kafkajs@file:${archive('kafkajs')}`,
-      archive('broker'),
-      ...nest,
-    );
-    expect((await inNewer('test')).stdout).toMatch(/^\S+ pass 1$/m);
-  });
+  if (byForm({ short: false, full: true }))
+    test('serve them in NestJS 12, which is made of ES modules', async () => {
+      const newer = join(home, 'orders-12');
+      cpSync(join(root, 'examples/nestjs'), newer, { recursive: true });
+      const inNewer = (...args: string[]) => promisify(execFile)('npm', args, { cwd: newer, env, timeout: 500_000 });
+      const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.6.3`);
+      await inNewer(
+        'install',
+        '--no-audit',
+        '--no-fund',
+        '--ignore-scripts',
+        `kafkajs@file:${archive('kafkajs')}`,
+        archive('broker'),
+        ...nest,
+      );
+      expect((await inNewer('test')).stdout).toMatch(/^\S+ pass 1$/m);
+    });
 
   test.each(['commonjs', 'nodenext'])('compile a program with TypeScript 5 and the module setting %s', async (module) => {
     const flags = ['--strict', '--noEmit', '--target', 'es2022', '--module', module, '--types', 'node'];
