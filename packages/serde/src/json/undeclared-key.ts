@@ -12,7 +12,7 @@ import { failuresOf, type RecordRules, type Steps } from './read-back.js';
 import { strippedInput } from './stripped-input.js';
 
 /** A value that hardly any declared field accepts. */
-const MISFIT = [[{}]];
+const misfit = [[{}]];
 
 export function undeclaredKeys(rules: RecordRules, warn: Warn): (input: unknown, output: unknown) => Steps<unknown> {
   let hasWarned = false;
@@ -47,7 +47,7 @@ function* declaredInput(input: unknown, output: unknown, rules: RecordRules): St
   const removals: FieldChange[] = [];
   for (const change of fieldChanges(start.kept, needed, start.varying)) {
     if (change.output !== undefined) continue;
-    const { places, isRejected } = yield* failuresOf(withChanges(start.kept, [{ ...change, output: MISFIT }]), output, rules);
+    const { places, isRejected } = yield* failuresOf(withChanges(start.kept, [{ ...change, output: misfit }]), output, rules);
     if (!isRejected && places.every((place) => start.varying.has(pathKey(place)))) removals.push(change);
   }
   return withChanges(start.kept, removals);
