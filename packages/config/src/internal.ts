@@ -7,3 +7,4 @@ export { settingNames } from './setting-names-source.js';
 export type * from './typed-settings.js';
 export { signedTokenRules } from './oauth-settings.js';
 export * from './offset-ranges.js';
+export * from './node-logins.js';

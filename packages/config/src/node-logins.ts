@@ -1,0 +1,59 @@
+/**
+ * What a node reports about its own logins to other nodes. Kafka's protocol has no field for that, so it comes as read-only entries of
+ * DescribeConfigs, whose values are JSON.
+ */
+
+/** A node has this entry only while a restart could not connect. */
+export const LOGIN_PROBLEMS_ENTRY = 'millrace.login.problems';
+/** A response has this entry only on request. */
+export const NODE_USERS_ENTRY = 'millrace.login.users';
+
+export interface LoginProblem {
+  /**
+   * - `credentials`: the peer refuses the SASL login.
+   * - `tls`: the two sides do not accept each other's certificates, protocols or cipher suites.
+   * - `stores`: the node cannot use its key store or trust store as it is now, and runs with what it read earlier.
+   * - `authorization`: the user of the node lacks the permission ClusterAction.
+   */
+  readonly kind: 'credentials' | 'tls' | 'stores' | 'authorization';
+  readonly listener: string;
+  readonly reason: string;
+  /** It can be the node itself. */
+  readonly peer?: { readonly nodeId: number; readonly address: string };
+  readonly user?: string;
+  readonly mechanism?: string;
+}
+
+/** Who a node is on one of the listeners between nodes. */
+export interface NodeUser {
+  readonly listener: string;
+  /** The name of its principal. */
+  readonly user: string;
+  /** Null without SASL. */
+  readonly mechanism: string | null;
+  /** Null if ACLs cannot lock it out, because it is a super user or there is no authorizer. */
+  readonly acls: { readonly host: string; readonly allowEveryoneIfNoAclFound: boolean } | null;
+}
+
+type Entries = readonly { readonly name: string; readonly value: string | null }[];
+
+export function reportedLoginProblems(entries: Entries): LoginProblem[] {
+  return listIn(entries, LOGIN_PROBLEMS_ENTRY) as LoginProblem[];
+}
+
+export function reportedNodeUsers(entries: Entries): NodeUser[] {
+  return listIn(entries, NODE_USERS_ENTRY) as NodeUser[];
+}
+
+/** The subject of the sentence is the node that reports the problem. */
+export function loginProblemText({ kind, listener, reason, peer, user }: LoginProblem): string {
+  if (kind === 'stores') return `the key store or trust store of listener ${listener} would fail after a restart: ${reason}`;
+  if (kind === 'authorization') return `the node is User:${user} on listener ${listener}, and ${reason}`;
+  const target = `listener ${listener}${peer === undefined ? '' : ` of node ${peer.nodeId}`}`;
+  if (kind === 'tls') return `a new TLS connection to ${target} fails: ${reason}`;
+  return `a new login${user === undefined ? '' : ` as ${user}`} to ${target} fails: ${reason}`;
+}
+
+function listIn(entries: Entries, entryName: string): unknown[] {
+  return JSON.parse(entries.find(({ name }) => name === entryName)?.value ?? '[]') as unknown[];
+}
