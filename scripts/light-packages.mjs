@@ -9,7 +9,6 @@ import { root } from './prepare.mjs';
 /** The libraries that move into the archive of their package, with the format of each. */
 const inlined = new Map([
   ['fflate', 'esm'],
-  ['lossless-json', 'esm'],
   ['node-forge', 'cjs'],
 ]);
 

@@ -1,4 +1,5 @@
 /** The command line of the benchmarks. */
+import { remoteAddressOf } from '@millrace/text/internal/address';
 
 export const allParts = ['limits', 'applications', 'micro', 'produce', 'fetch', 'tls', 'latency', 'start', 'memory', 'librdkafka'] as const;
 export type Part = (typeof allParts)[number];
@@ -178,12 +179,9 @@ function parseParts<P extends string>(text: string, parts: readonly P[], flag = 
 }
 
 function parseAddress(flag: string, text: string): Address {
-  const match = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(text);
-  const host = match?.[1] ?? match?.[2];
-  const port = Number(match?.[3]);
-  if (host === undefined || port < 1 || port > 65535)
-    throw new ArgumentError(`${flag}: ${JSON.stringify(text)} is not an address (host:port)`);
-  return { host, port };
+  const address = remoteAddressOf(text);
+  if (address === null) throw new ArgumentError(`${flag}: ${JSON.stringify(text)} is not an address (host:port)`);
+  return address;
 }
 
 function parseSeconds(text: string): number {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Admin } from '@millrace/admin';
+import { addressText } from '@millrace/text/internal/address';
 import type { Address } from './arguments.js';
 import type { ProduceJob } from './load/jobs.js';
 import { LoadGenerator } from './load/load-generator.js';
@@ -101,7 +102,7 @@ interface Rate {
 }
 
 async function measure({ running: { address }, brokers }: Setup, load: Load): Promise<Rate> {
-  const admin = new Admin({ bootstrapServers: `${address.host}:${address.port}` });
+  const admin = new Admin({ bootstrapServers: addressText(address) });
   const targets = generators.map((generator, at) => ({ generator, topic: `load-${topics++}`, ...brokers[at % brokers.length]! }));
   try {
     const created = await admin.createTopics(

@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { addressText } from '@millrace/text/internal/address';
 import { measureBesideLibrdkafka } from './applications/librdkafka.js';
 import { loadsOf, measureApplications } from './applications/measure-applications.js';
 import { type Address, ArgumentError, type BenchOptions } from './arguments.js';
@@ -67,7 +68,7 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
       table === null ? [] : failures(table.targets, table.rows),
     );
     for (const line of failed) print(`failed: ${line}`);
-    const broker = options.broker === null ? command.from : `${options.broker.host}:${options.broker.port}`;
+    const broker = options.broker === null ? command.from : addressText(options.broker);
     const results: Results = {
       takenAt: new Date().toISOString(),
       machine,
@@ -101,7 +102,7 @@ function profileOf({ quick: isQuick, compare, rounds, durationMs }: BenchOptions
 
 async function ensureAnswering(flag: string, address: Address | null): Promise<void> {
   if (address === null || (await respondsToApiVersions(address))) return;
-  throw new ArgumentError(`${flag}: no broker responds at ${address.host}:${address.port}`);
+  throw new ArgumentError(`${flag}: no broker responds at ${addressText(address)}`);
 }
 
 /** Creates a temporary directory inside the given one. It is deleted at the end. */

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
+import { addressText } from '@millrace/text/internal/address';
 import { LoadGenerator } from './load/load-generator.js';
 import { describeMachine, machineLine } from './machine.js';
 import { ratesOf } from './macro/bench.js';
@@ -172,7 +173,7 @@ async function withNode(work: (node: Node) => Promise<void>): Promise<void> {
   const broker = await startMillrace(brokerCommand(false), directory);
   const generator = new LoadGenerator();
   try {
-    await work({ broker, generator, bootstrapServers: `${broker.address.host}:${broker.address.port}` });
+    await work({ broker, generator, bootstrapServers: addressText(broker.address) });
   } finally {
     await generator.stop();
     await broker.kill();

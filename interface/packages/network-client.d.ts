@@ -18,12 +18,17 @@ import { Platform } from '@millrace/platform';
 import { Random } from '@millrace/platform';
 import { Readings } from '@millrace/platform';
 import { Timers } from '@millrace/platform';
+import { ZERO_UUID } from '@millrace/protocol';
 import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
 import { joinGroupApi } from '@millrace/protocol/messages/join-group';
 import { leaveGroupApi } from '@millrace/protocol/messages/leave-group';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
 import { pbkdf2 } from '@millrace/protocol/sasl-clients';
 import { syncGroupApi } from '@millrace/protocol/messages/sync-group';
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
 declare class ApiTraffic {
   readonly latencyMs: Measurement;
   readonly throttleMs: Measurement;
@@ -450,6 +455,7 @@ type OnFrame = (frame: Uint8Array, borrowed: boolean) => void;
 type OptionNames<Options> = {
   readonly [Name in keyof Options]-?: {
     readonly kafka?: string;
+    readonly typeOf?: 'string' | 'number' | 'object';
   };
 };
 interface OptionRow {
@@ -602,9 +608,9 @@ interface VersionRange {
   readonly max: number;
 }
 type Versioned<Request> = Request | ((version: number) => Request);
-declare const ZERO_TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAA";
+declare const ZERO_TOPIC_ID: typeof ZERO_UUID;
 declare function addAppInfo(metrics: Metrics, domain: string, id: string, startedMs: number): void;
-declare function addressText(address: BrokerAddress): string;
+declare function addressText({ host, port }: Address): string;
 declare function api<Request, Response>(request: MessageCodec<Request>, response: MessageCodec<Response>, options?: {
   keepsBytes?: boolean;
 }): Api<Request, Response>;

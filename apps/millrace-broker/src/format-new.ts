@@ -11,6 +11,7 @@ import type { Address, BrokerConfig } from '@millrace/config';
 import { isOfBitnami, parseInitialVoters } from '@millrace/config/internal';
 import type { Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
+import { addressText } from '@millrace/text/internal/address';
 import { scramUsers } from './bitnami.js';
 import { type Machine, variableOf } from './machine.js';
 
@@ -90,7 +91,7 @@ async function votersOf(
   const others: Address[] = [];
   for (const address of isDefault ? [] : config.bootstrapServers) if (!(await isOwn(address, config, machine))) others.push(address);
   if (others.length === 0) return 'standalone';
-  const names = others.map(({ host, port }) => `${host}:${port}`).join(', ');
+  const names = others.map(({ host, port }) => addressText({ host, port })).join(', ');
   if (!(await anyListens(platform, others, signal))) {
     throw new Error(
       `${config.metadataLogDir} is new, and no other controller of controller.quorum.bootstrap.servers runs (${names}). It is not formatted, ` +

@@ -1,6 +1,7 @@
 /** Serves the metrics of the worker and its clients, as a broker does: on `metrics.port`, and by the Java agent in `KAFKA_OPTS`. */
 import { readOptions, type Config } from '@millrace/connect';
 import { nodePlatform, shareMetrics } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 
 const options = {
   'metrics.port': { type: 'INT', default: null, check: '[0,...,65535]', doc: 'The port for Prometheus. 0 picks a free port.' },
@@ -16,5 +17,5 @@ export async function serveWorkerMetrics(config: Config): Promise<void> {
   await startJavaAgent(process.env, platform);
   if (port === null) return;
   const server = await serveMetrics(platform, { setting: 'metrics.port', host, port });
-  console.log(`Metrics are at http://${host}:${server.port}/metrics`);
+  console.log(`Metrics are at http://${addressText({ host, port: server.port })}/metrics`);
 }

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { addressText } from '@millrace/text/internal/address';
 import { createTopic, deleteTopic } from '../macro/broker-calls.js';
 import type { BrokersRun } from '../macro/measure-brokers.js';
 import { startMillrace } from '../macro/millrace-process.js';
@@ -48,7 +49,7 @@ export async function measureBesideLibrdkafka(run: BrokersRun): Promise<{ target
   try {
     for (const codec of run.options.quick ? (['snappy'] as const) : (['none', 'snappy', 'lz4', 'zstd'] as const)) {
       run.progress(`our client and librdkafka, ${codec}`);
-      const job = { broker: `${address.host}:${address.port}`, codec, file, records };
+      const job = { broker: addressText(address), codec, file, records };
       // Both consumers read the same batches.
       await createTopic(address, codec, PARTITIONS);
       await kcatCpuMicros({ ...job, side: 'produce', topic: codec });

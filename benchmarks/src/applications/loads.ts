@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Admin } from '@millrace/admin';
+import { addressText } from '@millrace/text/internal/address';
 import { untilServed } from '../cluster/cluster-topic.js';
 import type { RunningBroker } from '../macro/millrace-process.js';
 import { processorMs } from '../macro/resident-memory.js';
@@ -115,12 +116,12 @@ async function onNewTopic<T>(
 ): Promise<T> {
   const { address, tlsPort } = nodes[0]!;
   const topic = `bench-${randomUUID()}`;
-  const admin = new Admin({ bootstrapServers: `${address.host}:${address.port}`, logLevel: 'error' });
+  const admin = new Admin({ bootstrapServers: addressText(address), logLevel: 'error' });
   try {
     const [created] = await admin.createTopics([{ topic, partitions, replicationFactor: nodes.length, configs }]);
     if (created?.error) throw created.error;
     await untilServed(admin, topic, partitions);
-    const broker = `${address.host}:${usesTls ? tlsPort : address.port}`;
+    const broker = addressText({ host: address.host, port: usesTls ? tlsPort : address.port });
     const clients = { producers: CLIENTS, consumers: Math.min(CLIENTS, partitions), maxUnread: Number.MAX_SAFE_INTEGER };
     const result = await run(
       { ...timing, ...clients, broker, topic, codec, truststore: usesTls ? truststore : '', rate: 0, backlog: 0 },

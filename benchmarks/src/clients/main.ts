@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { addressText, remoteAddressOf } from '@millrace/text/internal/address';
 import { ratioChart } from '../chart.js';
 import { ChildModule } from '../load/child-process.js';
 import { describeMachine, machineLine } from '../machine.js';
@@ -73,9 +74,10 @@ async function run(broker: string): Promise<void> {
   console.log(
     `Machine: ${machineLine(machine)}\nRecords per second on ${broker}, medians of ${rounds} round(s), lowest–highest in brackets.\n`,
   );
-  const [host = '', port] = broker.split(':');
+  const address = remoteAddressOf(broker);
+  if (address === null) throw new Error(`${broker} is not an address (host:port)`);
   const suffix = Date.now().toString(36);
-  for (const bytes of [100, 1024]) await createTopic({ host, port: Number(port) }, `bench-${bytes}-${suffix}`, 1);
+  for (const bytes of [100, 1024]) await createTopic(address, `bench-${bytes}-${suffix}`, 1);
   const results: { name: string; outcomes: Outcome[]; ratio: number; aliasRatio: number; aliasProcessorRatio: number }[] = [];
   for (const { work, valueBytes, records } of jobs) {
     const name = `${work}, ${valueBytes} bytes`;
@@ -123,7 +125,7 @@ else {
   const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
   const broker = await startMillrace(brokerCommand(false), directory);
   try {
-    await run(`${broker.address.host}:${broker.address.port}`);
+    await run(addressText(broker.address));
   } finally {
     await broker.stop();
     rmSync(directory, { recursive: true, force: true });

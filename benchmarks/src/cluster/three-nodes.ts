@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Admin } from '@millrace/admin';
+import { addressText } from '@millrace/text/internal/address';
 import { type BrokerCommand, freePorts, HOST, type RunningBroker, startBroker } from '../macro/millrace-process.js';
 import { processorMs } from '../macro/resident-memory.js';
 
@@ -75,7 +76,7 @@ export async function startCluster(program: ClusterProgram, directory: string, s
   const nodes = started.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   const admins: Admin[] = [];
   const connect = (without: number): Admin => {
-    const bootstrapServers = nodes.filter((_, index) => index + 1 !== without).map(({ address }) => `${address.host}:${address.port}`);
+    const bootstrapServers = nodes.filter((_, index) => index + 1 !== without).map(({ address }) => addressText(address));
     const limits = { defaultApiTimeoutMs: CALL_LIMIT_MS, requestTimeoutMs: CALL_LIMIT_MS, logLevel: 'error' } as const;
     const admin = new Admin({ bootstrapServers, ...limits, retryBackoffMs: 20, retryBackoffMaxMs: 50 });
     admins.push(admin);

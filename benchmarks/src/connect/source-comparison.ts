@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Admin } from '@millrace/admin';
+import { addressText } from '@millrace/text/internal/address';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 
 export interface Transaction {
@@ -44,7 +45,7 @@ export async function compareSources(
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
   const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), []);
-  const bootstrapServers = `${broker.address.host}:${broker.address.port}`;
+  const bootstrapServers = addressText(broker.address);
   const bench = { admin: new Admin({ bootstrapServers }), bootstrapServers, directory, classPath };
   try {
     console.log(

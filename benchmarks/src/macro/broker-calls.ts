@@ -6,6 +6,7 @@ import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { deleteTopicsApi } from '@millrace/protocol/messages/delete-topics';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
+import { addressText } from '@millrace/text/internal/address';
 import type { Address } from '../arguments.js';
 
 const RESPONSE_LIMIT_MS = 30_000;
@@ -31,10 +32,10 @@ function call<Q, A>({ host, port }: Address, { request, response, version, messa
       reject(error);
     };
     socket.setTimeout(RESPONSE_LIMIT_MS, () =>
-      fail(new Error(`${host}:${port} did not respond to ${request.name} within ${RESPONSE_LIMIT_MS} ms`)),
+      fail(new Error(`${addressText({ host, port })} did not respond to ${request.name} within ${RESPONSE_LIMIT_MS} ms`)),
     );
     socket.on('error', fail);
-    socket.on('close', () => reject(new Error(`${host}:${port} closed the connection at ${request.name}`)));
+    socket.on('close', () => reject(new Error(`${addressText({ host, port })} closed the connection at ${request.name}`)));
     socket.on('data', (chunk) => {
       received = Buffer.concat([received, chunk]);
       if (received.length < 4 || received.length < 4 + received.readInt32BE(0)) return;

@@ -1,5 +1,6 @@
 /** Runs all measurements of brokers, the least disturbing ones first. */
 import { join } from 'node:path';
+import { addressText } from '@millrace/text/internal/address';
 import type { BenchOptions, Part } from '../arguments.js';
 import { apacheProgram } from '../cluster/three-nodes.js';
 import type { MachineLimits } from '../limits/measure-limits.js';
@@ -70,7 +71,7 @@ async function measureWith(run: BrokersRun, compared: readonly Target[]): Promis
 }
 
 function comparedTarget({ compare, comparePid }: BenchOptions): Target[] {
-  return compare === null ? [] : [{ name: `${compare.host}:${compare.port}`, address: compare, pid: comparePid }];
+  return compare === null ? [] : [{ name: addressText(compare), address: compare, pid: comparePid }];
 }
 
 async function underLoad(run: BrokersRun, targets: readonly Target[]): Promise<Row[]> {

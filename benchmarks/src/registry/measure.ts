@@ -1,5 +1,6 @@
 /** Runs all measurements of the schema registry. */
 import { Producer } from '@millrace/producer';
+import { addressText } from '@millrace/text/internal/address';
 import type { Address } from '../arguments.js';
 import { measureBareNode, type BareNode } from '../limits/bare-node.js';
 import type { RegistryJob, RegistryWork } from '../load/jobs.js';
@@ -131,7 +132,7 @@ function costsOf(starts: readonly Start[], memoryEmpty: number, memoryLoaded: nu
 
 /** Writes schemas to the topic as another registry would. */
 async function fill({ host, port }: Address, schemas: number): Promise<void> {
-  await using producer = new Producer({ bootstrapServers: `${host}:${port}` });
+  await using producer = new Producer({ bootstrapServers: addressText({ host, port }) });
   await Promise.all(Array.from({ length: schemas }, (_, index) => producer.send({ topic: TOPIC, partition: 0, ...logRecord(index + 1) })));
 }
 

@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { addressText } from '@millrace/text/internal/address';
 import type { Address } from '../arguments.js';
 import { freePorts, stopProcess, type BrokerCommand } from '../macro/millrace-process.js';
 
@@ -39,7 +40,7 @@ export async function startRegistry({ nodeArguments }: BrokerCommand, broker: Ad
     file,
     [
       `listeners=http://${HOST}:${port}`,
-      `kafkastore.bootstrap.servers=PLAINTEXT://${broker.host}:${broker.port}`,
+      `kafkastore.bootstrap.servers=PLAINTEXT://${addressText(broker)}`,
       'kafkastore.topic.replication.factor=1',
       '',
     ].join('\n'),

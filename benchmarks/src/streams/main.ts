@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { addressText } from '@millrace/text/internal/address';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { writeInput } from './input.js';
 import { isBuilt, javaCommand, median, nodeCommand, run, shown, wholeNumber } from './runs.js';
@@ -25,7 +26,7 @@ const compared = programs.filter((program) => rows.includes(program));
 const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
 const oneNode = ['transaction.state.log.replication.factor=1', 'transaction.state.log.min.isr=1'];
 const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), oneNode);
-const bootstrapServers = `${broker.address.host}:${broker.address.port}`;
+const bootstrapServers = addressText(broker.address);
 try {
   console.log(`${shown(count)} records, ${shown(keys)} keys, ${isBuilt ? 'the last build' : 'the sources'}`);
   const java = compared.length > 0 ? await javaCommand('StreamsSubject', directory) : null;

@@ -10,6 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Admin } from '@millrace/admin';
 import { Producer } from '@millrace/producer';
+import { addressText } from '@millrace/text/internal/address';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { keyOf } from './input.js';
 import type { RestoreResult } from './restore-subject.js';
@@ -31,7 +32,7 @@ if (limit !== Infinity && !rows.includes('disk')) throw new RangeError(`--baseli
 
 const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
 const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), ['group.initial.rebalance.delay.ms=0']);
-const bootstrapServers = `${broker.address.host}:${broker.address.port}`;
+const bootstrapServers = addressText(broker.address);
 try {
   const java = rows.some((row) => row.startsWith('java')) ? await javaCommand('RestoreSubject', directory) : [];
   const node = nodeCommand('restore-subject.ts');

@@ -13,6 +13,7 @@ import {
   type SchemaType,
 } from '@millrace/connect';
 import { replaceLongFractions, requireDecimal, withScale } from '@millrace/connect/internal';
+import { plainText } from '@millrace/text/internal/decimal';
 
 export type AvroJson = string | readonly AvroJson[] | { readonly type: AvroJson; readonly [property: string]: unknown };
 
@@ -106,9 +107,7 @@ function decimal(avro: AvroObject, { range }: Rules): Generator {
   return {
     schema,
     next(context) {
-      const units = wideBetween(min, max, context);
-      const digits = String(units < 0n ? -units : units).padStart(scale + 1, '0');
-      return (units < 0n ? '-' : '') + (scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`);
+      return plainText({ unscaled: wideBetween(min, max, context), scale });
     },
   };
 }

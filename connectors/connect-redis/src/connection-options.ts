@@ -1,5 +1,6 @@
 /** The options that the source and the sink share. */
 import { ConfigError, type OptionsOf, type UnsupportedOption } from '@millrace/connect';
+import { addressText } from '@millrace/text/internal/address';
 
 export const connectionOptions = {
   'redis.uri': {
@@ -40,7 +41,7 @@ export const unsupportedForConnection: readonly UnsupportedOption[] = [
 ];
 
 export function urlOf({ 'redis.uri': uri, 'redis.host': host, 'redis.port': port, 'redis.tls': usesTls }: ConnectionOptions): string {
-  const url = uri || `redis://${/^[^[].*:/.test(host) ? `[${host}]` : host}:${port}`;
+  const url = uri || `redis://${addressText({ host, port })}`;
   return usesTls ? url.replace(/^redis:/, 'rediss:') : url;
 }
 

@@ -10,6 +10,7 @@ import {
   type Schema,
   type SinkRecord,
 } from '@millrace/connect';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { simpleName, type Options } from './options.js';
 import { fieldSchema } from './projection.js';
 
@@ -24,7 +25,6 @@ export interface Place {
 type Partitioner = (record: SinkRecord, timeMs: number) => string;
 
 const HOUR_MS = 3_600_000;
-const DAY_MS = 86_400_000;
 /** The limit of S3. */
 const MAX_KEY_BYTES = 1_024;
 const DAILY_FORMAT = "'year'=YYYY/'month'=MM/'day'=dd";

@@ -1,6 +1,6 @@
 /** Converts between instants and what a database without time zones stores for them. A wall time is that value, read as if it were in UTC. */
+import { DAY_MS } from '@millrace/text/internal/time-units';
 
-const MS_PER_DAY = 86_400_000;
 const GREGORIAN_START_MS = Date.UTC(1582, 9, 15);
 /** Intl takes no times beyond the range of Date. */
 const MAX_MS = 8e15;
@@ -23,8 +23,8 @@ export class Calendar {
   /** A time that the clock shows twice is the later instant, as in Java's Calendar. */
   instantOf(wall: number): number {
     const local = wall - this.#julianLead(wall);
-    const later = this.#offsetAt(local + MS_PER_DAY);
-    return local - (this.#offsetAt(local - later) === later ? later : this.#offsetAt(local - MS_PER_DAY));
+    const later = this.#offsetAt(local + DAY_MS);
+    return local - (this.#offsetAt(local - later) === later ? later : this.#offsetAt(local - DAY_MS));
   }
 
   /** How far the Julian date is ahead of the Gregorian one. That changes in March of three of four full centuries. */
@@ -32,7 +32,7 @@ export class Calendar {
     if (!this.#isLegacy || wall >= GREGORIAN_START_MS || wall < -MAX_MS) return 0;
     const date = new Date(wall);
     const year = date.getUTCFullYear() - (date.getUTCMonth() < 2 ? 1 : 0);
-    return (2 - Math.floor(year / 100) + Math.floor(year / 400)) * MS_PER_DAY;
+    return (2 - Math.floor(year / 100) + Math.floor(year / 400)) * DAY_MS;
   }
 }
 

@@ -1,10 +1,11 @@
 /** Columns with the types that Confluent's JDBC source gives them. */
 import { dateSchema, logicalNames, schemaOf, timeSchema, timestampSchema, type Data, type Schema } from '@millrace/connect';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { Calendar } from './calendar.js';
 import { standardType, wholeNumber } from './cells.js';
 import type { Column } from './dialect.js';
 import type { SourceSettings } from './source-options.js';
-import { microsOfTime, MS_PER_DAY, parseTimestamp } from './times.js';
+import { microsOfTime, parseTimestamp } from './times.js';
 
 type Value = Parameters<Column['read']>[0];
 
@@ -62,6 +63,6 @@ function timeOf(text: string, calendar: Calendar): Date {
   const [clock = '', zone] = text.split(/(?<=\d)(?=[+-])/);
   const wall = Math.floor(microsOfTime(clock) / 1_000);
   // A duration of MySQL is no time of day. It stays as it is, so that the converter refuses it.
-  if (wall < 0 || wall >= MS_PER_DAY) return new Date(wall);
-  return new Date(((zone === undefined ? calendar : new Calendar(zone)).instantOf(wall) + MS_PER_DAY) % MS_PER_DAY);
+  if (wall < 0 || wall >= DAY_MS) return new Date(wall);
+  return new Date(((zone === undefined ? calendar : new Calendar(zone)).instantOf(wall) + DAY_MS) % DAY_MS);
 }

@@ -1,4 +1,5 @@
 /** The URLs of JDBC. A parameter works, is known to have no meaning here, or is an error. */
+import { withoutBrackets } from '@millrace/text/internal/address';
 
 /** The parts of a URL. Database, user and password are empty if it has none. */
 export interface Server {
@@ -60,7 +61,7 @@ export function parseServerUrl(
   if (!sslModes.includes(sslMode)) throw new Error(`sslmode=${mode}: expected ${sslModes.join(', ')}`);
   const port = url.port === '' ? defaultPort : Number(url.port);
   return {
-    host: url.hostname.replace(/^\[|\]$/g, ''),
+    host: withoutBrackets(url.hostname),
     port,
     database: decodeURIComponent(url.pathname.slice(1)),
     user: parameters.get('user') ?? decodeURIComponent(url.username),

@@ -1,9 +1,10 @@
 /** Adapts a cell to the column that stores it, by the settings of the sink. */
 import { logicalNames, schemaOf } from '@millrace/connect';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { JSON_SCHEMA, standardType, type Cell } from './cells.js';
 import type { Column } from './dialect.js';
 import type { SinkSettings } from './sink-options.js';
-import { MS_PER_DAY, splitMicros } from './times.js';
+import { splitMicros } from './times.js';
 
 const localSchema = schemaOf('int64', { isOptional: true, name: 'io.debezium.time.Timestamp' });
 /** Marks the fields of `timestamp.fields.list`, which are instants. */
@@ -49,5 +50,5 @@ export function fitted(cell: Cell, column: Pick<Column, 'schema'>, settings: Sin
   const wall = (name === logicalNames.date ? settings.dateCalendar : settings.calendar).wallOf(value.getTime());
   if (wall === value.getTime() && !isJava) return cell;
   if (name === logicalNames.date) return { schema, value: new Date(wall) };
-  return name === logicalNames.time ? { schema, value: new Date((wall + MS_PER_DAY) % MS_PER_DAY) } : { schema: localSchema, value: wall };
+  return name === logicalNames.time ? { schema, value: new Date((wall + DAY_MS) % DAY_MS) } : { schema: localSchema, value: wall };
 }

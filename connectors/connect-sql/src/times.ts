@@ -1,5 +1,6 @@
 /** Dates and times between the text of SQL and Connect's data. Schemas have Debezium's names, because Kafka's types lose microseconds. */
 import { schemaOf, type Data, type Schema, type SchemaType } from '@millrace/connect';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 
 /** The schema of a column, and how its text becomes a value. */
 export interface ValueType {
@@ -8,9 +9,8 @@ export interface ValueType {
 }
 
 const MICROS_PER_MS = 1_000;
-export const MS_PER_DAY = 86_400_000;
 /** The calendar repeats after 400 years. That reaches the years that PostgreSQL has and Date lacks. */
-const MS_PER_CYCLE = 146_097 * MS_PER_DAY;
+const MS_PER_CYCLE = 146_097 * DAY_MS;
 /** What Debezium writes for timestamps without an end. */
 const MAX_TIMESTAMP = 9_223_372_036_825_200_000n;
 const MIN_TIMESTAMP = -9_223_372_036_832_400_000n;
@@ -42,7 +42,7 @@ export function timeType(kind: 'date' | 'time' | 'timestamp' | 'timestamptz', pr
 export function textOfTime(schema: Schema | null, value: Data): string | null {
   switch (schema?.name) {
     case 'io.debezium.time.Date':
-      return withEnds(value, 2_146_033_979, -2_147_472_691, () => isoDate(Number(value) * 86_400_000));
+      return withEnds(value, 2_146_033_979, -2_147_472_691, () => isoDate(Number(value) * DAY_MS));
     case 'io.debezium.time.Time':
       return timeText(Number(value) * 1_000);
     case 'io.debezium.time.MicroTime':
@@ -104,7 +104,7 @@ function withEra(text: string): string {
 /** PostgreSQL writes years before 1 as `0044-03-15 BC`. */
 function daysOf(text: string): number {
   if (text.endsWith('infinity')) return text.startsWith('-') ? -2_147_483_648 : 2_147_483_647;
-  return utcMs(text.slice(0, text.indexOf('-')), text.slice(text.indexOf('-') + 1), text.endsWith(' BC')) / MS_PER_DAY;
+  return utcMs(text.slice(0, text.indexOf('-')), text.slice(text.indexOf('-') + 1), text.endsWith(' BC')) / DAY_MS;
 }
 
 function utcMs(year: string, monthAndDay: string, isBeforeChrist: boolean): number {

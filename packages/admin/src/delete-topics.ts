@@ -1,7 +1,6 @@
+import { ZERO_UUID } from '@millrace/protocol';
 import { deleteTopicsApi, type DeleteTopicsRequest } from '@millrace/protocol/messages/delete-topics';
 import { sendToController, sendWithinQuota, itemError, type AdminContext, type ItemResult, type QuotaOptions } from './admin-context.js';
-
-const ZERO_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export interface DeletedTopic extends ItemResult {
   readonly topic: string | null;
@@ -26,7 +25,7 @@ async function sendDeletion(
     if (version < 6) return { topicNames: topics.map((topic) => (typeof topic === 'string' ? topic : refuseId(topic.topicId))), timeoutMs };
     return {
       topics: topics.map((topic) =>
-        typeof topic === 'string' ? { name: topic, topicId: ZERO_TOPIC_ID } : { name: null, topicId: topic.topicId },
+        typeof topic === 'string' ? { name: topic, topicId: ZERO_UUID } : { name: null, topicId: topic.topicId },
       ),
       timeoutMs,
     };

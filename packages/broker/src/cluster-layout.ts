@@ -1,4 +1,5 @@
 /** The settings of the nodes of a cluster on one machine: `startCluster` runs them in one process, `millrace cluster` in one each. */
+import { addressText } from '@millrace/text/internal/address';
 
 export interface ClusterMember {
   readonly id: number;
@@ -15,14 +16,13 @@ const REPLICATION_FACTOR = 3;
 
 /** Settings of one member by their Kafka names, without its directories. All members must get the same list, in the same order. */
 export function memberProperties(member: ClusterMember, members: readonly ClusterMember[]): Record<string, string> {
-  const { id, brokerPort, controllerPort, rack } = member;
+  const { id, host, brokerPort, controllerPort, rack } = member;
   const brokers = members.filter((one) => one.brokerPort !== null).length;
   const replicas = String(Math.min(REPLICATION_FACTOR, brokers));
   const minInSync = String(brokers >= REPLICATION_FACTOR ? 2 : 1);
-  const host = bracketed(member.host);
   const listeners = [
-    ...(brokerPort === null ? [] : [`PLAINTEXT://${host}:${brokerPort}`]),
-    ...(controllerPort === null ? [] : [`CONTROLLER://${host}:${controllerPort}`]),
+    ...(brokerPort === null ? [] : [`PLAINTEXT://${addressText({ host, port: brokerPort })}`]),
+    ...(controllerPort === null ? [] : [`CONTROLLER://${addressText({ host, port: controllerPort })}`]),
   ];
   return {
     'process.roles': [...(brokerPort === null ? [] : ['broker']), ...(controllerPort === null ? [] : ['controller'])].join(','),
@@ -30,8 +30,7 @@ export function memberProperties(member: ClusterMember, members: readonly Cluste
     listeners: listeners.join(','),
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': members
-      .filter((one) => one.controllerPort !== null)
-      .map((one) => `${one.id}@${bracketed(one.host)}:${one.controllerPort}`)
+      .flatMap(({ id, host, controllerPort: port }) => (port === null ? [] : [`${id}@${addressText({ host, port })}`]))
       .join(','),
     ...(rack !== undefined && { 'broker.rack': rack }),
     'default.replication.factor': replicas,
@@ -44,11 +43,6 @@ export function memberProperties(member: ClusterMember, members: readonly Cluste
     'group.initial.rebalance.delay.ms': '0',
     ...quickFailover,
   };
-}
-
-/** An IPv6 address needs brackets in `host:port`. The caller may have written them already. */
-export function bracketed(host: string): string {
-  return host.includes(':') && !host.startsWith('[') ? `[${host}]` : host;
 }
 
 /** On one machine no network delays a heartbeat, so a dead node is noticed sooner than with Kafka's defaults (9 s). */

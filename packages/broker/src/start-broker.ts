@@ -9,11 +9,12 @@ import {
   type SettingsInput,
 } from '@millrace/config';
 import type { ProviderSources } from '@millrace/config/config-providers';
+import { checkOptionNames, dotted, type OptionNames } from '@millrace/config/internal/options';
 import { furtherProcessesProblem } from '@millrace/config/internal/processes-folder';
 import { type Files, type LogLevel, nodeFiles, nodePlatform, type Platform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { decodeText } from '@millrace/text/decode-text';
-import { bracketed } from './cluster-layout.js';
+import { addressText } from '@millrace/text/internal/address';
 import { directoriesOf, format, unformattedDirectories } from './node/format.js';
 import type { RecordValidator } from './record-validation/record-validator.js';
 import { StartError } from './start-error.js';
@@ -42,19 +43,16 @@ export interface StartBrokerOptions {
   signal?: AbortSignal;
 }
 
-/** What JavaScript callers may pass. */
-export type OptionTypes<Options> = Readonly<Record<keyof Options, 'string' | 'number' | 'object'>>;
-
-const optionTypes: OptionTypes<StartBrokerOptions> = {
-  directory: 'string',
-  host: 'string',
-  port: 'number',
-  properties: 'object',
-  overrides: 'object',
-  logLevel: 'string',
-  platform: 'object',
-  recordValidator: 'object',
-  signal: 'object',
+const optionNames: OptionNames<StartBrokerOptions> = {
+  directory: { typeOf: 'string' },
+  host: { typeOf: 'string' },
+  port: { typeOf: 'number' },
+  properties: { typeOf: 'object' },
+  overrides: { typeOf: 'object' },
+  logLevel: { typeOf: 'string' },
+  platform: { typeOf: 'object' },
+  recordValidator: { typeOf: 'object' },
+  signal: { typeOf: 'object' },
 };
 
 export interface RunningBroker extends TestControls, AsyncDisposable {
@@ -78,7 +76,7 @@ const MEMORY_DIRECTORY = '/memory/data';
  * @throws StartError that names the option, setting, port or directory at fault
  */
 export async function startBroker(options: StartBrokerOptions = {}): Promise<RunningBroker> {
-  checkOptions('startBroker', optionTypes, options);
+  checkOptions('startBroker', optionNames, options);
   const loaded = loadBrokerConfig({
     defaults: embeddedDefaults(options),
     properties: textsOf(options.properties ?? {}),
@@ -112,7 +110,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
     ...controls,
     host: listener.host,
     port: listener.port,
-    bootstrapServers: `${bracketed(listener.host)}:${listener.port}`,
+    bootstrapServers: addressText(listener),
     clusterId: running.clusterId,
     nodeId: running.nodeId,
     directories: isInMemory ? [] : config.logDirs,
@@ -123,24 +121,19 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
 }
 
 /** JavaScript callers have no types that would refuse a misspelt option, and it would be ignored. */
-export function checkOptions<Options>(caller: string, types: OptionTypes<Options>, options: unknown): void {
-  if (typeof options !== 'object' || options === null || Array.isArray(options))
-    throw new StartError(`${caller}: expected an object of options, such as { properties: { 'num.partitions': 3 } }`);
-  for (const [name, value] of Object.entries(options)) {
-    if (value === undefined) continue;
-    if (!Object.hasOwn(types, name)) throw new StartError(`${caller}: unknown option '${name}'. ${hintFor(name, Object.keys(types))}`);
-    const expected = types[name as keyof Options];
-    if (typeof value !== expected || value === null)
-      throw new StartError(
-        `${caller}: option '${name}' is ${value === null ? 'null' : `a ${typeof value}`}, expected ${expected === 'object' ? 'an' : 'a'} ${expected}`,
-      );
+export function checkOptions<Options>(caller: string, known: OptionNames<Options>, options: unknown): void {
+  const misplaced = Object.entries(options ?? {}).find(
+    ([name, value]) => value !== undefined && !Object.hasOwn(known, name) && brokerTable.has(dotted(name)),
+  )?.[0];
+  if (misplaced !== undefined)
+    throw new StartError(
+      `${caller}: unknown option '${misplaced}'. It is a setting of Kafka: use properties: { '${dotted(misplaced)}': … }`,
+    );
+  try {
+    checkOptionNames(caller, options, known, "{ properties: { 'num.partitions': 3 } }");
+  } catch (error) {
+    throw new StartError((error as Error).message);
   }
-}
-
-function hintFor(name: string, known: readonly string[]): string {
-  const setting = name.replace(/[A-Z]/g, (letter) => `.${letter.toLowerCase()}`);
-  if (brokerTable.has(setting)) return `It is a setting of Kafka: use properties: { '${setting}': … }`;
-  return `Known options: ${known.join(', ')}`;
 }
 
 /** `config.providers` read real files, also if the data is in memory. */
@@ -167,7 +160,7 @@ export function embeddedDefaults({
   return {
     'process.roles': 'broker,controller',
     'node.id': '1',
-    listeners: `PLAINTEXT://${bracketed(host)}:${port},CONTROLLER://127.0.0.1:0`,
+    listeners: `PLAINTEXT://${addressText({ host, port })},CONTROLLER://127.0.0.1:0`,
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.bootstrap.servers': '127.0.0.1:9093',
     'log.dirs': directory ?? MEMORY_DIRECTORY,

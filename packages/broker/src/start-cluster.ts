@@ -1,16 +1,18 @@
 /** Starts a whole cluster inside this process, in memory, for tests. */
 import { loadBrokerConfig, type SettingsInput } from '@millrace/config';
+import { type OptionNames } from '@millrace/config/internal/options';
 import { type LogLevel, nodeFiles, nodePlatform } from '@millrace/platform';
 import { memoryFiles, type MemoryFiles } from '@millrace/platform/memory';
+import { addressText } from '@millrace/text/internal/address';
 import type { RequestInterceptor } from './apis/handler.js';
-import { bracketed, type ClusterMember, memberProperties } from './cluster-layout.js';
+import { type ClusterMember, memberProperties } from './cluster-layout.js';
 import { format } from './node/format.js';
 import { HeldPort, NodeProcess } from './node/node-process.js';
 import { refuseEndpoint } from './node/node-listeners.js';
 import { logOptions } from './dynamic-config/node-settings.js';
 import { StartError } from './start-error.js';
 import { type RunningNode, startNode } from './node/start-node.js';
-import { checkOptions, type OptionTypes, problemsText, providerSources, textsOf } from './start-broker.js';
+import { checkOptions, problemsText, providerSources, textsOf } from './start-broker.js';
 import { testControls, type TestControls } from './testing/test-controls.js';
 
 export interface StartClusterOptions {
@@ -30,14 +32,14 @@ export interface StartClusterOptions {
   logLevel?: LogLevel;
 }
 
-const optionTypes: OptionTypes<StartClusterOptions> = {
-  nodes: 'number',
-  controllers: 'number',
-  racks: 'object',
-  properties: 'object',
-  nodeProperties: 'object',
-  host: 'string',
-  logLevel: 'string',
+const optionNames: OptionNames<StartClusterOptions> = {
+  nodes: { typeOf: 'number' },
+  controllers: { typeOf: 'number' },
+  racks: { typeOf: 'object' },
+  properties: { typeOf: 'object' },
+  nodeProperties: { typeOf: 'object' },
+  host: { typeOf: 'string' },
+  logLevel: { typeOf: 'string' },
 };
 
 export interface ClusterNode extends AsyncDisposable {
@@ -75,7 +77,7 @@ const MAX_NODES = 100;
  * @throws StartError that names the option, setting or port at fault
  */
 export async function startCluster(options: StartClusterOptions = {}): Promise<RunningCluster> {
-  checkOptions('startCluster', optionTypes, options);
+  checkOptions('startCluster', optionNames, options);
   const { nodes: brokerCount = 3, controllers: controllerCount = 0, host = '127.0.0.1' } = options;
   checkCount('nodes', brokerCount, 1);
   checkCount('controllers', controllerCount, 0);
@@ -104,7 +106,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<R
     const brokers = nodes.slice(0, brokerCount);
     return {
       ...controls,
-      bootstrapServers: brokers.map((node) => `${bracketed(node.host)}:${node.port}`).join(','),
+      bootstrapServers: brokers.map((node) => addressText(node)).join(','),
       clusterId,
       nodes: brokers,
       controllers: nodes.slice(brokerCount),

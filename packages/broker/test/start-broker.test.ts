@@ -123,7 +123,7 @@ describe('startBroker', () => {
   });
 
   test.each<[object, string]>([
-    [{ prot: 9092 }, "unknown option 'prot'. Known options: directory, host, port"],
+    [{ prot: 9092 }, "unknown option 'prot'. Did you mean 'port'?"],
     [{ numPartitions: 3 }, "unknown option 'numPartitions'. It is a setting of Kafka: use properties: { 'num.partitions': … }"],
     [{ port: '9092' }, "option 'port' is a string, expected a number"],
     [{ properties: null }, "option 'properties' is null, expected an object"],

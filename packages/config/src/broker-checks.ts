@@ -1,4 +1,5 @@
 /** Rules between the settings of a node, as in Apache Kafka. A violation stops the start. */
+import { addressText } from '@millrace/text/internal/address';
 import { brokerConfig, endpointNamed, ProblemCollector, type BrokerLayers, type BrokerConfig } from './broker-config.js';
 import { type Endpoint, parseConnectionOverrides } from './listeners.js';
 import { parseOffsetRange, SKIP_ABORT_SETTING, SKIP_COMMIT_SETTING, SKIP_DAMAGED_SETTING } from './offset-ranges.js';
@@ -39,7 +40,7 @@ export function dynamicListenersProblem(layers: BrokerLayers): string | null {
   );
   if (config.listeners.length === 0) collect.add('listeners', 'expected at least one listener');
   checkListeners(config, collect);
-  const text = ({ host, port }: Endpoint): string => `${host}:${port}`;
+  const text = ({ host, port }: Endpoint): string => addressText({ host, port });
   for (const { listenerName } of [...fixed.listeners, ...fixed.advertisedListeners]) {
     if (
       config.listenerProtocols.has(listenerName) &&

@@ -1,4 +1,5 @@
 /** Parses listeners and addresses: `NAME://host:port`, `host:port`, `id@host:port`. */
+import { addressOf } from '@millrace/text/internal/address';
 
 /** In the order of Kafka's numbers for them, which begin at 0. */
 export const securityProtocols: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
@@ -42,22 +43,25 @@ export function parseListeners(
   return endpoints;
 }
 
+/** What Kafka allows in a host. */
+const hostCharacters = /^[\w:%.-]*$/;
+
 /** The name before `://`, in capitals. */
 export function listenerNameOf(entry: string): string {
   return entry.slice(0, Math.max(entry.indexOf('://'), 0)).toUpperCase();
 }
 
 function parseListener(entry: string, protocols: ReadonlyMap<string, string>): Endpoint {
-  const match = /^([^:/]+):\/\/(?:\[([0-9a-zA-Z:%._-]*)\]|([0-9a-zA-Z%._-]*)):(-?\d+)$/.exec(entry);
-  if (match === null) throw new ListenerError(`${entry}: expected NAME://host:port`);
-  const [, name = '', bracketed, plain, portText] = match;
+  const [, name = '', host = '', portText = ''] = /^([^:/]+):\/\/(.*):(-?\d+)$/.exec(entry) ?? [];
+  const address = addressOf(`${host}:0`);
+  if (name === '' || address === null || !hostCharacters.test(address.host)) throw new ListenerError(`${entry}: expected NAME://host:port`);
   const listenerName = name.toUpperCase();
   const port = Number(portText);
   if (port < 0 || port > 65535) throw new ListenerError(`${entry}: expected a port from 0 to 65535`);
   const securityProtocol = protocols.get(listenerName);
   if (securityProtocol === undefined)
     throw new ListenerError(`No security protocol defined for listener ${listenerName}: add it to listener.security.protocol.map`);
-  return { listenerName, host: bracketed ?? plain ?? '', port, securityProtocol };
+  return { listenerName, host: address.host, port, securityProtocol };
 }
 
 /** Two listeners may share a port if one has an IPv4 and the other an IPv6 address. */
@@ -93,10 +97,9 @@ export function parseProtocolMap(text: string): Map<string, string> {
 }
 
 export function parseAddress(text: string): Address {
-  const match = /^(?:\[([0-9a-zA-Z:%._-]+)\]|([0-9a-zA-Z%._-]+)):(\d{1,5})$/.exec(text.trim());
-  const port = Number(match?.[3]);
-  if (match === null || port > 65535) throw new ListenerError(`${text}: expected host:port`);
-  return { host: match[1] ?? match[2] ?? '', port };
+  const address = addressOf(text.trim());
+  if (address === null || address.host === '' || !hostCharacters.test(address.host)) throw new ListenerError(`${text}: expected host:port`);
+  return address;
 }
 
 export function parseVoter(text: string): Voter {

@@ -1,4 +1,5 @@
 /** Tables of client options. Defaults, checks and the documentation all come from the same rows. */
+import { editDistance } from '@millrace/text/internal/edit-distance';
 
 export interface OptionRow {
   /** The type as TypeScript writes it. Values of 'number', 'boolean' and 'string' are checked. */
@@ -14,8 +15,10 @@ export interface OptionRow {
 
 export type OptionTable<Options> = { readonly [Name in keyof Options]-?: OptionRow };
 
-/** The allowed names. `kafka` is another name that gets the option as a suggestion. */
-export type OptionNames<Options> = { readonly [Name in keyof Options]-?: { readonly kafka?: string } };
+/** The allowed names. `kafka` is another name that gets the option as a suggestion, and `typeOf` is what `typeof` must say of a value. */
+export type OptionNames<Options> = {
+  readonly [Name in keyof Options]-?: { readonly kafka?: string; readonly typeOf?: 'string' | 'number' | 'object' };
+};
 
 /** A whole number of at least `min`. @throws RangeError naming the option */
 export function checkedNumber(name: string, value: number, min: number): number {
@@ -56,8 +59,14 @@ export function checkOptions<Options>(caller: string, options: unknown, table: O
  */
 export function checkOptionNames<Options>(caller: string, options: unknown, known: OptionNames<Options>, example: string): void {
   checkIsObject(caller, options, example);
-  for (const [name, value] of Object.entries(options))
-    if (value !== undefined && !Object.hasOwn(known, name)) throw unknownOption(caller, name, known);
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined) continue;
+    if (!Object.hasOwn(known, name)) throw unknownOption(caller, name, known);
+    const { typeOf } = known[name as keyof Options];
+    if (typeOf === undefined || (typeof value === typeOf && value !== null)) continue;
+    const given = value === null ? 'null' : withArticle(typeof value);
+    throw new TypeError(`${caller}: option '${name}' is ${given}, expected ${withArticle(typeOf)}`);
+  }
 }
 
 /** Refuses the options of kafkajs that are keys of `replacements`. @throws TypeError that says what to use instead */
@@ -139,20 +148,6 @@ export function similarOption(name: string, table: Readonly<Record<string, { rea
   return best?.option;
 }
 
-/** Levenshtein's distance: the letters to insert, delete or replace. */
-function editDistance(left: string, right: string): number {
-  let previous = Array.from({ length: right.length + 1 }, (_, index) => index);
-  for (let row = 1; row <= left.length; row++) {
-    const current = [row];
-    for (let column = 1; column <= right.length; column++) {
-      const replaced = previous[column - 1]! + (left[row - 1] === right[column - 1] ? 0 : 1);
-      current.push(Math.min(replaced, previous[column]! + 1, current[column - 1]! + 1));
-    }
-    previous = current;
-  }
-  return previous[right.length]!;
-}
-
 /** Inline code in a cell: a bar would end the cell. */
 function code(text: string): string {
   return `\`${text.replaceAll('|', '\\|')}\``;
@@ -168,21 +163,11 @@ export function valueText(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   const name = (value as { constructor?: { name?: unknown } }).constructor?.name;
-  if (typeof name === 'string' && name !== 'Object' && name !== '') return `${/^[AEIOU]/.test(name) ? 'an' : 'a'} ${name}`;
+  if (typeof name === 'string' && name !== 'Object' && name !== '') return withArticle(name);
   const members = Object.keys(value);
   return members.length === 0 ? '{}' : `{ ${members.slice(0, 5).join(', ')}${members.length > 5 ? ', …' : ''} }`;
 }
 
-// Jest runs tests with classes of their own, so `instanceof` fails for the values that they pass.
-
-export function isPromise(value: unknown): value is Promise<unknown> {
-  return typeof value === 'object' && typeof (value as Promise<unknown> | null)?.then === 'function';
-}
-
-export function isDate(value: unknown): value is Date {
-  return typeof value === 'object' && typeof (value as Date | null)?.getTime === 'function';
-}
-
-export function isRegExp(value: unknown): value is RegExp {
-  return Object.prototype.toString.call(value) === '[object RegExp]';
+function withArticle(noun: string): string {
+  return `${/^[aeiou]/i.test(noun) ? 'an' : 'a'} ${noun}`;
 }

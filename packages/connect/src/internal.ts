@@ -2,7 +2,8 @@
 export { MILLRACE_VERSION } from '@millrace/config/internal/version';
 export { connectorOptions, sinkOptions, sourceOptions } from './options/connector-options.js';
 export { Plugins } from './plugins.js';
-export { compareDecimals, plainText, requireDecimal, withScale } from './data/decimal.js';
+export { compareDecimals, plainText, withScale } from '@millrace/text/internal/decimal';
+export { requireDecimal } from './data/decimal.js';
 export { javaText } from './data/java-text.js';
 export { replaceLongFractions } from './data/long-fractions.js';
 export { isUnavailable } from './data/unavailable-value.js';

@@ -1,5 +1,6 @@
 /** What a consumer reads: topics by name, topics by pattern, or chosen partitions. */
-import { isRegExp, valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/internal/options';
+import { isRegExp } from '@millrace/platform/internal/value-kinds';
 
 export interface TopicPattern {
   /**

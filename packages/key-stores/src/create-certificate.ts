@@ -1,6 +1,7 @@
 /** Creates certificates for development and tests. For production, use the authority of your organization. */
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import forge from 'node-forge';
 
 /** A private key and its certificate, in PEM. */
@@ -18,8 +19,6 @@ export interface NewCertificate {
   readonly validFromMs: number;
   readonly validForDays: number;
 }
-
-const DAY_MS = 86_400_000;
 
 export function createCertificate({ commonName, issuer, hosts = [], validFromMs, validForDays }: NewCertificate): KeyPair {
   // node-forge signs with RSA only.

@@ -4,6 +4,7 @@
  */
 import type { Platform } from '@millrace/platform';
 import { decodeText } from '@millrace/text/decode-text';
+import { addressText, withoutBrackets } from '@millrace/text/internal/address';
 import { ExporterConfigError, readExporterConfig } from './jmx-exporter/exporter-config.js';
 import { JmxExporter } from './jmx-exporter/jmx-exporter.js';
 import { defaultRules } from './default-rules.js';
@@ -28,7 +29,7 @@ export function parseJavaAgent(javaOptions: string): AgentArgument | null {
   for (const option of javaOptions.split(/\s+/)) {
     const [, jar = '', text = ''] = /^-javaagent:([^=]+)(?:=(.*))?$/.exec(option) ?? [];
     const found = /^(?:([\w.-]+|\[.+\]):)?(\d{1,5}):(.+)$/.exec(text);
-    if (found !== null) return { host: (found[1] ?? EVERYWHERE).replaceAll(/[[\]]/g, ''), port: Number(found[2]), file: found[3]! };
+    if (found !== null) return { host: withoutBrackets(found[1] ?? EVERYWHERE), port: Number(found[2]), file: found[3]! };
     if (/jmx[^/]*(exporter|prometheus|agent)[^/]*$/i.test(jar))
       throw new MetricsStartError(`${option}: expected -javaagent:${jar}=[host:]port:config.yaml`);
   }
@@ -75,7 +76,7 @@ export async function listen(setting: string, options: MetricsServerOptions): Pr
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = code === 'EADDRINUSE' ? 'address already in use' : code === 'EACCES' ? 'permission denied' : message;
-    throw new MetricsStartError(`${setting}: cannot serve metrics on ${options.host}:${options.port}: ${reason}`, { cause: error });
+    throw new MetricsStartError(`${setting}: cannot serve metrics on ${addressText(options)}: ${reason}`, { cause: error });
   }
 }
 

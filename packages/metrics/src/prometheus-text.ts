@@ -1,5 +1,5 @@
 /** Prometheus' text format, in the same order and notation as the Java client library writes it. */
-import { javaDouble } from './java-double.js';
+import { doubleText } from '@millrace/text/internal/java-numbers';
 
 export interface MetricFamily {
   /** Without the suffix `_total` of counters. */
@@ -56,5 +56,5 @@ function escapeLine(text: string): string {
 
 function numberText(value: number): string {
   if (value === Infinity) return '+Inf';
-  return value === -Infinity ? '-Inf' : javaDouble(value);
+  return value === -Infinity ? '-Inf' : doubleText(value);
 }

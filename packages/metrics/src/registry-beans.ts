@@ -1,6 +1,6 @@
 /** The metrics of this process as MBeans. */
 import type { Metrics } from '@millrace/platform';
-import { javaDouble } from './java-double.js';
+import { doubleText } from '@millrace/text/internal/java-numbers';
 import type { MBean, MBeanAttribute } from './mbean.js';
 
 export function registryBeans(metrics: Metrics, onProblem: (problem: string) => void = () => {}): MBean[] {
@@ -11,7 +11,7 @@ export function registryBeans(metrics: Metrics, onProblem: (problem: string) => 
     if (bean?.name !== name) beans.push((bean = { name, attributes: [] }));
     // Counts and most gauges are integers in Java, and everything else is a double.
     const isInteger = (attribute === 'Count' || attribute === 'Value') && Number.isInteger(value);
-    bean.attributes.push({ name: attribute, value, text: isInteger || typeof value === 'string' ? String(value) : javaDouble(value) });
+    bean.attributes.push({ name: attribute, value, text: isInteger || typeof value === 'string' ? String(value) : doubleText(value) });
   }
   return beans;
 }

@@ -1,13 +1,13 @@
 /** Compares with the Java agent beside Apache's broker, line by line. `record/compare-agent.ts` wrote the data. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { doubleText } from '@millrace/text/internal/java-numbers';
 import { expect, test } from 'vitest';
-import { javaDouble } from '../src/java-double.js';
 import { data, exportedLines, kafkaLines, readCompressed } from './record/apache-beans.js';
 
 const configs = readdirSync(data).filter((name) => name.endsWith('.yml'));
 
 test.each(configs)('gives the same text as the Java agent for %s', async (name) => {
-  const expected = kafkaLines(readCompressed(name.replace('.yml', '.txt.gz')), javaDouble);
+  const expected = kafkaLines(readCompressed(name.replace('.yml', '.txt.gz')), doubleText);
   expect(expected.length).toBeGreaterThan(100);
   expect(await exportedLines(readFileSync(new URL(name, data), 'utf8'))).toEqual(expected);
 });
@@ -25,5 +25,5 @@ test('writes numbers as Java does', () => {
     [2 ** 63, '9.223372036854776E18'],
     [Number.NaN, 'NaN'],
   ];
-  expect(numbers.map(([number]) => javaDouble(number))).toEqual(numbers.map(([, text]) => text));
+  expect(numbers.map(([number]) => doubleText(number))).toEqual(numbers.map(([, text]) => text));
 });

@@ -1,5 +1,6 @@
 /** Addresses of brokers: `host:port` lists from settings, and nodes from metadata. */
 import { valueText } from '@millrace/config/internal/options';
+import { addressText, remoteAddressOf } from '@millrace/text/internal/address';
 
 export interface BrokerAddress {
   readonly host: string;
@@ -12,19 +13,12 @@ export interface BrokerNode extends BrokerAddress {
   readonly rack: string | null;
 }
 
-/** `host:port`, with brackets around an IPv6 address. */
-export function addressText(address: BrokerAddress): string {
-  return address.host.includes(':') ? `[${address.host}]:${address.port}` : `${address.host}:${address.port}`;
-}
+export { addressText };
 
 function parseAddress(text: string): BrokerAddress {
-  const match = /^(?:[A-Za-z0-9_]+:\/\/)?(?:\[([0-9a-fA-F:.%]+)\]|([^:[\]/\s]+)):(\d{1,5})$/.exec(text);
-  const host = match?.[1] ?? match?.[2];
-  const port = Number(match?.[3]);
-  if (host === undefined || !(port >= 1 && port <= 65535)) {
-    throw new TypeError(`bootstrap server '${text}': expected host:port, such as 'localhost:9092'`);
-  }
-  return { host, port };
+  const address = remoteAddressOf(text.replace(/^\w+:\/\//, ''));
+  if (address === null) throw new TypeError(`bootstrap server '${text}': expected host:port, such as 'localhost:9092'`);
+  return address;
 }
 
 /** Parses `'a:9092,b:9092'` or a list of addresses, without duplicates. @throws TypeError naming the wrong address */

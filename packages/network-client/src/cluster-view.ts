@@ -1,5 +1,6 @@
 /** An immutable view of the cluster from Metadata responses. The leader of a partition never goes back to an earlier epoch. */
 import type { Decoded } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol';
 import type { MetadataResponse } from '@millrace/protocol/messages/metadata';
 import type { BrokerNode } from './address.js';
 
@@ -26,7 +27,7 @@ export interface TopicView {
   readonly authorizedOperations: number;
 }
 
-export const ZERO_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
+export const ZERO_TOPIC_ID: typeof ZERO_UUID = ZERO_UUID;
 
 export class ClusterView {
   static readonly empty: ClusterView = new ClusterView(null, -1, new Map(), new Map());

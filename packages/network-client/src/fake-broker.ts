@@ -1,6 +1,6 @@
 /** A fake broker for tests of clients. The test decides how it responds to each API. */
 import type { Connection, Platform } from '@millrace/platform';
-import { decodeRequestHeader, encodeResponseFrame, Reader, type Decoded } from '@millrace/protocol';
+import { decodeRequestHeader, encodeResponseFrame, Reader, ZERO_UUID, type Decoded } from '@millrace/protocol';
 import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import { metadataApi, type MetadataResponse } from '@millrace/protocol/messages/metadata';
 import { FrameReader, type Api } from './index.js';
@@ -119,7 +119,7 @@ export class FakeBroker {
         return {
           errorCode: topic === undefined ? 3 : 0,
           name,
-          topicId: topic?.topicId ?? 'AAAAAAAAAAAAAAAAAAAAAA',
+          topicId: topic?.topicId ?? ZERO_UUID,
           isInternal: false,
           partitions,
         };

@@ -1,4 +1,4 @@
-/** Programs may import these names from this package. Our own packages take them from `config`. */
+/** Programs may import these names from this package. Our own packages take them from where they are defined. */
 export {
   type OptionRow,
   type OptionTable,
@@ -13,7 +13,5 @@ export {
   optionsMarkdown,
   similarOption,
   valueText,
-  isPromise,
-  isDate,
-  isRegExp,
 } from '@millrace/config/internal/options';
+export { isDate, isPromise, isRegExp } from '@millrace/platform/internal/value-kinds';

@@ -7,7 +7,7 @@ export type { LogFields, Logger, LogLevel } from './logger.js';
 export { LogLinearHistogram } from './histogram.js';
 export type { HttpClient, HttpClientOptions, HttpRequest, HttpTls } from './http-client/http-client.js';
 export { httpClient } from './http-client/node-http-client.js';
-export { isError } from './is-error.js';
+export { isError } from './value-kinds.js';
 export { countOf, Measurement, type Readings, sizeOf, sumOf } from './measurement.js';
 export type { Counter, Histogram, Meter, Metrics, MetricSample } from './metrics.js';
 export { metricsRegistry } from './metrics-registry.js';

@@ -1,6 +1,6 @@
 /** A logger that formats each message and passes it to a function as one line. */
 import type { Clock } from './clock.js';
-import { isError } from './is-error.js';
+import { isError } from './value-kinds.js';
 import { logLevelWeight, type LogFields, type Logger, type LogLevel } from './logger.js';
 
 /** A failed or damaged file is not a bug. A stack would only hide its path and the cause. */

@@ -1,7 +1,7 @@
 /** Calls `onError`, and lets `flush` and `close` wait for the promises that it returns, also if it calls them itself. */
-import { isPromise } from '@millrace/config/internal/options';
 import { asyncContext, ChangeSignal } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
+import { isPromise } from '@millrace/platform/internal/value-kinds';
 
 export interface OnErrorCall {
   /** How many calls in a row have sent these records to the closed producer. */

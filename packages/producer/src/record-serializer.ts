@@ -1,5 +1,5 @@
 /** Turns the keys and values of records into bytes, with the serializers that the producer was given. */
-import { isPromise } from '@millrace/config/internal/options';
+import { isPromise } from '@millrace/platform/internal/value-kinds';
 import type { Serde, Serializer } from '@millrace/serialization';
 import { ensureData, headerEntries, isHeaderMap, type Data, type ProducerRecord } from './producer-record.js';
 

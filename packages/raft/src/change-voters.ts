@@ -3,6 +3,7 @@
  * own majority commits it. The checks and their order are Kafka's.
  */
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { addressText } from '@millrace/text/internal/address';
 import { quorumRules } from './quorum-rules.js';
 import { newProgress, type RaftCore } from './raft-core.js';
 import type { ControlRecord, KraftVersionRange } from './raft-api.js';
@@ -107,7 +108,7 @@ function whyNotAdd(
   const name = replicaText(voter);
   if (supported === null) {
     const address = endpoints.find((endpoint) => endpoint.name === raft.options.listenerName);
-    return timedOut(`Node ${name} does not respond at ${address?.host}:${address?.port}. Check that it is running and reachable.`);
+    return timedOut(`Node ${name} does not respond at ${address && addressText(address)}. Check that it is running and reachable.`);
   }
   if (!supports(supported, raft.kraftVersion)) {
     const range = `${supported.minKraftVersion} to ${supported.maxKraftVersion}`;

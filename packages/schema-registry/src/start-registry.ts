@@ -9,6 +9,7 @@ import type { ClientOptions } from '@millrace/network-client';
 import { securityOptions } from '@millrace/network-client/internal/properties';
 import { nodePlatform, type LogLevel, type Platform } from '@millrace/platform';
 import { compatibilityLevel } from '@millrace/schema';
+import { addressText } from '@millrace/text/internal/address';
 import type { FastifyInstance } from 'fastify';
 import type { RegistryRules } from './core/registry.js';
 import { GroupElection } from './election/group-election.js';
@@ -163,7 +164,7 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
 
 function shownUrl({ scheme, host }: HttpListener, port: number): string {
   const shown = isEverywhere(host) ? '127.0.0.1' : host;
-  return `${scheme}://${shown.includes(':') ? `[${shown}]` : shown}:${port}`;
+  return `${scheme}://${addressText({ host: shown, port })}`;
 }
 
 function isEverywhere(host: string): boolean {
@@ -324,7 +325,9 @@ async function listen(server: FastifyInstance, { host, port }: HttpListener): Pr
     await server.close();
     const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
     throw new RegistryStartError(
-      isTaken ? `listeners: address already in use: ${host}:${port}; set another port` : `listeners: ${(error as Error).message}`,
+      isTaken
+        ? `listeners: address already in use: ${addressText({ host, port })}; set another port`
+        : `listeners: ${(error as Error).message}`,
       { cause: error },
     );
   }

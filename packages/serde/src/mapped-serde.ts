@@ -1,5 +1,5 @@
 /** Puts a library's conversion or validation in front of a serializer, or behind a deserializer. Null stays null. */
-import { isPromise } from '@millrace/config/internal/options';
+import { isPromise } from '@millrace/platform/internal/value-kinds';
 import {
   SerdeError,
   type Deserializer,

@@ -1,5 +1,5 @@
 /** Serdes that need neither a schema nor a registry. */
-import { inexactNumber, withInexactNumbersQuoted } from './inexact-numbers.js';
+import { inexactNumber, parseWithInexactStrings } from './inexact-numbers.js';
 import { jsonProblem } from './json-problem.js';
 import { SerdeError } from './serde-error.js';
 import type { Deserializer, Serde, Serializer } from './serializer.js';
@@ -98,12 +98,9 @@ function jsonBytes(value: unknown): Uint8Array {
 }
 
 function jsonValue(written: string, inexactNumbers: JsonOptions['inexactNumbers']): unknown {
+  if (inexactNumbers === 'string') return parseWithInexactStrings(written);
   const value: unknown = JSON.parse(written);
   if (inexactNumbers === 'round') return value;
-  if (inexactNumbers === 'string') {
-    const quoted = withInexactNumbersQuoted(written);
-    return quoted === written ? value : JSON.parse(quoted);
-  }
   const problem = inexactNumber(written);
   if (problem === undefined) return value;
   throw new RangeError(`${problemText(problem)}; read it with json({ inexactNumbers: 'string' }), or allow it with 'round'`);

@@ -1,5 +1,6 @@
 /** Serdes of Kafka Streams, beside those of `@millrace/serialization`, and their use inside a task. */
-import { isPromise, valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/internal/options';
+import { isPromise } from '@millrace/platform/internal/value-kinds';
 import { partitionForKey } from '@millrace/protocol';
 import { json, SerdeError, text, type Serde } from '@millrace/serialization';
 import { UnexpectedPromise } from './promises.js';

@@ -1,4 +1,5 @@
 /** The windows of aggregations and joins. Times are milliseconds since the epoch. */
+import { DAY_MS } from '@millrace/text/internal/time-units';
 
 /** Milliseconds, or text such as '500ms', '30s', '5m', '1h', '7d' and '5 minutes'. */
 export type Duration = number | string;
@@ -8,7 +9,7 @@ const units: readonly (readonly [names: RegExp, ms: number])[] = [
   [/^(s|secs?|seconds?)$/, 1_000],
   [/^(m|mins?|minutes?)$/, 60_000],
   [/^(h|hours?)$/, 3_600_000],
-  [/^(d|days?)$/, 86_400_000],
+  [/^(d|days?)$/, DAY_MS],
 ];
 
 /** @throws TypeError naming the argument */

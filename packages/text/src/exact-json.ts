@@ -2,9 +2,9 @@
  * JSON that keeps its values. `readJson` and `writeJson` keep every number as it is written, and the order of keys. `parseJson` and
  * `jsonText` work on plain JavaScript values, with bigint beyond ±2^53, and leave all they can to the engine, which is much faster.
  */
-import { compareNumber, isInteger, isNumber, isSafeNumber, parse } from 'lossless-json';
 import { lineAt, TextFileError } from './decode-text.js';
-import { parseLargeJson } from './large-json.js';
+import { parseExactJson, type JsonSyntaxError } from './json-parser.js';
+import { isExactNumber } from './number-text.js';
 
 /** An object is a Map, because a JavaScript object moves keys such as "7" to the front. */
 export type Json = null | boolean | string | JsonNumber | Json[] | Map<string, Json>;
@@ -15,7 +15,7 @@ export class JsonNumber {
 
   /** @throws SyntaxError if JSON does not allow the text as a number */
   constructor(text: string) {
-    if (!isNumber(text)) throw new SyntaxError(`${text} is not a number of JSON`);
+    if (!jsonNumberText.test(text)) throw new SyntaxError(`${text} is not a number of JSON`);
     this.text = text;
   }
 
@@ -26,7 +26,8 @@ export class JsonNumber {
 
   /** Whether a double keeps all its digits. */
   get fitsDouble(): boolean {
-    return isSafeNumber(this.text);
+    const double = Number(this.text);
+    return isExactNumber(this.text) && (!Number.isInteger(double) || Number.isSafeInteger(double));
   }
 
   /** A bigint for an integer beyond ±2^53, otherwise the nearest double. */
@@ -45,25 +46,18 @@ export class JsonNumber {
 }
 
 const strings = /"[^"\\]*(?:\\[^][^"\\]*)*"/;
-const stringsAndColons = new RegExp(`${strings.source}([ \\t\\r\\n]*:)?`, 'g');
 const tokens = new RegExp(`${strings.source}|\\{\\s*\\}|\\[\\s*\\]|[{}[\\],:]|\\s+`, 'g');
-const keyOfDigits = /"(?:\d|\\u003\d)+"\s*:/;
+const jsonNumberText = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 /** A double keeps every decimal of 15 digits with an exponent of two. */
 const mayBeInexact = /\d(?:[\d.]{15}|[eE][+-]?\d{3})/;
 /** Deeper levels are not indented further, so that formatting cannot multiply the size of a text without limit. */
 const MAX_INDENTED_DEPTH = 40;
-/** The library can take 32 bytes of heap for each character of a text. */
-const MAX_LIBRARY_LENGTH = 1024 * 1024;
+/** The functions that read a parsed value are recursive. */
+const MAX_DEPTH = 4_000;
 
 /** Of two members with the same name the last counts, as with `JSON.parse`. @throws SyntaxError */
 export function readJson(text: string): Json {
-  return withDepthError(() => {
-    const parsed = parseWith(text, jsonNumber);
-    if (!keyOfDigits.test(text)) return withMaps(parsed, 0);
-    // The library builds objects, which keep the order only of keys that do not look like indexes. So each key gets a prefix.
-    const prefixed = text.replace(stringsAndColons, (token, colon?: string) => (colon === undefined ? token : `"_${token.slice(1)}`));
-    return withMaps(parseWith(prefixed, jsonNumber), 1);
-  });
+  return parseExactJson(text, { numberOf: jsonNumber, makesMaps: true, maxDepth: MAX_DEPTH }) as Json;
 }
 
 /** Writes a `Json`, and also plain objects, numbers and bigints inside it. @throws TypeError for NaN and the infinities */
@@ -80,24 +74,23 @@ export function formatJson(text: string, indent = 2): string {
 
 /** Like `JSON.parse`, but an integer beyond ±2^53 is a bigint. @throws SyntaxError */
 export function parseJson(text: string): unknown {
-  return /\d{16}/.test(text) ? withDepthError(() => parseWith(text, plainNumber)) : JSON.parse(text);
+  return /\d{16}/.test(text) ? parseWith(text, plainNumber) : JSON.parse(text);
 }
 
 /** Like `parseJson`, but a number with a fraction or an exponent that a double would change is a `JsonNumber`. @throws SyntaxError */
 export function parseJsonKeepingDigits(text: string): unknown {
   if (!mayBeInexact.test(text)) return JSON.parse(text);
-  return withDepthError(() => parseWith(text, (one) => (isInteger(one) || survivesDouble(one) ? plainNumber(one) : jsonNumber(one))));
+  return parseWith(text, (one) => (isInteger(one) || isExactNumber(one) ? plainNumber(one) : jsonNumber(one)));
 }
 
 /** `parseJson` for the text of a file. @throws TextFileError with the line */
 export function parseJsonFile(text: string, file: string): unknown {
   if (text.trim() === '') throw new TextFileError(file, 1, 'expected JSON, but the file is empty');
   try {
-    // The errors of the library always have a position.
-    return withDepthError(() => parseWithLibrary(text, plainNumber));
+    return parseWith(text, plainNumber);
   } catch (error) {
-    const [, cause = (error as Error).message, position = '0'] = /^([^]*) at position (\d+)$/.exec((error as Error).message) ?? [];
-    throw new TextFileError(file, lineAt(text, Number(position)), `not valid JSON: ${cause}`);
+    const { detail, position } = error as JsonSyntaxError;
+    throw new TextFileError(file, lineAt(text, position), `not valid JSON: ${detail}`);
   }
 }
 
@@ -119,18 +112,12 @@ export function plainJson(json: Json, numberOf: (number: JsonNumber) => unknown 
   return Array.isArray(json) ? json.map((item) => plainJson(item, numberOf)) : json;
 }
 
-function parseWith(text: string, parseNumber: (text: string) => unknown): unknown {
-  return text.length > MAX_LIBRARY_LENGTH ? parseLargeJson(text, parseNumber) : parseWithLibrary(text, parseNumber);
+function parseWith(text: string, numberOf: (text: string) => unknown): unknown {
+  return parseExactJson(text, { numberOf, maxDepth: MAX_DEPTH });
 }
 
-function parseWithLibrary(text: string, parseNumber: (text: string) => unknown): unknown {
-  return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
-}
-
-/** Unlike `isSafeNumber`, this holds for `1e21`, so the type of a number does not depend on whether its text has a long one elsewhere. */
-function survivesDouble(text: string): boolean {
-  const double = Number(text);
-  return Number.isFinite(double) && compareNumber(text, String(double)) === 0;
+function isInteger(text: string): boolean {
+  return !/[.eE]/.test(text);
 }
 
 function jsonNumber(text: string): JsonNumber {
@@ -138,25 +125,8 @@ function jsonNumber(text: string): JsonNumber {
 }
 
 function plainNumber(text: string): number | bigint {
-  if (!isNumber(text)) throw new SyntaxError(`${text} is not a number of JSON`);
   const value = Number(text);
   return Number.isSafeInteger(value) || !isInteger(text) ? value : BigInt(text);
-}
-
-function withDepthError<Result>(read: () => Result): Result {
-  try {
-    return read();
-  } catch (error) {
-    throw error instanceof RangeError ? new SyntaxError('the JSON is nested too deeply', { cause: error }) : error;
-  }
-}
-
-function withMaps(value: unknown, prefixLength: number): Json {
-  if (typeof value !== 'object' || value === null || value instanceof JsonNumber) return value as Json;
-  if (Array.isArray(value)) return value.map((item) => withMaps(item, prefixLength));
-  const members = new Map<string, Json>();
-  for (const [key, member] of Object.entries(value)) members.set(key.slice(prefixLength), withMaps(member, prefixLength));
-  return members;
 }
 
 function exactNumberText(value: number): string {

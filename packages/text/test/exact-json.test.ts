@@ -62,7 +62,7 @@ test('refuses what JSON cannot express', () => {
 });
 
 test('names the file and the line of an error', () => {
-  expect(() => parseJsonFile('{\n"a": 1,\n}', 'x.json')).toThrow("x.json, line 3: not valid JSON: Quoted object key expected but got '}'");
+  expect(() => parseJsonFile('{\n"a": 1,\n}', 'x.json')).toThrow('x.json, line 3: not valid JSON: Expected a member name in double quotes');
   expect(() => parseJsonFile('\n', 'x.json')).toThrow('x.json, line 1: expected JSON, but the file is empty');
 });
 

@@ -2,6 +2,8 @@
 import { isIP } from 'node:net';
 import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { parseListeners, parseProtocolMap } from '@millrace/config';
+import { addressText } from '@millrace/text/internal/address';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { type ClusterFacts, isUp, machineOf, valueOf } from './cluster-facts.js';
 import { type Finding, incomplete, named } from './finding.js';
 
@@ -12,7 +14,7 @@ interface TlsListener {
   readonly port: number;
 }
 
-const WARNING_MS = 30 * 86_400_000;
+const WARNING_MS = 30 * DAY_MS;
 /** Automatic renewal usually begins when a third of the lifetime is left. A short-lived certificate is late only after that. */
 const WARNING_SHARE = 1 / 4;
 const HANDSHAKE_TIMEOUT_MS = 5_000;
@@ -20,7 +22,7 @@ const HANDSHAKE_TIMEOUT_MS = 5_000;
 export async function expiringCertificates(facts: ClusterFacts, nowMs: number): Promise<Finding[]> {
   const listeners = tlsListeners(facts);
   const chains = await Promise.all(listeners.map(chainOf));
-  const unreached = listeners.filter((_, index) => chains[index] === null).map(({ host, port }) => `${host}:${port}`);
+  const unreached = listeners.filter((_, index) => chains[index] === null).map(({ host, port }) => addressText({ host, port }));
   const findings = unreached.length === 0 ? [] : [incomplete('certificates', new Error(`no TLS handshake with ${named(unreached)}`))];
   for (const [fingerprint, certificate] of new Map(chains.flatMap((chain) => [...(chain ?? [])]))) {
     const [startMs, endMs] = [Date.parse(certificate.valid_from), Date.parse(certificate.valid_to)];
@@ -64,7 +66,7 @@ function tlsListeners({ brokers, quorum }: ClusterFacts): TlsListener[] {
       ...ofControllers.filter(({ name }) => usesTls(name)),
     ];
   });
-  return [...new Map(all.map((listener) => [`${listener.host}:${listener.port}`, listener])).values()];
+  return [...new Map(all.map((listener) => [addressText(listener), listener])).values()];
 }
 
 /**

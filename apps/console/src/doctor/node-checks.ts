@@ -1,5 +1,6 @@
 /** Dead brokers, the quorum, disks and damaged logs. */
 import { formatOffsetRange, reportedDamage, reportedUnwritable } from '@millrace/config/internal';
+import { addressText } from '@millrace/text/internal/address';
 import { type ClusterFacts, isOnFailedDisk, isUp, machineOf } from './cluster-facts.js';
 import { counted, type Finding, named } from './finding.js';
 
@@ -43,7 +44,7 @@ export function deadBrokers(facts: ClusterFacts): Finding[] {
     const remedy = count === 0 ? 'remove it' : `start a replacement with the same node.id${risk}, or move its replicas to other brokers`;
     return {
       ...finding,
-      advice: `Start it${broker ? `, and check that ${broker.host}:${broker.port} is reachable` : ''}. If it is gone for good, ${remedy}:`,
+      advice: `Start it${broker ? `, and check that ${addressText(broker)} is reachable` : ''}. If it is gone for good, ${remedy}:`,
       commands: [...(count === 0 ? [] : ['drain']), ...(broker ? ['unregister'] : [])].map((action) => ['cluster', action, '--id', id]),
     };
   });

@@ -2,26 +2,25 @@
  * Numbers for expressions. Each value has exactly one form: a double if its shortest text has the same value, a bigint for other whole
  * numbers, and a `Decimal` for the rest. So numbers of different forms are never equal, which `in` relies on.
  */
+import { compareDecimals, parseDecimal, plainText, withScale } from '@millrace/text/internal/decimal';
 
 /** Beyond this, a short text such as `1e999999999` would need a huge bigint. */
 const MAX_EXPONENT = 2_000;
 
 export type ExactNumber = number | bigint | Decimal;
 
-/** `digits` × 10^−`scale`. */
+/** `unscaled` × 10^−`scale`. */
 export class Decimal {
-  readonly digits: bigint;
+  readonly unscaled: bigint;
   readonly scale: number;
 
-  constructor(digits: bigint, scale: number) {
-    this.digits = digits;
+  constructor(unscaled: bigint, scale: number) {
+    this.unscaled = unscaled;
     this.scale = scale;
   }
 
   toString(): string {
-    const text = String(this.digits < 0n ? -this.digits : this.digits).padStart(this.scale + 1, '0');
-    const point = text.length - this.scale;
-    return `${this.digits < 0n ? '-' : ''}${text.slice(0, point)}.${text.slice(point)}`.replace(/\.$/, '');
+    return plainText(this);
   }
 }
 
@@ -33,7 +32,7 @@ export function exactNumber(text: string): ExactNumber {
   if (decimal === null && Number.isNaN(double)) throw new RangeError(`${JSON.stringify(text.slice(0, 50))} is not a number`);
   if (decimal === null) return double;
   const unit = 10n ** BigInt(decimal.scale);
-  if (decimal.digits % unit === 0n) return Number.isSafeInteger(double) ? double : decimal.digits / unit;
+  if (decimal.unscaled % unit === 0n) return Number.isSafeInteger(double) ? double : decimal.unscaled / unit;
   return compare(decimal, double) === 0 ? double : decimal;
 }
 
@@ -41,8 +40,7 @@ export function exactNumber(text: string): ExactNumber {
 export function compare(left: ExactNumber, right: ExactNumber): number {
   const [a, b] = [parsed(String(left)), parsed(String(right))];
   if (a === null || b === null) return Number(String(left)) - Number(String(right));
-  const [first, second] = aligned(a, b);
-  return Number(first > second) - Number(first < second);
+  return compareDecimals(a, b);
 }
 
 /** Exact, except for a division, which gives a double. */
@@ -52,19 +50,19 @@ export function calculate(operator: '+' | '-' | '*' | '/' | '%', left: ExactNumb
     const [x, y] = [Number(String(left)), Number(String(right))];
     return { '+': x + y, '-': x - y, '*': x * y, '/': x / y, '%': x % y }[operator];
   }
-  if (operator === '*') return exactNumber(String(new Decimal(a.digits * b.digits, a.scale + b.scale)));
+  if (operator === '*') return exactNumber(String(new Decimal(a.unscaled * b.unscaled, a.scale + b.scale)));
   const [x, y] = aligned(a, b);
   return exactNumber(String(new Decimal(operator === '+' ? x + y : operator === '-' ? x - y : x % y, Math.max(a.scale, b.scale))));
 }
 
 function aligned(a: Decimal, b: Decimal): [bigint, bigint] {
   const scale = Math.max(a.scale, b.scale);
-  return [a.digits * 10n ** BigInt(scale - a.scale), b.digits * 10n ** BigInt(scale - b.scale)];
+  return [withScale(a, scale).unscaled, withScale(b, scale).unscaled];
 }
 
 function parsed(text: string): Decimal | null {
-  const [, whole, fraction = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i.exec(text) ?? [];
-  if (whole === undefined || Math.abs(Number(exponent)) > MAX_EXPONENT) return null;
-  const scale = fraction.length - Number(exponent);
-  return new Decimal(BigInt(whole + fraction) * 10n ** BigInt(Math.max(0, -scale)), Math.max(0, scale));
+  const decimal = parseDecimal(text, MAX_EXPONENT);
+  if (decimal === null) return null;
+  const { unscaled, scale } = withScale(decimal, Math.max(0, decimal.scale));
+  return new Decimal(unscaled, scale);
 }

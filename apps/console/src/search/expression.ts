@@ -55,11 +55,11 @@ const environment = new Environment({ homogeneousAggregateLiterals: false })
   .registerFunction('string.regex(string): bool', (text: string, pattern: string) => patterns.get(pattern).matcher(text).find())
   .registerFunction('decimal(string): dyn', exactNumber)
   .registerFunction('double(decimal): double', (number: Decimal) => Number(String(number)))
-  .registerFunction('int(decimal): int', ({ digits, scale }: Decimal) => digits / 10n ** BigInt(scale))
+  .registerFunction('int(decimal): int', ({ unscaled, scale }: Decimal) => unscaled / 10n ** BigInt(scale))
   .registerFunction('string(decimal): string', String)
   .registerFunction(`timestamp(${TIMESTAMP}): ${TIMESTAMP}`, (time: Date) => time)
   .registerFunction('checkedList(dyn, dyn): dyn', checkedList)
-  .registerOperator('-decimal', ({ digits, scale }: Decimal) => new Decimal(-digits, scale));
+  .registerOperator('-decimal', ({ unscaled, scale }: Decimal) => new Decimal(-unscaled, scale));
 addNumberOperators();
 addUnlikeTypes();
 

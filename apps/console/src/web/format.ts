@@ -1,4 +1,5 @@
 /** How numbers, sizes and times are written. */
+import { DAY_MS } from '@millrace/text/internal/time-units';
 
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
@@ -54,7 +55,7 @@ export function configMeaning(name: string, value: string | null): string {
   if (/\bms$/.test(name)) {
     const [unit, size] = (
       [
-        ['day', 86_400_000],
+        ['day', DAY_MS],
         ['hour', 3_600_000],
         ['minute', 60_000],
         ['second', 1_000],

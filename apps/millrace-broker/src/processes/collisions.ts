@@ -1,8 +1,9 @@
 /** Finds derived IDs and ports that something else has, before a process is created with them. */
 import type { BrokerConfig, Endpoint } from '@millrace/config';
 import type { Network } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import type { BrokerView, ClusterView } from './messages.js';
-import { addressText, type Steps } from './process-settings.js';
+import { type Steps } from './process-settings.js';
 
 /** A port of this machine, and what wants it. */
 export interface PortUse extends Pick<Endpoint, 'host' | 'port'> {

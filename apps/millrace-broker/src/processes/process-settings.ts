@@ -2,6 +2,7 @@
 import { extname } from 'node:path';
 import { type BrokerConfig, type Endpoint, loadBrokerConfig, problemText } from '@millrace/config';
 import { directoryOfProcess } from '@millrace/config/internal/processes-folder';
+import { addressText } from '@millrace/text/internal/address';
 import type { GivenSettings } from '../given-settings.js';
 
 /** Process n adds n times these to the node ID and to each port. */
@@ -29,10 +30,6 @@ export function processConfigs(config: BrokerConfig, count: number, steps: Steps
       throw new Error(`Cannot derive the settings of process ${index + 1} of ${count}: ${loaded.errors.map(problemText).join('; ')}`);
     return loaded.config;
   });
-}
-
-export function addressText({ host, port }: Pick<Endpoint, 'host' | 'port'>): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 function derive(given: GivenSettings, config: BrokerConfig, nodeId: number, portOffset: number): void {

@@ -1,6 +1,7 @@
 /** The address of the cluster, and an admin client for it. The client is loaded on first use, so that `--help` stays fast. */
 import type { Admin, ClusterDescription } from '@millrace/admin';
 import type { ConnectOptions, Platform } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import { propertiesFile, type CommonOptions } from './command.js';
 import type { ToolIo } from './io.js';
 import { ToolError } from './tool.js';
@@ -75,7 +76,7 @@ export function nodeJson({ nodeId, ...node }: ClusterNode): object {
 /** The nodes that advertise this address. */
 export function nodesAt(address: string, nodes: readonly ClusterNode[]): ClusterNode[] {
   const plain = (text: string): string => text.replace(/^localhost:/, '127.0.0.1:').replaceAll(/[[\]]/g, '');
-  return nodes.filter(({ host, port }) => plain(`${host}:${port}`) === plain(address));
+  return nodes.filter((node) => plain(addressText(node)) === plain(address));
 }
 
 function onFirstBroker(platform: Platform): Platform {

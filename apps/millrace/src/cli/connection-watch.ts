@@ -12,6 +12,7 @@ import {
   type Network,
   type Platform,
 } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import type { ToolIo } from './io.js';
 import { ToolError } from './tool.js';
 
@@ -128,7 +129,7 @@ export class ConnectionWatch {
           timers.schedule(this.#options.limitMs, () => this.#timeIsUp(), { keepAlive: false });
           timers.schedule(SLOW_MS, () => this.#reportSilence(), { keepAlive: false });
         }
-        const address = `${options.host.includes(':') ? `[${options.host}]` : options.host}:${options.port}`;
+        const address = addressText(options);
         if (!this.#failures.has(address)) this.#failures.set(address, 'no response');
         try {
           const connection = await network.connect(options);

@@ -1,5 +1,6 @@
 /** From the arguments of the process to an exit code. */
 import { KafkaError } from '@millrace/protocol';
+import { editDistance } from '@millrace/text/internal/edit-distance';
 import type { ToolIo } from './io.js';
 import { styled } from './output.js';
 import { withPrintableLines } from './printable.js';
@@ -57,20 +58,6 @@ function suggestion(name: string): string {
   const close = names.filter((tool) => editDistance(typed, tool) <= (typed.length > 5 ? 2 : 1));
   const found = [...new Set([...names.filter((tool) => typed.length > 2 && tool.includes(typed)), ...close])];
   return found.length === 0 ? '' : `Did you mean ${found.slice(0, 3).join(' or ')}? `;
-}
-
-/** Counts two swapped letters as one edit. */
-function editDistance(left: string, right: string): number {
-  const rows = [Array.from({ length: right.length + 1 }, (_, index) => index)];
-  for (let i = 1; i <= left.length; i++) {
-    const row = (rows[i] = [i]);
-    for (let j = 1; j <= right.length; j++) {
-      const isSwap = i > 1 && j > 1 && left[i - 1] === right[j - 2] && left[i - 2] === right[j - 1];
-      const replaced = rows[i - 1]![j - 1]! + Number(left[i - 1] !== right[j - 1]);
-      row[j] = Math.min(replaced, rows[i - 1]![j]! + 1, row[j - 1]! + 1, isSwap ? rows[i - 2]![j - 2]! + 1 : Infinity);
-    }
-  }
-  return rows[left.length]![right.length]!;
 }
 
 /** Does what the Java agent of the Prometheus JMX exporter does for Kafka's tools, if `KAFKA_OPTS` has it. */

@@ -1,5 +1,6 @@
 /** `kafka-broker-api-versions`: the API versions that each broker supports. */
 import type { Admin } from '@millrace/admin';
+import { addressText } from '@millrace/text/internal/address';
 import type { Command } from 'commander';
 import { apiByKey, apis } from '@millrace/protocol';
 import { withAdmin, type ClusterNode, nodeJson } from '../cli/cluster.js';
@@ -59,7 +60,7 @@ function versionLines(versions: readonly ApiVersionRange[]): string[] {
 }
 
 function nodeText({ host, port, nodeId, rack, isFenced }: ClusterNode): string {
-  return `${host}:${port} (id: ${nodeId} rack: ${rack ?? 'null'} isFenced: ${isFenced})`;
+  return `${addressText({ host, port })} (id: ${nodeId} rack: ${rack ?? 'null'} isFenced: ${isFenced})`;
 }
 
 /** `usable` is the highest version that both the broker and this client support. */

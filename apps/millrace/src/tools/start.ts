@@ -3,6 +3,7 @@ import type { RecordValidator, RunningBroker } from '@millrace/broker';
 import type { MetricsServer } from '@millrace/metrics';
 import type { LogLevel } from '@millrace/platform';
 import type { RunningRegistry } from '@millrace/schema-registry';
+import { addressText } from '@millrace/text/internal/address';
 import { Command, Option } from 'commander';
 import { DEFAULT_BOOTSTRAP_SERVERS } from '../cli/cluster.js';
 import { keyValues, parseFlags, repeated, toolCommand, wholeNumber } from '../cli/command.js';
@@ -201,7 +202,7 @@ async function startConsole(
     return null;
   }
   const ports = metricsPort === undefined ? [] : Array.from({ length: nodes }, (_, index) => metricsPort + index);
-  const metricsUrls = ports.map((port) => `http://${urlHost(host)}:${port}/metrics`);
+  const metricsUrls = ports.map((port) => `http://${addressText({ host, port })}/metrics`);
   return startConsoleOf(
     { bootstrapServers, schemaRegistryUrl: registry?.url, connectUrl: connect, streamsUrls: streams, metricsUrls, port: consolePort },
     io,
@@ -213,7 +214,8 @@ async function startMetrics(broker: RunningBroker, host: string, port: number, i
   const { serveMetrics } = await import('@millrace/metrics');
   try {
     const server = await serveMetrics(broker.running.node.platform, { setting: '--metrics-port', host, port });
-    if (io.environment[LOCAL_NODE] === undefined) io.out(`Prometheus finds metrics on http://${urlHost(host)}:${server.port}/metrics.`);
+    if (io.environment[LOCAL_NODE] === undefined)
+      io.out(`Prometheus finds metrics on http://${addressText({ host, port: server.port })}/metrics.`);
     return server;
   } catch (error) {
     io.err((error as Error).message);
@@ -221,12 +223,8 @@ async function startMetrics(broker: RunningBroker, host: string, port: number, i
   }
 }
 
-function urlHost(host: string): string {
-  return host.includes(':') ? `[${host}]` : host;
-}
-
 function registryAddress({ host, schemaRegistryPort }: StartFlags): string {
-  return `http://${urlHost(host)}:${schemaRegistryPort}`;
+  return `http://${addressText({ host, port: schemaRegistryPort })}`;
 }
 
 function clusterGreeting(bootstrapServers: string, directories: readonly string[]): string[] {

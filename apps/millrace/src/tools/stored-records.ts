@@ -2,8 +2,8 @@
  * The records of Kafka's internal logs as the JSON that Kafka's tools print. It has only the fields of the record's version, and tagged
  * fields only if they are set. The codecs of the other packages fill in defaults and round an int64, so this file reads the bytes itself.
  */
-import { doubleText } from '@millrace/config/double-text';
 import { Reader, type MessageKind } from '@millrace/protocol';
+import { doubleText } from '@millrace/text/internal/java-numbers';
 import { layouts } from '../generated/record-layouts.js';
 
 export interface MessageLayout {

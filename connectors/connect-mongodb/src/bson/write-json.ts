@@ -1,5 +1,6 @@
 /** Extended JSON with the spaces and escapes of the Java driver. A key must have the same bytes here, or it moves to another partition. */
-import { doubleText } from '@millrace/config';
+import { doubleText } from '@millrace/text/internal/java-numbers';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import type { Binary } from 'bson';
 import { Deprecated, msOf, type Document, type Tagged, type Value } from './values.js';
 
@@ -76,7 +77,7 @@ function dateJson(ms: number | bigint, format: JsonFormat): string {
   if (format === 'DefaultJson') return `{"$date": ${ms}}`;
   if (format === 'ExtendedJson') return `{"$date": {"$numberLong": "${ms}"}}`;
   // The calendar repeats after 400 years, which brings every date into the range of JavaScript.
-  const cycleMs = 146_097n * 86_400_000n;
+  const cycleMs = 146_097n * BigInt(DAY_MS);
   const near = new Date(Number(BigInt(ms) % cycleMs));
   const year = near.getUTCFullYear() + 400 * Number(BigInt(ms) / cycleMs);
   const sign = year < 0 ? '-' : year > 9999 ? '+' : '';

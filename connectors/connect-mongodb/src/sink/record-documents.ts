@@ -10,6 +10,7 @@ import {
   type SinkRecord,
 } from '@millrace/connect';
 import { javaText } from '@millrace/connect/internal';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { Binary, Decimal128, Double } from 'bson';
 import { readBson } from '../bson/read-bson.js';
 import { readJson } from '../bson/read-json.js';
@@ -75,7 +76,7 @@ function valueOf(schema: Schema | null, data: Data, depth: number): Value {
 
 function numberOf(schema: Schema | null, number: number | bigint): Value {
   if (schema?.name === logicalNames.timestamp) return dateOf(BigInt(number));
-  if (schema?.name === logicalNames.date) return dateOf(BigInt(number) * 86_400_000n);
+  if (schema?.name === logicalNames.date) return dateOf(BigInt(number) * BigInt(DAY_MS));
   const type =
     schema?.type ?? (typeof number === 'bigint' || (Number.isSafeInteger(number) && !Object.is(number, -0)) ? 'int64' : 'float64');
   if (type === 'int64') return isInt64(BigInt(number)) ? BigInt(number) : Decimal128.fromString(String(number));

@@ -1,11 +1,11 @@
 /** Dates and times in each of Debezium's modes. The text is that of a session in UTC with ISO styles. */
 import { dateSchema, timeSchema, timestampSchema } from '@millrace/connect';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { wholeNumber } from '../cells.js';
 import type { ValueType } from '../times.js';
 import { UnfitValue } from './columns.js';
 import { named } from './value-types.js';
 
-const MS_PER_DAY = 86_400_000;
 const MICROS_PER_DAY = 86_400_000_000;
 const DAYS_PER_400_YEARS = 146_097;
 const MAX_LONG = 2n ** 63n - 1n;
@@ -34,7 +34,7 @@ export const endlessLong: ReadonlyMap<string, bigint> = new Map([
 ]);
 
 export function dateType(mode: string): ValueType {
-  if (mode === 'connect') return { schema: dateSchema(), read: (text) => dateOf(text, () => daysOf(text) * MS_PER_DAY) };
+  if (mode === 'connect') return { schema: dateSchema(), read: (text) => dateOf(text, () => daysOf(text) * DAY_MS) };
   if (mode === 'isostring') return named('time.IsoDate', 'string', (text) => endlessDates.get(text) ?? `${isoDate(text)}Z`);
   return named('time.Date', 'int32', (text) => endlessDays.get(text) ?? daysOf(text));
 }
@@ -50,7 +50,7 @@ export function timeType(mode: string, precision: number): ValueType {
 export function timestampType(mode: string, precision: number): ValueType {
   const clock = (text: string): string => text.slice(text.indexOf(' ') + 1, text.endsWith(' BC') ? -3 : text.length);
   const micros = (text: string): bigint => BigInt(daysOf(text)) * BigInt(MICROS_PER_DAY) + BigInt(microsOfDay(clock(text)));
-  const ms = (text: string): bigint => BigInt(daysOf(text)) * BigInt(MS_PER_DAY) + BigInt(microsOfDay(clock(text))) / 1_000n;
+  const ms = (text: string): bigint => BigInt(daysOf(text)) * BigInt(DAY_MS) + BigInt(microsOfDay(clock(text))) / 1_000n;
   // Most times fit into a double, which is much faster.
   const counted = (text: string, unit: number, exact: (text: string) => bigint): number | bigint => {
     const days = daysOf(text) * (MICROS_PER_DAY / unit);
@@ -81,7 +81,7 @@ function yearOf(text: string): number {
 function daysOf(text: string): number {
   const [year, at] = [yearOf(text), text.indexOf('-')];
   const cycles = Math.floor((year - 2000) / 400);
-  return Date.UTC(year - cycles * 400, twoDigits(text, at + 1) - 1, twoDigits(text, at + 4)) / MS_PER_DAY + cycles * DAYS_PER_400_YEARS;
+  return Date.UTC(year - cycles * 400, twoDigits(text, at + 1) - 1, twoDigits(text, at + 4)) / DAY_MS + cycles * DAYS_PER_400_YEARS;
 }
 
 function isoDate(text: string): string {
@@ -113,6 +113,6 @@ export function long(value: bigint, remedy: string = 'time.precision.mode=isostr
 function dateOf(text: string, ms: () => number): Date {
   const date = new Date(endlessMs.has(text) ? Number.NaN : ms());
   if (!Number.isNaN(date.getTime())) return date;
-  const end = new Date((text.startsWith('-') ? -1e8 : 1e8) * MS_PER_DAY);
+  const end = new Date((text.startsWith('-') ? -1e8 : 1e8) * DAY_MS);
   throw new UnfitValue('a time is infinite or after the year 275760. Set time.precision.mode=adaptive to keep it.', end);
 }

@@ -2,6 +2,7 @@
 import type { LogFields, Logger } from '@millrace/platform';
 import { ErrorCode, errorName } from '@millrace/protocol';
 import type { OffsetCommitRequest } from '@millrace/protocol/messages/offset-commit';
+import { addressText } from '@millrace/text/internal/address';
 import { shortened } from './log-event.js';
 import { type RepeatedLines, shows } from './repeated-lines.js';
 import { type Change, claimsToCoordinate, isRoutine, OFFSET_COMMIT } from './requested-changes.js';
@@ -57,8 +58,7 @@ export class ChangeLog {
 
   record(api: LoggedApi, request: unknown, response: unknown, client: ChangingClient, more: LogFields = {}): void {
     const { user, clientId, clientHost, connection } = client;
-    const host = clientHost.includes(':') ? `[${clientHost}]` : clientHost;
-    const address = connection === undefined ? clientHost : `${host}:${connection.socket.remotePort}`;
+    const address = connection === undefined ? clientHost : addressText({ host: clientHost, port: connection.socket.remotePort });
     const who = { principal: `User:${user}`, clientId, address, ...more };
     // An application can abort many transactions in a second.
     const loggers = claimsToCoordinate(api.key, clientId) ? this.#counted : this.#changes;

@@ -1,5 +1,6 @@
 /** What a change of the metadata means for the cluster. Every node logs it, so one log is enough to follow brokers and partitions. */
 import { type MetadataUpdate, NO_LEADER, type PartitionRegistration, RECOVERING, type TopicImage } from '@millrace/metadata';
+import { addressText } from '@millrace/text/internal/address';
 import type { LogEvent } from './log-event.js';
 
 export function* metadataEvents({ before, image, changes }: MetadataUpdate): Generator<LogEvent> {
@@ -12,7 +13,7 @@ export function* metadataEvents({ before, image, changes }: MetadataUpdate): Gen
       continue;
     }
     if (old?.epoch !== now.epoch) {
-      const listeners = now.listeners.map(({ name, host, port }) => `${name}://${host}:${port}`);
+      const listeners = now.listeners.map(({ name, host, port }) => `${name}://${addressText({ host, port })}`);
       yield event('broker registered', { brokerEpoch: now.epoch, listeners });
     }
     if (now.inControlledShutdown && old?.inControlledShutdown !== true) yield event('broker hands over its leaderships');

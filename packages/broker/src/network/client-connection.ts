@@ -5,6 +5,7 @@
 import type { ConnectionTraffic } from '@millrace/network-client';
 import type { Clock, Connection, ConnectionHandler, Logger, Timer, Timers } from '@millrace/platform';
 import { ProtocolError } from '@millrace/protocol';
+import { addressText } from '@millrace/text/internal/address';
 import type { ObservedConnection } from '../metrics/network-metrics.js';
 import { FrameAssembler, isProduce } from './frame-assembler.js';
 import type { FrameMemory, FramePool } from './frame-pool.js';
@@ -275,7 +276,7 @@ export class ClientConnection implements ConnectionHandler, ObservedConnection {
   }
 
   #remote(): string {
-    return `${this.socket.remoteHost}:${this.socket.remotePort}`;
+    return addressText({ host: this.socket.remoteHost, port: this.socket.remotePort });
   }
 
   #keep(bytes: Uint8Array): void {

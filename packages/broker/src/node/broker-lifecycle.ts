@@ -8,6 +8,7 @@ import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorName, isRetriable, type UnknownTag } from '@millrace/protocol';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
+import { addressText } from '@millrace/text/internal/address';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
 import type { LeaderHandovers } from '../replication/leader-handovers.js';
 import { StartError } from '../start-error.js';
@@ -300,7 +301,7 @@ export class BrokerLifecycle {
 }
 
 function addressesOf(listeners: readonly AdvertisedListener[]): Set<string> {
-  return new Set(listeners.map(({ name, host, port, securityProtocol }) => `${name}://${host}:${port} ${securityProtocol}`));
+  return new Set(listeners.map(({ name, host, port, securityProtocol }) => `${name}://${addressText({ host, port })} ${securityProtocol}`));
 }
 
 function refusalText(brokerId: number, errorCode: number): string {

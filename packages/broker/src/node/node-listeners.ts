@@ -10,6 +10,7 @@ import {
   securityProtocols,
 } from '@millrace/config';
 import { NetworkError, type Platform } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import type { AdvertisedListener } from './broker-lifecycle.js';
 import type { NodeServices } from '../apis/services.js';
 import { NetworkMetrics } from '../metrics/network-metrics.js';
@@ -180,7 +181,7 @@ export class NodeListeners {
       }
       const acceptor = await this.#bind(endpoint, config, security);
       if (this.#servesClients) acceptor.begin();
-      this.#platform.logger.info(`opened listener ${listenerName} on ${endpoint.host}:${acceptor.port}`);
+      this.#platform.logger.info(`opened listener ${listenerName} on ${addressText({ host: endpoint.host, port: acceptor.port })}`);
     } catch (error) {
       security?.close();
       this.#platform.logger.error(`listener ${listenerName} stays closed: ${(error as Error).message}`);
@@ -265,7 +266,9 @@ const refusals: Partial<Record<string, string>> = {
 export function refuseEndpoint({ listenerName, host, port }: Pick<Endpoint, 'listenerName' | 'host' | 'port'>, error: unknown): never {
   if (!(error instanceof NetworkError)) throw error;
   const reason = refusals[error.code] ?? error.message;
-  throw new StartError(`Cannot open listener ${listenerName} on ${host}:${port}: ${reason} (${error.code})`, { cause: error });
+  throw new StartError(`Cannot open listener ${listenerName} on ${addressText({ host, port })}: ${reason} (${error.code})`, {
+    cause: error,
+  });
 }
 
 // These settings can change while the broker runs. The parsed result is cached per configuration.

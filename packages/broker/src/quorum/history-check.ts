@@ -8,6 +8,7 @@ import { sleep } from '@millrace/platform/internal/waiting';
 import { batchCrc, batchPartitionLeaderEpoch, ErrorCode, RecordReader, ZERO_UUID } from '@millrace/protocol';
 import type { FetchMessage, FetchResponse, RaftRequest, RaftResponse } from '@millrace/raft';
 import type { Log } from '@millrace/storage';
+import { addressText } from '@millrace/text/internal/address';
 import { readBatches } from '../log-records.js';
 import type { QuorumPeers } from './quorum-peers.js';
 
@@ -121,7 +122,7 @@ export class HistoryCheck {
   async #refuse(nodeId: number, request: FetchMessage): Promise<never> {
     const endpoint = this.#peers.endpoint(nodeId);
     const message =
-      `the controller at ${endpoint?.host}:${endpoint?.port} has the ID of this cluster, but another metadata log: it was formatted again ` +
+      `the controller at ${endpoint && addressText(endpoint)} has the ID of this cluster, but another metadata log: it was formatted again ` +
       `and began a second quorum. This node keeps its data and ${this.#log.directory}, and does not follow it. Restore the volume of that controller, ` +
       'or empty the volume and name the other controllers in its controller.quorum.bootstrap.servers';
     if (!this.#hasReported) this.#platform.logger.error(message);

@@ -2,6 +2,7 @@
 import type { Logger } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { type RaftResponse, type ReplicaKey, sameReplica, type VoterSet } from '@millrace/raft';
+import { addressText } from '@millrace/text/internal/address';
 import type { QuorumEndpoint } from './raft-wire.js';
 
 export class QuorumWarnings {
@@ -30,7 +31,7 @@ export class QuorumWarnings {
     if (errorCode !== ErrorCode.INCONSISTENT_CLUSTER_ID || this.#foreign.has(nodeId)) return;
     this.#foreign.add(nodeId);
     this.#logger.error(
-      `the controller at ${endpoint?.host}:${endpoint?.port} belongs to another cluster. This node has cluster.id=${this.#clusterId}: ` +
+      `the controller at ${endpoint && addressText(endpoint)} belongs to another cluster. This node has cluster.id=${this.#clusterId}: ` +
         `check controller.quorum.voters and controller.quorum.bootstrap.servers, or format the directories of this node with the other cluster ID`,
     );
   }
@@ -38,7 +39,7 @@ export class QuorumWarnings {
   /** Call this for each response. The node retries for ever, and only the log of the other node would show why it does not start. */
   checkAccess({ errorCode }: RaftResponse, endpoint: QuorumEndpoint | null): void {
     if (errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return;
-    const address = `${endpoint?.host}:${endpoint?.port}`;
+    const address = `${endpoint && addressText(endpoint)}`;
     if (this.#denying.has(address)) return;
     this.#denying.add(address);
     this.#logger.error(

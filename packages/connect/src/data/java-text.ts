@@ -1,12 +1,13 @@
 /** Values as the text that Kafka's Java classes make of them. A key must have the same text here, or its row moves to another partition. */
-import { doubleText } from '@millrace/config';
+import { withScale, type Decimal } from '@millrace/text/internal/decimal';
+import { bigDecimalText, doubleText, shortestFloat } from '@millrace/text/internal/java-numbers';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { simpleDateFormat } from '../transforms/simple-date-format.js';
-import { bigDecimalText, requireDecimal, shortestFloat, withScale } from './decimal.js';
+import { requireDecimal } from './decimal.js';
 import { isDecimal, scaleOf } from './logical.js';
 import { entriesOf, isDataObject, logicalNames, memberOf, type Data, type Schema } from './schema.js';
 import { textOf } from './text.js';
 
-const MS_OF_A_DAY = 86_400_000;
 const javaDate = simpleDateFormat('EEE MMM dd HH:mm:ss z y');
 const isoDate = simpleDateFormat('yyyy-MM-dd');
 const isoTime = simpleDateFormat("HH:mm:ss.SSS'Z'");
@@ -50,7 +51,7 @@ function innerText(schema: Schema | null, value: Data): string {
 function scalarText(schema: Schema | null, value: Data): string {
   if (typeof value === 'string' && schema !== null && isDecimal(schema)) {
     const decimal = requireDecimal(value);
-    return bigDecimalText(scaleOf(schema) < 0 ? withScale(decimal, scaleOf(schema)) : decimal);
+    return decimalText(scaleOf(schema) < 0 ? withScale(decimal, scaleOf(schema)) : decimal);
   }
   if (typeof value !== 'number' || !Number.isFinite(value)) return textOf(value);
   if (schema?.type === 'float32') return doubleText(shortestFloat(value));
@@ -65,6 +66,10 @@ export function isFloating(schema: Schema | null, value: number): boolean {
 /** Kafka prints only the part that the value seems to have. It takes all dates up to 1970-01-01 for times, which would lose birthdays. */
 function dateText(schema: Schema | null, value: Date): string {
   const ms = value.getTime();
-  if (ms >= 0 && ms < MS_OF_A_DAY && schema?.name !== logicalNames.date) return isoTime.format(value);
-  return ms % MS_OF_A_DAY === 0 ? isoDate.format(value) : `${isoDate.format(value)}T${isoTime.format(value)}`;
+  if (ms >= 0 && ms < DAY_MS && schema?.name !== logicalNames.date) return isoTime.format(value);
+  return ms % DAY_MS === 0 ? isoDate.format(value) : `${isoDate.format(value)}T${isoTime.format(value)}`;
+}
+
+function decimalText({ unscaled, scale }: Decimal): string {
+  return bigDecimalText(`${unscaled}e${-scale}`);
 }

@@ -1,8 +1,9 @@
 /** Values as JSON, in the form that their schema determines. */
-import { doubleText } from '@millrace/config';
 import { JsonNumber } from '@millrace/text';
+import { compareDecimals, withScale } from '@millrace/text/internal/decimal';
+import { doubleText, shortestFloat } from '@millrace/text/internal/java-numbers';
 import { DataError } from '../errors.js';
-import { compareDecimals, integerOf, requireDecimal, shortestFloat, withScale } from './decimal.js';
+import { integerOf, requireDecimal } from './decimal.js';
 import { isFloating } from './java-text.js';
 import { ALWAYS_NUMERIC, decimalOfNumber, isDecimal, logicalOf, numberOfDecimal, primitiveOf, typeName } from './logical.js';
 import { replaceLongFractions } from './long-fractions.js';

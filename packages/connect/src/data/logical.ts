@@ -1,10 +1,18 @@
 /** Connect's logical types, and the primitive values that stand for them in JSON. */
 import { JsonNumber } from '@millrace/text';
+import {
+  compareDecimals,
+  fromTwosComplement,
+  MAX_EXPONENT,
+  parseDecimal,
+  plainText,
+  twosComplement,
+  withScale,
+} from '@millrace/text/internal/decimal';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { DataError } from '../errors.js';
-import { compareDecimals, MAX_EXPONENT, parseDecimal, plainText, withScale } from './decimal.js';
 import { logicalNames, type Data, type Schema } from './schema.js';
 
-const MS_OF_A_DAY = 86_400_000;
 /** Every decimal of this length survives a 64-bit float. */
 const EXACT_DIGITS = 15;
 /** That of PostgreSQL. Each value has as many digits as its scale, however few bytes it has. */
@@ -18,24 +26,23 @@ export function primitiveOf(schema: Schema, value: Data): { readonly value: Data
   const days = schema.name === logicalNames.date;
   const isTime = schema.name === logicalNames.time;
   if (!days && !isTime && schema.name !== logicalNames.timestamp) return null;
-  if (!isTime && isBeyondDate(value, days ? MS_OF_A_DAY : 1)) return { value };
+  if (!isTime && isBeyondDate(value, days ? DAY_MS : 1)) return { value };
   if (!(value instanceof Date)) throw new DataError(`Invalid type for ${shortName(schema)}, expected Date but was ${typeName(value)}`);
   const ms = value.getTime();
   if (Number.isNaN(ms)) throw new DataError(`Invalid value for ${shortName(schema)}: the Date has no time`);
-  if (days && ms % MS_OF_A_DAY !== 0)
-    throw new DataError('Kafka Connect Date type should not have any time fields set to non-zero values.');
-  if (isTime && (ms < 0 || ms > MS_OF_A_DAY))
+  if (days && ms % DAY_MS !== 0) throw new DataError('Kafka Connect Date type should not have any time fields set to non-zero values.');
+  if (isTime && (ms < 0 || ms > DAY_MS))
     throw new DataError('Kafka Connect Time type should not have any date fields set to non-zero values.');
-  return { value: days ? ms / MS_OF_A_DAY : ms };
+  return { value: days ? ms / DAY_MS : ms };
 }
 
 /** The opposite of `primitiveOf`. */
 export function logicalOf(schema: Schema, primitive: Data): { readonly value: Data } | null {
   switch (schema.name) {
     case logicalNames.decimal:
-      return { value: plainText({ unscaled: bigIntOfBytes(primitive as Uint8Array), scale: scaleOf(schema) }) };
+      return { value: plainText({ unscaled: fromTwosComplement(primitive as Uint8Array), scale: scaleOf(schema) }) };
     case logicalNames.date:
-      return { value: isBeyondDate(primitive, MS_OF_A_DAY) ? primitive : new Date(Number(primitive) * MS_OF_A_DAY) };
+      return { value: isBeyondDate(primitive, DAY_MS) ? primitive : new Date(Number(primitive) * DAY_MS) };
     case logicalNames.time:
     case logicalNames.timestamp:
       return { value: isBeyondDate(primitive, 1) ? primitive : new Date(Number(primitive)) };
@@ -46,7 +53,7 @@ export function logicalOf(schema: Schema, primitive: Data): { readonly value: Da
 
 /** Such a value, as for `infinity` in PostgreSQL, stays a number. */
 function isBeyondDate(value: Data, unitMs: number): boolean {
-  return (typeof value === 'bigint' || Number.isInteger(value)) && Math.abs(Number(value)) * unitMs > 100_000_000 * MS_OF_A_DAY;
+  return (typeof value === 'bigint' || Number.isInteger(value)) && Math.abs(Number(value)) * unitMs > 100_000_000 * DAY_MS;
 }
 
 export function isDecimal(schema: Schema | null): boolean {
@@ -110,22 +117,12 @@ function unscaledBytes(schema: Schema, value: Data): Uint8Array {
     return bytesOfInteger(Number(value.replace('.', '')));
   const given = typeof value === 'string' ? parseDecimal(value) : null;
   if (given === null) throw new DataError(`Invalid type for Decimal, expected text such as '12.50' but was ${typeName(value)}`);
-  if (given.scale === scale) return bytesOfBigInt(given.unscaled);
+  if (given.scale === scale) return twosComplement(given.unscaled);
   const scaled = withScale(given, scale);
-  if (scale < 0 && compareDecimals(scaled, given) === 0) return bytesOfBigInt(scaled.unscaled);
+  if (scale < 0 && compareDecimals(scaled, given) === 0) return twosComplement(scaled.unscaled);
   throw new DataError(
     `Decimal value has mismatching scale for given Decimal schema. Schema has scale ${scale}, value has scale ${given.scale}.`,
   );
-}
-
-/** Big-endian two's complement in as few bytes as possible, as Java's BigInteger. */
-function bytesOfBigInt(value: bigint): Uint8Array {
-  let length = Math.max(1, (value.toString(16).length >> 1) - 1);
-  while (BigInt.asIntN(length * 8, value) !== value) length++;
-  const hex = BigInt.asUintN(length * 8, value)
-    .toString(16)
-    .padStart(length * 2, '0');
-  return Uint8Array.from(Buffer.from(hex, 'hex'));
 }
 
 function bytesOfInteger(value: number): Uint8Array {
@@ -134,9 +131,4 @@ function bytesOfInteger(value: number): Uint8Array {
   const bytes = new Uint8Array(length);
   for (let rest = value; length > 0; rest = Math.floor(rest / 256)) bytes[--length] = rest;
   return bytes;
-}
-
-function bigIntOfBytes(bytes: Uint8Array): bigint {
-  if (bytes.length === 0) return 0n;
-  return BigInt.asIntN(bytes.length * 8, BigInt(`0x${Buffer.from(bytes).toString('hex')}`));
 }

@@ -2,6 +2,7 @@
 import { Admin, adminOptionTable } from '@millrace/admin';
 import type { ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import { ConnectGroup } from '../group/connect-group.js';
 import { protocolVersions, type ProtocolName } from '../group/connect-protocol.js';
 import { Herder } from './herder.js';
@@ -63,7 +64,7 @@ export function herderOf(worker: WorkerSettings, parts: Parts): Herder {
     configs: isDistributed ? kafkaLog('config', worker, client) : new MemoryLog(),
     statuses: isDistributed ? kafkaLog('status', worker, client) : new MemoryLog(),
     membership: isDistributed ? groupOf(worker, parts, leaderWriter, () => herder) : alone,
-    workerId: () => `${address.host}:${address.port}`,
+    workerId: () => addressText(address),
     tracksTopics: settings.boolean('topic.tracking.enable'),
     services: {
       levels,

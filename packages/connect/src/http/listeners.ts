@@ -1,6 +1,7 @@
 /** Where the REST API listens, and its certificates (KIP-208). */
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import type { Platform, Tls } from '@millrace/platform';
+import { addressText, httpListenerOf } from '@millrace/text/internal/address';
 import { ConfigError } from '../errors.js';
 import { configWithPrefix, type Config } from '../options/option.js';
 
@@ -14,10 +15,9 @@ export const ALL_ADDRESSES = '0.0.0.0';
 
 /** @throws ConfigError */
 export function parseListener(setting: string, text: string): Listener {
-  const match = /^(https?):\/\/(?:\[([0-9a-f:.%]+)\]|([^/:[\]]*)):(\d{1,5})\/?$/i.exec(text.trim());
-  if (match === null || Number(match[4]) > 65_535)
-    throw new ConfigError(`${setting}=${text}: expected http://host:port or https://host:port`);
-  return { scheme: match[1]!.toLowerCase(), host: (match[2] ?? match[3]) || ALL_ADDRESSES, port: Number(match[4]) };
+  const listener = httpListenerOf(text);
+  if (listener === null) throw new ConfigError(`${setting}=${text}: expected http://host:port or https://host:port`);
+  return listener;
 }
 
 /** The listener that other workers use. As in Kafka, the default is HTTP if there is one. @throws ConfigError */
@@ -29,7 +29,7 @@ export function advertisedListener(listeners: readonly Listener[], scheme: strin
 }
 
 export function urlOf({ scheme, host, port }: Listener): string {
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return `${scheme}://${addressText({ host, port })}`;
 }
 
 /** Reads `<setting>.https.ssl.*`, or `ssl.*` if there is none of these. @throws ConfigError */

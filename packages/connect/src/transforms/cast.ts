@@ -1,7 +1,8 @@
 /** Changes the type of single fields, or of the whole key or value. */
 import { JsonNumber } from '@millrace/text';
+import { withScale } from '@millrace/text/internal/decimal';
 import { ConfigError, DataError } from '../errors.js';
-import { integerOf, nearestFloat, requireDecimal, withScale } from '../data/decimal.js';
+import { integerOf, nearestFloat, requireDecimal } from '../data/decimal.js';
 import { isFloating, valueText } from '../data/java-text.js';
 import { isDecimal, primitiveOf, typeName } from '../data/logical.js';
 import { dataObject, logicalNames, memberOf, schemaOf, type Data, type Schema, type SchemaType } from '../data/schema.js';

@@ -1,6 +1,6 @@
 /** The calendar of Java's `Date` in the US locale: Julian until October 1582, with weeks that start on Sunday. Days count from 1970-01-01. */
+import { DAY_MS } from '@millrace/text/internal/time-units';
 
-export const MS_OF_A_DAY = 86_400_000;
 const FIRST_GREGORIAN_DAY = -141_427;
 /** Julian years are counted from March of the year 0, so that the leap day is the last one. */
 const JULIAN_ORIGIN = -719_470;
@@ -10,7 +10,7 @@ export const weekdays: readonly string[] = 'Sunday Monday Tuesday Wednesday Thur
 
 /** January is 0. A month or day beyond its range carries over. */
 export function dayOf(year: number, month: number, dayOfMonth: number): number {
-  const gregorian = new Date(0).setUTCFullYear(year, month, dayOfMonth) / MS_OF_A_DAY;
+  const gregorian = new Date(0).setUTCFullYear(year, month, dayOfMonth) / DAY_MS;
   if (!(gregorian < FIRST_GREGORIAN_DAY)) return gregorian;
   const years = year + Math.floor((month - 2) / 12);
   return JULIAN_ORIGIN + Math.floor(years * 365.25) + Math.floor((153 * modulo(month - 2, 12) + 2) / 5) + dayOfMonth - 1;
@@ -18,7 +18,7 @@ export function dayOf(year: number, month: number, dayOfMonth: number): number {
 
 export function dateOf(day: number): { readonly year: number; readonly month: number; readonly dayOfMonth: number } {
   if (day >= FIRST_GREGORIAN_DAY) {
-    const date = new Date(day * MS_OF_A_DAY);
+    const date = new Date(day * DAY_MS);
     return { year: date.getUTCFullYear(), month: date.getUTCMonth(), dayOfMonth: date.getUTCDate() };
   }
   const years = Math.floor((4 * (day - JULIAN_ORIGIN) + 3) / 1461);

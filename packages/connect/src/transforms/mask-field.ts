@@ -1,6 +1,7 @@
 /** Replaces fields by an empty or fixed value of their type. */
 import { JsonNumber } from '@millrace/text';
-import { integerOf, nearestFloat, plainText, requireDecimal, withScale } from '../data/decimal.js';
+import { plainText, withScale } from '@millrace/text/internal/decimal';
+import { integerOf, nearestFloat, requireDecimal } from '../data/decimal.js';
 import { isFloating } from '../data/java-text.js';
 import { isDecimal, scaleOf, typeName } from '../data/logical.js';
 import { dataObject, isDataObject, memberOf, type Data, type Schema } from '../data/schema.js';

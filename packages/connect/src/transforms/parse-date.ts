@@ -1,5 +1,6 @@
 /** Reads dates as Java's lenient `SimpleDateFormat` does: values carry over, the last of two rival fields wins, and text may follow. */
-import { dayOf, modulo, months, MS_OF_A_DAY, weekdayOf, weekdays, weekStartOf } from './java-calendar.js';
+import { DAY_MS } from '@millrace/text/internal/time-units';
+import { dayOf, modulo, months, weekdayOf, weekdays, weekStartOf } from './java-calendar.js';
 
 export interface Part {
   readonly letter: string;
@@ -126,7 +127,7 @@ function startsWith(text: string, start: string): boolean {
 function timeOf(fields: Fields): number {
   const get = (letter: string): number => fields.get(letter) ?? 0;
   const hours = lastOf(fields, ['H', 'ha']) === 'H' ? get('H') : get('h') + 12 * get('a');
-  return dayOfFields(fields) * MS_OF_A_DAY + ((hours * 60 + get('m') - get('z')) * 60 + get('s')) * 1_000 + get('S');
+  return dayOfFields(fields) * DAY_MS + ((hours * 60 + get('m') - get('z')) * 60 + get('s')) * 1_000 + get('S');
 }
 
 function dayOfFields(fields: Fields): number {

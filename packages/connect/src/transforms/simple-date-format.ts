@@ -1,6 +1,7 @@
 /** Java's `SimpleDateFormat` in UTC and the US locale. */
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { ConfigError } from '../errors.js';
-import { dateOf, dayOf, months, MS_OF_A_DAY, weekdayOf, weekdays, weekStartOf } from './java-calendar.js';
+import { dateOf, dayOf, months, weekdayOf, weekdays, weekStartOf } from './java-calendar.js';
 import { dateParser, type Part } from './parse-date.js';
 
 export interface DateFormat {
@@ -37,7 +38,7 @@ function formatPart({ letter, length }: Part, date: Date): string {
   if (letter === 'z') return length > 3 ? 'Coordinated Universal Time' : 'UTC';
   if (letter === 'a') return date.getUTCHours() < 12 ? 'AM' : 'PM';
   if (letter === 'E') return named(weekdays[date.getUTCDay()]);
-  const value = timeFields[letter]?.(date) ?? dateField(letter, Math.floor(date.getTime() / MS_OF_A_DAY));
+  const value = timeFields[letter]?.(date) ?? dateField(letter, Math.floor(date.getTime() / DAY_MS));
   if (letter === 'G') return value > 0 ? 'AD' : 'BC';
   if ('ML'.includes(letter) && length > 2) return named(months[value - 1]);
   return String('yY'.includes(letter) && length === 2 ? value % 100 : value).padStart(length, '0');

@@ -1,7 +1,9 @@
 /** Converts timestamps between text, Unix time and Connect's Date, Time and Timestamp. */
 import { JsonNumber } from '@millrace/text';
+import { withScale } from '@millrace/text/internal/decimal';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { ConfigError, DataError } from '../errors.js';
-import { integerOf, requireDecimal, withScale } from '../data/decimal.js';
+import { integerOf, requireDecimal } from '../data/decimal.js';
 import { logicalOf, typeName } from '../data/logical.js';
 import { textOf } from '../data/text.js';
 import {
@@ -21,7 +23,6 @@ import type { TransformationPlugin } from './transformation.js';
 
 type TimestampType = 'string' | 'unix' | 'Date' | 'Time' | 'Timestamp';
 
-const MS_OF_A_DAY = 86_400_000;
 const NS_OF_A_MS = 1_000_000n;
 /** How many nanoseconds a unit of Unix time has. */
 const precisions: Readonly<Record<string, bigint>> = {
@@ -80,8 +81,8 @@ export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
       const ms = date.getTime();
       if (target === 'string') return format?.format(date) ?? null;
       if (target === 'unix') return unixOf(BigInt(ms), unit);
-      if (target === 'Date') return new Date(Math.floor(ms / MS_OF_A_DAY) * MS_OF_A_DAY);
-      return target === 'Time' ? new Date(((ms % MS_OF_A_DAY) + MS_OF_A_DAY) % MS_OF_A_DAY) : date;
+      if (target === 'Date') return new Date(Math.floor(ms / DAY_MS) * DAY_MS);
+      return target === 'Time' ? new Date(((ms % DAY_MS) + DAY_MS) % DAY_MS) : date;
     };
     const convert = (value: Data, schema: Schema | null): Data => {
       if (value === null) return null;

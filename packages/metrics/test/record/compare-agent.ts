@@ -15,8 +15,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { doubleText } from '@millrace/text/internal/java-numbers';
 import { data, exportedLines, kafkaLines, readCompressed } from './apache-beans.js';
-import { javaDouble } from '../../src/java-double.js';
 
 const VERSION = '1.0.1';
 const cache = fileURLToPath(new URL('../../../../tests/.cache/', import.meta.url));
@@ -51,7 +51,7 @@ async function main(files: readonly string[]): Promise<void> {
       writeFileSync(config.replace(/yml$/, 'txt.gz'), gzipSync(text, { level: 9 }));
       writeFileSync(new URL('mbeans.txt.gz', data), gzipSync(sorted(readFileSync(beans, 'utf8'), names), { level: 9 }));
     }
-    report(basename(config), kafkaLines(text, javaDouble), await exportedLines(readFileSync(config, 'utf8')));
+    report(basename(config), kafkaLines(text, doubleText), await exportedLines(readFileSync(config, 'utf8')));
   }
 }
 

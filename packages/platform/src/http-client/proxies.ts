@@ -1,3 +1,5 @@
+import { withoutBrackets } from '@millrace/text/internal/address';
+
 /** Chooses the proxy for a URL. The variables and the switch NODE_USE_ENV_PROXY are those of Node.js 24, and work here in every version. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -24,7 +26,7 @@ export function portOf(url: URL): number {
 
 /** The host name or address, without the brackets of IPv6. */
 export function hostOf(url: URL): string {
-  return url.hostname.replaceAll(/[[\]]/g, '');
+  return withoutBrackets(url.hostname);
 }
 
 /** An entry is `*`, or a host with an optional port. A name also stands for its subdomains. */

@@ -1,6 +1,6 @@
 /** A logger that writes each message as one line of JSON, with the fields and levels that tools for pino's logs expect. */
 import type { Clock } from '../clock.js';
-import { isError } from '../is-error.js';
+import { isError } from '../value-kinds.js';
 import { logLevelWeight, type LogFields, type Logger, type LogLevel } from '../logger.js';
 
 export function jsonLogger(clock: Clock, level: LogLevel, write: (text: string) => void, inherited: LogFields = {}): Logger {

@@ -5,6 +5,7 @@
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
 import { performance } from 'node:perf_hooks';
+import { withoutBrackets } from '@millrace/text/internal/address';
 import { withLookupThread } from './thread-pool.js';
 
 export type Resolve = (host: string, options: LookupOptions) => Promise<LookupAddress[]>;
@@ -122,7 +123,7 @@ export async function fetchAfterLookup(url: string, init: RequestInit = {}, look
     const abort = (): void => reject(signal?.reason as Error);
     signal?.addEventListener('abort', abort);
     lookups
-      .addresses(new URL(url).hostname.replaceAll(/[[\]]/g, ''))
+      .addresses(withoutBrackets(new URL(url).hostname))
       .finally(() => signal?.removeEventListener('abort', abort))
       // An unknown name is a response too, and a proxy may know it.
       .then(resolve, (error: NodeJS.ErrnoException) => (error.code === 'ENOTFOUND' ? resolve(null) : reject(error)));

@@ -5,6 +5,7 @@
  */
 import net from 'node:net';
 import { setImmediate } from 'node:timers';
+import { addressText } from '@millrace/text/internal/address';
 import {
   NetworkError,
   WRITE_HIGH_WATER_BYTES,
@@ -146,7 +147,7 @@ function connected(
       timeoutMs === undefined
         ? null
         : timers.schedule(timeoutMs, () => {
-            socket.destroy(new NetworkError('ETIMEDOUT', `no connection to ${host}:${port} after ${timeoutMs} ms`));
+            socket.destroy(new NetworkError('ETIMEDOUT', `no connection to ${addressText({ host, port })} after ${timeoutMs} ms`));
           });
     const fail = (error: Error): void => {
       late?.cancel();

@@ -1,4 +1,5 @@
 /** The network between simulated hosts. Tests use it to delay, reset and block connections. */
+import { addressText } from '@millrace/text/internal/address';
 import { NetworkError, type Connection, type ConnectOptions, type Listener, type ListenOptions, type Network } from '../network.js';
 import type { Random } from '../random.js';
 import type { EventQueue, Life } from './event-queue.js';
@@ -142,7 +143,7 @@ export class SimulatedNetwork implements Carrier {
   }
 
   #giveUp(from: SimulatedConnection): void {
-    from.abandon(new NetworkError('ETIMEDOUT', `no response from ${from.remoteHost}:${from.remotePort}`));
+    from.abandon(new NetworkError('ETIMEDOUT', `no response from ${addressText({ host: from.remoteHost, port: from.remotePort })}`));
   }
 
   #arriveAt(timeMs: number, from: SimulatedConnection): void {
@@ -196,7 +197,7 @@ export class SimulatedNetwork implements Carrier {
         const { listeners } = this.#hosts.get(name)!;
         const port = options.port === 0 ? this.#nextPort++ : options.port;
         if (listeners.has(port)) {
-          reject(new NetworkError('EADDRINUSE', `address already in use: ${options.host}:${port}`));
+          reject(new NetworkError('EADDRINUSE', `address already in use: ${addressText({ host: options.host, port })}`));
           return;
         }
         listeners.set(port, accept);
@@ -216,7 +217,7 @@ export class SimulatedNetwork implements Carrier {
         const failure = this.#obstacle(name, target, options.port);
         if (failure === 'silence') {
           const isLate = this.queue.nowMs >= deadlineMs;
-          if (isLate) reject(new NetworkError('ETIMEDOUT', `no connection to ${options.host}:${options.port}`));
+          if (isLate) reject(new NetworkError('ETIMEDOUT', `no connection to ${addressText(options)}`));
           else this.queue.at(Math.min(deadlineMs, this.queue.nowMs + RETRY_MS), life, 'connect', attempt);
         } else if (failure !== null) reject(failure);
         else this.#establish({ name, life }, target, options.port, resolve);
@@ -232,7 +233,8 @@ export class SimulatedNetwork implements Carrier {
     if (!host.powered || this.#blocked.has(`${from}>${to}`) || this.#blocked.has(`${to}>${from}`)) return 'silence';
     const refuses = this.#refusing.has(to) || (this.faults.refuseRate > 0 && this.#random.float() < this.faults.refuseRate);
     if (refuses) this.#counts.refusals++;
-    if (refuses || !host.listeners.has(port)) return new NetworkError('ECONNREFUSED', `${to}:${port} refused the connection`);
+    if (refuses || !host.listeners.has(port))
+      return new NetworkError('ECONNREFUSED', `${addressText({ host: to, port })} refused the connection`);
     return null;
   }
 

@@ -2,6 +2,7 @@
  * The JSON that instances exchange through the group protocol: each sends its identity and receives the leader's. Compatible with
  * Confluent's registry.
  */
+import { addressText } from '@millrace/text/internal/address';
 import { JsonMembers } from '../records/json-members.js';
 
 export const PROTOCOL_TYPE = 'sr';
@@ -42,7 +43,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 export function urlOf({ scheme, host, port }: Identity): string {
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return `${scheme}://${addressText({ host, port })}`;
 }
 
 export function encodeIdentity(identity: Identity): Uint8Array {

@@ -13,6 +13,7 @@ import {
 import type { SchemaRegistrySettings } from '@millrace/config/internal';
 import { nodeFiles, type Files } from '@millrace/platform';
 import { decodeText, type TextKind } from '@millrace/text/decode-text';
+import { httpListenerOf } from '@millrace/text/internal/address';
 
 export interface SettingsSources {
   /** The text of a properties file. */
@@ -170,10 +171,9 @@ export interface HttpListener {
 
 /** @throws TypeError */
 export function parseListener(text: string): HttpListener {
-  const match = /^(https?):\/\/(?:\[([0-9a-f:.%]+)\]|([^/:[\]]*)):(\d{1,5})\/?$/i.exec(text.trim());
-  const port = Number(match?.[4]);
-  if (match === null || port > 65_535) throw new TypeError(`listeners: ${text} must have the form http://host:port or https://host:port`);
-  return { scheme: match[1]?.toLowerCase() === 'https' ? 'https' : 'http', host: (match[2] ?? match[3]) || '0.0.0.0', port };
+  const listener = httpListenerOf(text);
+  if (listener === null) throw new TypeError(`listeners: ${text} must have the form http://host:port or https://host:port`);
+  return listener;
 }
 
 /** Removes the optional protocol in front of each address. */

@@ -4,9 +4,9 @@
  */
 import type { Admin } from '@millrace/admin';
 import type { Logger } from '@millrace/platform';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 
 export const COMPACTION_LAG = 'min.compaction.lag.ms';
-const DAY_MS = 86_400_000;
 /** The registry may be without a leader for this long. Permanently deleted schemas stay in the topic for as long. */
 export const COMPACTION_LAG_MS: number = 30 * DAY_MS;
 

@@ -1,5 +1,5 @@
+import { doubleText, floatText } from '@millrace/text/internal/java-numbers';
 import { withSortedKeys } from '../json/json-text.js';
-import { javaDoubleText, javaFloatText } from '../json/java-number.js';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json/json-value.js';
 import { logicalTypeOf } from './avro-logical-type.js';
 import type { AvroField, AvroNamedType, AvroProps, AvroType } from './avro-type.js';
@@ -76,9 +76,9 @@ function logicalProps(props: AvroProps, type: AvroType): string[] {
 function normalizedDefault(value: JsonValue, type: AvroType): JsonValue {
   switch (type.kind) {
     case 'double':
-      return value instanceof JsonNumber ? floating(value, javaDoubleText) : value;
+      return value instanceof JsonNumber ? floating(value, doubleText) : value;
     case 'float':
-      return value instanceof JsonNumber ? floating(value, javaFloatText) : value;
+      return value instanceof JsonNumber ? floating(value, floatText) : value;
     case 'union':
       return type.branches[0] === undefined ? value : normalizedDefault(value, type.branches[0]);
     case 'array':

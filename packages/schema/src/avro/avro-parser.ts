@@ -1,8 +1,8 @@
+import { doubleText } from '@millrace/text/internal/java-numbers';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonObject, type JsonValue } from '../json/json-value.js';
 import { parseJson } from '../json/json-parser.js';
 import { MAX_NESTING_DEPTH } from '../limits.js';
 import { SchemaError } from '../schema-error.js';
-import { javaDoubleText } from '../json/java-number.js';
 import { isValidDefault } from './avro-default.js';
 import { avroDefinitionText, avroText } from './avro-text.js';
 import {
@@ -347,7 +347,7 @@ const javaDouble = /^([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?$/;
 function numericDefault(value: JsonValue | undefined, type: AvroType): JsonValue | undefined {
   if ((type.kind !== 'float' && type.kind !== 'double') || typeof value !== 'string') return value;
   const text = javaDouble.exec(value.trim())?.[1];
-  return text === undefined ? value : new JsonNumber(javaDoubleText(Number(text)));
+  return text === undefined ? value : new JsonNumber(doubleText(Number(text)));
 }
 
 /** `ascii` is the rule of the specification, for new schemas. `unicode` is what Confluent accepts in stored schemas. */

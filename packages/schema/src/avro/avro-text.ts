@@ -1,4 +1,4 @@
-import { javaDoubleText, javaIntegerText } from '../json/java-number.js';
+import { bigIntegerText, doubleText } from '@millrace/text/internal/java-numbers';
 import { jsonStringText, jsonText } from '../json/json-text.js';
 import type { JsonNumber, JsonValue } from '../json/json-value.js';
 import { MAX_NESTING_DEPTH } from '../limits.js';
@@ -7,9 +7,9 @@ import { type AvroField, type AvroName, type AvroNamedType, type AvroProps, type
 
 /** Writes a number as Java does, which stores it as int, long, BigInteger or double. */
 export function avroNumberText(number: JsonNumber): string {
-  if (number.isInteger) return javaIntegerText(number.text);
+  if (number.isInteger) return bigIntegerText(number.text);
   // Jackson writes infinities as strings.
-  return Number.isFinite(number.value) ? javaDoubleText(number.value) : `"${javaDoubleText(number.value)}"`;
+  return Number.isFinite(number.value) ? doubleText(number.value) : `"${doubleText(number.value)}"`;
 }
 
 export function avroJsonText(value: JsonValue): string {

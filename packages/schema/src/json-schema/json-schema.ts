@@ -1,5 +1,5 @@
+import { bigDecimalText, bigIntegerText } from '@millrace/text/internal/java-numbers';
 import type { Metadata, RuleSet } from '../data-contract.js';
-import { javaBigDecimalText, javaIntegerText } from '../json/java-number.js';
 import { parseJson } from '../json/json-parser.js';
 import { jsonText, withSortedKeys } from '../json/json-text.js';
 import { isJsonObject, type JsonNumber, type JsonValue } from '../json/json-value.js';
@@ -61,5 +61,5 @@ function jsonSchema(
 
 /** For JSON Schema, Confluent configures Jackson to read exact decimals. */
 function numberText(number: JsonNumber): string {
-  return number.isInteger ? javaIntegerText(number.text) : javaBigDecimalText(number.text);
+  return number.isInteger ? bigIntegerText(number.text) : bigDecimalText(number.text);
 }

@@ -2,7 +2,7 @@ import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from './json-va
 
 const shortEscapes: Record<number, string> = { 8: '\\b', 9: '\\t', 10: '\\n', 12: '\\f', 13: '\\r' };
 
-/** Writes a number. Avro and JSON Schema differ in this, see java-number.ts. */
+/** Writes a number. Avro and JSON Schema differ in this. */
 export type NumberText = (number: JsonNumber) => string;
 
 /** Compact JSON as Jackson writes it. */

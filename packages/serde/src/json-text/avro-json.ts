@@ -2,9 +2,9 @@
  * Avro's JSON encoding, which Confluent's console tools print and read: `{"total":{"double":1.5},"raw":"\u00FF"}`. Values of a union name
  * their branch, and bytes are text with one character per byte. When reading, the name of the branch may be left out.
  */
-import { doubleText, floatText } from '@millrace/config/double-text';
 import type { AvroTypeNode } from '@millrace/schema';
 import { JsonNumber, plainJson, type Json } from '@millrace/text';
+import { doubleText, floatText } from '@millrace/text/internal/java-numbers';
 import type { AvroBase } from '../avro/logical-types/logical-types.js';
 import { ValueError } from '../serde-error.js';
 import { fitsReadable, logicalBase, logicalJson, logicalOf, type LogicalForm, type LogicalReading } from './logical-json.js';

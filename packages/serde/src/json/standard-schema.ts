@@ -1,5 +1,6 @@
 /** Validates values with zod, Valibot, ArkType or any other library that implements Standard Schema. None of them is imported. */
-import { isPromise, valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/internal/options';
+import { isPromise } from '@millrace/platform/internal/value-kinds';
 import type { Deserializer, Part, Serializer } from '@millrace/serialization';
 import { jsonProblem } from '@millrace/serialization/internal';
 import { captured } from '../captured.js';

@@ -4,7 +4,7 @@
  */
 import { create, isMessage, toJson, type DescField, type DescMessage, type DescOneof, type Message } from '@bufbuild/protobuf';
 import { FeatureSet_FieldPresence, isWrapperDesc, StructSchema, timestampFromDate } from '@bufbuild/protobuf/wkt';
-import { isDate } from '@millrace/config/internal/options';
+import { isDate } from '@millrace/platform/internal/value-kinds';
 import { hasMembers, isWellFormed } from '@millrace/serialization/internal';
 import { illFormedString, mismatch, ValueError } from '../serde-error.js';
 import { checkedEnum, checkedScalar, checkMapKey, isLong } from './check-scalar.js';

@@ -1,7 +1,7 @@
 /** Converts plain data to CEL values. */
 import { isMessage } from '@bufbuild/protobuf';
 import { timestampFromDate } from '@bufbuild/protobuf/wkt';
-import { isDate } from '@millrace/config/internal/options';
+import { isDate } from '@millrace/platform/internal/value-kinds';
 import { hasMembers } from '@millrace/serialization/internal';
 import { JsonNumber } from '@millrace/text';
 

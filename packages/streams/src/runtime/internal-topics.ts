@@ -2,13 +2,13 @@
 import type { Admin, NewTopic } from '@millrace/admin';
 import { ErrorCode } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import type { StoreBuilder } from '../state/state-store.js';
 import { StreamsError, TopologyError } from '../streams-error.js';
 import { changelogName, topicName } from '../task/stream-task.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { updateSettings } from './topic-settings.js';
 
-const DAY_MS = 86_400_000;
 const LONGEST_RETENTION = '9223372036854775807';
 
 export const repartitionConfigs: Readonly<Record<string, string>> = {

@@ -2,6 +2,7 @@
 import type { StreamsGroupMember, StreamsGroupTasks, TopicPartition } from '@millrace/consumer';
 import { ErrorCode, KafkaError } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import { StreamsError, TasksLost } from '../streams-error.js';
 import type { Topology } from '../topology/topology.js';
 import { groupTopology } from './group-topology.js';
@@ -72,7 +73,7 @@ export class StreamsGroup implements StreamsGroupMember {
     if (partitionsByUserEndpoint === null) return;
     const others = new Map<string, InstanceMetadata>();
     for (const { userEndpoint, activePartitions, standbyPartitions } of partitionsByUserEndpoint) {
-      const server = `${userEndpoint.host.includes(':') ? `[${userEndpoint.host}]` : userEndpoint.host}:${userEndpoint.port}`;
+      const server = addressText(userEndpoint);
       if (server === this.#options.settings.applicationServer) continue;
       // Each thread of a Java instance is a member.
       const { active = [], standby = [] } = others.get(server) ?? {};

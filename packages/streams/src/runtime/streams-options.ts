@@ -3,6 +3,7 @@ import { checkOptions, numberOption, valueText, type OptionTable } from '@millra
 import type { AutoOffsetReset, ConsumerOptions, TopicPartition } from '@millrace/consumer';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import type { ProducerOptions } from '@millrace/producer';
+import { remoteAddressOf } from '@millrace/text/internal/address';
 import { DEFAULT_CACHE_MAX_BYTES } from '../state/record-cache.js';
 import type { FailedAttemptHandler, LateRecordHandler } from '../failures/failed-record.js';
 import { checkOffsetReset } from '../topology/topology.js';
@@ -263,9 +264,9 @@ function checkedProtocol({
 
 /** Splits the option `applicationServer`. @throws TypeError */
 export function endpointOf(server: string): { host: string; port: number } {
-  const [, bracketed, host = bracketed, port] = /^(?:\[(.+)\]|([^:/]+)):([1-9]\d*)$/.exec(server) ?? [];
-  if (host === undefined || Number(port) > 65_535) throw new TypeError(`applicationServer=${valueText(server)}: expected host:port`);
-  return { host, port: Number(port) };
+  const address = remoteAddressOf(server);
+  if (address === null) throw new TypeError(`applicationServer=${valueText(server)}: expected host:port`);
+  return address;
 }
 
 /** The options that all clients of the application share. */

@@ -7,6 +7,7 @@
  */
 import { TimeSlice } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import type { Database, RootDatabase } from 'lmdb';
 import { StreamsError } from '../streams-error.js';
 import { DiskStore, FORMAT, noPosition, type Checkpoint, type Position } from './disk-store.js';
@@ -18,7 +19,7 @@ import { SortedRun } from './sorted-run.js';
 export type OpenDatabase = (typeof import('lmdb'))['open'];
 
 /** Kafka's default for `delete.retention.ms`. */
-export const DEFAULT_MAX_AGE_MS = 86_400_000;
+export const DEFAULT_MAX_AGE_MS: number = DAY_MS;
 const MAX_UNWRITTEN_ENTRIES = 10_000;
 const MAX_UNWRITTEN_BYTES = 16 * 1024 * 1024;
 const MAX_UNWRITTEN_MS = 2_000;

@@ -1,5 +1,6 @@
 /** Records that the processors of an application make themselves. */
-import { isDate, valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/internal/options';
+import { isDate } from '@millrace/platform/internal/value-kinds';
 import { textOf } from '../failures/held-bytes.js';
 import type { RecordContext, StoredRecord, StreamRecord } from '../processor.js';
 

@@ -1,5 +1,5 @@
 /** Takes records through the nodes of a task, depth first. A node that cannot run at once, or that returns a promise, leaves a pending call. */
-import { isPromise } from '@millrace/config/internal/options';
+import { isPromise } from '@millrace/platform/internal/value-kinds';
 import { FailureHandling } from '../failures/failure-handling.js';
 import { Rollback } from '../failures/rollback.js';
 import { allKeys } from '../failures/unit-of-work.js';

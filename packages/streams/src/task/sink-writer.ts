@@ -1,5 +1,6 @@
 /** Turns the records of a sink into bytes, with their partition and the headers that their serializers add. */
-import { isPromise, valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/internal/options';
+import { isPromise } from '@millrace/platform/internal/value-kinds';
 import type { RecordHeader } from '@millrace/protocol';
 import { serdeFailure, type Retry } from '../failures/failed-record.js';
 import type { StreamRecord } from '../processor.js';

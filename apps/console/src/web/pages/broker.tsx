@@ -1,3 +1,4 @@
+import { addressText } from '@millrace/text/internal/address';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { BrokerDetails, Overview, TopicReplicas } from '../../api.js';
@@ -45,7 +46,7 @@ export function BrokerPage({ id }: { id: string }) {
             {broker !== undefined && (
               <Figures
                 items={[
-                  ['Address', <span className="mono">{`${broker.host}:${broker.port}`}</span>],
+                  ['Address', <span className="mono">{addressText(broker)}</span>],
                   ['Leads', count(broker.leaders)],
                   ['Replicas', count(broker.replicas)],
                   ['Size', bytes(broker.bytes)],

@@ -1,4 +1,5 @@
 /** What can be done with several topics at once. */
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { TopicRow } from '../../api.js';
@@ -12,7 +13,7 @@ export function TopicSelection({ topics, onClear }: { topics: readonly TopicRow[
   const [days, setDays] = useState('');
   const queries = useQueryClient();
   const isDeleting = dialog === 'delete';
-  const config = { name: 'retention.ms', value: days === '-1' ? '-1' : String(Math.round(Number(days) * 86_400_000)) };
+  const config = { name: 'retention.ms', value: days === '-1' ? '-1' : String(Math.round(Number(days) * DAY_MS)) };
   const change = useChange(
     async (names: readonly string[]) => {
       for (const [done, name] of names.entries()) {

@@ -1,3 +1,4 @@
+import { DAY_MS } from '@millrace/text/internal/time-units';
 import { useMemo, useState } from 'react';
 import { Link, useLocation } from 'wouter';
 import type { ListedTopic, Retention, TopicRow } from '../../api.js';
@@ -160,7 +161,7 @@ function newTopic(form: FormData): NewTopic {
   const configs = Object.fromEntries(
     [
       ['cleanup.policy', text('cleanup')],
-      ['retention.ms', text('days') === '' ? '' : String(Math.round(Number(text('days')) * 86_400_000))],
+      ['retention.ms', text('days') === '' ? '' : String(Math.round(Number(text('days')) * DAY_MS))],
     ].filter(([, value]) => value !== ''),
   ) as Record<string, string>;
   return {

@@ -1,6 +1,6 @@
 /** Kafka's deserializers by class name. They turn stored bytes into text in UTF-8. */
-import { doubleText, floatText } from '@millrace/config/double-text';
 import type { DecodedText } from '@millrace/serde/internal';
+import { doubleText, floatText } from '@millrace/text/internal/java-numbers';
 import { ToolError } from '../../cli/tool.js';
 import type { ConsumedRecord } from './ports.js';
 
@@ -92,5 +92,5 @@ function escaped(bytes: Uint8Array): string {
 }
 
 function numberText(value: number): string {
-  return Number.isFinite(value) ? doubleText(value) : String(value);
+  return doubleText(value);
 }

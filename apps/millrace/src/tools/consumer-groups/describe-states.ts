@@ -1,5 +1,6 @@
 /** `kafka-consumer-groups --describe --state`. */
 import type { Admin, GroupDescription } from '@millrace/admin';
+import { addressText } from '@millrace/text/internal/address';
 import { describedConsumerGroups } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, printHeading, printJson } from '../../cli/output.js';
@@ -45,7 +46,7 @@ function printState(
   verbose: boolean,
   io: ToolIo,
 ): void {
-  const address = `${coordinator.host}:${coordinator.port}  (${coordinator.nodeId})`;
+  const address = `${addressText(coordinator)}  (${coordinator.nodeId})`;
   const groupWidth = Math.max(15, groupId.length);
   const line = (group: string, where: string, strategy: string, name: string, epochs: readonly string[], count: string | number): string =>
     [cell(group, groupWidth), cell(where, Math.max(25, address.length)), cell(strategy, 20), cell(name, 20), ...epochs, count].join(' ');

@@ -1,6 +1,7 @@
 /** `millrace start --nodes 3`: a cluster on this machine with a process for each node, until Ctrl-C. */
 import type { ClusterMember } from '@millrace/broker';
 import { NetworkError, nodePlatform, type Platform } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
@@ -91,8 +92,11 @@ export async function startLocalCluster(flags: ClusterFlags, io: ToolIo, interru
     await stop();
     throw new ToolError((error as Error).message);
   }
-  const address = host.includes(':') ? `[${host}]` : host;
-  return { bootstrapServers: withPorts.map(({ brokerPort }) => `${address}:${brokerPort}`).join(','), directories: paths, stop };
+  return {
+    bootstrapServers: withPorts.map(({ brokerPort }) => addressText({ host, port: brokerPort! })).join(','),
+    directories: paths,
+    stop,
+  };
 }
 
 function nodeArguments({ logLevel, override = [] }: ClusterFlags, path: string, settings: Readonly<Record<string, string>>): string[] {
@@ -148,7 +152,7 @@ async function freePorts({ network }: Platform, members: readonly ClusterMember[
         if (!(error instanceof NetworkError)) throw error;
         const reason = error.code === 'EADDRINUSE' ? 'the port is in use' : error.message;
         const remedy = ['EADDRINUSE', 'EACCES'].includes(error.code) ? 'other ports with --port' : 'another address with --host';
-        throw new ToolError(`Node ${id} cannot listen on ${host}:${port}: ${reason}. Choose ${remedy}.`);
+        throw new ToolError(`Node ${id} cannot listen on ${addressText({ host, port })}: ${reason}. Choose ${remedy}.`);
       });
     taken.push(listener);
     return listener.port;

@@ -1,6 +1,7 @@
 /** `kafka-metadata-quorum add-controller` and `remove-controller`. */
 import type { RaftVoterEndpoint } from '@millrace/admin';
 import { propertiesRecord } from '@millrace/config/properties';
+import { addressText, withoutBrackets } from '@millrace/text/internal/address';
 import { withAdmin } from '../../cli/cluster.js';
 import { propertiesFile, type CommonOptions } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
@@ -25,7 +26,7 @@ export async function addController(options: AddOptions, io: ToolIo): Promise<nu
   if (file === undefined) throw new ToolError('--command-config is missing: expected the properties file of the controller to add');
   const { id, directoryId, endpoints } = readController(file, io);
   if (!dryRun) await withAdmin(options, io, (admin) => admin.addRaftVoter(id, directoryId, endpoints));
-  const addresses = endpoints.map(({ name, host, port }) => `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`);
+  const addresses = endpoints.map(({ name, host, port }) => `${name}://${addressText({ host, port })}`);
   io.out(
     `${dryRun ? 'DRY RUN of adding' : 'Added'} controller ${id} with directory id ${directoryId} and endpoints: ${addresses.join(', ')}`,
   );
@@ -90,7 +91,7 @@ function controllerEndpoints(file: string, properties: Properties, setting: (nam
     if (name !== '')
       known.set(name.toUpperCase(), {
         name: name.toUpperCase(),
-        host: host.replace(/^\[(.*)\]$/, '$1') || 'localhost',
+        host: withoutBrackets(host) || 'localhost',
         port: Number(port),
       });
   }

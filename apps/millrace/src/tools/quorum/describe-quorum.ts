@@ -1,5 +1,7 @@
 /** `kafka-metadata-quorum describe`. */
 import type { QuorumDescription, QuorumReplica, Admin } from '@millrace/admin';
+import { ZERO_UUID } from '@millrace/protocol';
+import { addressText } from '@millrace/text/internal/address';
 import type { CommonOptions } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson, printTable } from '../../cli/output.js';
@@ -10,8 +12,6 @@ export interface DescribeOptions extends CommonOptions {
   replication?: true;
   humanReadable?: true;
 }
-
-const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export function checkDescribeOptions({ status, replication, humanReadable }: DescribeOptions): void {
   if (status && replication) throw new ToolError('Only one of --status or --replication should be specified with describe sub-command');
@@ -61,8 +61,8 @@ function nodeOf({ replicaId: id, replicaDirectoryId }: QuorumReplica, { nodes }:
   const listeners = nodes.find(({ nodeId }) => nodeId === id)?.listeners ?? [];
   return {
     id,
-    directoryId: replicaDirectoryId === ZERO_ID ? null : replicaDirectoryId,
-    endpoints: listeners.map(({ name, host, port }) => `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`),
+    directoryId: replicaDirectoryId === ZERO_UUID ? null : replicaDirectoryId,
+    endpoints: listeners.map(({ name, host, port }) => `${name}://${addressText({ host, port })}`),
   };
 }
 

@@ -1,5 +1,6 @@
 /** `kafka-share-groups --describe`. */
 import type { Admin, TopicPartition, ShareGroupDescription } from '@millrace/admin';
+import { addressText } from '@millrace/text/internal/address';
 import type { ToolIo } from '../../cli/io.js';
 import { printColumns, printJson } from '../../cli/output.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';
@@ -50,7 +51,7 @@ export async function describeShareGroups(
 }
 
 function printState({ groupId, coordinator, state, epoch, assignmentEpoch, members }: Described, verbose: boolean, io: ToolIo): void {
-  const address = `${coordinator.host}:${coordinator.port}  (${coordinator.nodeId})`;
+  const address = `${addressText(coordinator)}  (${coordinator.nodeId})`;
   const epochs = verbose ? [epoch, assignmentEpoch] : [];
   const heading = ['GROUP', 'COORDINATOR (ID)', 'STATE', ...(verbose ? ['GROUP-EPOCH', 'ASSIGNMENT-EPOCH'] : []), '#MEMBERS'];
   printColumns(io, heading, [15, 25, -15, ...(verbose ? [-12, -17] : [])], [[groupId, address, state, ...epochs, members.length]]);

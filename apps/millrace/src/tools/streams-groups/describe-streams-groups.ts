@@ -1,5 +1,6 @@
 /** `kafka-streams-groups --describe`. */
 import type { Admin, TopicPartition, StreamsGroupDescription } from '@millrace/admin';
+import { addressText } from '@millrace/text/internal/address';
 import { topicNames } from '../../cli/admin-results.js';
 import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { partitionsOfWholeTopics } from '../consumer-groups/topic-scope.js';
@@ -101,7 +102,7 @@ function printOffsetRows(groupId: string, offsets: readonly OffsetRow[], verbose
 }
 
 function printState({ groupId, coordinator, state, epoch, assignmentEpoch, members }: StreamsGroup, verbose: boolean, io: ToolIo): void {
-  const address = `${coordinator.host}:${coordinator.port} (${coordinator.nodeId})`;
+  const address = `${addressText(coordinator)} (${coordinator.nodeId})`;
   const epochs = verbose ? [epoch, assignmentEpoch] : [];
   const heading = ['GROUP', 'COORDINATOR (ID)', 'STATE', ...(verbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []), '#MEMBERS'];
   printColumns(io, heading, [15, 25, -25, ...(verbose ? [-15, -25] : [])], [[groupId, address, state, ...epochs, members.length]]);

@@ -1,5 +1,6 @@
 /** Selects topics by `--topic` or `--topic-id`. */
 import type { Admin, TopicListing } from '@millrace/admin';
+import { ZERO_UUID } from '@millrace/protocol';
 import { ToolError } from '../../cli/tool.js';
 import { topicPattern } from '../../cli/topic-filter.js';
 
@@ -10,15 +11,12 @@ export interface TopicSelection {
   ifExists?: true;
 }
 
-/** Kafka's zero UUID, which no topic has. */
-const NO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
-
 /** Returns the topics sorted by name. A topic ID wins over a name, unless it is the zero UUID. */
 export async function selectTopics(selection: TopicSelection, admin: Admin): Promise<TopicListing[]> {
   const { topicId } = selection;
   const matches = selection.topic === undefined ? () => true : topicPattern(selection.topic);
   const isSelected = (topic: TopicListing): boolean =>
-    topicId !== undefined && topicId !== NO_ID ? topic.topicId === topicId : matches(topic.topic);
+    topicId !== undefined && topicId !== ZERO_UUID ? topic.topicId === topicId : matches(topic.topic);
   return (await admin.listTopics({ includeInternal: true })).filter(
     (topic) => !(selection.excludeInternal && topic.isInternal) && isSelected(topic),
   );
@@ -26,7 +24,7 @@ export async function selectTopics(selection: TopicSelection, admin: Admin): Pro
 
 export function requireTopics(found: readonly TopicListing[], selection: TopicSelection): void {
   if (found.length > 0 || selection.ifExists) return;
-  if (selection.topicId !== undefined && selection.topicId !== NO_ID)
+  if (selection.topicId !== undefined && selection.topicId !== ZERO_UUID)
     throw new ToolError(`TopicId '${selection.topicId}' does not exist as expected`);
   if (selection.topic !== undefined && selection.topic !== '') throw new ToolError(`Topic '${selection.topic}' does not exist as expected`);
 }

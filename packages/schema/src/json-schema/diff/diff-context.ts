@@ -1,4 +1,4 @@
-import { javaDoubleText } from '../../json/java-number.js';
+import { doubleText } from '@millrace/text/internal/java-numbers';
 import { ComparisonBudget } from '../../compatibility/difference.js';
 import type { CompatibilityPolicy } from '../../compatibility/compatibility-level.js';
 import { jsonText } from '../../json/json-text.js';
@@ -89,7 +89,7 @@ export class DiffContext {
   /** Equal values have the same ID, whatever the order of their members. */
   valueId(value: JsonValue): number {
     if (!isJsonArray(value) && !isJsonObject(value))
-      return this.#idOf(jsonText(value, (number) => (number.isInteger ? number.text : javaDoubleText(number.value))));
+      return this.#idOf(jsonText(value, (number) => (number.isInteger ? number.text : doubleText(number.value))));
     const known = this.#knownIds.get(value);
     if (known !== undefined) return known;
     const text = isJsonArray(value)

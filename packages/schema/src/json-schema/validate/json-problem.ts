@@ -1,4 +1,4 @@
-import { decimalKey } from '../../json/decimal-order.js';
+import { numberKey } from '@millrace/text/internal/number-text';
 import { JsonNumber, type JsonObject, type JsonValue } from '../../json/json-value.js';
 import type { DataProblem } from '../../data/data-problem.js';
 
@@ -94,7 +94,7 @@ export function valueKey(value: unknown, depth = 0): string {
   if (depth > MAX_VALIDATION_DEPTH) throw new ValidationLimit(`the value is nested more than ${MAX_VALIDATION_DEPTH} deep`);
   const json = asWritten(value);
   if (Array.isArray(json)) return `[${json.map((item) => valueKey(item, depth + 1)).join()}]`;
-  if (json instanceof JsonNumber) return decimalKey(json.text);
+  if (json instanceof JsonNumber) return numberKey(json.text);
   if (!isObject(json)) return JSON.stringify(json) ?? 'null';
   return `{${Object.keys(json)
     .filter((key) => !isLeftOut(json[key]))

@@ -1,5 +1,4 @@
-import { isMultiple } from '../../json/decimal-multiple.js';
-import { compareDecimals, isWholeDecimal } from '../../json/decimal-order.js';
+import { compareNumberTexts, isMultiple, isWholeNumber } from '@millrace/text/internal/number-text';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonObject, type JsonValue, toPlainValue } from '../../json/json-value.js';
 import { type Dialect, isModern } from '../dialect.js';
 import { type Check, type CheckMaker, problem, valueKey } from './json-problem.js';
@@ -25,7 +24,7 @@ function typeChecks(json: JsonObject): Check[] {
 
 function isOfType(value: unknown, word: string): boolean {
   if (word !== 'integer') return typeOf(value) === word;
-  return Number.isInteger(value) || (value instanceof JsonNumber && isWholeDecimal(value.text));
+  return Number.isInteger(value) || (value instanceof JsonNumber && isWholeNumber(value.text));
 }
 
 function typeOf(value: unknown): string {
@@ -99,7 +98,7 @@ function numberChecks(json: JsonObject, dialect: Dialect): Check[] {
     const limit = exact.value;
     checks.push((value) => {
       if (typeof value === 'number') return isWrong(value, limit) ? problem(`expected a number ${sign} ${limit}, got ${value}`) : undefined;
-      return value instanceof JsonNumber && isWrong(compareDecimals(value.text, exact.text), 0)
+      return value instanceof JsonNumber && isWrong(compareNumberTexts(value.text, exact.text), 0)
         ? problem(`expected a number ${sign} ${exact.text}, got ${excerpt(value.text)}`)
         : undefined;
     });

@@ -1,7 +1,5 @@
 /** Converts dates, times and local date-times between text and numbers, for every year that Avro's numbers reach. `Date` ends at ±8.64e15 ms. */
 
-export const DAY_MS = 86_400_000;
-
 /** `2026-08-22`. Years of more than four digits have a sign, as in ISO 8601. */
 export function dayText(epochDay: number): string {
   const { year, month, day } = civilOf(epochDay);

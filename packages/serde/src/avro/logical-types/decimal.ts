@@ -2,6 +2,7 @@
  * Decimals as text, such as `-12.30`, so that no digit is lost. Their bytes are the unscaled number in two's complement, most
  * significant byte first.
  */
+import { fromTwosComplement, parseDecimal, plainText, type Decimal } from '@millrace/text/internal/decimal';
 
 /**
  * Digits of one decimal. Arithmetic on longer ones takes so much time that a damaged length, or the scale of a hostile schema, could
@@ -12,10 +13,7 @@ const maxBytes = Math.ceil((MAX_DIGITS * Math.log2(10) + 1) / 8);
 
 export function decimalText(unscaled: bigint, scale: number): string {
   checkScale(scale);
-  // Java's big decimals may have a negative scale: 12E+3.
-  if (scale <= 0) return String(unscaled * 10n ** BigInt(-scale));
-  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0');
-  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+  return plainText({ unscaled, scale });
 }
 
 /** @throws RangeError for text that is not a decimal, or has more digits than precision and scale allow */
@@ -31,13 +29,10 @@ export function unscaledOf(text: string, precision: number, scale: number): bigi
 }
 
 /** The number without its decimal point, and the number of digits after the point. */
-export function decimalOf(text: string): { unscaled: bigint; scale: number } {
-  const match = /^([+-]?)(\d+)(?:\.(\d+))?$/.exec(text.slice(0, MAX_DIGITS + 3));
-  if (match === null || text.length > MAX_DIGITS + 2)
-    throw new RangeError(`expected a decimal such as 12.30 with at most ${MAX_DIGITS} digits`);
-  const fraction = match[3] ?? '';
-  const unscaled = BigInt(`${match[2]}${fraction}`);
-  return { unscaled: match[1] === '-' ? -unscaled : unscaled, scale: fraction.length };
+export function decimalOf(text: string): Decimal {
+  const decimal = text.length <= MAX_DIGITS + 2 && /^[+-]?\d+(?:\.\d+)?$/.test(text) ? parseDecimal(text) : null;
+  if (decimal === null) throw new RangeError(`expected a decimal such as 12.30 with at most ${MAX_DIGITS} digits`);
+  return decimal;
 }
 
 function checkPrecision(unscaled: bigint, precision: number, text: string): bigint {
@@ -46,27 +41,11 @@ function checkPrecision(unscaled: bigint, precision: number, text: string): bigi
   return unscaled;
 }
 
-/** As few bytes as possible, or exactly `size`. */
-export function twosComplement(value: bigint, size?: number): Uint8Array {
-  const length = size ?? byteLength(value);
-  const bytes = new Uint8Array(length);
-  let rest = BigInt.asUintN(length * 8, value);
-  for (let i = length - 1; i >= 0; i--, rest >>= 8n) bytes[i] = Number(rest & 0xffn);
-  return bytes;
-}
-
-export function fromTwosComplement(bytes: Uint8Array): bigint {
+export function unscaledOfBytes(bytes: Uint8Array): bigint {
   if (bytes.length > maxBytes) throw new RangeError(`a decimal has ${bytes.length} bytes; at most ${maxBytes} are supported`);
-  let value = 0n;
-  for (const byte of bytes) value = (value << 8n) | BigInt(byte);
-  return BigInt.asIntN(bytes.length * 8, value);
+  return fromTwosComplement(bytes);
 }
 
 function checkScale(scale: number): void {
   if (Math.abs(scale) > MAX_DIGITS) throw new RangeError(`a decimal has the scale ${scale}; at most ${MAX_DIGITS} is supported`);
-}
-
-function byteLength(value: bigint): number {
-  const bits = (value < 0n ? ~value : value).toString(2).length + (value === 0n || value === -1n ? 0 : 1);
-  return Math.max(1, Math.ceil(bits / 8));
 }

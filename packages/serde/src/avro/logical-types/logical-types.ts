@@ -10,11 +10,12 @@
  *   local-timestamp-millis, -micros, -nanos    '2026-08-22T10:11:12.123'
  *   duration                                   { months, days, milliseconds }
  */
-import { isDate } from '@millrace/config/internal/options';
+import { isDate } from '@millrace/platform/internal/value-kinds';
+import { twosComplement } from '@millrace/text/internal/decimal';
 import { asBuffer } from '../../wire/as-buffer.js';
 import { AvroInput, AvroOutput } from '../avro-bytes.js';
 import { dayText, epochDayOf, localText, localUnitsOf, timeText, timeUnitsOf } from './calendar.js';
-import { decimalOf, decimalText, fromTwosComplement, twosComplement, unscaledOf } from './decimal.js';
+import { decimalOf, decimalText, unscaledOfBytes, unscaledOf } from './decimal.js';
 
 export type AvroLogicalTypeName =
   | 'decimal'
@@ -63,7 +64,7 @@ export interface AvroDuration {
 
 const decimal: AvroLogicalType = {
   valueKind: 'string',
-  fromAvro: (base, { scale }) => decimalText(fromTwosComplement(asBytes(base)), scale),
+  fromAvro: (base, { scale }) => decimalText(unscaledOfBytes(asBytes(base)), scale),
   toAvro: (value, { precision, scale, kind, size }) =>
     twosComplement(unscaledOf(asText(value), precision, scale), kind === 'fixed' ? size : undefined),
 };
@@ -73,7 +74,7 @@ const bigDecimal: AvroLogicalType = {
   valueKind: 'string',
   fromAvro: (base) => {
     const input = new AvroInput(asBuffer(asBytes(base)), 0);
-    const unscaled = fromTwosComplement(input.view(input.long()));
+    const unscaled = unscaledOfBytes(input.view(input.long()));
     return decimalText(unscaled, input.int());
   },
   toAvro: (value) => {
