@@ -2,6 +2,8 @@
  * A worker with exactly-once support gets kill -9 in the snapshot, in a large transaction and among small ones. A consumer of committed
  * records still gets each change once, in its order. MILLRACE_SEED gives other changes, and MILLRACE_SEEDS more kills.
  */
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import { Admin } from '@millrace/admin';
 import { startBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
@@ -19,8 +21,10 @@ import { caseCount, firstSeed } from '../settings/seeds.js';
 const ROWS = 6_000;
 const KILLS = caseCount({ short: 2, full: 10 });
 const END = 'c -1 0';
+/** The start of a result row with two columns whose first has four digits and begins with 3. That is in the middle of a snapshot. */
+const MIDDLE_ROW = '\0\x02\0\0\0\x043';
 
-/** The key is the prefix of the topic. With an interval, nearly every kill leaves an open transaction in Kafka. */
+/** The key is the prefix of the topic. With an interval, most kills leave an open transaction in Kafka. */
 const sources = {
   own: { 'connector.class': 'PostgresCdcSource' },
   debezium: {
@@ -53,12 +57,15 @@ function lineOf({ keyText, valueText }) {
   return `${op} ${(after ?? before).id} ${(after ?? before).version}`;
 }
 
-async function linesOf(bootstrapServers, topic, isolationLevel) {
+async function linesOf(bootstrapServers, topic, isolationLevel, last = END) {
   await using consumer = new Consumer({ bootstrapServers, isolationLevel, autoOffsetReset: 'earliest' });
   consumer.assign([{ topic, partition: 0 }]);
   const lines = [];
-  while (lines.at(-1) !== END) lines.push(...Array.from(await consumer.poll(), lineOf));
-  return lines;
+  for (;;) {
+    const polled = Array.from(await consumer.poll(), lineOf);
+    lines.push(...polled);
+    if (polled.includes(last)) return lines;
+  }
 }
 
 function rowsAfter(lines) {
@@ -67,6 +74,28 @@ function rowsAfter(lines) {
     if (operation === 'd' || operation === 'tombstone') rows.delete(id);
     else rows.set(id, { id: Number(id), version: Number(version) });
   return [...rows.values()].toSorted((left, right) => left.id - right.id);
+}
+
+/** A proxy for the database. Until `release`, a snapshot gets only the first half of its rows, so a kill cannot miss it. */
+async function startSnapshotBrake(port) {
+  let isHolding = true;
+  const proxy = createServer((client) => {
+    const server = connect(port, '127.0.0.1');
+    let isStalled = false;
+    client.pipe(server);
+    server.on('data', (bytes) => {
+      if (isStalled) return;
+      const middle = isHolding ? bytes.indexOf(MIDDLE_ROW) : -1;
+      isStalled = middle >= 0;
+      client.write(isStalled ? bytes.subarray(0, middle) : bytes);
+    });
+    for (const socket of [client, server]) socket.setNoDelay().on('error', () => {});
+    client.on('close', () => server.destroy());
+    server.on('close', () => client.destroy());
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void proxy.close());
+  return { port: proxy.address().port, release: () => (isHolding = false) };
 }
 
 test.skipIf(missingPostgres !== null)(
@@ -84,6 +113,7 @@ test.skipIf(missingPostgres !== null)(
     await client.query(TABLES);
     await admin.createTopics(topics.map((topic) => ({ topic, partitions: 1 })));
     const { 'connection.url': _url, ...database } = server.options('postgres');
+    const brake = await startSnapshotBrake(server.port);
     const url = `http://127.0.0.1:${await freePort()}`;
     const worker = startConnect(
       program,
@@ -104,6 +134,7 @@ test.skipIf(missingPostgres !== null)(
         ...database,
         ...own,
         name,
+        'database.port': brake.port,
         'exactly.once.support': 'required',
         'topic.prefix': name,
         'slot.name': name,
@@ -136,7 +167,9 @@ test.skipIf(missingPostgres !== null)(
       expect.poll(async () => (await ends(true)).some((end, index) => end > starts[index] + count), { interval: 5 }).toBe(true);
 
     // Changes before both snapshots have begun would be rows of a snapshot, and not changes.
-    await expect.poll(async () => Math.min(...(await ends(true))), { interval: 5 }).toBeGreaterThan(0);
+    for (const topic of topics) await linesOf(bootstrapServers, topic, 'read_committed', 'r 1 0');
+    await client.query('UPDATE items SET version = version + 1 WHERE id = 1');
+    brake.release();
     await worker.crash();
     for (let kill = 0; kill < KILLS; kill++) {
       for (let count = 0; count < 300; count++) await smallChange();
@@ -155,6 +188,21 @@ test.skipIf(missingPostgres !== null)(
     const isInSnapshot = async (name) =>
       'snapshot_state' in JSON.parse(await request({ url }, 'GET', `/connectors/${name}/offsets`)).offsets[0].offset;
     await expect.poll(() => Promise.all(Object.keys(sources).map(isInSnapshot))).toEqual([false, false]);
+
+    // The kills above may all fall between two transactions. This one cannot, because the next commit is ten minutes away.
+    const commitEvery = (ms) =>
+      expect
+        .poll(() => request({ url }, 'PATCH', '/connectors/debezium/config', { 'transaction.boundary.interval.ms': String(ms) }))
+        .toContain(`"transaction.boundary.interval.ms":"${ms}"`);
+    await request({ url }, 'PUT', '/connectors/debezium/stop');
+    await expect.poll(() => request({ url }, 'GET', '/connectors/debezium/status')).toContain('"tasks":[]');
+    await commitEvery(600_000);
+    await request({ url }, 'PUT', '/connectors/debezium/resume');
+    await client.query('INSERT INTO items VALUES (-2)');
+    await linesOf(bootstrapServers, 'debezium.public.items', 'read_uncommitted', 'c -2 0');
+    await worker.crash();
+    await commitEvery(150);
+
     await client.query('INSERT INTO items VALUES (-1)');
     const captured = await Promise.all(topics.map((topic) => linesOf(bootstrapServers, topic, 'read_committed')));
     const history = (await client.query('SELECT line FROM history ORDER BY n')).rows.map(({ line }) => line);
