@@ -11,3 +11,4 @@ export {
   writeJson,
   type Json,
 } from './exact-json.js';
+export { shellWord } from './shell-word.js';
