@@ -13,6 +13,8 @@ export interface TreeOptions {
   /** Total size of all files. A write beyond it fails with ENOSPC. */
   capacityBytes?: number;
   now: () => number;
+  /** Names keep their case, but match in any case. */
+  ignoresCase?: boolean;
   /** Called after names have changed. */
   onNames?: (changes: readonly NameChange[]) => void;
   /** Called for each new file. */
@@ -61,7 +63,7 @@ export class FileTree {
     for (const name of namesOf(path)) {
       if (inode === undefined) return undefined;
       if (!inode.isDirectory) throw new FileError('ENOTDIR', operation, path);
-      inode = inode.entries.get(name);
+      inode = inode.entries.get(this.#storedName(inode, name));
     }
     return inode;
   }
@@ -74,7 +76,14 @@ export class FileTree {
     const directory = this.find(operation, names.join('/'));
     if (directory === undefined) throw new FileError('ENOENT', operation, path);
     if (!directory.isDirectory) throw new FileError('ENOTDIR', operation, path);
-    return { directory, name };
+    return { directory, name: this.#storedName(directory, name) };
+  }
+
+  #storedName(directory: DirectoryInode, name: string): string {
+    if (this.#options.ignoresCase !== true || directory.entries.has(name)) return name;
+    const wanted = name.toLowerCase();
+    for (const stored of directory.entries.keys()) if (stored.toLowerCase() === wanted) return stored;
+    return name;
   }
 
   newFile(): FileInode {

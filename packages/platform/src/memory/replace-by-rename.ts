@@ -30,7 +30,7 @@ export async function replaceByRenameAsync(files: Files, path: string, content: 
   await files.syncDirectoryAsync(directoryOf(path));
 }
 
-function directoryOf(path: string): string {
+export function directoryOf(path: string): string {
   const slash = Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\'));
   return slash < 0 ? '.' : slash === 0 ? '/' : path.slice(0, slash);
 }

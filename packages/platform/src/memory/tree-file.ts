@@ -7,15 +7,15 @@ import type { FileInode } from './inode.js';
 export class TreeFile implements File {
   readonly path: string;
   readonly inode: FileInode;
+  readonly isWritable: boolean;
   readonly #tree: FileTree;
-  readonly #writable: boolean;
   #closed = false;
 
   constructor(path: string, tree: FileTree, inode: FileInode, writable: boolean) {
     this.path = path;
     this.inode = inode;
     this.#tree = tree;
-    this.#writable = writable;
+    this.isWritable = writable;
     inode.holders++;
   }
 
@@ -83,6 +83,6 @@ export class TreeFile implements File {
   }
 
   #check(operation: string, writes: boolean): void {
-    if (this.#closed || (writes && !this.#writable)) throw new FileError('EBADF', operation, this.path);
+    if (this.#closed || (writes && !this.isWritable)) throw new FileError('EBADF', operation, this.path);
   }
 }

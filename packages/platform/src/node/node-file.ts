@@ -4,12 +4,13 @@
  */
 import fs from 'node:fs';
 import { FileError } from '../file-error.js';
-import type { File } from '../files.js';
+import type { Handle } from '../windows/movable-file.js';
 import { descriptors, type Parkable } from './descriptors.js';
 import { fileFailure } from './failures.js';
 import { callInTurn, type Done, queueOf } from './thread-pool.js';
 
 const PARKED = -1;
+const RELEASED = -2;
 const SLOW_CLOSE_BYTES = 1_048_576;
 
 /** The last close of a removed file frees its blocks, which is as slow as a removal. */
@@ -41,7 +42,7 @@ function writeNow(descriptor: number, sources: readonly Uint8Array[], position: 
   return writeSync(descriptor, joined, 0, length, position);
 }
 
-export class NodeFile implements File, Parkable {
+export class NodeFile implements Handle, Parkable {
   readonly path: string;
   readonly #flags: number;
   /** PARKED while other files need the descriptor. */
@@ -187,9 +188,19 @@ export class NodeFile implements File, Parkable {
     if (this.#inFlight === 0) this.#release();
   }
 
+  /** A sync in the thread pool may then meet a closed descriptor, or that of another file. Unlike a read or write, it does no harm there. */
+  closeAtOnce(): void {
+    this.#closed = true;
+    try {
+      this.#release();
+    } finally {
+      this.#descriptor = RELEASED;
+    }
+  }
+
   #release(): void {
     descriptors.closed(this);
-    if (this.#descriptor === PARKED) return;
+    if (this.#descriptor === PARKED || this.#descriptor === RELEASED) return;
     try {
       // A removed file has nothing to lose if its close fails.
       if (closesSlowly(this.#descriptor)) callInTurn(fs.close, this.#descriptor, queueOf(this.path)).catch(() => {});

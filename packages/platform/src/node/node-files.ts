@@ -1,7 +1,10 @@
 /** The machine's files, through node:fs. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { File, Files, FileStat, OpenMode } from '../files.js';
+// Not the globals: the fake timers of a test would stop an embedded broker.
+import { setImmediate, setTimeout } from 'node:timers';
+import type { Files, FileStat, OpenMode } from '../files.js';
+import { windowsFiles, type WindowsSystem } from '../windows/windows-files.js';
 import { descriptors } from './descriptors.js';
 import { fileFailure } from './failures.js';
 import { NodeFile } from './node-file.js';
@@ -134,9 +137,20 @@ async function writeWholeAsync(file: string, content: Uint8Array, mode: number):
 }
 
 export function nodeFiles({ isPrivate = false }: { readonly isPrivate?: boolean } = {}): Files {
+  const files = systemFiles(isPrivate);
+  if (process.platform !== 'win32') return files;
+  return windowsFiles({
+    files,
+    resolve: (file) => path.resolve(file).replaceAll('\\', '/'),
+    block: (delayMs) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs),
+    sleep: (delayMs) => new Promise((resolve) => (delayMs === 0 ? setImmediate(resolve) : setTimeout(resolve, delayMs))),
+  });
+}
+
+function systemFiles(isPrivate: boolean): WindowsSystem['files'] {
   const fileMode = isPrivate ? 0o600 : 0o644;
   return {
-    open: (file, mode): File => call('open', file, () => new NodeFile(file, openFlags[mode], fileMode)),
+    open: (file, mode) => call('open', file, () => new NodeFile(file, openFlags[mode], fileMode)),
     maxOpenFiles: () => descriptors.budget,
     exists: (file) => fs.existsSync(file),
     stat: (file) => call('stat', file, () => statOf(file)),

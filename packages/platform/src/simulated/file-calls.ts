@@ -62,6 +62,12 @@ export class FileCalls {
     });
   }
 
+  /** The node receives no events for this time. */
+  block(durationMs: number): void {
+    const { life, queue } = this.#options;
+    life.busyUntilMs = queue.localMs(life) + durationMs;
+  }
+
   /** After a crash: decides at random which operations in the thread pool still took effect. */
   finishSome(): void {
     for (const run of this.#pending) if (this.#options.random.below(2) === 0) attempt(run);

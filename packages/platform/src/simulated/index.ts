@@ -7,4 +7,5 @@ export { seededRandom } from './seeded-random.js';
 export type { SimulatedDisk } from './simulated-disk.js';
 export type { SimulatedNetwork } from './simulated-network.js';
 export type { SimulatedNode, SimulatedNodeOptions } from './simulated-node.js';
+export type { OperatingSystem } from './system-rules.js';
 export { Simulation, SimulationError, type RunOptions, type RunResult } from './simulation.js';

@@ -4,6 +4,7 @@ import { FileTree } from '../memory/file-tree.js';
 import { FileInode, type DirectoryInode } from '../memory/inode.js';
 import type { Random } from '../random.js';
 import { healthyDisk, type DiskFaults, type Faults } from './faults.js';
+import { type OperatingSystem, WindowsRules } from './system-rules.js';
 import { UnsyncedContent } from './unsynced-content.js';
 import { UnsyncedNames } from './unsynced-names.js';
 
@@ -11,6 +12,8 @@ export class SimulatedDisk {
   readonly tree: FileTree;
   readonly names: UnsyncedNames = new UnsyncedNames();
   readonly faults: DiskFaults = healthyDisk();
+  /** Null on other systems. */
+  readonly windowsRules: WindowsRules | null;
   /** Number of file operations since the start of the simulation. */
   calls = 0;
   readonly #random: Random;
@@ -19,17 +22,19 @@ export class SimulatedDisk {
   readonly #unreadable = new WeakMap<FileInode, { position: number; endPosition: number }[]>();
   #failNext: { operation: string; code: string; matching: string }[] = [];
 
-  constructor(random: Random, counts: Faults, now: () => number) {
+  constructor(random: Random, counts: Faults, now: () => number, system: OperatingSystem = 'linux') {
     this.#random = random;
     this.#counts = counts;
     this.tree = new FileTree({
       now,
+      ignoresCase: system !== 'linux',
       onNames: (changes) => this.names.record(changes),
       onFile: (file) => {
         file.watch = new UnsyncedContent();
         this.#files.add(file);
       },
     });
+    this.windowsRules = system === 'windows' ? new WindowsRules(this.tree, random) : null;
   }
 
   /** Makes the next such operation on a path that contains `matching` fail with this code ('EIO', 'ENOSPC', …). */

@@ -1,11 +1,11 @@
 /** An open file on a simulated disk. */
 import { FileError } from '../file-error.js';
-import type { File } from '../files.js';
 import type { TreeFile } from '../memory/tree-file.js';
+import type { Handle } from '../windows/movable-file.js';
 import type { FileCalls } from './file-calls.js';
 import type { UnsyncedContent } from './unsynced-content.js';
 
-export class SimulatedFile implements File {
+export class SimulatedFile implements Handle {
   readonly path: string;
   readonly #file: TreeFile;
   readonly #calls: FileCalls;
@@ -83,7 +83,17 @@ export class SimulatedFile implements File {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    if (this.#inFlight === 0 && this.#calls.isAlive) this.#file.close();
+    if (this.#inFlight === 0 && this.#calls.isAlive) this.#release();
+  }
+
+  closeAtOnce(): void {
+    this.#closed = true;
+    if (this.#calls.isAlive) this.#release();
+  }
+
+  #release(): void {
+    this.#file.close();
+    this.#calls.disk.windowsRules?.noteClosed(this.#file.inode);
   }
 
   #read(target: Uint8Array, targetOffset: number, length: number, position: number): number {
@@ -98,6 +108,7 @@ export class SimulatedFile implements File {
   }
 
   #unsynced(): UnsyncedContent {
+    if (this.#calls.disk.windowsRules !== null && !this.#file.isWritable) throw new FileError('EPERM', 'sync', this.path);
     return this.#file.inode.watch as UnsyncedContent;
   }
 
@@ -117,7 +128,7 @@ export class SimulatedFile implements File {
       return await this.#calls.later(operation, this.path, run);
     } finally {
       this.#inFlight--;
-      if (this.#closed && this.#inFlight === 0 && this.#calls.isAlive) this.#file.close();
+      if (this.#closed && this.#inFlight === 0 && this.#calls.isAlive) this.#release();
     }
   }
 }

@@ -1,5 +1,5 @@
 /** `Files` of a simulated node from one start to the next crash. */
-import type { File, FileLock, Files, FileStat, OpenMode } from '../files.js';
+import type { FileLock, Files, FileStat, OpenMode } from '../files.js';
 import { replaceByRename, replaceByRenameAsync } from '../memory/replace-by-rename.js';
 import { TreeFiles } from '../memory/tree-files.js';
 import type { FileCalls } from './file-calls.js';
@@ -15,7 +15,7 @@ export class SimulatedFiles implements Files {
     this.#files = new TreeFiles(calls.disk.tree);
   }
 
-  open(path: string, mode: OpenMode): File {
+  open(path: string, mode: OpenMode): SimulatedFile {
     return this.#calls.now('open', path, () => new SimulatedFile(this.#files.openTreeFile(path, mode), this.#calls));
   }
 
@@ -36,23 +36,36 @@ export class SimulatedFiles implements Files {
   }
 
   rename(from: string, to: string): void {
-    this.#calls.now('rename', from, () => this.#files.rename(from, to));
+    this.#calls.now('rename', from, () => this.#rename(from, to));
   }
 
   renameAsync(from: string, to: string): Promise<void> {
-    return this.#calls.later('rename', from, () => this.#files.rename(from, to));
+    return this.#calls.later('rename', from, () => this.#rename(from, to));
   }
 
   remove(path: string): Promise<void> {
-    return this.#calls.later('remove', path, () => this.#files.removeSync(path));
+    return this.#calls.later('remove', path, () => this.#remove(path));
   }
 
   removeSync(path: string): void {
-    this.#calls.now('remove', path, () => this.#files.removeSync(path));
+    this.#calls.now('remove', path, () => this.#remove(path));
   }
 
   removeDirectory(path: string): Promise<void> {
-    return this.#calls.later('removeDirectory', path, () => this.#files.removeDirectorySync(path));
+    return this.#calls.later('removeDirectory', path, () => {
+      this.#calls.disk.windowsRules?.checkRemoval('removeDirectory', path);
+      this.#files.removeDirectorySync(path);
+    });
+  }
+
+  #rename(from: string, to: string): void {
+    this.#calls.disk.windowsRules?.checkRename(from, to);
+    this.#files.rename(from, to);
+  }
+
+  #remove(path: string): void {
+    this.#calls.disk.windowsRules?.checkRemoval('remove', path);
+    this.#files.removeSync(path);
   }
 
   readAll(path: string): Uint8Array {

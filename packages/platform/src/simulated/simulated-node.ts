@@ -1,10 +1,14 @@
 /** A simulated machine. Its disk survives crashes; each start creates a new platform for its process. */
 import type { Task } from '../compute.js';
 import { runRegistered } from '../deprecated.js';
+import type { Files } from '../files.js';
 import { memoryLogger, type MemoryLogger } from '../memory/memory-logger.js';
 import { metricsRegistry } from '../metrics-registry.js';
 import type { Platform } from '../platform.js';
 import type { Random } from '../random.js';
+import type { Timers } from '../timers.js';
+import { sleep } from '../waiting.js';
+import { windowsFiles } from '../windows/windows-files.js';
 import type { EventQueue, Life } from './event-queue.js';
 import type { Faults } from './faults.js';
 import { FileCalls } from './file-calls.js';
@@ -13,6 +17,7 @@ import { SimulatedDisk } from './simulated-disk.js';
 import { SimulatedFiles } from './simulated-files.js';
 import type { SimulatedNetwork } from './simulated-network.js';
 import { SimulatedTimers } from './simulated-timers.js';
+import type { OperatingSystem } from './system-rules.js';
 import type { Trace } from './trace.js';
 
 /** What all nodes of a simulation share. */
@@ -27,6 +32,8 @@ export interface World {
 export interface SimulatedNodeOptions {
   /** How far this node's clock is off. */
   clockOffsetMs?: number;
+  /** Whose rules the disk follows. Default: 'linux'. */
+  system?: OperatingSystem;
 }
 
 /** Virtual time starts at 2026-01-01T00:00:00Z. */
@@ -54,7 +61,7 @@ export class SimulatedNode {
     this.clockOffsetMs = options.clockOffsetMs ?? 0;
     this.#life = { name, number: 0, alive: false, busyUntilMs: 0 };
     const clock = { now: () => this.#nowMs(), monotonic: () => world.queue.localMs(this.#life) };
-    this.disk = new SimulatedDisk(world.random, world.faults, clock.now);
+    this.disk = new SimulatedDisk(world.random, world.faults, clock.now, options.system);
     this.logger = memoryLogger(clock);
     this.#platform = this.#begin();
   }
@@ -131,7 +138,7 @@ export class SimulatedNode {
       clock,
       timers,
       random: own,
-      files: new SimulatedFiles(this.#calls),
+      files: filesOf(this.#calls, timers),
       network: network.networkOf(this.name, life),
       compute: {
         run: <I, O>(task: Task<I, O> | string, input: I): Promise<O> =>
@@ -145,4 +152,16 @@ export class SimulatedNode {
       metrics: metricsRegistry(clock),
     };
   }
+}
+
+/** On Windows, a node gets the same layer as a real one. */
+function filesOf(calls: FileCalls, timers: Timers): Files {
+  const files = new SimulatedFiles(calls);
+  if (calls.disk.windowsRules === null) return files;
+  return windowsFiles({
+    files,
+    resolve: (path) => path,
+    block: (delayMs) => calls.block(delayMs),
+    sleep: (delayMs) => sleep(timers, delayMs),
+  });
 }
