@@ -105,7 +105,7 @@ export class ProcessDirectories {
     for (const path of directoriesOf(this.#config)) {
       const own = directoryOfProcess(path, nodeId);
       if (!files.exists(own)) continue;
-      const logs = files.list(own).filter((name) => /-(?:\d+|stray)$/.test(name) && !name.startsWith('__cluster_metadata-'));
+      const logs = files.list(own).filter((name) => /-(?:\d+(?:\+\d+)?|stray)$/.test(name) && !name.startsWith('__cluster_metadata-'));
       // The rename is atomic, so no start finds half a directory.
       const target = logs.length === 0 ? `${own}.${clock.now()}${REMOVED}` : `${path}/former.broker.${nodeId}.${clock.now()}`;
       files.rename(own, target);

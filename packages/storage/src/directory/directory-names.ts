@@ -17,13 +17,18 @@ const futureSuffix = /\.[0-9a-f]{32}-future$/;
 export function parseDirectoryName(name: string): DirectoryName {
   if (/\.[0-9a-f]{32}-delete$/.test(name)) return { kind: 'deleted' };
   if (/\.[0-9a-f]{32}-stray$/.test(name)) return { kind: 'stray' };
-  const found = /^([a-zA-Z0-9._-]{1,249})-(\d{1,10})$/.exec(name.replace(futureSuffix, ''));
+  const found = /^([a-zA-Z0-9._-]{1,249})-(\d{1,10})(?:\+\d+)?$/.exec(name.replace(futureSuffix, ''));
   if (found === null || Number(found[2]) > 0x7fff_ffff) return { kind: 'other' };
   return { kind: futureSuffix.test(name) ? 'future' : 'log', topic: found[1]!, partition: Number(found[2]) };
 }
 
 export function logDirectoryName(topic: string, partition: number): string {
   return `${topic}-${partition}`;
+}
+
+/** Where a file system ignores case, `Orders` may have taken the name `orders-0`. Then `orders` gets `orders-0+1`, and so on. */
+export function withVariant(name: string, variant: number): string {
+  return variant === 0 ? name : `${name}+${variant}`;
 }
 
 /** A name for a directory that is set aside; 32 hexadecimal digits make it unique. */

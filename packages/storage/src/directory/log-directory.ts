@@ -6,7 +6,7 @@ import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { loadSteps, type OpenLogOptions } from '../recovery/load-log.js';
 import { asStorageError, isDiskFull, StorageError } from '../storage-error.js';
 import { takeCleanShutdown, writeCleanShutdown } from './clean-shutdown.js';
-import { futureName, logDirectoryName, METADATA_TOPIC, outgoingName, parseDirectoryName } from './directory-names.js';
+import { futureName, logDirectoryName, METADATA_TOPIC, outgoingName, parseDirectoryName, withVariant } from './directory-names.js';
 import { DiskSpace } from './disk-space.js';
 import { checkOwner, readMetaProperties } from './meta-properties.js';
 import { OffsetCheckpoint } from './offset-checkpoint.js';
@@ -216,7 +216,7 @@ export class LogDirectory {
   /** Makes a stray the log of its partition again. Throws a `StorageError`. */
   *takeBack(path: string, log: Pick<Log, 'topic' | 'partition' | 'topicId' | 'config'>): Generator<void, Log, void> {
     const name = logDirectoryName(log.topic, log.partition);
-    const directory = `${this.path}/${name}`;
+    const directory = this.#pathForRename(name);
     try {
       for (const checkpoint of [this.#recoveryPoints, this.#highWatermarks, this.#logStartOffsets, this.#cleanedOffsets])
         checkpoint.forget(name);
@@ -277,18 +277,20 @@ export class LogDirectory {
   #create(logs: Map<string, Log>, directoryName: string, topic: string, partition: number, topicId: string, config: LogConfig): Log {
     if (this.error !== null) throw this.error;
     const name = logDirectoryName(topic, partition);
-    const directory = `${this.path}/${directoryName}`;
+    const wanted = `${this.path}/${directoryName}`;
     const { files } = this.#environment;
     if (parseDirectoryName(name).kind !== 'log')
-      throw new StorageError('inconsistent', directory, `${JSON.stringify(name)} cannot be the name of a partition directory`);
-    if (this.logs.has(name) || this.futureLogs.has(name) || (!this.#unfinished.delete(directory) && this.#exists(directory)))
-      throw new StorageError('inconsistent', directory, 'the partition already exists');
+      throw new StorageError('inconsistent', wanted, `${JSON.stringify(name)} cannot be the name of a partition directory`);
+    const directory = this.logs.has(name) || this.futureLogs.has(name) ? null : this.#freePath(directoryName);
+    if (directory === null) throw new StorageError('inconsistent', wanted, 'the partition already exists');
+    let hasDirectory = this.#unfinished.delete(directory);
     let hasTopicId = false;
     try {
       // An earlier topic of this name may have left offsets in the checkpoints. A crash must not apply them to this log.
       // The start would even apply to an empty log, so it must be gone before the directory exists.
       this.#logStartOffsets.forget(name);
       files.makeDirectory(directory);
+      hasDirectory = true;
       writeTopicId(files, directory, topicId);
       hasTopicId = true;
       this.#noteNewName();
@@ -308,7 +310,7 @@ export class LogDirectory {
       return this.#add(logs, name, log);
     } catch (error) {
       if (!hasTopicId && this.#noteIfFull(error)) {
-        this.#unfinished.add(directory);
+        if (hasDirectory) this.#unfinished.add(directory);
         throw asStorageError(error, directory);
       }
       // The next start may find what was created so far. Until then the partition must not be created in another directory.
@@ -324,12 +326,27 @@ export class LogDirectory {
     return true;
   }
 
-  #exists(path: string): boolean {
+  /** Passes over the paths that topics of another case have taken. Null if the partition has a directory already. */
+  #freePath(name: string): string | null {
+    const { files } = this.#environment;
     try {
-      return this.#environment.files.exists(path);
+      for (let variant = 0; ; variant++) {
+        const candidate = withVariant(name, variant);
+        const path = `${this.path}/${candidate}`;
+        if (this.#unfinished.has(path) || !files.exists(path)) return path;
+        if (files.list(this.path).includes(candidate)) return null;
+      }
     } catch (error) {
-      throw this.fail(asStorageError(error, path));
+      throw this.fail(asStorageError(error, `${this.path}/${name}`));
     }
+  }
+
+  /** Asks the disk only if a directory of ours may be in the way. */
+  #pathForRename(name: string): string {
+    const plain = `${this.path}/${name}`;
+    const taken = [...this.#allLogs().map(({ directory }) => directory), ...this.#unfinished];
+    const hasTwin = taken.some((path) => path.length === plain.length && path.toLowerCase() === plain.toLowerCase());
+    return (hasTwin ? this.#freePath(name) : null) ?? plain;
   }
 
   #syncCreationLater(log: Log): void {
@@ -388,7 +405,7 @@ export class LogDirectory {
   /** Gives the directory of a future log the name of the partition. Its writes and flushes wait until that is durable. */
   promote(future: Log): void {
     const name = logDirectoryName(future.topic, future.partition);
-    this.#rename(future, `${this.path}/${name}`);
+    this.#rename(future, this.#pathForRename(name));
     future.barrier.add(() => this.#syncNames());
     this.futureLogs.delete(name);
     this.logs.set(name, future);

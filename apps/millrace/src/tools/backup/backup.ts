@@ -23,7 +23,7 @@ import {
   type Manifest,
   type SavedTopic,
 } from './manifest.js';
-import { checkFiles, partitionFiles, PartitionWriter, type PartitionFile } from './partition-file.js';
+import { checkFiles, partitionFiles, PartitionWriter, type PartitionFile, separateByCase } from './partition-file.js';
 import {
   newAdmin,
   offsetsAt,
@@ -85,6 +85,7 @@ async function save(transfer: Transfer, disk: Disk, flags: BackupFlags): Promise
     const names = new Set(topics.map(({ topic }) => topic));
     const older = last?.topics.filter(({ topic }) => !names.has(topic)) ?? [];
     const all = [...older, ...topics];
+    if (files.exists(join(directory, LOCK_FILE.toUpperCase()))) separateByCase(all);
     doubts.push(...older.map(olderTopicDoubt));
     requireNoDoubts([...doubts, ...all.flatMap(lossDoubts)], flags);
     const store = (): void => writeProgress(files, directory, last, topics);

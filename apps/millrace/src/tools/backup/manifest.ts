@@ -24,6 +24,8 @@ export interface SavedTopic {
   replicationFactor: number;
   configs: Record<string, string>;
   readonly partitions: SavedPartition[];
+  /** Tells its directories from those of a topic that differs only by case, on a disk that ignores case. */
+  variant?: number;
 }
 
 export interface SavedPartition {
@@ -105,6 +107,7 @@ function readChecked(files: Files, path: string): Manifest | null {
     // The names become paths.
     const wrong = manifest.topics.find(({ topic }) => !/^[\w.-]+$/.test(topic));
     if (wrong !== undefined) throw new Error(`${wrong.topic} is not the name of a topic`);
+    for (const { variant = 0 } of manifest.topics) requireShape(variant, 0, '$.topics[].variant');
     return manifest;
   } catch (error) {
     throw new ToolError(error instanceof TextFileError ? error.message : `${path}: ${(error as Error).message}`);

@@ -22,11 +22,23 @@ const BATCH_BYTES = 1_048_576;
 const MAX_INT32 = 2_147_483_647;
 
 export function partitionFiles(files: Files, directory: string, topics: readonly SavedTopic[]): PartitionFile[] {
-  return topics.flatMap(({ topic, partitions }) =>
+  return topics.flatMap(({ topic, partitions, variant }) =>
     partitions.map((saved, partition) => {
-      return { files, path: join(directory, `${topic}-${partition}`, '00000000000000000000.log'), topic, partition, saved };
+      const name = variant === undefined ? `${topic}-${partition}` : `${topic}-${partition}+${variant}`;
+      return { files, path: join(directory, name, '00000000000000000000.log'), topic, partition, saved };
     }),
   );
+}
+
+/** For a disk that ignores case. Topics that have records there keep their directories. */
+export function separateByCase(topics: readonly SavedTopic[]): void {
+  const hasFiles = ({ partitions }: SavedTopic): boolean => partitions.some(({ bytes }) => bytes > 0);
+  const keyOf = ({ topic, variant = 0 }: SavedTopic): string => `${topic.toLowerCase()}+${variant}`;
+  const taken = new Set(topics.filter(hasFiles).map(keyOf));
+  for (const saved of topics.filter((topic) => !hasFiles(topic))) {
+    while (taken.has(keyOf(saved))) saved.variant = (saved.variant ?? 0) + 1;
+    taken.add(keyOf(saved));
+  }
 }
 
 /** Yields the records of each batch. Call `checkFiles` first. */
