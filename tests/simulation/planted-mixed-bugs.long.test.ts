@@ -17,5 +17,5 @@ test('the simulation finds a follower that has missed purged tombstones and does
       };
     });
   const bug = { name: 'a follower does not start over', found: /revives key/, plant };
-  expect(await firstFailure(bug, (seed, options) => runMixed(seed, { ...options, features }), 30)).toMatch(bug.found);
+  expect(await firstFailure(bug, (seed, options) => runMixed(seed, { ...options, features, system: 'linux' }), 30)).toMatch(bug.found);
 });

@@ -5,6 +5,7 @@
  * `mixed` combines the features of storage, and prints how often each pair overlapped.
  * It continues after a failure, and prints each with the command that repeats it.
  */
+import { systemOf } from './mixed/disk-rules.js';
 import type { MixedOutcome } from './mixed/mixed.js';
 import { overlapTable } from './mixed/overlaps.js';
 import type { Outcome } from './one-broker.js';
@@ -36,4 +37,9 @@ await Promise.all(
 );
 await processes.stop();
 if (kind === 'mixed') console.log(overlapTable(outcomes.flatMap((outcome) => ('overlaps' in outcome ? [outcome.overlaps] : []))));
+if (kind === 'mixed') {
+  const onWindows = outcomes.filter(({ seed }) => systemOf(seed) === 'windows').length;
+  const onMacos = outcomes.filter(({ seed }) => systemOf(seed) === 'macos').length;
+  console.log(`${onWindows} clean seeds had the disks of Windows, and ${onMacos} those of macOS`);
+}
 process.exitCode = failures === 0 ? 0 : 1;

@@ -1,7 +1,7 @@
 /** Runs one seed in which the features of storage meet each other and faults. Then the faults end, and every copy must match the model. */
 import type { Files, Platform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
-import { seededRandom, Simulation } from '@millrace/platform/simulated';
+import { type OperatingSystem, seededRandom, Simulation } from '@millrace/platform/simulated';
 import type { Log } from '@millrace/storage';
 import { BrokerHost } from '../broker-host.js';
 import { bootstrapServersOf, hostOf } from '../cluster-shape.js';
@@ -11,6 +11,7 @@ import { over } from '../lying-files.js';
 import type { Outcome, StoryOptions } from '../one-broker.js';
 import { warmUp } from '../warm-up.js';
 import { clientNode, pause } from '../world.js';
+import { churnTopics, systemOf } from './disk-rules.js';
 import { runDrill } from './drills.js';
 import type { MixedWorld } from './mixed-world.js';
 import { Operator } from './operator.js';
@@ -28,6 +29,8 @@ export interface MixedOutcome extends Outcome {
 export interface MixedOptions extends StoryOptions {
   /** The features that the seed must have, or must not have. It chooses the others. */
   readonly features?: Partial<Record<Feature, boolean>>;
+  /** Whose rules the disks follow. By default the seed chooses. */
+  readonly system?: OperatingSystem;
 }
 
 const CHAOS_MS = 10_000;
@@ -37,12 +40,13 @@ const MAX_EVENTS = 200_000;
 
 export async function runMixed(seed: number, options: MixedOptions = {}): Promise<MixedOutcome> {
   await warmUp();
-  const story = new MixedStory(new Simulation(seed), options);
+  const { system = systemOf(seed) } = options;
+  const story = new MixedStory(new Simulation(seed), system, options);
   const { simulation, plan, hosts, counts, overlaps } = story.world;
   try {
     await simulation.complete(story.run(), { maxTimeMs: MAX_RUN_MS, maxEvents: MAX_EVENTS });
   } catch (error) {
-    const context = `${plan.shape.name}: ${plan.chosen.join(', ')}; ${notWhole(hosts) ?? 'all replicas are in sync'}`;
+    const context = `${plan.shape.name} on ${system}: ${plan.chosen.join(', ')}; ${notWhole(hosts) ?? 'all replicas are in sync'}`;
     throw new Error(`${(error as Error).message}\n  ${context}\n  npm run simulate -- 1 ${seed} mixed`, { cause: error });
   } finally {
     options.onEnd?.(hosts.flatMap(({ node }) => node.logger.lines.map((line) => `${node.name} ${line}`)));
@@ -64,16 +68,23 @@ export async function runMixed(seed: number, options: MixedOptions = {}): Promis
 
 class MixedStory {
   readonly world: MixedWorld & { chaosEndsMs: number };
+  readonly #system: OperatingSystem;
   readonly #faults: StorageFaults;
   readonly #progress = new WeakMap<Log, { cleanedOffset: number; copiedOffset: number }>();
   #maxClockOffsetMs = 0;
 
-  constructor(simulation: Simulation, { wrap = (platform) => platform, onStarted = () => {}, features }: MixedOptions) {
+  constructor(
+    simulation: Simulation,
+    system: OperatingSystem,
+    { wrap = (platform) => platform, onStarted = () => {}, features }: MixedOptions,
+  ) {
+    this.#system = system;
     const random = seededRandom(simulation.random.uint32());
     const plan = new Plan(random, features);
     const remote = memoryFiles();
     remote.makeDirectory(REMOTE_DIRECTORY);
     const hosts = plan.shape.nodes.map(({ id }) => {
+      simulation.node(hostOf(id), { system });
       const host: BrokerHost = new BrokerHost(simulation, {
         name: hostOf(id),
         properties: plan.propertiesOf(id),
@@ -127,6 +138,7 @@ class MixedStory {
     const clients = [operator.run(), writePlain(world)];
     if (plan.has('transactions')) clients.push(writeTransactions(world));
     if (plan.has('backups')) clients.push(backUp(world));
+    if (this.#system !== 'linux') clients.push(churnTopics(world));
     await Promise.all(clients);
     await this.#until(() => this.#unsettled() ?? this.#unrepaired());
     if (await runDrill(world, this.#faults.files)) await this.#until(() => this.#unsettled() ?? this.#unrepaired());
