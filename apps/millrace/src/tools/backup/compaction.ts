@@ -80,5 +80,9 @@ function fetchAt(client: NetworkClient, { topic, partition }: TopicPartition, fe
       throw new KafkaError(errorCode, errorMessage(errorCode));
     return new FetchedRecords(topic, partition, found?.records ?? new Uint8Array(0), fetchOffset, true, found?.abortedTransactions ?? []);
   };
-  return client.retry(`Reading ${topic}-${partition}`, FETCH_TIMEOUT_MS, attempt, async () => void (await client.metadata.refresh()));
+  const refresh = async (): Promise<void> => {
+    // No broker may respond for a moment. If that lasts, the attempts report it.
+    await client.metadata.refresh().catch(() => {});
+  };
+  return client.retry(`Reading ${topic}-${partition}`, FETCH_TIMEOUT_MS, attempt, refresh);
 }
