@@ -356,6 +356,7 @@ interface NodePlatformOptions {
   log?: NodeLoggerOptions;
 }
 type OpenMode = 'read' | 'readWrite' | 'create' | 'createNew' | 'truncate';
+type OperatingSystem = 'linux' | 'macos' | 'windows';
 type Parcel = Uint8Array | 'end' | 'reset';
 interface Platform {
   clock: Clock;
@@ -421,8 +422,9 @@ declare class SimulatedDisk {
   readonly tree: FileTree;
   readonly names: UnsyncedNames;
   readonly faults: DiskFaults;
+  readonly windowsRules: WindowsRules | null;
   calls: number;
-  constructor(random: Random, counts: Faults, now: () => number);
+  constructor(random: Random, counts: Faults, now: () => number, system?: OperatingSystem);
   failNext(operation: string, code: string, matching?: string): void;
   forgetFailures(): void;
   makeUnreadable(path: string, position: number, length: number): void;
@@ -481,6 +483,7 @@ declare class SimulatedNode {
 }
 interface SimulatedNodeOptions {
   clockOffsetMs?: number;
+  system?: OperatingSystem;
 }
 declare class Simulation {
   readonly seed: number;
@@ -552,6 +555,7 @@ declare class Trace {
 interface TreeOptions {
   capacityBytes?: number;
   now: () => number;
+  ignoresCase?: boolean;
   onNames?: (changes: readonly NameChange[]) => void;
   onFile?: (file: FileInode) => void;
 }
@@ -561,6 +565,12 @@ declare class UnsyncedNames {
   crash(random: Random, lossRate: number): number;
 }
 declare const WRITE_HIGH_WATER_BYTES = 262144;
+declare class WindowsRules {
+  constructor(tree: FileTree, random: Random);
+  noteClosed(file: FileInode): void;
+  checkRename(from: string, to: string): void;
+  checkRemoval(operation: string, path: string): void;
+}
 interface World {
   readonly queue: EventQueue;
   readonly network: SimulatedNetwork;
@@ -738,6 +748,7 @@ export type { DiskFaults as './simulated DiskFaults' };
 export type { Faults as './simulated Faults' };
 export type { NetworkFaults as './simulated NetworkFaults' };
 export { NodeCrashedError as './simulated NodeCrashedError' };
+export type { OperatingSystem as './simulated OperatingSystem' };
 export type { RunOptions as './simulated RunOptions' };
 export type { RunResult as './simulated RunResult' };
 export type { SimulatedDisk as './simulated SimulatedDisk' };
