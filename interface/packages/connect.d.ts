@@ -214,6 +214,12 @@ interface SinkConnector<Table extends OptionTable = OptionTable> extends Connect
 interface SinkContext<Table extends OptionTable> extends TaskContext<Table> {
   skip(record: SinkRecord, error: Error): Promise<void>;
   endOffsetOf?(originalTopic: string, partition: number): Promise<number>;
+  readonly notes?: SinkNotes;
+}
+interface SinkNotes {
+  refresh(): Promise<void>;
+  get(key: string): SourcePosition | null;
+  set(notes: ReadonlyMap<string, SourcePosition>): Promise<void>;
 }
 type SinkRecord = ConnectRecord & {
   readonly partition: number;
@@ -289,6 +295,17 @@ interface StartWorkerOptions {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly platform?: Platform;
 }
+declare class TableError extends Error {
+  readonly name = "TableError";
+  constructor({ table, column, problem, remedy, isTopic }: TableProblem, options?: ErrorOptions);
+}
+interface TableProblem {
+  readonly table: string;
+  readonly column?: string;
+  readonly problem: string;
+  readonly remedy: string;
+  readonly isTopic?: boolean;
+}
 type Tags = Readonly<Record<string, string | number>>;
 interface TaskContext<Table extends OptionTable> {
   readonly options: OptionsOf<Table>;
@@ -297,6 +314,7 @@ interface TaskContext<Table extends OptionTable> {
   readonly platform: Platform;
   readonly logger: Logger;
   sleep(ms: number): Promise<void>;
+  reportUndelivered?(table: string, reason: string | null): void;
 }
 interface TestOptions {
   readonly task?: number;
@@ -404,6 +422,7 @@ export type { SchemaAndValue };
 export type { SchemaType };
 export type { SinkConnector };
 export type { SinkContext };
+export type { SinkNotes };
 export type { SinkRecord };
 export type { SinkTask };
 export type { SourceConnector };
@@ -411,6 +430,8 @@ export type { SourceContext };
 export type { SourcePosition };
 export type { SourceRecord };
 export type { StartWorkerOptions };
+export { TableError };
+export type { TableProblem };
 export type { TaskContext };
 export type { UnsupportedOption };
 export { clientOptionsOf };

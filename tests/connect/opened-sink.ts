@@ -1,31 +1,66 @@
 /** A sink without a worker, for tests that need more than `testSink`: each failed attempt, `preCommit`, the clock and the signal. */
 import { readFileSync } from 'node:fs';
-import { readOptions, type Config, type Data, type SinkConnector, type SinkRecord, type SinkTask } from '@millrace/connect';
+import {
+  readOptions,
+  type Config,
+  type Data,
+  type SinkConnector,
+  type SinkRecord,
+  type SinkTask,
+  type SourcePosition,
+} from '@millrace/connect';
 import { enforceRules } from '@millrace/connect/internal';
-import { nodePlatform, type Platform } from '@millrace/platform';
+import { nodePlatform, type LogFields, type Logger, type Platform } from '@millrace/platform';
 import { onTestFinished } from 'vitest';
 
 export const silentPlatform: Platform = nodePlatform({ log: { level: 'silent' } });
+
+const { logger } = silentPlatform;
+const loggerMethods: Omit<Logger, 'warn'> = {
+  level: logger.level,
+  debug: (...line) => logger.debug(...line),
+  info: (...line) => logger.info(...line),
+  error: (...line) => logger.error(...line),
+  child: (fields) => logger.child(fields),
+};
 
 export interface OpenedSink {
   readonly task: SinkTask;
   /** The errors of the skipped records. */
   readonly skipped: string[];
+  /** Each has the message and its fields as JSON. */
+  readonly warnings: string[];
   /** The test sets the time. */
   readonly time: { nowMs: number };
   readonly stopping: AbortController;
 }
 
-/** The sink stops at the end of the test. */
-export async function openSink(connector: SinkConnector, config: Config, endOffset = Infinity): Promise<OpenedSink> {
+/** The sink stops at the end of the test. Pass the same `notes` again for a restart. */
+export async function openSink(
+  connector: SinkConnector,
+  config: Config,
+  endOffset = Infinity,
+  notes = new Map<string, SourcePosition>(),
+): Promise<OpenedSink> {
   enforceRules(connector, config);
-  const opened = { skipped: [] as string[], time: { nowMs: Date.now() }, stopping: new AbortController() };
+  const opened = { skipped: [] as string[], warnings: [] as string[], time: { nowMs: Date.now() }, stopping: new AbortController() };
   const task = await connector.open({
     options: readOptions(connector.options, config),
     config,
     signal: opened.stopping.signal,
     platform: { ...silentPlatform, clock: { ...silentPlatform.clock, now: () => opened.time.nowMs } },
-    logger: silentPlatform.logger,
+    logger: {
+      ...loggerMethods,
+      warn(message: string, fields?: LogFields) {
+        opened.warnings.push(`${message} ${JSON.stringify(fields)}`);
+        silentPlatform.logger.warn(message, fields);
+      },
+    },
+    notes: {
+      refresh: async () => {},
+      get: (key) => notes.get(key) ?? null,
+      set: async (more) => more.forEach((note, key) => notes.set(key, note)),
+    },
     endOffsetOf: async () => endOffset,
     sleep: async () => {},
     skip: async (_record, error) => void opened.skipped.push(error.message),

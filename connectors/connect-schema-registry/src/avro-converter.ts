@@ -1,6 +1,6 @@
 /** Avro, with Connect's schemas as Confluent's converter writes them: what Avro does not have is in properties such as `connect.name`. */
 import { jsonText, parseJson, type ConverterPlugin } from '@millrace/connect';
-import { avroDeserializer, avroSerializer } from '@millrace/serde';
+import { avroDeserializer, avroSerializer, type RegisteredSchema } from '@millrace/serde';
 import { parseRegistered } from '@millrace/serde/internal';
 import { readerOf } from './avro-reader.js';
 import type { AvroJson } from './avro-schema.js';
@@ -30,6 +30,11 @@ export const avroConverter: ConverterPlugin = registryConverter({
   create(options, given) {
     const { registry, part = 'value' } = options;
     const deserializer = avroDeserializer({ registry, part, idIn: 'prefix', ...valueOptions });
+    const parse = async (registered: RegisteredSchema): Promise<ReturnType<typeof readerOf>> => {
+      const hasReferences = (registered.references?.length ?? 0) > 0;
+      const text = hasReferences ? (await parseRegistered(registry, registered)).formattedString('resolved') : registered.schema;
+      return readerOf((/^\s*["[{]/.test(text) ? parseJson(text) : text) as AvroJson, given['enhanced.avro.schema.support']);
+    };
     return {
       writerOf(schema) {
         const writer = writerOf(schema, {
@@ -40,13 +45,9 @@ export const avroConverter: ConverterPlugin = registryConverter({
         const serializer = avroSerializer({ ...options, ...valueOptions, schema: jsonText(writer.avro) });
         return (topic, value) => serializer.serialize(topic, writer.write(value));
       },
+      schemaOf: async (registered) => (await parse(registered)).schema,
       async readerOf(registered) {
-        const hasReferences = (registered.references?.length ?? 0) > 0;
-        const text = hasReferences ? (await parseRegistered(registry, registered)).formattedString('resolved') : registered.schema;
-        const { schema, read } = readerOf(
-          (/^\s*["[{]/.test(text) ? parseJson(text) : text) as AvroJson,
-          given['enhanced.avro.schema.support'],
-        );
+        const { schema, read } = await parse(registered);
         return (topic, bytes) => {
           const value = deserializer.deserialize(topic, bytes);
           return value instanceof Promise ? value : { schema, value: read(value) };

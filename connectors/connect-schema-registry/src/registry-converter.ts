@@ -18,6 +18,7 @@ import {
 } from '@millrace/connect';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { RegistryError, type RegisteredSchema, type SerializerOptions } from '@millrace/serde';
+import { refusalOf } from './refused-schema.js';
 import { registryOptions, serializerOptions } from './registry-options.js';
 
 const dataOptions = {
@@ -38,6 +39,8 @@ export interface Format {
   writerOf(schema: Schema): Write;
   /** @throws DataError if Connect has no such schema */
   readerOf(schema: RegisteredSchema): Read | Promise<Read>;
+  /** Lets an error name the fields in which a refused schema differs from this one. */
+  schemaOf?(schema: RegisteredSchema): Promise<Schema>;
 }
 
 export interface FormatPlugin<Table extends OptionTable> {
@@ -100,7 +103,10 @@ class RegistryConverter implements Converter {
     if (schema === null) throw new DataError(`${this.#plugin.name} needs records with a schema`);
     // A null value has no bytes at all, so the schema itself is never optional.
     const write = this.#writers.get(schema) ?? remembered(this.#writers, schema, this.#format.writerOf({ ...schema, isOptional: false }));
-    const bytes = this.#loaded(() => write(topic, value));
+    const bytes = this.#loaded(
+      () => write(topic, value),
+      (error) => this.#writeFailure(error, schema, topic),
+    );
     this.#loads = 0;
     return bytes;
   }
@@ -116,6 +122,15 @@ class RegistryConverter implements Converter {
     return value;
   }
 
+  /** The registry refuses a schema for all records that have it. */
+  async #writeFailure(error: unknown, schema: Schema, topic: string): Promise<Error> {
+    const response = registryErrorOf(error);
+    if (response === undefined || response.isUnavailable) return failureOf(error);
+    const latestOf = async (subject: string): Promise<Schema | undefined> =>
+      this.#format.schemaOf?.(await this.#registry.latestVersion(subject));
+    return refusalOf(response, { topic, schema, latestOf });
+  }
+
   /** An ID belongs to a context, so the request names the same subject as that of the deserializer. */
   async #load(id: number, topic: string): Promise<void> {
     const schema = await this.#registry.schemaById(id, `${topic}-${this.#part}`);
@@ -125,7 +140,7 @@ class RegistryConverter implements Converter {
   }
 
   /** Returns the result if it is there. Otherwise the record is converted again when the registry has responded. */
-  #loaded<Result>(get: () => Result | Promise<unknown>): Result {
+  #loaded<Result>(get: () => Result | Promise<unknown>, explain: (error: unknown) => Error | Promise<Error> = failureOf): Result {
     let result: Result | Promise<unknown>;
     try {
       result = get();
@@ -140,10 +155,10 @@ class RegistryConverter implements Converter {
       throw new DataError('Schemas with rules are not supported by the converter');
     }
     throw new NotLoaded(
-      result.catch((error: unknown) => {
+      result.catch(async (error: unknown) => {
         // Only responses count: the registry may be away for long.
         this.#loads = 0;
-        throw failureOf(error);
+        throw await explain(error);
       }),
     );
   }
@@ -157,8 +172,11 @@ function remembered<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): V
 
 /** A registry that is away can come back. */
 function failureOf(error: unknown): Error {
-  const { cause, message } = error as Error;
-  const registry = [error, cause].find((candidate): candidate is RegistryError => candidate instanceof RegistryError);
-  if (registry?.isUnavailable === true) return new RetriableError(message);
+  const { message } = error as Error;
+  if (registryErrorOf(error)?.isUnavailable === true) return new RetriableError(message);
   return error instanceof DataError ? error : new DataError(message, { cause: error });
+}
+
+function registryErrorOf(error: unknown): RegistryError | undefined {
+  return [error, (error as Error).cause].find((candidate): candidate is RegistryError => candidate instanceof RegistryError);
 }

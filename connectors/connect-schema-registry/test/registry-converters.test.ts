@@ -144,3 +144,44 @@ test('a failed task names the converter and the record', async () => {
     .poll(async () => (await fetch(`${worker.url}/connectors/plain/status`)).text())
     .toContain(`for its format (key.converter=${avroConverter.name}, topic plain, partition 0, offset 0)`);
 });
+
+test('a refused schema fails the task despite errors.tolerance=all, with its field and a remedy that works', async () => {
+  const eventOf = (fields) => {
+    const row = structOf({ id: schemaOf('int32'), ...fields }, { name: 'my-shop.t.Value', isOptional: true });
+    return structOf({ before: row, after: row }, { name: 'my-shop.t.Envelope' });
+  };
+  const written = new Set<number>();
+  const source = defineSource({
+    name: 'test.Migrating',
+    version: '1',
+    options: {},
+    async *read() {
+      yield [{}, { vip: schemaOf('boolean') }].map((fields, id) => ({
+        topic: 'migrated',
+        sourcePartition: null,
+        sourceOffset: null,
+        valueSchema: eventOf(fields),
+        value: { before: null, after: { id, ...(id === 1 && { vip: true }) } },
+        onDone: (isWritten) => isWritten && written.add(id),
+      }));
+    },
+  });
+  const converter = { 'value.converter': avroConverter.name, 'value.converter.schema.registry.url': registry.url };
+  const worker = await startWorker({
+    properties: { ...workerProperties(broker.bootstrapServers), ...converter },
+    connectors: [source],
+    converters: [avroConverter],
+    start: [{ name: 'migrating', 'connector.class': source.name, 'errors.tolerance': 'all' }],
+  });
+  onTestFinished(() => worker.stop());
+  const task = async () => (await (await fetch(`${worker.url}/connectors/migrating/status`)).json()).tasks?.[0];
+  await expect.poll(async () => (await task())?.state).toBe('FAILED');
+  const { trace } = await task();
+  expect(trace).toContain(
+    'topic migrated, field vip: the new schema is incompatible with the subject migrated-value: vip was added as required, without a default. Remedy: set column.optional=true',
+  );
+  const [, path, body] = /`PUT (\S+) (\{.*?\})`/.exec(trace)!;
+  await fetch(registry.url + path, { method: 'PUT', body, headers: { 'content-type': 'application/json' } });
+  await fetch(`${worker.url}/connectors/migrating/tasks/0/restart`, { method: 'POST' });
+  await expect.poll(() => written.has(1)).toBe(true);
+});

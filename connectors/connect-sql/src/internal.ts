@@ -1,4 +1,5 @@
 /** What the sources for change data capture share. It may change in any release. */
+export { describeChange, fieldChanges, type FieldChange } from '@millrace/connect/internal';
 export * from './capture/captured-table.js';
 export * from './capture/choices.js';
 export * from './capture/chunks.js';

@@ -66,6 +66,8 @@ export interface TaskContext<Table extends OptionTable> {
   readonly logger: Logger;
   /** Resolves after `ms`, or when the task has to stop. */
   sleep(ms: number): Promise<void>;
+  /** Shows in the log and in the status of the task that it runs without this table. A reason of null ends that. Only a worker has it. */
+  reportUndelivered?(table: string, reason: string | null): void;
 }
 
 export interface SourceContext<Table extends OptionTable> extends TaskContext<Table> {
@@ -83,6 +85,17 @@ export interface SinkContext<Table extends OptionTable> extends TaskContext<Tabl
   skip(record: SinkRecord, error: Error): Promise<void>;
   /** Fetches the offset after the last record of a partition. Only a worker has it. */
   endOffsetOf?(originalTopic: string, partition: number): Promise<number>;
+  /** Only a worker has them. */
+  readonly notes?: SinkNotes;
+}
+
+/** Small JSON objects that the tasks of a sink share, and keep across restarts. A reset of the sink's offsets deletes them. */
+export interface SinkNotes {
+  /** Reads what tasks on other workers have stored. */
+  refresh(): Promise<void>;
+  get(key: string): SourcePosition | null;
+  /** Resolves when the notes are stored. */
+  set(notes: ReadonlyMap<string, SourcePosition>): Promise<void>;
 }
 
 interface ConnectorBase<Table extends OptionTable> extends OptionRules<Table> {

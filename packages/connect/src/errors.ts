@@ -5,6 +5,25 @@ export class DataError extends Error {
   override readonly name = 'DataError';
 }
 
+/** Where a failure is, and what ends it. The table and the column can also be a topic and a field. */
+export interface TableProblem {
+  readonly table: string;
+  readonly column?: string;
+  readonly problem: string;
+  readonly remedy: string;
+  readonly isTopic?: boolean;
+}
+
+/** A failure of a table, not of one record. `errors.tolerance=all` skips its records only if a dead-letter topic keeps them. */
+export class TableError extends Error {
+  override readonly name = 'TableError';
+
+  constructor({ table, column, problem, remedy, isTopic = false }: TableProblem, options?: ErrorOptions) {
+    const part = column === undefined ? '' : `, ${isTopic ? 'field' : 'column'} ${column}`;
+    super(`${isTopic ? 'topic' : 'table'} ${table}${part}: ${problem}. Remedy: ${remedy}`, options);
+  }
+}
+
 /** Throw it from a connector if the same call may succeed later, such as while a database is away. */
 export class RetriableError extends Error {
   override readonly name = 'RetriableError';
@@ -40,4 +59,9 @@ export class RequestError extends Error {
 /** By name: a connector may have its own copy of this package. */
 export function isRetriable(error: unknown): boolean {
   return (error as Error | null)?.name === 'RetriableError';
+}
+
+/** A sink may wrap the error to add the place of the record. */
+export function isTableError(error: Error): boolean {
+  return error.name === 'TableError' || (error.cause as Error | null | undefined)?.name === 'TableError';
 }

@@ -7,6 +7,7 @@ export {
   type ConnectRecord,
   type SinkConnector,
   type SinkContext,
+  type SinkNotes,
   type SinkRecord,
   type SinkTask,
   type SourceConnector,
@@ -20,7 +21,7 @@ export { jsonText, parseJson } from '@millrace/text';
 export { JsonData, type JsonDataOptions } from './data/json-data.js';
 export { logicalOf, primitiveOf } from './data/logical.js';
 export { textOf } from './data/text.js';
-export { ConfigError, DataError, NotLoaded, RetriableError } from './errors.js';
+export { ConfigError, DataError, NotLoaded, RetriableError, TableError, type TableProblem } from './errors.js';
 export {
   dateSchema,
   decimalSchema,

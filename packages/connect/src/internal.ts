@@ -4,6 +4,7 @@ export { connectorOptions, sinkOptions, sourceOptions } from './options/connecto
 export { Plugins } from './plugins.js';
 export { compareDecimals, plainText, withScale } from '@millrace/text/internal/decimal';
 export { requireDecimal } from './data/decimal.js';
+export { describeChange, fieldChanges, typeTextOf, type FieldChange } from './data/field-changes.js';
 export { javaText } from './data/java-text.js';
 export { replaceLongFractions } from './data/long-fractions.js';
 export { isUnavailable } from './data/unavailable-value.js';

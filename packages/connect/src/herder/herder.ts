@@ -88,7 +88,7 @@ export class Herder {
   constructor(options: HerderOptions) {
     this.#options = options;
     this.#worker = new Worker(options.services, options.providers, {
-      onState: (id, state, error) => this.#report(id, state, error),
+      onState: (id, state, trace) => this.#report(id, state, trace),
       onTopic: (id, topic) => this.#onTopic(id.connector, id.task, topic),
       exactlyOnceOf: (id, version) => this.#exactlyOnceOf(id, version),
     });
@@ -291,7 +291,7 @@ export class Herder {
       next.hasFailed = true;
       this.#options.providers.hideIn(entry.config, error as Error);
       this.#options.platform.logger.error('a connector has failed', { connector: name, error: (error as Error).message });
-      this.#report({ connector: name, task: null }, 'FAILED', error as Error);
+      this.#report({ connector: name, task: null }, 'FAILED', (error as Error).stack);
     }
     if (running?.version !== version) this.#worker.metrics.connectorStarts.record(Number(!next.hasFailed));
   }
@@ -324,9 +324,9 @@ export class Herder {
     });
   }
 
-  #report(runnable: Runnable, state: RunState, error?: Error): void {
+  #report(runnable: Runnable, state: RunState, trace: string | null = null): void {
     const { workerId, membership, plugins } = this.#options;
-    const own = { state, trace: error?.stack ?? null };
+    const own = { state, trace };
     if (state === 'UNASSIGNED' || state === 'DESTROYED') this.#reported.delete(keyOf(runnable));
     else this.#reported.set(keyOf(runnable), own);
     if (runnable.task === null) {

@@ -7,7 +7,7 @@ export interface Status {
   readonly state: RunState;
   /** `host:port` of the worker. */
   readonly workerId: string;
-  /** The stack of the error, if it has failed. */
+  /** The stack of the error, if it has failed. For a task that runs, the tables that it does not deliver. */
   readonly trace: string | null;
   /** The generation of the group in which the worker wrote it. */
   readonly generation: number;

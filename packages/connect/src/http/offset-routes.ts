@@ -8,6 +8,7 @@ import type { ConnectorEntry } from '../herder/config-state.js';
 import { readOptions } from '../options/option.js';
 import { findConnector } from '../options/validate-connector.js';
 import { ConnectorOffsets } from '../store/connector-offsets.js';
+import { deleteSinkNotes } from '../store/sink-notes.js';
 import type { SourceOffset } from '../store/source-offsets.js';
 import { groupOf } from '../worker/sink-task.js';
 import { entryOf } from './connector-routes.js';
@@ -80,6 +81,7 @@ async function resetOffsets(call: Call, context: ApiContext): Promise<Reply> {
     const [deleted] = await withGroup(entry, context, (admin, group) => admin.deleteConsumerGroups([group]));
     if (deleted?.error !== null && deleted?.error.code !== ErrorCode.GROUP_ID_NOT_FOUND)
       throw stillRunning(entry.name, 'reset', deleted?.error);
+    await deleteSinkNotes(context.offsets, entry.name);
     return changed('reset', true);
   }
   await withOffsets(entry, context, (offsets) => offsets.store(offsets.all().map(({ partition }) => ({ partition, offset: null }))));

@@ -2,8 +2,9 @@
 import type { Logger, Platform } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import type { Runnable } from '../herder/status-state.js';
-import { isRetriable, type NotLoaded } from '../errors.js';
+import { isRetriable, isTableError, type NotLoaded } from '../errors.js';
 import type { ErrorCounts } from '../metrics/task-metrics.js';
+import type { Undelivered } from './undelivered.js';
 
 /** Kafka's names of the steps, for reports. */
 export type Stage = 'TRANSFORMATION' | 'KEY_CONVERTER' | 'VALUE_CONVERTER' | 'HEADER_CONVERTER' | 'KAFKA_PRODUCE' | 'TASK_PUT';
@@ -32,6 +33,7 @@ export interface Origin {
 }
 
 const FIRST_DELAY_MS = 300;
+const MAX_LOGGED_KINDS = 1_000;
 
 export class RecordErrors<Original> {
   readonly progress: Progress = { stage: 'TRANSFORMATION', className: '' };
@@ -40,6 +42,9 @@ export class RecordErrors<Original> {
   readonly #platform: Platform;
   readonly #logger: Logger;
   readonly #signal: AbortSignal;
+  readonly #undelivered: Undelivered;
+  readonly #loggedKinds = new Set<string>();
+  readonly #onSkipped: (original: Original, error: Error) => void;
   readonly #originOf: (original: Original) => Origin;
   readonly #deadLetter: ((original: Original, error: Error, progress: Progress) => Promise<void>) | null;
 
@@ -49,6 +54,8 @@ export class RecordErrors<Original> {
     readonly platform: Platform;
     readonly task: Runnable;
     readonly signal: AbortSignal;
+    readonly undelivered: Undelivered;
+    onSkipped(original: Original, error: Error): void;
     originOf(original: Original): Origin;
     readonly deadLetter?: ((original: Original, error: Error, progress: Progress) => Promise<void>) | undefined;
   }) {
@@ -57,6 +64,8 @@ export class RecordErrors<Original> {
     this.#platform = options.platform;
     this.#logger = options.platform.logger.child({ connector: options.task.connector, task: options.task.task });
     this.#signal = options.signal;
+    this.#undelivered = options.undelivered;
+    this.#onSkipped = options.onSkipped;
     this.#originOf = options.originOf;
     this.#deadLetter = options.deadLetter ?? null;
   }
@@ -76,10 +85,12 @@ export class RecordErrors<Original> {
   /** Reports a record that is lost, or throws if that is not allowed. */
   async skip(original: Original, error: Error): Promise<void> {
     const { stage, className } = this.progress;
+    const { topic = '' } = this.#originOf(original);
+    const isTolerated = this.#settings.isTolerant && (this.#deadLetter !== null || !isTableError(error));
     this.#counts['total-record-failures']++;
     this.#counts['total-record-errors']++;
     this.#counts['last-error-timestamp'] = this.#platform.clock.now();
-    if (this.#settings.logs || !this.#settings.isTolerant) {
+    if (this.#settings.logs || !isTolerated) {
       this.#counts['total-errors-logged']++;
       this.#logger.error('a record failed', {
         stage,
@@ -87,13 +98,13 @@ export class RecordErrors<Original> {
         error: error.message,
         ...(this.#settings.logsPlace && this.#originOf(original)),
       });
-    }
+    } else this.#logFirst(topic, error);
     if (this.#deadLetter !== null) this.#counts['deadletterqueue-produce-requests']++;
     await this.#deadLetter?.(original, error, { stage, className }).catch((failure: unknown) => {
       this.#counts['deadletterqueue-produce-failures']++;
       throw failure;
     });
-    if (!this.#settings.isTolerant) {
+    if (!isTolerated) {
       // The state of the task is all that users of the REST API see.
       const place = Object.entries(this.#originOf(original)).flatMap(([name, value]) =>
         value === undefined ? [] : [`, ${name} ${value}`],
@@ -102,12 +113,33 @@ export class RecordErrors<Original> {
       throw new Error(`Tolerance exceeded in error handler: ${error.message} (${step}${place.join('')})`, { cause: error });
     }
     this.#counts['total-records-skipped']++;
+    this.#onSkipped(original, error);
+  }
+
+  /** Messages quote values and offsets, so they cannot be part of a kind. */
+  #logFirst(topic: string, error: Error): void {
+    const { stage, className } = this.progress;
+    const cause = error.cause as { readonly name?: string; readonly code?: string | number } | null | undefined;
+    const kind = [topic, stage, className, error.name, cause?.name, cause?.code].join();
+    if (this.#loggedKinds.has(kind)) return;
+    if (this.#loggedKinds.size === MAX_LOGGED_KINDS) this.#loggedKinds.clear();
+    this.#loggedKinds.add(kind);
+    this.#logger.warn('skipped a record. Set errors.log.enable=true to log further records that fail in this way', {
+      topic,
+      stage,
+      class: className,
+      error: error.message,
+    });
   }
 
   async #retry<Result>(original: Original, operation: () => Result, firstError: Error): Promise<Result | null> {
     const { retryTimeoutMs, retryDelayMaxMs } = this.#settings;
     const { clock } = this.#platform;
-    const deadlineMs = retryTimeoutMs < 0 ? Infinity : clock.monotonic() + retryTimeoutMs;
+    // An outage of the schema registry hits every record, so skipping would lose them all.
+    const waitsOutOutage = this.#settings.isTolerant && this.#deadLetter === null && this.progress.stage.endsWith('_CONVERTER');
+    const deadlineMs = retryTimeoutMs < 0 || waitsOutOutage ? Infinity : clock.monotonic() + retryTimeoutMs;
+    const place = `topic ${this.#originOf(original).topic}`;
+    let isReported = false;
     let error = firstError;
     for (let failures = 0; !this.#signal.aborted;) {
       const { loading } = error as Partial<NotLoaded>;
@@ -116,16 +148,21 @@ export class RecordErrors<Original> {
         if (loading === undefined) {
           this.#counts['total-record-failures']++;
           this.#counts['total-retries']++;
+          if (waitsOutOutage && !isReported) this.#undelivered.report(place, `its converter is retrying: ${error.message}`);
+          isReported = waitsOutOutage;
           const delayMs = backoffMs(++failures, FIRST_DELAY_MS, retryDelayMaxMs);
           await sleep(this.#platform.timers, Math.min(delayMs, deadlineMs - clock.monotonic()), { signal: this.#signal });
         } else await loading;
-        return operation();
+        const result = operation();
+        if (isReported) this.#undelivered.report(place, null);
+        return result;
       } catch (next) {
         error = next as Error;
       }
     }
     // The record is not lost: the next task reads it again.
     if (this.#signal.aborted) throw error;
+    if (isReported) this.#undelivered.report(place, null);
     await this.skip(original, error);
     return null;
   }

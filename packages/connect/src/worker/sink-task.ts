@@ -8,6 +8,7 @@ import type { SinkConnector, SinkRecord, SinkTask as OpenedSink } from '../conne
 import { isRetriable } from '../errors.js';
 import { sinkOptions } from '../options/connector-options.js';
 import { readOptions, type Config, type OptionsOf } from '../options/option.js';
+import { sinkNotes } from '../store/sink-notes.js';
 import { connectorClientOptions } from './client-options.js';
 import { Conversion } from './conversion.js';
 import { DeadLetters } from './dead-letters.js';
@@ -41,6 +42,9 @@ export class SinkTask implements Task {
   readonly #originals = new WeakMap<SinkRecord, ConsumerRecord>();
   /** The number of records that were read and not committed, by partition. */
   readonly #active = new Map<string, number>();
+  readonly #skipped = new WeakMap<ConsumerRecord, Error>();
+  /** The records that were read since the sink last took some. */
+  #polled: ConsumerRecord[] = [];
   #sink: OpenedSink | null = null;
   /** Records that the sink could not take yet. */
   #waiting: SinkRecord[] = [];
@@ -64,6 +68,8 @@ export class SinkTask implements Task {
       counts: services.metrics.errors,
       task: id,
       signal: this.#stopping.signal,
+      undelivered: services.undelivered,
+      onSkipped: (record, error) => this.#skipped.set(record, error),
       originOf: ({ topic, partition, offset }) => ({ topic, partition, offset }),
       deadLetter: this.#deadLetters === null ? undefined : (record, error, progress) => this.#deadLetters!.write(record, error, progress),
     });
@@ -108,6 +114,8 @@ export class SinkTask implements Task {
         platform,
         logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
         sleep: (ms) => sleep(platform.timers, ms, { signal }),
+        reportUndelivered: (table, reason) => this.#services.undelivered.report(table, reason),
+        notes: sinkNotes(this.#services.offsets, this.#id.connector),
         skip: (record, error) => this.#skip(record, error),
         endOffsetOf: async (topic, partition) => (await this.#consumer.endOffsets([{ topic, partition }]))[0]!.offset,
       });
@@ -139,6 +147,7 @@ export class SinkTask implements Task {
     for (const record of records) {
       if (this.#slice.isOver) await this.#slice.next();
       const converted = await this.#convert(record);
+      this.#polled.push(record);
       if (converted !== null) this.#waiting.push(converted);
       const { topic, partition, offset } = record;
       const key = partitionKey(topic, partition);
@@ -188,9 +197,21 @@ export class SinkTask implements Task {
     }
     metrics.batchMs.record(platform.clock.monotonic() - startMs);
     metrics.passed.record(this.#waiting.length);
+    this.#countOutcomes();
     this.#waiting = [];
     for (const [key, offset] of this.#read) this.#taken.set(key, offset);
     this.#read.clear();
+  }
+
+  /** The converter and the sink skip at different times, so the outcomes are counted afterwards, in the order of the records. */
+  #countOutcomes(): void {
+    const { undelivered } = this.#services;
+    for (const record of this.#polled) {
+      const error = this.#skipped.get(record);
+      if (error === undefined) undelivered.onDelivered(record.topic);
+      else undelivered.onSkipped(record.topic, error);
+    }
+    this.#polled = [];
   }
 
   /** Lets a sink store the records that it keeps, also while its topics are quiet. */
@@ -248,6 +269,7 @@ export class SinkTask implements Task {
       this.#active.delete(key);
     }
     this.#waiting = this.#waiting.filter((one) => !keys.has(partitionKey(one.originalTopic ?? one.topic, one.partition)));
+    this.#polled = this.#polled.filter(({ topic, partition }) => !keys.has(partitionKey(topic, partition)));
     for (const { topic, partition } of partitions) this.#sink?.discard?.(topic, partition);
   }
 

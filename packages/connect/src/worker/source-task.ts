@@ -83,6 +83,8 @@ export class SourceTask implements Task {
       counts: services.metrics.errors,
       task: id,
       signal: this.#stopping.signal,
+      undelivered: services.undelivered,
+      onSkipped: ({ topic }, error) => services.undelivered.onSkipped(topic, error),
       originOf: ({ topic }) => ({ topic }),
     });
     const boundary = boundaryOf(config, services.flushIntervalMs);
@@ -214,6 +216,7 @@ export class SourceTask implements Task {
       const outcome = this.#encode(record);
       const one = outcome instanceof Promise ? await outcome : outcome;
       if (one !== null && !this.#topics.isKnown(one.topic)) await this.#topics.ensure(one.topic);
+      if (one !== null) this.#services.undelivered.onDelivered(record.topic);
       converted.push([record, one === null ? null : producerRecordOf(one)]);
     }
     // After a stop, the next task reads the batch again.
@@ -240,6 +243,7 @@ export class SourceTask implements Task {
       platform,
       logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
       sleep: (ms: number) => sleep(platform.timers, ms, { signal }),
+      reportUndelivered: (table: string, reason: string | null) => this.#services.undelivered.report(table, reason),
       offsetOf: (partition: SourcePosition) => this.#offsets.of(partition),
       onWritten: (listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>) => {
         this.#onEnd = onEnd;
@@ -307,9 +311,11 @@ export class SourceTask implements Task {
   #produce(record: SourceRecord, encoded: EncodedRecord, settle: Settle): void {
     const bytes = (encoded.key?.length ?? 0) + (encoded.value?.length ?? 0);
     this.#pendingBytes += bytes;
+    const { skipCount } = this.#services.undelivered;
     // Each further step of this chain would cost a promise for every record.
     this.#producer.send(producerRecordOf(encoded)).then(
       ({ offset }) => {
+        this.#services.undelivered.onDelivered(record.topic, skipCount);
         try {
           settle(this.#notifier(record, offset));
         } catch (error) {

@@ -7,6 +7,7 @@ import type { Config } from '../options/option.js';
 import type { Plugins } from '../plugins.js';
 import type { SourceOffsets } from '../store/source-offsets.js';
 import type { RecordErrorSettings } from './record-errors.js';
+import type { Undelivered } from './undelivered.js';
 
 export interface Task {
   /** Stops and resumes the flow of records, without ending the task. */
@@ -31,6 +32,7 @@ export interface TaskServices {
   /** `task.shutdown.graceful.timeout.ms` */
   readonly stopTimeoutMs: number;
   readonly metrics: TaskMetrics;
+  readonly undelivered: Undelivered;
   /** Called once for each topic that a task reads or writes. */
   onTopic(topic: string): void;
   /** Null if records are written at least once. */
@@ -48,7 +50,7 @@ export interface ExactlyOnce {
 }
 
 /** The services that all tasks of a worker share. */
-export type SharedServices = Omit<TaskServices, 'metrics' | 'onTopic' | 'exactlyOnce'>;
+export type SharedServices = Omit<TaskServices, 'metrics' | 'undelivered' | 'onTopic' | 'exactlyOnce'>;
 
 export interface TaskId {
   readonly connector: string;

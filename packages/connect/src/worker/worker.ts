@@ -1,4 +1,5 @@
 /** The tasks that run in this process. */
+import type { Timer } from '@millrace/platform';
 import type { RunState } from '../herder/status-state.js';
 import { TaskMetrics } from '../metrics/task-metrics.js';
 import { WorkerMetrics } from '../metrics/worker-metrics.js';
@@ -8,6 +9,10 @@ import { findConnector } from '../options/validate-connector.js';
 import { SinkTask } from './sink-task.js';
 import { SourceTask } from './source-task.js';
 import type { ExactlyOnce, SharedServices, Task, TaskId, TaskServices } from './task.js';
+import { Undelivered } from './undelivered.js';
+
+/** A topic with many bad records changes the trace often, and each report is a record in the status topic. */
+const TRACE_DELAY_MS = 500;
 
 /** What a task should do. A new version of its config starts it again. */
 export interface WantedTask extends TaskId {
@@ -23,12 +28,16 @@ interface RunningTask extends TaskId {
   isPaused: boolean | null;
   hasFailed: boolean;
   isExpired: boolean;
+  /** What the task does not deliver although it runs. */
+  trace: string | null;
+  /** Set while a change of `trace` waits to be reported. */
+  traceTimer: Timer | null;
   /** Null if it has not started because it is paused, and after a failure. */
   process: Task | null;
 }
 
 export interface WorkerListener {
-  onState(id: TaskId, state: RunState, error?: Error): void;
+  onState(id: TaskId, state: RunState, trace: string | null): void;
   /** A task reads or writes this topic for the first time. */
   onTopic(id: TaskId, topic: string): void;
   /** Null if sources write at least once. */
@@ -80,13 +89,25 @@ export class Worker {
     const running = this.#tasks.get(keyOf(id));
     if (running === undefined) return;
     this.#tasks.delete(keyOf(id));
+    running.traceTimer?.cancel();
     this.metrics.removeTask(id.connector, running.metrics);
     await running.process?.stop();
   }
 
   #add({ connector, task, version }: WantedTask): RunningTask {
     const metrics = new TaskMetrics(this.#services.platform, { connector, task });
-    const running = { connector, task, version, metrics, isPaused: null, hasFailed: false, isExpired: false, process: null };
+    const running = {
+      connector,
+      task,
+      version,
+      metrics,
+      isPaused: null,
+      hasFailed: false,
+      isExpired: false,
+      trace: null,
+      traceTimer: null,
+      process: null,
+    };
     this.#tasks.set(keyOf(running), running);
     this.metrics.addTask(connector, metrics);
     return running;
@@ -94,7 +115,20 @@ export class Worker {
 
   #report(running: RunningTask, state: RunState, error?: Error): void {
     running.metrics.state = state;
-    this.#listener.onState({ connector: running.connector, task: running.task }, state, error);
+    this.#listener.onState(
+      { connector: running.connector, task: running.task },
+      state,
+      error === undefined ? running.trace : (error.stack ?? null),
+    );
+  }
+
+  #setTrace(running: RunningTask, trace: string | null): void {
+    if (this.#tasks.get(keyOf(running)) !== running) return;
+    running.trace = trace;
+    running.traceTimer ??= this.#services.platform.timers.schedule(TRACE_DELAY_MS, () => {
+      running.traceTimer = null;
+      if (!running.hasFailed) this.#report(running, running.isPaused === true ? 'PAUSED' : 'RUNNING');
+    });
   }
 
   #start(running: RunningTask, given: Config): void {
@@ -114,6 +148,9 @@ export class Worker {
       const services: TaskServices = {
         ...this.#services,
         metrics: running.metrics,
+        undelivered: new Undelivered(this.#services.platform.logger.child({ ...id }), (trace) =>
+          this.#setTrace(running, trace === null ? null : this.#providers.hide(given, trace)),
+        ),
         onTopic: (topic) => this.#listener.onTopic(id, topic),
         exactlyOnce: connector.kind === 'source' ? this.#listener.exactlyOnceOf(id, running.version) : null,
       };

@@ -171,7 +171,11 @@ function Tasks({ connector: { name, type, trace, tasks, topics } }: { connector:
           </table>
         )}
       </Panel>
-      {tasks.map(({ id, trace: ofTask }) => ofTask !== null && <Trace key={id} title={`Task ${id} failed`} trace={ofTask} />)}
+      {tasks.map(({ id, state, trace: ofTask }) => {
+        if (ofTask === null) return null;
+        if (state === 'FAILED') return <Trace key={id} title={`Task ${id} failed`} trace={ofTask} />;
+        return ofTask.split('\n').map((line) => <Trace key={`${id} ${line}`} title={`Task ${id}`} trace={line} />);
+      })}
       <p className="links">
         {topics.length > 0 && (
           <>

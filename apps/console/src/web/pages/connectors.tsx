@@ -12,9 +12,11 @@ export function ConnectorState({ state }: { state: string }) {
   return <span className={`badge ${kind}`}>{state.toLowerCase()}</span>;
 }
 
-/** Connect calls a connector running even if all its tasks have failed. */
+/** Connect calls a connector running even if all its tasks have failed. A task that runs has a trace if it does not deliver a table. */
 export function ConnectorHealth({ connector: { state, tasks } }: { connector: ConnectorRow }) {
   const failed = tasks.filter((task) => task.state === 'FAILED').length;
+  if (state === 'RUNNING' && failed === 0 && tasks.some((task) => task.trace !== null))
+    return <span className="badge error">incomplete</span>;
   if (state !== 'RUNNING' || failed === 0) return <ConnectorState state={state} />;
   return <span className="badge error">{failed === 1 ? 'task failed' : 'tasks failed'}</span>;
 }
