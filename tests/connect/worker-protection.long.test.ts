@@ -7,6 +7,7 @@ import { defineSink, defineSource, startWorker } from '@millrace/connect';
 import { Consumer } from '@millrace/consumer';
 import { nodePlatform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
+import { hashPassword } from '@millrace/schema-registry/users';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { request } from './requests.js';
 import { workerProperties } from './worker-properties.js';
@@ -172,6 +173,13 @@ test("workers with Apache's login forward requests, and sign their own with keys
   while (keys.size < 2)
     for (const { keyText, valueText } of await consumer.poll()) if (keyText === 'session-key') keys.add(JSON.parse(valueText).key);
   for (const key of keys) expect(Buffer.from(key, 'base64')).toHaveLength(48);
+});
+
+test('takes a hashed password, and anything else as plain text', async () => {
+  const hash = await hashPassword('secret', new Uint8Array([1, 2]));
+  await using worker = await standalone({ 'rest.basic.auth.file': file('hashed.properties', `ann=${hash}\nbob=SCRYPT:x,y`) });
+  const statusOf = async (login) => (await fetch(worker.url, { headers: { authorization: `Basic ${btoa(login)}` } })).status;
+  expect(await Promise.all(['ann:secret', `ann:${hash}`, 'ann:other', 'bob:SCRYPT:x,y'].map(statusOf))).toEqual([200, 401, 401, 200]);
 });
 
 test('turns the file connectors off under all their names', async () => {

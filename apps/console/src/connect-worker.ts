@@ -1,6 +1,7 @@
 /** Calls the REST API of a Kafka Connect worker. */
+import { httpClient, type HttpClient, type HttpClientOptions } from '@millrace/platform';
 import { ConsoleError } from './errors.js';
-import { fetchFailure, loginHeaders, serviceUrl, shownUrl } from './service-address.js';
+import { loginHeaders, serviceUrl, shownUrl } from './service-address.js';
 
 /** A validation may connect to the database that a connector will read. */
 const TIMEOUT_MS = 20_000;
@@ -8,10 +9,12 @@ const TIMEOUT_MS = 20_000;
 export class ConnectWorker {
   /** Without the login. */
   readonly url: string;
+  readonly #http: HttpClient;
   readonly #headers: Readonly<Record<string, string>>;
 
   /** `url` may have a login: `https://user:password@connect.example:8083`. @throws TypeError */
-  constructor(url: string) {
+  constructor(url: string, http: HttpClientOptions = {}) {
+    this.#http = httpClient({ timeoutMs: TIMEOUT_MS, ...http });
     const address = serviceUrl('the Connect worker', url);
     this.url = shownUrl(address).replace(/\/$/, '');
     this.#headers = { 'content-type': 'application/json', ...loginHeaders(address) };
@@ -21,14 +24,17 @@ export class ConnectWorker {
   async call<T>(method: string, path: string, body?: unknown): Promise<T> {
     let response: Response;
     try {
-      response = await fetch(`${this.url}${path}`, {
+      response = await this.#http.fetch(`${this.url}${path}`, {
         method,
         headers: this.#headers,
-        signal: AbortSignal.timeout(TIMEOUT_MS),
         ...(body !== undefined && { body: JSON.stringify(body) }),
       });
     } catch (error) {
-      throw new ConsoleError(503, 'UNREACHABLE_CONNECT', `The Connect worker at ${this.url} does not respond: ${fetchFailure(error)}.`);
+      throw new ConsoleError(
+        503,
+        'UNREACHABLE_CONNECT',
+        `The Connect worker at ${this.url} does not respond: ${(error as Error).message}.`,
+      );
     }
     const text = await response.text();
     if (response.ok && !/^\s*($|[[{])/.test(text))

@@ -2,10 +2,10 @@
  * Rates of the brokers, from the metrics that they serve for Prometheus. They need the names of docs/monitoring/jmx-exporter.yml, which
  * Millrace has by itself and Apache Kafka with the JMX exporter.
  */
-import type { Clock } from '@millrace/platform';
+import { httpClient, type Clock, type HttpClient, type HttpClientOptions } from '@millrace/platform';
 import type { BrokerCharts, History } from './api.js';
 import { Measurements } from './measurements.js';
-import { fetchFailure, loginHeaders, serviceUrl, shownUrl } from './service-address.js';
+import { loginHeaders, serviceUrl, shownUrl } from './service-address.js';
 import { SharedRead } from './shared-read.js';
 
 /** As in Prometheus. A broker with many partitions needs seconds. */
@@ -30,11 +30,13 @@ interface Source {
 }
 
 export class MetricsWatch {
+  readonly #http: HttpClient;
   readonly #clock: Clock;
   readonly #sources: readonly Source[];
   readonly #shared: SharedRead<BrokerCharts>;
 
-  constructor(urls: readonly string[], clock: Clock) {
+  constructor(urls: readonly string[], clock: Clock, http: HttpClientOptions = {}) {
+    this.#http = httpClient({ timeoutMs: TIMEOUT_MS, ...http });
     this.#clock = clock;
     const values = (): Record<Chart, Measurements> => ({
       received: new Measurements(),
@@ -76,16 +78,13 @@ export class MetricsWatch {
   async #scrape(source: Source): Promise<Readonly<Record<Chart, number | null>> | null> {
     const shown = shownUrl(source.url);
     try {
-      const response = await fetch(`${shown}${source.url.search}`, {
-        headers: loginHeaders(source.url),
-        signal: AbortSignal.timeout(TIMEOUT_MS),
-      });
+      const response = await this.#http.fetch(`${shown}${source.url.search}`, { headers: loginHeaders(source.url) });
       if (!response.ok) throw new Error(`HTTP status ${response.status}`);
       const found = samples(await response.text());
       source.problem = found.received === null ? `${shown} has no metrics with the names of docs/monitoring/jmx-exporter.yml.` : null;
       return found;
     } catch (error) {
-      source.problem = `${shown}: ${fetchFailure(error)}`;
+      source.problem = `${shown}: ${(error as Error).message}`;
       return null;
     }
   }

@@ -1,6 +1,6 @@
 /** Starts the console: the pages, and the API that they use. */
 import { Admin, type ClientOptions, Producer } from '@millrace/client';
-import { type Clock, nodeClock, nodeRandom } from '@millrace/platform';
+import { httpClient, nodeClock, nodeRandom, type Clock, type HttpClientOptions } from '@millrace/platform';
 import { Users } from '@millrace/schema-registry/users';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { fastify, type FastifyInstance } from 'fastify';
@@ -54,6 +54,8 @@ export interface ConsoleOptions {
   metricsUrls?: readonly string[] | undefined;
   /** Where instances of `@millrace/streams` run `serveQueries`, such as `http://:token@host-1:7070`. Default: nowhere. */
   streamsUrls?: readonly string[] | undefined;
+  /** TLS, proxy and timeouts of the requests to the registry, Connect, the metrics and Streams. */
+  http?: Pick<HttpClientOptions, 'tls' | 'proxy' | 'timeoutMs' | 'connectTimeoutMs' | 'readTimeoutMs'> | undefined;
   /** The address to listen on. Default 127.0.0.1. Any other than this machine requires `users` or `openId`. */
   host?: string | undefined;
   /** Default 8080; 0 for a free one. */
@@ -108,6 +110,8 @@ export interface Services {
 
 /** A value may be larger than its record was: `max.message.bytes` is 1 MiB, and JSON escapes need room. */
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
+/** One response may have all schemas of a registry. */
+const MAX_REGISTRY_BYTES = 512 * 1024 * 1024;
 /** Flags of the tool whose options have other names. Ignoring one would leave the console without that protection. */
 const protections = { readOnly: 'isReadOnly', openid: 'openId', tlsCertificate: 'certificate', audit: 'onAudit' } as const;
 
@@ -117,7 +121,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     if (Reflect.get(options, flag) && options[name] === undefined)
       throw new TypeError(`startConsole: unknown option '${flag}'. Did you mean '${name}'?`);
   const { bootstrapServers, schemaRegistryUrl, connectUrl, host = '127.0.0.1', port = 8080 } = options;
-  const { metricsUrls = [], isReadOnly = false, users, certificate } = options;
+  const { http = {}, metricsUrls = [], isReadOnly = false, users, certificate } = options;
   const provider = options.openId === undefined ? null : new OpenIdProvider(openIdSettings(options.openId));
   const allowedHosts = [...(options.allowedHosts ?? []), provider?.settings.consoleUrl?.hostname ?? 'localhost'];
   if (users === undefined && provider === null && !isThisMachine(host))
@@ -147,7 +151,13 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const registry =
     schemaRegistryUrl === undefined
       ? null
-      : new SchemaRegistryClient({ urls: schemaRegistryUrl, maxRetries: 0, requestTimeoutMs: 10_000, latestTtlMs: 1_000 });
+      : new SchemaRegistryClient({
+          urls: schemaRegistryUrl,
+          fetch: httpClient({ ...http, timeoutMs: Infinity, maxResponseBytes: MAX_REGISTRY_BYTES }).fetch,
+          maxRetries: 0,
+          requestTimeoutMs: http.timeoutMs ?? 10_000,
+          latestTtlMs: 1_000,
+        });
   const cluster = new ClusterWatch(admin, reassignments, clock);
   const isSecured = (client.securityProtocol ?? 'PLAINTEXT') !== 'PLAINTEXT' || client.sasl !== undefined;
   const services: Services = {
@@ -161,10 +171,10 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     doctor: new Doctor(checks, ['--bootstrap-server', bootstrapServers, ...(isSecured ? ['--command-config', 'client.properties'] : [])]),
     retention: new RetentionWatch(admin, clock),
     groups: new GroupWatch(admin, clock, cluster),
-    metrics: new MetricsWatch(metricsUrls, clock),
-    streams: new StreamsWatch(options.streamsUrls ?? [], clock),
+    metrics: new MetricsWatch(metricsUrls, clock, http),
+    streams: new StreamsWatch(options.streamsUrls ?? [], clock, http),
     registry,
-    connect: connectUrl === undefined ? null : new ConnectWorker(connectUrl),
+    connect: connectUrl === undefined ? null : new ConnectWorker(connectUrl, http),
     decoder: new RecordDecoder(registry, clock),
     writer: new RecordWriter(registry, clock),
     filters: new FilterPool(clock),

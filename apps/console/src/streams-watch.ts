@@ -1,8 +1,8 @@
 /** Reads `GET /topology` from instances of `@millrace/streams`, and makes rates of their counters. */
-import type { Clock } from '@millrace/platform';
+import { httpClient, type Clock, type HttpClient, type HttpClientOptions } from '@millrace/platform';
 import type { TopologyStatus } from '@millrace/streams';
 import { Measurements } from './measurements.js';
-import { fetchFailure, serviceUrl } from './service-address.js';
+import { serviceUrl } from './service-address.js';
 import { SharedRead } from './shared-read.js';
 
 const TIMEOUT_MS = 10_000;
@@ -20,6 +20,7 @@ export interface WatchedInstances {
 }
 
 export class StreamsWatch {
+  readonly #http: HttpClient;
   readonly #clock: Clock;
   readonly #urls: readonly URL[];
   readonly #shared: SharedRead<WatchedInstances>;
@@ -27,7 +28,8 @@ export class StreamsWatch {
   #counters = new Map<string, Measurements>();
 
   /** A URL has the token of its instance as the password: `http://:token@host:7070`. @throws TypeError */
-  constructor(urls: readonly string[], clock: Clock) {
+  constructor(urls: readonly string[], clock: Clock, http: HttpClientOptions = {}) {
+    this.#http = httpClient({ timeoutMs: TIMEOUT_MS, ...http });
     this.#clock = clock;
     this.#urls = urls.map((url) => serviceUrl('a Streams instance', url));
     this.#shared = new SharedRead(clock, () => this.#take());
@@ -42,7 +44,7 @@ export class StreamsWatch {
     const results = await Promise.all(
       this.#urls.map((url) =>
         this.#measure(url, counters).catch(
-          (error: unknown) => `The Streams instance at ${url.host} cannot be read: ${fetchFailure(error)}.`,
+          (error: unknown) => `The Streams instance at ${url.host} cannot be read: ${(error as Error).message}.`,
         ),
       ),
     );
@@ -53,7 +55,7 @@ export class StreamsWatch {
   }
 
   async #measure(url: URL, counters: Map<string, Measurements>): Promise<WatchedInstance> {
-    const status = await fetchStatus(url);
+    const status = await fetchStatus(this.#http, url);
     const rates = status.nodes.map(({ name, records }) => {
       const key = `${status.processId} ${name}`;
       const counter = this.#counters.get(key) ?? new Measurements();
@@ -65,10 +67,9 @@ export class StreamsWatch {
   }
 }
 
-async function fetchStatus({ origin, pathname, protocol, host, password }: URL): Promise<TopologyStatus> {
-  const response = await fetch(`${origin}${pathname.replace(/\/$/, '')}/topology`, {
+async function fetchStatus(http: HttpClient, { origin, pathname, protocol, host, password }: URL): Promise<TopologyStatus> {
+  const response = await http.fetch(`${origin}${pathname.replace(/\/$/, '')}/topology`, {
     headers: password === '' ? {} : { authorization: `Bearer ${decodeURIComponent(password)}` },
-    signal: AbortSignal.timeout(TIMEOUT_MS),
   });
   const status = (await response.json().catch(() => null)) as TopologyStatus | null;
   if (response.status === 401) throw new Error(`its token is missing or wrong. Write the address as ${protocol}//:token@${host}`);

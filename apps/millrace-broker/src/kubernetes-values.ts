@@ -1,5 +1,6 @@
 /** Strimzi's config providers: `${secrets:namespace/name:key}` is a value of a Secret or ConfigMap, read with the service account of the pod. */
-import type { IncomingMessage } from 'node:http';
+import { httpClient } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import type { Machine } from './machine.js';
 
 const ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -59,18 +60,12 @@ export class KubernetesValues {
   async #get(path: string): Promise<string> {
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = this.#machine.environment;
     if (!host) throw new Error('KUBERNETES_SERVICE_HOST is not set, so this process does not run in a pod');
-    const { get } = await import('node:https');
-    const headers = { authorization: `Bearer ${this.#account('token')}`, accept: 'application/json' };
-    const options = { host, port, path, headers, ca: this.#account('ca.crt'), agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => get(options, resolve).on('error', reject));
-    const chunks: Buffer[] = [];
-    let size = 0;
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      if ((size += chunk.length) > MAX_RESPONSE_BYTES) throw new Error(`the response has more than ${MAX_RESPONSE_BYTES} bytes`);
-      chunks.push(chunk);
-    }
-    if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}. The service account needs the verb get for it`);
-    return Buffer.concat(chunks).toString();
+    const headers = { authorization: `Bearer ${this.#account('token')}`, accept: 'application/json', connection: 'close' };
+    const tls = { ca: this.#account('ca.crt') };
+    const http = httpClient({ tls, proxy: false, timeoutMs: TIMEOUT_MS, maxResponseBytes: MAX_RESPONSE_BYTES });
+    const response = await http.fetch(`https://${addressText({ host, port: Number(port) })}${path}`, { headers, redirect: 'manual' });
+    if (response.status !== 200) throw new Error(`status ${response.status}. The service account needs the verb get for it`);
+    return response.text();
   }
 }
 

@@ -1,5 +1,8 @@
 /** Requests as both connectors send them: the URL, the login, the headers, and which failures are worth another attempt. */
 import { ConfigError, RetriableError, type OptionsOf, type TaskContext } from '@millrace/connect';
+import { KeyStoreError } from '@millrace/key-stores';
+import { readHttpSettings } from '@millrace/key-stores/internal/http-settings';
+import { httpClient, NetworkError, type HttpClient } from '@millrace/platform';
 import { readBody, textOfBody, type Body } from './body.js';
 
 /** Returns what is wrong with `http.url`. */
@@ -69,7 +72,7 @@ export interface Request {
   readonly contentType?: string | null;
 }
 
-type Context = Pick<TaskContext<typeof requestOptions>, 'signal' | 'sleep' | 'platform'> & {
+type Context = Pick<TaskContext<typeof requestOptions>, 'config' | 'signal' | 'sleep' | 'platform'> & {
   readonly options: OptionsOf<typeof requestOptions>;
 };
 
@@ -82,12 +85,14 @@ const TOKEN_MARGIN_MS = 30_000;
 export class Requests {
   readonly #context: Context;
   readonly #headers: Readonly<Record<string, string>>;
+  readonly #http: HttpClient;
   #token: { readonly value: string; readonly goodUntilMs: number } | null = null;
 
   /** @throws ConfigError */
   constructor(context: Context) {
     this.#context = context;
     this.#headers = headersOf(context.options);
+    this.#http = clientOf(context);
   }
 
   /** Returns the body of the response. @throws RetriableError after a wait, RefusedError, or an Error if no request can succeed */
@@ -126,36 +131,25 @@ export class Requests {
   }
 
   async #fetch({ url, method, body, contentType = null }: Request, login: Readonly<Record<string, string>>): Promise<Body> {
-    const { options, signal, platform } = this.#context;
+    const { options, signal } = this.#context;
     const headers = { ...this.#headers, ...login, ...(contentType !== null && { 'content-type': contentType }) };
     const what = `${method} ${withoutQuery(url)}`;
-    // Not AbortSignal.any: in Node.js 20 it loses a time-out to the garbage collector, and the signal of the task grows with each request.
-    const request = new AbortController();
-    const stop = (): void => request.abort(signal.reason);
-    const seconds = options['http.timeout'];
-    const deadline = platform.timers.schedule(seconds * 1_000, () =>
-      request.abort(new Error(`no response within http.timeout=${seconds} seconds`)),
-    );
-    signal.addEventListener('abort', stop);
-    if (signal.aborted) stop();
     let response: Response;
     let received: Body;
     try {
-      response = await fetch(url, {
+      response = await this.#http.fetch(url, {
         method,
         headers,
         // After a redirect, a POST could become a GET without its body.
         redirect: method === 'GET' ? 'follow' : 'manual',
-        signal: request.signal,
+        signal,
         ...(body !== undefined && { body }),
       });
       received = await readBody(response, options['http.max.response.bytes']);
     } catch (error) {
-      const { message, cause } = error as Error;
-      return this.#later(`${what}: ${cause instanceof Error ? cause.message : message}`, null);
-    } finally {
-      deadline.cancel();
-      signal.removeEventListener('abort', stop);
+      const isLate = error instanceof NetworkError && error.code === 'ETIMEDOUT';
+      const reason = isLate ? `no response within http.timeout=${options['http.timeout']} seconds` : (error as Error).message;
+      return this.#later(`${what}: ${reason}`, null);
     }
     if (response.ok || (response.status === 304 && method === 'GET')) return received;
     const problem = `${what} returned ${response.status}: ${received.bytes.toString('utf8', 0, MAX_SHOWN)}`;
@@ -174,6 +168,24 @@ export class Requests {
     const waitMs = askedMs >= 0 ? askedMs : options['retry.backoff.ms'];
     await sleep(Math.min(waitMs, LONGEST_WAIT_MS));
     throw new RetriableError(message);
+  }
+}
+
+/** @throws ConfigError */
+function clientOf({ config, options, platform }: Context): HttpClient {
+  // `http.timeout` is the only timeout of these connectors.
+  const setting = (name: string): string | null => (name.startsWith('http.') ? null : (config[`http.${name}`] ?? null));
+  try {
+    return httpClient({
+      ...readHttpSettings(setting, (path) => platform.files.readAll(path), platform.clock.now()),
+      timeoutMs: options['http.timeout'] * 1_000,
+      maxResponseBytes: options['http.max.response.bytes'],
+      cutsLongResponses: true,
+      timers: platform.timers,
+    });
+  } catch (error) {
+    if (!(error instanceof KeyStoreError)) throw error;
+    throw new ConfigError(`http.ssl.* and http.proxy.*: ${error.message}`, { cause: error });
   }
 }
 

@@ -4,16 +4,14 @@ import type { UnsupportedOption } from '@millrace/connect';
 const OAUTH = 'Only the standard grant with client credentials works. Use http.authorization.type=static for other tokens.';
 
 export const unsupported: readonly UnsupportedOption[] = [
+  { names: ['http.proxy.host', 'http.proxy.port'], works: 'An HTTP proxy for all requests.' },
   {
-    names: ['http.proxy.host', 'http.proxy.port'],
-    accepted: ['', '-1'],
-    refused: 'Set http.url to a reverse proxy that the worker can reach.',
+    names: ['truststore.*', 'keystore.*', 'key.password', 'enabled.protocols', 'cipher.suites', 'endpoint.identification.algorithm'].map(
+      (name) => `http.ssl.${name}`,
+    ),
+    works: "The server's CA and a client certificate, as for a Kafka client: JKS, PKCS12 or PEM.",
   },
-  {
-    names: ['http.ssl.*'],
-    accepted: ['', 'false'],
-    refused: 'Start the worker with NODE_EXTRA_CA_CERTS set to a PEM file with the certificate.',
-  },
+  { names: ['http.ssl.*'], accepted: ['', 'false'], refused: "Set http.ssl.truststore.location to a file with the server's CA." },
   { names: ['oauth2.grant.type'], accepted: ['client_credentials'], refused: OAUTH },
   { names: ['oauth2.client.authorization.mode'], accepted: ['HEADER'], refused: OAUTH },
   { names: ['oauth2.request.grant.type.property'], accepted: ['grant_type'], refused: OAUTH },

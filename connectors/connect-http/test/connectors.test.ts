@@ -186,7 +186,7 @@ test('the README names options that exist', () => {
 });
 
 test.each([
-  [{ 'http.proxy.host': 'proxy' }, 'http.proxy.host is not supported'],
+  [{ 'http.ssl.trust.all.certs': 'true' }, 'http.ssl.trust.all.certs is not supported'],
   [{ 'http.headers.authorization': 'a' }, 'would not send it'],
   [{ 'http.url': 'shop' }, 'http.url'],
   [{ 'http.url': 'https://me:secret@shop' }, 'expected a URL without a login'],

@@ -33,11 +33,7 @@ const commonRules: readonly UnsupportedOption[] = [
     works: "The registry's CA and a client certificate, as for a Kafka client: JKS, PKCS12 or PEM.",
   },
   { names: ofClient('ssl.*'), refused: 'Remove it. To choose TLS versions, set ssl.enabled.protocols.', accepted: [''] },
-  {
-    names: ofClient('proxy.host', 'proxy.port'),
-    refused: 'Set schema.registry.url to an address that the worker reaches directly.',
-    accepted: ['', '-1'],
-  },
+  { names: ofClient('proxy.host', 'proxy.port'), works: 'An HTTP proxy for the requests to the registry.' },
   { names: ['use.schema.guid'], refused: 'Set use.schema.id.', accepted: [''] },
   {
     names: ['context.name.strategy'],

@@ -1,6 +1,7 @@
 /** The options that all converters with a schema registry have. */
 import { ConfigError, converterType, readOptions, type Config, type OptionTable } from '@millrace/connect';
-import { KeyStoreError, readTls } from '@millrace/key-stores';
+import { KeyStoreError } from '@millrace/key-stores';
+import { changesTls, readHttpSettings } from '@millrace/key-stores/internal/http-settings';
 import { nodeClock, nodeFiles } from '@millrace/platform';
 import {
   recordNameStrategy,
@@ -91,7 +92,7 @@ export function serializerOptions(config: Config): SerializerOptions {
     registry: new SchemaRegistryClient({
       urls: given['schema.registry.url'],
       ...authOf(given['basic.auth.user.info'] ?? '', given['bearer.auth.token'] ?? ''),
-      ...tlsOf({ ...config, ...withoutPrefix(config, 'schema.registry.') }, given['schema.registry.url']),
+      ...connectionOf({ ...config, ...withoutPrefix(config, 'schema.registry.') }, given['schema.registry.url']),
       headers: {
         ...withoutPrefix(config, 'request.header.'),
         ...(cluster !== null && { 'target-sr-cluster': cluster }),
@@ -122,22 +123,17 @@ function authOf(userInfo: string, token: string): { readonly auth?: RegistryAuth
 }
 
 /** The stores are read now, so that a wrong path or password fails the connector's config and not its records. */
-function tlsOf(config: Config, urls: readonly string[]): Pick<SchemaRegistryOptions, 'tls'> {
-  const isUsual = (name: string, value: string): boolean =>
-    name === 'ssl.endpoint.identification.algorithm' ? value.trim().toLowerCase() === 'https' : value.trim() === '';
-  const names = Object.entries(config).flatMap(([name, value]) => (name.startsWith('ssl.') && !isUsual(name, value) ? [name] : []));
-  if (names.length === 0) return {};
-  if (!urls.some((url) => /^\s*https:/i.test(url))) throw new ConfigError(`${names[0]} needs a schema.registry.url with https`);
+function connectionOf(config: Config, urls: readonly string[]): Pick<SchemaRegistryOptions, 'tls' | 'proxy'> {
+  // The client has one timeout, which is an option of the converter.
+  const setting = (name: string): string | null => (name.startsWith('http.') ? null : (config[name] ?? null));
+  const tlsName = Object.keys(config).find((name) => changesTls(name, config[name]!));
+  if (tlsName !== undefined && !urls.some((url) => /^\s*https:/i.test(url)))
+    throw new ConfigError(`${tlsName} needs a schema.registry.url with https`);
   try {
-    const { clientCertificates: _, ...tls } = readTls(
-      (name) => config[name] ?? null,
-      (path) => nodeFiles().readAll(path),
-      nodeClock().now(),
-    );
-    return { tls };
+    return readHttpSettings(setting, (path) => nodeFiles().readAll(path), nodeClock().now());
   } catch (error) {
     if (!(error instanceof KeyStoreError)) throw error;
-    throw new ConfigError(`TLS for the schema registry: ${error.message}`, { cause: error });
+    throw new ConfigError(`${tlsName === undefined ? 'The proxy' : 'TLS'} for the schema registry: ${error.message}`, { cause: error });
   }
 }
 

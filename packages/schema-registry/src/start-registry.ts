@@ -7,7 +7,7 @@ import type { SchemaRegistrySettings } from '@millrace/config/internal';
 import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
 import type { ClientOptions } from '@millrace/network-client';
 import { securityOptions } from '@millrace/network-client/internal/properties';
-import { nodePlatform, type LogLevel, type Platform } from '@millrace/platform';
+import { httpClient, nodePlatform, type LogLevel, type Platform } from '@millrace/platform';
 import { compatibilityLevel } from '@millrace/schema';
 import { addressText } from '@millrace/text/internal/address';
 import type { FastifyInstance } from 'fastify';
@@ -309,10 +309,15 @@ function serviceSettings(
     leaderTimeoutMs: ELECTION_TIMEOUT_MS,
     forwarding: {
       timers,
-      connectTimeoutMs: settings.int('leader.connect.timeout.ms'),
-      readTimeoutMs: settings.int('leader.read.timeout.ms'),
       headers: settings.list('inter.instance.headers.whitelist').map((name) => name.toLowerCase()),
-      tls: tls.outgoing,
+      http: httpClient({
+        tls: tls.outgoing,
+        proxy: false,
+        timeoutMs: Infinity,
+        connectTimeoutMs: settings.int('leader.connect.timeout.ms'),
+        readTimeoutMs: settings.int('leader.read.timeout.ms'),
+        timers,
+      }),
       instanceKeys,
     },
   };

@@ -1,5 +1,5 @@
 /** A server for tests: requests are injected without a socket, the topic is in memory, and the instance becomes the leader at once. */
-import { nodePlatform } from '@millrace/platform';
+import { httpClient, nodePlatform } from '@millrace/platform';
 import type { FastifyInstance } from 'fastify';
 import { Authenticator, type AuthenticatorOptions } from '../src/auth/authenticator.js';
 import type { RegistryRules } from '../src/core/registry.js';
@@ -66,7 +66,7 @@ export class TestServer {
           kafkaClusterId: 'cluster',
           version: '8.2.0',
           leaderTimeoutMs: 0,
-          forwarding: { timers: platform.timers, connectTimeoutMs: 1_000, readTimeoutMs: 1_000, headers: [], tls: {} },
+          forwarding: { timers: platform.timers, headers: [], http: httpClient({ proxy: false }) },
           exporterSecrets: new ExporterSecrets('secret'),
           ...options.service,
         },

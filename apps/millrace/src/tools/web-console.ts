@@ -14,6 +14,7 @@ interface ConsoleFlags {
   connect?: string;
   metrics?: string[];
   streams?: string[];
+  httpConfig?: string;
   users?: string;
   openid?: string;
   masks?: string;
@@ -57,6 +58,7 @@ export const webConsoleTool: Tool = {
         connectUrl: connect,
         metricsUrls: metrics,
         streamsUrls: flags.streams,
+        http: flags.httpConfig === undefined ? undefined : await httpOptions(io, flags.httpConfig),
         users: users === undefined ? undefined : io.readText(users, 'properties'),
         openId: flags.openid === undefined ? undefined : io.readText(flags.openid, 'properties'),
         certificate: tlsCertificate === undefined ? undefined : io.readText(tlsCertificate, 'properties'),
@@ -91,6 +93,7 @@ function consoleCommand(io: ToolIo): Command {
       repeated('--metrics <url>', 'the metrics of a broker, such as http://kafka-1.example:9404/metrics; may be given several times'),
     )
     .addOption(streamsOption())
+    .option('--http-config <file>', 'ssl.*, proxy.host, proxy.port, http.connect.timeout.ms and http.read.timeout.ms for these services')
     .option('--host <address>', 'the address to listen on; a non-loopback address requires --users or --openid', '127.0.0.1')
     .option('--port <port>', 'the port to listen on; 0 for a free one', wholeNumber, 8080)
     .addOption(repeated('--allowed-host <name>', 'a name under which browsers reach the console; may be given several times'))
@@ -104,6 +107,23 @@ function consoleCommand(io: ToolIo): Command {
     .option('--tls-certificate <file>', 'serve HTTPS, with the private key and the certificate chain in this PEM file')
     .option('--audit', 'print a line of JSON for each login, change and read of records')
     .option('--read-only', 'reject all changes');
+}
+
+async function httpOptions(io: ToolIo, file: string): Promise<ConsoleOptions['http']> {
+  const [{ httpSettings, readHttpSettings }, { nodeClock, nodeFiles }] = await Promise.all([
+    import('@millrace/key-stores/internal/http-settings'),
+    import('@millrace/platform'),
+  ]);
+  const properties = propertiesFile(io, file);
+  const unknown = Object.keys(properties).find((name) => !httpSettings.includes(name));
+  if (unknown !== undefined) throw new ToolError(`${file}: unknown setting ${unknown}. Known settings: ${httpSettings.join(', ')}`);
+  const settings = readHttpSettings(
+    (name) => properties[name] ?? null,
+    (path) => nodeFiles().readAll(path),
+    nodeClock().now(),
+  );
+  // The console's own limits would otherwise end a request first.
+  return { ...settings, ...(settings.readTimeoutMs !== undefined && { timeoutMs: settings.readTimeoutMs }) };
 }
 
 export function streamsOption(): Option {

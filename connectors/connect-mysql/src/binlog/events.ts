@@ -73,6 +73,7 @@ export function* eventsIn({ body, start, end }: Event): Generator<Event, void> {
   for (let field = body.packed(); field !== 0; field = body.packed()) fields.set(field, new Cursor(body.take(body.packed())).packed());
   let [chunks, size, needed]: [Uint8Array[], number, number] = [[], 0, HEADER_BYTES];
   const add = (chunk: Uint8Array): void => void ((size += chunk.length), chunks.push(chunk));
+  // The decoder for record batches keeps its whole output, and a transaction can be larger than the memory.
   const zstd = fields.get(2) === 0 ? new Decompress(add) : { push: add };
   while (body.remaining > 0) {
     zstd.push(body.take(Math.min(ZSTD_STEP_BYTES, body.remaining)));

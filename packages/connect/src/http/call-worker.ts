@@ -1,10 +1,5 @@
-/** Requests from one worker to another. `fetch` can neither show a certificate nor use a trust store. */
-import http, { type IncomingMessage } from 'node:http';
-import https from 'node:https';
-import { text } from 'node:stream/consumers';
-import type { Tls } from '@millrace/platform';
-import { sharedLookup } from '@millrace/platform/internal';
-import { contextOptionsOf } from './listeners.js';
+/** Requests from one worker to another. */
+import { httpClient, type HttpClient, type Tls } from '@millrace/platform';
 
 export interface WorkerRequest {
   readonly method: string;
@@ -21,21 +16,19 @@ const TIMEOUT_MS = 90_000;
 
 /** `readTls` is called once, for the first request with HTTPS. */
 export function workerCaller(readTls: () => Promise<Tls>): CallWorker {
-  let reading: Promise<Tls> | null = null;
+  const options = { proxy: false, timeoutMs: TIMEOUT_MS } as const;
+  const plain = httpClient(options);
+  let secure: Promise<HttpClient> | null = null;
   return async ({ method, url, headers, body }) => {
-    const tls = url.protocol === 'https:' ? await (reading ??= readTls()) : null;
-    const options: https.RequestOptions = {
+    if (url.protocol === 'https:') secure ??= readTls().then((tls) => httpClient({ ...options, tls }));
+    const client = url.protocol === 'https:' ? await secure! : plain;
+    const response = await client.fetch(url.href, {
       method,
-      headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body), ...headers },
-      agent: false,
-      lookup: sharedLookup,
-      signal: AbortSignal.timeout(TIMEOUT_MS),
-      ...(tls !== null && contextOptionsOf(tls)),
-      ...(tls?.verifiesHostName === false && { checkServerIdentity: () => undefined }),
-    };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      (tls === null ? http : https).request(url, options, resolve).on('error', reject).end(body);
+      // A worker that has restarted would reset a connection that was kept.
+      headers: { 'content-type': 'application/json', connection: 'close', ...headers },
+      body,
+      redirect: 'manual',
     });
-    return { status: response.statusCode!, text: await text(response), location: response.headers.location ?? null };
+    return { status: response.status, text: await response.text(), location: response.headers.get('location') };
   };
 }

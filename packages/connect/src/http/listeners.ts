@@ -57,6 +57,6 @@ export function serverOptionsOf(setting: string, tls: Tls): TlsOptions {
   return { ...contextOptionsOf(tls), requestCert: clientCertificates !== 'none', rejectUnauthorized: isRequired };
 }
 
-export function contextOptionsOf({ ca, ...tls }: Tls): SecureContextOptions {
+function contextOptionsOf({ ca, ...tls }: Tls): SecureContextOptions {
   return ca === undefined ? tls : { ...tls, ca: [...ca], allowPartialTrustChain: true };
 }

@@ -1,9 +1,14 @@
 /** The login of the REST API, with the files of Apache's `BasicAuthSecurityRestExtension`. */
-import { createHash, timingSafeEqual } from 'node:crypto';
 import { parseProperties } from '@millrace/config';
 import { parseJaasFile } from '@millrace/config/internal';
+import {
+  BasicAuthentication,
+  storedPassword,
+  TooManyLoginsError,
+  type StoredPassword,
+} from '@millrace/key-stores/internal/basic-authentication';
 import { decodeText } from '@millrace/text/decode-text';
-import { ConfigError } from '../errors.js';
+import { ConfigError, RequestError } from '../errors.js';
 import { systemProperty } from '../settings/java-options.js';
 import type { Surroundings, WorkerConfig } from '../settings/worker-settings.js';
 
@@ -11,8 +16,8 @@ const PACKAGE = 'org.apache.kafka.connect.rest.basic.auth.extension.';
 const EXTENSION = 'BasicAuthSecurityRestExtension';
 const JAAS_PROPERTY = 'java.security.auth.login.config';
 
-/** Whether the header `Authorization` has the password of a user. */
-export type Login = (authorization: string | undefined) => boolean;
+/** Whether the header `Authorization` has the password of a user. @throws RequestError 503 */
+export type Login = (authorization: string | undefined) => Promise<boolean>;
 
 /** Returns null if the settings demand no login. @throws ConfigError */
 export function readLogin(settings: WorkerConfig, surroundings: Surroundings): Login | null {
@@ -45,20 +50,20 @@ function fileOfJaas({ files, environment }: Surroundings): string {
 }
 
 function loginOf(path: string, text: string): Login {
-  const users = new Map<string, Buffer>();
+  const users = new Map<string, StoredPassword>();
   for (const { key, value, line } of parseProperties(text)) {
     if (value === '') throw new Error(`${path}:${line}: expected user=password`);
-    users.set(key, digestOf(`${key}:${value}`));
+    // In Apache's file every password is plain text, so only a complete hash is taken for one.
+    users.set(key, /^SCRYPT:[\da-f]+:[\da-f]{64}$/.test(value) ? storedPassword(value) : { kind: 'plain', text: value });
   }
   // Apache's worker lets everybody in then.
   if (users.size === 0) throw new Error(`${path} has no users: expected lines user=password`);
-  return (authorization) => {
-    const given = digestOf(Buffer.from(/^Basic +(\S+)$/i.exec(authorization ?? '')?.[1] ?? '', 'base64'));
-    // Digests have one length, so the time of a refusal says nothing about names or passwords.
-    return [...users.values()].some((expected) => timingSafeEqual(given, expected));
+  const authentication = new BasicAuthentication(users);
+  return async (authorization) => {
+    try {
+      return (await authentication.userOf(authorization)) !== null;
+    } catch (error) {
+      throw error instanceof TooManyLoginsError ? new RequestError(503, error.message) : error;
+    }
   };
-}
-
-function digestOf(login: string | Buffer): Buffer {
-  return createHash('sha256').update(login).digest();
 }

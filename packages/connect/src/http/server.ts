@@ -106,8 +106,8 @@ export function createServer(context: ApiContext, routes: readonly Route[], tls:
   server.addHook('onRequest', async ({ method, headers, routeOptions }, reply) => {
     // Browsers send no login when they ask whether a page may call.
     if (method === 'OPTIONS' && reply.raw.hasHeader(ALLOW_ORIGIN)) return reply.code(204).send();
-    if (context.login === null || context.login(headers.authorization)) return undefined;
     if (routes.some((route) => route.isInternal === true && route.method === method && route.path === routeOptions.url)) return undefined;
+    if (context.login === null || (await context.login(headers.authorization))) return undefined;
     reply.header('www-authenticate', 'Basic realm="Kafka Connect", charset="UTF-8"');
     throw new RequestError(401, 'User cannot access the resource.');
   });

@@ -1,17 +1,29 @@
 /**
- * The HTTP client for requests with small responses, such as those to an OAuth provider or a schema registry. Requests without TLS options
- * and without a proxy go through the runtime's `fetch`, so that an application's own dispatcher and the mocks of its tests still apply.
+ * The HTTP client of all servers, connectors and tools. A request that needs no option of its connection goes through the runtime's `fetch`,
+ * so that an application's own dispatcher and the mocks of its tests still apply.
  */
 import { NetworkError } from '../network.js';
+import type { Timer, Timers } from '../timers.js';
 
 export interface HttpClientOptions {
   readonly tls?: HttpTls | undefined;
-  /** Such as `http://user:password@proxy:3128`. Default: `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, if `NODE_USE_ENV_PROXY` is 1. */
-  readonly proxy?: string | undefined;
+  /**
+   * Such as `http://user:password@proxy:3128`, or false for direct connections. Default: `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, if
+   * `NODE_USE_ENV_PROXY` is 1.
+   */
+  readonly proxy?: string | false | undefined;
   /** The limit for a request, up to the last byte of its response. Default 30000. */
   readonly timeoutMs?: number | undefined;
+  /** The limit for opening a connection. Default: only `timeoutMs`. */
+  readonly connectTimeoutMs?: number | undefined;
+  /** How long the server may be silent. Default: only `timeoutMs`. */
+  readonly readTimeoutMs?: number | undefined;
   /** Default 64 MiB. */
   readonly maxResponseBytes?: number | undefined;
+  /** Whether a longer response is cut soon after the limit. By default the request fails. */
+  readonly cutsLongResponses?: boolean | undefined;
+  /** Default: those of the runtime. */
+  readonly timers?: Timers | undefined;
   /** Replaces the runtime's `fetch`. */
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
 }
@@ -35,7 +47,9 @@ export interface HttpTls {
 export interface HttpRequest {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string | URLSearchParams;
+  readonly body?: string | URLSearchParams | Uint8Array;
+  /** Replaces the path and query of the URL, which lose segments such as `%2e%2e` when they are parsed. Not in a browser. */
+  readonly rawPath?: string;
   /** Default 'follow'. */
   readonly redirect?: 'follow' | 'error' | 'manual';
   readonly signal?: AbortSignal | undefined;
@@ -63,24 +77,24 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Adds the limits for time and size to a transport. */
 export function limitedClient(transport: HttpTransport, options: HttpClientOptions): HttpClient {
-  const { timeoutMs = DEFAULT_TIMEOUT_MS, maxResponseBytes = DEFAULT_MAX_RESPONSE_BYTES } = options;
+  const { timeoutMs = DEFAULT_TIMEOUT_MS, timers } = options;
   return {
     async fetch(url, request = {}) {
       const { signal } = request;
       signal?.throwIfAborted();
       const ending = new AbortController();
       const end = (): void => ending.abort();
-      const timer = setTimeout(end, Math.min(timeoutMs, MAX_TIMER_MS));
+      const timer = timeoutMs === Infinity ? null : (timers?.schedule(timeoutMs, end) ?? runtimeTimer(timeoutMs, end));
       signal?.addEventListener('abort', end);
       try {
         const response = await transport.send(url, { ...request, signal: ending.signal });
-        return await completeResponse(response, maxResponseBytes);
+        return await completeResponse(response, options);
       } catch (error) {
         signal?.throwIfAborted();
         const cause = ending.signal.aborted ? new NetworkError('ETIMEDOUT', `no response within ${timeoutMs} ms`) : (error as Error);
         throw transport.failure(url, cause);
       } finally {
-        clearTimeout(timer);
+        timer?.cancel();
         signal?.removeEventListener('abort', end);
       }
     },
@@ -93,7 +107,13 @@ export function reasonOfFetch(error: Error): Error {
   return error.name === 'TypeError' && typeof cause?.message === 'string' ? cause : error;
 }
 
-async function completeResponse(response: Response, maxBytes: number): Promise<Response> {
+function runtimeTimer(delayMs: number, run: () => void): Timer {
+  const timer = setTimeout(run, Math.min(delayMs, MAX_TIMER_MS));
+  return { cancel: () => clearTimeout(timer) };
+}
+
+async function completeResponse(response: Response, options: HttpClientOptions): Promise<Response> {
+  const { maxResponseBytes: maxBytes = DEFAULT_MAX_RESPONSE_BYTES, cutsLongResponses = false } = options;
   // A replaced `fetch`, such as a mock or node-fetch, may return no web stream.
   if (typeof response.body?.getReader !== 'function') return response;
   const reader = (response.body as ReadableStream<Uint8Array<ArrayBuffer>>).getReader();
@@ -101,11 +121,11 @@ async function completeResponse(response: Response, maxBytes: number): Promise<R
   let bytes = 0;
   for (let next = await reader.read(); !next.done; next = await reader.read()) {
     bytes += next.value.length;
-    if (bytes > maxBytes) {
-      await reader.cancel();
-      throw new NetworkError('EMSGSIZE', `the response has more than ${maxBytes} bytes`);
-    }
     chunks.push(next.value);
+    if (bytes <= maxBytes) continue;
+    await reader.cancel();
+    if (cutsLongResponses) break;
+    throw new NetworkError('EMSGSIZE', `the response has more than ${maxBytes} bytes`);
   }
   const { status, statusText, headers } = response;
   // Browsers give an empty body to a status such as 204, for which the constructor takes only null.

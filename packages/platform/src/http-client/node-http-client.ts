@@ -1,26 +1,30 @@
 /** The HTTP client in Node.js, Bun and Deno. */
 import { NetworkError } from '../network.js';
 import { networkFailure } from '../node/failures.js';
+import { nodeTimers } from '../node/node-timers.js';
 import { limitedClient, reasonOfFetch, type HttpClient, type HttpClientOptions, type HttpTransport } from './http-client.js';
 import type { NodeRequests } from './node-requests.js';
 import { proxyUrl, proxyVariable } from './proxies.js';
 
 /** Opens no connection, and needs no `close`. @throws TypeError for an invalid `proxy` */
 export function httpClient(options: HttpClientOptions = {}): HttpClient {
-  const given = options.proxy === undefined || options.proxy === '' ? null : proxyUrl('proxy', options.proxy);
-  const proxyOf = (url: URL): URL | null => given ?? proxyOfEnvironment(url);
+  const { tls, proxy = '', connectTimeoutMs, readTimeoutMs, timers = nodeTimers() } = options;
+  const given = proxy === '' || proxy === false ? null : proxyUrl('proxy', proxy);
+  const proxyOf = (url: URL): URL | null => (proxy === '' ? proxyOfEnvironment(url) : given);
+  const suitsFetch = tls === undefined && proxy === '' && connectTimeoutMs === undefined && readTimeoutMs === undefined;
+  const timeouts = { timers, connectTimeoutMs, readTimeoutMs };
   let requests: Promise<NodeRequests> | null = null;
   const transport: HttpTransport = {
     async send(url, request) {
-      if (options.tls === undefined && proxyOf(new URL(url)) === null) return (options.fetch ?? fetch)(url, request);
+      if (suitsFetch && request.rawPath === undefined && proxyOf(new URL(url)) === null) return (options.fetch ?? fetch)(url, request);
       // Most processes never need node:http and node:https.
-      requests ??= import('./node-requests.js').then(({ NodeRequests }) => new NodeRequests(options.tls ?? {}, proxyOf));
+      requests ??= import('./node-requests.js').then(({ NodeRequests }) => new NodeRequests(tls ?? {}, proxyOf, timeouts));
       return (await requests).send(new URL(url), request);
     },
     failure(url, error) {
       const reason = networkFailure(reasonOfFetch(error));
       const code = reason instanceof NetworkError ? reason.code : 'ECONNREFUSED';
-      return new NetworkError(code, reason.message + (given === null ? unusedProxyHint(url) : ''), error);
+      return new NetworkError(code, reason.message + (proxy === '' ? unusedProxyHint(url) : ''), error);
     },
   };
   return limitedClient(transport, options);

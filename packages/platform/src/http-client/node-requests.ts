@@ -9,6 +9,7 @@ import { networkFailure } from '../node/failures.js';
 import { addressOptions } from '../node/name-lookups.js';
 import type { HttpRequest, HttpTls } from './http-client.js';
 import { hostOf, portOf } from './proxies.js';
+import { limitWaits, type RequestTimeouts } from './request-timeouts.js';
 
 type Request = HttpRequest & { readonly signal: AbortSignal };
 
@@ -22,12 +23,15 @@ const withoutBody: ReadonlySet<number> = new Set([204, 205, 304]);
 export class NodeRequests {
   readonly #tls: ConnectionOptions;
   readonly #proxyOf: (url: URL) => URL | null;
+  readonly #timeouts: RequestTimeouts;
+  readonly #plainAgent = new http.Agent({ keepAlive: true, timeout: MAX_IDLE_MS });
   /** Its connections are not shared with clients that trust other certificates. */
   readonly #agent = new https.Agent({ keepAlive: true, timeout: MAX_IDLE_MS });
 
   constructor(
     { verifiesHostName = true, ca, cert, key, pfx, passphrase, minVersion, maxVersion, ciphers }: HttpTls,
     proxyOf: (url: URL) => URL | null,
+    timeouts: RequestTimeouts,
   ) {
     const given = Object.entries({ ca, cert, key, pfx, passphrase, minVersion, maxVersion, ciphers });
     this.#tls = {
@@ -37,6 +41,7 @@ export class NodeRequests {
       checkServerIdentity: verifiesHostName ? checkServerIdentity : () => undefined,
     };
     this.#proxyOf = proxyOf;
+    this.#timeouts = timeouts;
   }
 
   async send(url: URL, request: Request, redirectCount: number = 0): Promise<Response> {
@@ -47,34 +52,36 @@ export class NodeRequests {
     if (request.redirect === 'error') throw new NetworkError('EPROTO', 'unexpected redirect');
     if (redirectCount === MAX_REDIRECTS) throw new NetworkError('EPROTO', `more than ${MAX_REDIRECTS} redirects`);
     const next = new URL(headers.location, url);
-    return this.send(next, redirected(request, statusCode, next.origin === url.origin), redirectCount + 1);
+    const { rawPath: _ofFirstUrl, ...rest } = request;
+    return this.send(next, redirected(rest, statusCode, next.origin === url.origin), redirectCount + 1);
   }
 
-  async #exchange(url: URL, { method = 'GET', headers: given, body, signal }: Request): Promise<IncomingMessage> {
+  async #exchange(url: URL, { method = 'GET', headers: given, body: content, rawPath, signal }: Request): Promise<IncomingMessage> {
     if (url.protocol !== 'http:' && url.protocol !== 'https:') throw new NetworkError('EPROTO', 'expected a URL with http: or https:');
+    const body = content instanceof URLSearchParams ? content.toString() : content;
     const headers = {
-      ...(body instanceof URLSearchParams && { 'content-type': 'application/x-www-form-urlencoded;charset=UTF-8' }),
-      ...(body !== undefined && { 'content-length': Buffer.byteLength(body.toString()) }),
+      ...(content instanceof URLSearchParams && { 'content-type': 'application/x-www-form-urlencoded;charset=UTF-8' }),
+      ...(body !== undefined && { 'content-length': Buffer.byteLength(body) }),
       ...given,
       host: url.host,
     };
-    const options = { method, headers, signal, path: url.pathname + url.search };
+    const options = { method, headers, signal, path: rawPath ?? url.pathname + url.search };
     const proxy = this.#proxyOf(url);
     if (proxy === null) {
-      const secure = url.protocol === 'https:' ? { ...this.#tls, agent: this.#agent } : {};
-      return response(begin(url, { ...options, ...secure }), body);
+      const secure = url.protocol === 'https:' ? { ...this.#tls, agent: this.#agent } : { agent: this.#plainAgent };
+      return response(begin(url, { ...options, ...secure }), body, this.#timeouts);
     }
     if (url.protocol === 'http:') {
       const forwarded = begin(proxy, { ...options, path: url.origin + options.path, headers: { ...headers, ...credentialsOf(proxy) } });
-      const incoming = await response(forwarded, body).catch((error: Error) => Promise.reject(proxyFailure(proxy, error)));
+      const incoming = await response(forwarded, body, this.#timeouts).catch((error: Error) => Promise.reject(proxyFailure(proxy, error)));
       if (incoming.statusCode !== 407) return incoming;
       incoming.destroy();
       throw refusal(proxy, url, incoming);
     }
-    const socket = await tunnel(proxy, url, signal);
+    const socket = await tunnel(proxy, url, signal, this.#timeouts);
     try {
       const secure = connect({ ...this.#tls, socket, host: hostOf(url), servername: serverNameOf(url) });
-      return await response(https.request({ ...options, createConnection: () => secure }), body);
+      return await response(https.request({ ...options, createConnection: () => secure }), body, this.#timeouts);
     } catch (error) {
       socket.destroy();
       throw error;
@@ -94,16 +101,18 @@ function serverNameOf(url: URL): string {
   return isIP(hostOf(url)) === 0 ? url.hostname : '';
 }
 
-function response(request: ClientRequest, body: HttpRequest['body']): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => request.on('response', resolve).on('error', reject).end(body?.toString()));
+function response(request: ClientRequest, body: string | Uint8Array | undefined, timeouts: RequestTimeouts): Promise<IncomingMessage> {
+  limitWaits(request, timeouts);
+  return new Promise((resolve, reject) => request.on('response', resolve).on('error', reject).end(body));
 }
 
 /** A connection to the server of `url` through the proxy, which sees only encrypted bytes. */
-function tunnel(proxy: URL, url: URL, signal: AbortSignal): Promise<Socket> {
+function tunnel(proxy: URL, url: URL, signal: AbortSignal, timeouts: RequestTimeouts): Promise<Socket> {
   const target = `${url.hostname}:${portOf(url)}`;
   const headers = { host: target, connection: 'keep-alive', ...credentialsOf(proxy) };
   return new Promise((resolve, reject) => {
     const request = begin(proxy, { method: 'CONNECT', path: target, headers, signal });
+    limitWaits(request, timeouts);
     request.on('error', (error) => reject(proxyFailure(proxy, error)));
     request.on('connect', (incoming, socket) => {
       if (incoming.statusCode === 200) return resolve(socket);

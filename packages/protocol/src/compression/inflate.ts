@@ -1,7 +1,10 @@
 import { ProtocolError } from '../protocol-error.js';
 import type { OutputBuffer } from './output-buffer.js';
 
-/** DEFLATE decompression (RFC 1951) into an output buffer with a limit. */
+/**
+ * DEFLATE decompression (RFC 1951) into an output buffer with a limit. fflate only compresses for us: its decoder does not check gzip's
+ * checksum, and does not tell where a stream ends, so we could not check it either.
+ */
 
 const lengthBase: readonly number[] = [
   3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 15, 17, 19, 23, 27, 31, 35, 43, 51, 59, 67, 83, 99, 115, 131, 163, 195, 227, 258,

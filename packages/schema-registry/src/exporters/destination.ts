@@ -1,14 +1,12 @@
 /** The registry that an exporter copies to, over Confluent's REST API. */
-import http from 'node:http';
-import https from 'node:https';
 import { readFileSync } from 'node:fs';
-import type { Timers } from '@millrace/platform';
-import { decodeText } from '@millrace/text/decode-text';
+import { KeyStoreError } from '@millrace/key-stores';
+import { httpSettings, readHttpSettings, type HttpSettings } from '@millrace/key-stores/internal/http-settings';
+import { httpClient, nodeClock, type HttpClient, type Timers } from '@millrace/platform';
 import { URL_PROPERTY } from '../core/exporter.js';
 import { contextOf, contextPrefix, DEFAULT_CONTEXT, normalizedSubject } from '../core/qualified-subject.js';
 import { invalidExporterConfig } from '../core/registry-error.js';
 import { JsonMembers } from '../records/json-members.js';
-import { type RequestTimeouts, sendRequest } from '../http/send-request.js';
 import { copyKey, type CopiedVersion, type CopyBody } from './export-steps.js';
 
 export interface Destination {
@@ -51,7 +49,7 @@ const SUBJECT_NOT_FOUND = 40401;
 const VERSION_NOT_FOUND = 40402;
 const softDeleted: ReadonlySet<number> = new Set([40404, 40406]);
 const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
-const TRUST_STORE = 'schema.registry.ssl.truststore.location';
+const PREFIX = 'schema.registry.';
 
 /** @throws RegistryError 40951 if the config is not valid */
 export function openDestination(config: Readonly<Record<string, string>>, timers: Timers): Destination {
@@ -66,15 +64,15 @@ export function checkDestination(config: Readonly<Record<string, string>>, timer
 class HttpDestination implements Destination {
   readonly #urls: readonly URL[];
   readonly #headers: Readonly<Record<string, string>>;
-  readonly #agents: { readonly http: http.Agent; readonly https: https.Agent };
-  readonly #timeouts: RequestTimeouts;
+  readonly #http: HttpClient;
+  readonly #closing = new AbortController();
 
   constructor(config: Readonly<Record<string, string>>, timers: Timers) {
-    this.#timeouts = { timers, connectTimeoutMs: REQUEST_TIMEOUT_MS, readTimeoutMs: REQUEST_TIMEOUT_MS };
     this.#urls = (config[URL_PROPERTY] ?? '').split(',').map((url) => urlOf(url.trim()));
     const authorization = authorizationOf(config);
     this.#headers = { accept: CONTENT_TYPE, ...(authorization === undefined ? {} : { authorization }) };
-    this.#agents = { http: new http.Agent({ keepAlive: true }), https: new https.Agent({ keepAlive: true, ...trusted(config) }) };
+    const defaults = { timers, timeoutMs: Infinity, connectTimeoutMs: REQUEST_TIMEOUT_MS, readTimeoutMs: REQUEST_TIMEOUT_MS };
+    this.#http = httpClient({ ...defaults, ...httpSettingsOf(config) });
   }
 
   async list(context: string): Promise<Map<string, CopiedVersion>> {
@@ -119,8 +117,7 @@ class HttpDestination implements Destination {
   }
 
   close(): void {
-    this.#agents.http.destroy();
-    this.#agents.https.destroy();
+    this.#closing.abort();
   }
 
   /** Tries the URLs in order until one responds. @throws DestinationError, also if the response is an error */
@@ -141,7 +138,7 @@ class HttpDestination implements Destination {
     const where = `${method} ${url.origin}${url.pathname.replace(/\/$/, '')}${path}`;
     let response: DestinationResponse;
     try {
-      response = await this.#send(url, method, path, body === undefined ? undefined : Buffer.from(JSON.stringify(body)));
+      response = await this.#send(url, method, path, body === undefined ? undefined : JSON.stringify(body));
     } catch (error) {
       throw new DestinationError(null, null, `${where}: ${(error as Error).message}`, { cause: error });
     }
@@ -150,13 +147,15 @@ class HttpDestination implements Destination {
     throw new DestinationError(response.status, code, `${where}: ${code ?? response.status}${message === '' ? '' : `: ${message}`}`);
   }
 
-  async #send(url: URL, method: string, path: string, body: Buffer | undefined): Promise<DestinationResponse> {
-    const isSecure = url.protocol === 'https:';
-    const headers = { ...this.#headers, ...(body === undefined ? {} : { 'content-type': CONTENT_TYPE, 'content-length': body.length }) };
-    const options = { method, headers, agent: isSecure ? this.#agents.https : this.#agents.http };
-    const outgoing = (isSecure ? https : http).request(url.origin + url.pathname.replace(/\/$/, '') + path, options);
-    const { status, text } = await sendRequest(outgoing, body, this.#timeouts);
-    return { status, value: jsonOf(text) };
+  async #send(url: URL, method: string, path: string, body: string | undefined): Promise<DestinationResponse> {
+    const response = await this.#http.fetch(url.origin + url.pathname.replace(/\/$/, '') + path, {
+      method,
+      headers: { ...this.#headers, ...(body !== undefined && { 'content-type': CONTENT_TYPE }) },
+      ...(body !== undefined && { body }),
+      redirect: 'manual',
+      signal: this.#closing.signal,
+    });
+    return { status: response.status, value: jsonOf(await response.text()) };
   }
 }
 
@@ -185,19 +184,19 @@ function authorizationOf(config: Readonly<Record<string, string>>): string | und
   return token === undefined ? undefined : `Bearer ${token}`;
 }
 
-function trusted(config: Readonly<Record<string, string>>): https.AgentOptions {
-  const other = Object.keys(config).find((name) => name.startsWith('schema.registry.ssl.') && name !== TRUST_STORE);
-  if (other !== undefined) throw invalidExporterConfig(`${other} is not supported; only ${TRUST_STORE} is, with a PEM file`);
-  const file = config[TRUST_STORE];
-  if (file === undefined) return {};
-  let text: string;
+function httpSettingsOf(config: Readonly<Record<string, string>>): HttpSettings {
+  const unknown = Object.keys(config).find((name) => name.startsWith(`${PREFIX}ssl.`) && !httpSettings.includes(name.slice(PREFIX.length)));
+  if (unknown !== undefined) throw invalidExporterConfig(`${unknown} is not supported`);
+  // Whoever may create an exporter could otherwise use the identity of this registry.
+  if (config[`${PREFIX}ssl.keystore.location`])
+    throw invalidExporterConfig(
+      `${PREFIX}ssl.keystore.location is not supported; give ssl.keystore.key and ssl.keystore.certificate.chain with ssl.keystore.type=PEM`,
+    );
   try {
-    text = decodeText(readFileSync(file), file, 'properties');
+    return readHttpSettings((name) => config[PREFIX + name] ?? null, readFileSync, nodeClock().now());
   } catch (error) {
-    throw invalidExporterConfig(`${TRUST_STORE}: ${(error as Error).message}`);
+    throw error instanceof KeyStoreError ? invalidExporterConfig(error.message) : error;
   }
-  if (!text.includes('-----BEGIN CERTIFICATE')) throw invalidExporterConfig(`${TRUST_STORE}: ${file} contains no PEM certificate`);
-  return { ca: text };
 }
 
 function copyOf(item: unknown): CopiedVersion {

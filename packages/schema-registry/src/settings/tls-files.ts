@@ -1,7 +1,8 @@
 /** The keys and certificates of the registry, for its https listeners and for requests to other instances. */
 import { readFileSync } from 'node:fs';
-import { checkServerIdentity, type ConnectionOptions, type SecureContextOptions } from 'node:tls';
+import { type SecureContextOptions } from 'node:tls';
 import type { SchemaRegistrySettings } from '@millrace/config/internal';
+import { type HttpTls } from '@millrace/platform';
 
 /** For a server. */
 export interface TlsFiles extends SecureContextOptions {
@@ -15,7 +16,7 @@ export interface RegistryTls {
   /** Null without a key store. */
   readonly server: TlsFiles | null;
   /** For requests to the leader: this instance's certificate, and how to check the leader's. */
-  readonly outgoing: ConnectionOptions;
+  readonly outgoing: HttpTls;
 }
 
 export type ClientAuthentication = 'NONE' | 'REQUESTED' | 'REQUIRED';
@@ -33,11 +34,11 @@ export async function registryTls(settings: SchemaRegistrySettings, nowMs: numbe
   const checksNames = settings.string('ssl.endpoint.identification.algorithm') !== '';
   return {
     server: stores.key === undefined ? null : { ...stores, requestCert: clients !== 'NONE', rejectUnauthorized: clients === 'REQUIRED' },
-    outgoing: { ...stores, checkServerIdentity: checksNames ? checkServerIdentity : () => undefined, rejectUnauthorized: true },
+    outgoing: { ...stores, verifiesHostName: checksNames },
   };
 }
 
-async function readStores(settings: SchemaRegistrySettings, nowMs: number): Promise<SecureContextOptions> {
+async function readStores(settings: SchemaRegistrySettings, nowMs: number): Promise<SecureContextOptions & HttpTls> {
   const isNeeded = ['ssl.keystore.location', 'ssl.truststore.location', 'ssl.enabled.protocols', 'ssl.cipher.suites'].some(
     settings.isGiven,
   );

@@ -1,7 +1,7 @@
 /** Serves queries over HTTP. Every instance accepts queries for all keys, and forwards them to the instance that has the state. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { serveHttp, type HttpServer } from '@millrace/platform';
+import { httpClient, serveHttp, type HttpServer } from '@millrace/platform';
 import { json, SerdeError } from '@millrace/serialization';
 import { keyOfText, writeNow } from '../serdes.js';
 import type { StoreBuilder } from '../state/state-store.js';
@@ -28,6 +28,7 @@ const FORWARDED = 'x-millrace-forwarded';
 /** Marks the response of an instance that has looked into all of its partitions, and does not have the key. */
 const MISS = 'x-millrace-miss';
 const FORWARD_TIMEOUT_MS = 10_000;
+const otherInstances = httpClient({ timeoutMs: FORWARD_TIMEOUT_MS });
 
 /**
  * `GET /stores/<store>/<key>` returns the value as JSON, or the windows of the key between `?from=` and `?to=`. `GET /topology` returns the
@@ -136,7 +137,7 @@ async function askOthers(
   const ask = async (server: string): Promise<Result> => {
     const headers = { [FORWARDED]: '1', ...(authorization !== null && { authorization }) };
     try {
-      const response = await fetch(`http://${server}${url}`, { headers, signal: AbortSignal.timeout(FORWARD_TIMEOUT_MS) });
+      const response = await otherInstances.fetch(`http://${server}${url}`, { headers });
       return { status: response.status, body: await response.text(), isMiss: response.headers.has(MISS) };
     } catch (error) {
       return failure(503, `instance ${server} does not respond: ${(error as Error).message}`);
