@@ -30,7 +30,7 @@ const listed = execFileSync('git', ['ls-files', '-coz', '--exclude-standard', '*
 });
 const files = new Set(listed.split('\0').filter((file) => file !== '' && existsSync(join(root, file))));
 const imports = new Map(Array.from(files, (file) => [file, importsOf(file)]));
-const problems = [...levelProblems(), ...circles()];
+const problems = [...levelProblems(), ...layerProblems(), ...circles()];
 for (const problem of problems) console.log(problem);
 process.exitCode = problems.length === 0 ? 0 : 1;
 
@@ -58,6 +58,14 @@ function* levelProblems() {
       if (partOf(target) !== partOf(file) && !(levelOf(target) >= 0 && levelOf(target) < levelOf(file)))
         yield `${file} imports ${target}, but ${partOf(target)} is not on a level below ${partOf(file)}`;
   }
+}
+
+/** What the tools share must not know them, or each tool would depend on all others. */
+function* layerProblems() {
+  for (const [file, targets] of imports)
+    for (const { target } of targets)
+      if (file.startsWith('apps/millrace/src/cli/') && !target.startsWith('apps/millrace/src/cli/'))
+        yield `${file} imports ${target}, but the files of cli import only each other`;
 }
 
 function* circles() {

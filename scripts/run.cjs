@@ -1,4 +1,4 @@
-// Runs another script of this directory: node scripts/run.cjs <name> [argument …]
+// Runs another script, by its path from this directory: node scripts/run.cjs <name> [argument …]
 // In the JavaScript of any Node.js, because it must be able to say that the installed one is too old.
 var version = process.versions.node.split('.').map(Number);
 if (version[0] < 20 || (version[0] === 20 && version[1] < 19)) {

@@ -49,5 +49,5 @@ jobs:
       - run: npm run docs -- --base '${{ steps.pages.outputs.base_path }}/'
       - uses: actions/upload-pages-artifact@v3
         with:
-          path: site/dist
+          path: docs/site/dist
       - uses: actions/deploy-pages@v4

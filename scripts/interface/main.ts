@@ -1,5 +1,5 @@
 /**
- * `npm run interface`: records the public interface in interface/. It refuses if something that is recorded there is gone or narrower.
+ * `npm run interface`: records the public interface in tests/releases/interface. It refuses if something that is recorded there is gone or narrower.
  * With --check it changes nothing, and also fails if something new is not recorded.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { flags, routes, settings } from './names.js';
 import { narrowerTypes } from './narrower-types.js';
 
 const root = join(import.meta.dirname, '../..');
-const directory = join(root, 'interface');
+const directory = join(root, 'tests/releases/interface');
 const recorded = (file: string): string => (existsSync(join(directory, file)) ? readFileSync(join(directory, file), 'utf8') : '');
 
 // The script is JavaScript without declarations.
@@ -43,10 +43,10 @@ const outdated = texts.filter(([file, text]) => recorded(file) !== text);
 
 if (problems.length > 0) {
   console.log(
-    `${problems.map((problem) => `interface/${problem}`).join('\n')}\nPrograms of earlier releases need these. Keep an alias: see interface/README.md.`,
+    `${problems.map((problem) => `tests/releases/interface/${problem}`).join('\n')}\nPrograms of earlier releases need these. Keep an alias: see tests/releases/interface/README.md.`,
   );
   process.exitCode = 1;
 } else if (process.argv.includes('--check')) {
-  for (const [file] of outdated) console.log(`interface/${file} lacks what is new; run \`npm run interface\``);
+  for (const [file] of outdated) console.log(`tests/releases/interface/${file} lacks what is new; run \`npm run interface\``);
   process.exitCode = outdated.length === 0 ? 0 : 1;
 } else for (const [file, text] of outdated) writeFileSync(join(directory, file), text);

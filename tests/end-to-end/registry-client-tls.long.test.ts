@@ -6,7 +6,7 @@ import { startRegistry } from '@millrace/schema-registry';
 import { SchemaRegistryClient } from '@millrace/serde';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 // @boundaries-ignore The tools are a program, and export nothing.
-import { runTool } from '../../apps/millrace/src/cli/run-tool.js';
+import { runTool } from '../../apps/millrace/src/run-tool.js';
 // @boundaries-ignore The tools are a program, and export nothing.
 import { fakeIo } from '../../apps/millrace/test/fake-io.js';
 import { Certificates, hasOpenssl } from './certificates.js';

@@ -10,8 +10,8 @@ const load = <Module>(path: string): Promise<Module> => import(/* @vite-ignore *
 type Pages = Map<string, string>;
 const { sitePages } = await load<{
   sitePages(sources: Pages, exists: (path: string) => boolean, repository: string | null): { pages: Pages; deadLinks: string[] };
-}>('site/pages.mjs');
-const { sidebarOf } = await load<{ sidebarOf(sources: Pages): { text: string; items: object[] }[] }>('site/navigation.mjs');
+}>('docs/site/pages.mjs');
+const { sidebarOf } = await load<{ sidebarOf(sources: Pages): { text: string; items: object[] }[] }>('docs/site/navigation.mjs');
 const { repositoryUrl } = await load<{ repositoryUrl(): string | null }>('scripts/repository.mjs');
 const { publishedPackages } = await load<{ publishedPackages(): { manifest: { name: string; dependencies?: object } }[] }>(
   'scripts/published-packages.mjs',

@@ -1,6 +1,6 @@
 import { shareNameLookups } from '@millrace/platform/internal';
 import { nodeIo } from './cli/node-io.js';
-import { runTool } from './cli/run-tool.js';
+import { runTool } from './run-tool.js';
 
 shareNameLookups();
 process.exitCode = await runTool(process.argv.slice(2), nodeIo());

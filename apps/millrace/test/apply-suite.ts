@@ -3,7 +3,7 @@ import { Admin } from '@millrace/admin';
 import { seededRandom } from '@millrace/platform/simulated';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="admin-secret"';

@@ -4,7 +4,7 @@ import { startBroker } from '@millrace/broker';
 import { startRegistry } from '@millrace/schema-registry';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { readClusterFile } from '../src/tools/apply/cluster-file.js';
 import { dataLossOf } from '../src/tools/apply/topic-settings.js';
 import { adminProperties, checkRandomFiles, securedSettings, tool } from './apply-suite.js';

@@ -18,7 +18,7 @@ import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
 import { anyRecords } from './random-records.js';
 

@@ -3,7 +3,7 @@ import { Admin } from '@millrace/admin';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 
 /** A throttle lets the first fetch pass, so that one must not copy a whole partition. */

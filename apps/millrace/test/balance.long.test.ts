@@ -1,7 +1,7 @@
 import { Admin } from '@millrace/admin';
 import { type RunningCluster, startCluster } from '@millrace/broker';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { balanceSuite, suiteSettings } from './balance-suite.js';
 import { fakeIo } from './fake-io.js';
 

@@ -3,7 +3,7 @@ import { Admin } from '@millrace/admin';
 import { type RunningCluster, startCluster } from '@millrace/broker';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { suiteSettings } from './balance-suite.js';
 import { fakeIo } from './fake-io.js';
 

@@ -10,7 +10,7 @@ import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { Producer } from '@millrace/producer';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 
 async function compactedTopic() {

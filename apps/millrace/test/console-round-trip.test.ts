@@ -6,7 +6,7 @@ import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
 import { avroSerializer, protobufSerializer, SchemaRegistryClient } from '@millrace/serde';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 import { anyRecords, contentOf, decimals, doubles, longs, texts, type Content } from './random-records.js';
 

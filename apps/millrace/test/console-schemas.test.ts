@@ -3,7 +3,7 @@ import { startBroker, type RunningBroker } from '@millrace/broker';
 import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 
 const order = JSON.stringify({

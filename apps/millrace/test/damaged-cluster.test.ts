@@ -2,7 +2,7 @@
 import { Admin } from '@millrace/admin';
 import { startCluster, type RunningCluster } from '@millrace/broker';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo, type FakeIoOptions } from './fake-io.js';
 
 const STRANGE = 'a\u001B[2Jb\nc\u009B';

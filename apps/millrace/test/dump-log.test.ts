@@ -7,7 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { internalFormatters } from '../src/tools/console/internal-formatters.js';
 import type { ConsumedRecord } from '../src/tools/console/ports.js';
 import { layouts } from '../src/generated/record-layouts.js';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { readMessage, storedJson } from '../src/tools/stored-records.js';
 import { fakeIo } from './fake-io.js';
 

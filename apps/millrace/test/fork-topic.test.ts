@@ -3,7 +3,7 @@ import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 
 let broker: RunningBroker;

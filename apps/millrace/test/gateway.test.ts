@@ -13,7 +13,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { createCertificate } from '@millrace/key-stores';
 import { type GatewayOptions, startGateway } from '../src/tools/gateway/gateway-server.js';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 
 const ORIGIN = 'https://shop.example';

@@ -1,7 +1,7 @@
 import { startCluster } from '@millrace/broker';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkHealth } from '../src/tools/health.js';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 import { brokerWith } from './test-cluster.js';
 

@@ -3,7 +3,7 @@ import { startConsole } from '@millrace/console';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 import { startPatientCluster } from './test-cluster.js';
 

@@ -5,7 +5,7 @@ import { seeds } from '@millrace/tests/settings/seeds.js';
 import avsc from 'avsc';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 
 let broker, registry;

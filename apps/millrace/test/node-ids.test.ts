@@ -1,6 +1,6 @@
 import { Admin } from '@millrace/admin';
 import { expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 import { startPatientCluster } from './test-cluster.js';
 

@@ -5,7 +5,7 @@ import { nodePlatform } from '@millrace/platform';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { dateFormat } from '../src/tools/perf/consumer-perf-test.js';
 import { Pace, type Load } from '../src/tools/perf/load.js';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
 
 let broker: RunningBroker;

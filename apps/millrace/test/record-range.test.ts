@@ -4,7 +4,7 @@ import { Producer } from '@millrace/producer';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 
 const START = Date.UTC(2020, 0, 1);

@@ -6,7 +6,7 @@ import { startConsole } from '@millrace/console';
 import { nodeFiles } from '@millrace/platform';
 import { expect, onTestFinished, test } from 'vitest';
 import { succeeded } from '../src/cli/admin-results.js';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { readCompleteManifest } from '../src/tools/backup/manifest.js';
 import { describeTopics } from '../src/tools/topics/describe-topics.js';
 import { fakeIo } from './fake-io.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { tools } from '../src/tools/table.js';
 import { fakeIo } from './fake-io.js';
 

@@ -9,7 +9,7 @@ import { caseCount, firstSeed } from '@millrace/tests/settings/seeds.js';
 import avsc from 'avsc';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { openContainer } from '../src/tools/console/avro-container.js';
 import { readSchemaFile } from '../src/tools/schema/schema-type.js';
 import { fakeIo } from './fake-io.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runTool } from '../src/cli/run-tool.js';
+import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 
 test('is not open to other machines without users', async () => {

@@ -1,6 +1,6 @@
 /** The admin client returns an error for each item. Most tools end at the first one, and these functions throw it. */
 import type { Admin, ConfigEntry, ConfigResource, GroupDescription, GroupListing, ItemResult, TopicDescription } from '@millrace/admin';
-import { oneLine } from './run-tool.js';
+import { oneLine } from './one-line.js';
 
 /** Kafka's tools say that a quota is used up, instead of waiting. */
 export const withoutQuotaRetry = { retryOnQuotaViolation: false } as const;

@@ -7,7 +7,7 @@ import { withAdmin, type ClusterNode, nodeJson } from '../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { printJson } from '../cli/output.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import type { Tool } from '../cli/tool.js';
 
 /** Short, because people use this tool to see whether a broker is up. */

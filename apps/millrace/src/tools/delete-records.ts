@@ -5,7 +5,7 @@ import { withAdmin } from '../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { isId, jsonList, parseJson, partitionOf, shown } from './reassign/json-input.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { ToolError, type Tool } from '../cli/tool.js';
 
 export const deleteRecordsTool: Tool = {

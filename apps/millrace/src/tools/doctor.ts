@@ -6,7 +6,7 @@ import { type CommonOptions, numberFrom, parseFlags, toolCommand, withBootstrap,
 import type { ToolIo } from '../cli/io.js';
 import { printJson, styled } from '../cli/output.js';
 import { printable } from '../cli/printable.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import type { Tool } from '../cli/tool.js';
 
 export const doctorTool: Tool = {

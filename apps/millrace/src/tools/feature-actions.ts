@@ -5,7 +5,7 @@ import { bootstrapLevel, METADATA_VERSION_FEATURE, metadataVersionName } from '@
 import type { CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, printJson } from '../cli/output.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { otherFeatures, releaseLevel } from './storage/feature-levels.js';
 import { ToolError } from '../cli/tool.js';
 

@@ -7,7 +7,7 @@ import { newerOf, olderName, parseFlags, toolCommand, withBootstrap, withJson, t
 import type { ToolIo } from '../cli/io.js';
 import { offsetsOrErrors } from '../cli/log-offsets.js';
 import { printJson } from '../cli/output.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { ToolError, type Tool } from '../cli/tool.js';
 import { byTopicAndPartition, partitionFilter, topicPartitionsFilter, topicPattern, type PartitionFilter } from '../cli/topic-filter.js';
 

@@ -4,7 +4,7 @@ import { succeeded, withPrintedType } from '../cli/admin-results.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
 import { printable } from '../cli/printable.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { ToolError } from '../cli/tool.js';
 
 export interface GroupKind {

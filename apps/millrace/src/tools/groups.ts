@@ -6,7 +6,7 @@ import { withAdmin } from '../cli/cluster.js';
 import { parseFlags, refuseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { ToolError, type Tool } from '../cli/tool.js';
 
 interface GroupsOptions extends CommonOptions {

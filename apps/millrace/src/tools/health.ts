@@ -5,7 +5,7 @@ import { clusterAddress, nodesAt, withAdmin, nodeJson } from '../cli/cluster.js'
 import { parseFlags, propertiesFile, toolCommand, wholeNumber, withController, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { printJson } from '../cli/output.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { ToolError, type Tool } from '../cli/tool.js';
 
 interface HealthOptions extends CommonOptions {

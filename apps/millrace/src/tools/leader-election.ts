@@ -6,7 +6,7 @@ import { newerOf, olderName, parseFlags, toolCommand, wholeNumber, withBootstrap
 import type { ToolIo } from '../cli/io.js';
 import { printJson } from '../cli/output.js';
 import { jsonList, parseJson, partitionOf } from './reassign/json-input.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { ToolError, type Tool } from '../cli/tool.js';
 import { byTopicAndPartition } from '../cli/topic-filter.js';
 

@@ -8,7 +8,7 @@ import { withAdmin } from '../cli/cluster.js';
 import { wholeNumber, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { printJson, printTable } from '../cli/output.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { ToolError, type Tool } from '../cli/tool.js';
 
 interface ListOptions extends CommonOptions {

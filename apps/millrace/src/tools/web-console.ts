@@ -4,7 +4,7 @@ import type { Command, Option } from 'commander';
 import { clusterAddress } from '../cli/cluster.js';
 import { parseFlags, propertiesFile, repeated, toolCommand, wholeNumber } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
-import { oneLine } from '../cli/run-tool.js';
+import { oneLine } from '../cli/one-line.js';
 import { type Tool, ToolError } from '../cli/tool.js';
 
 interface ConsoleFlags {

@@ -8,7 +8,7 @@ import { type CommonOptions, propertiesFile } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson, styled } from '../../cli/output.js';
 import { printable } from '../../cli/printable.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { registryTls } from '../schema/registry-tls.js';
 import { ToolError } from '../../cli/tool.js';
 import { type ClusterFile, exportCluster, planFile, readClusterFile } from './cluster-file.js';

@@ -2,7 +2,7 @@
 import type { Admin, ScramMechanism } from '@millrace/admin';
 import type { SchemaRegistryClient } from '@millrace/serde/registry';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { type Field, FileErrors } from './yaml-field.js';
 
 export interface Target {

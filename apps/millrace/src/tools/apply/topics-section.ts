@@ -4,7 +4,7 @@ import { describePlan, type Goal } from '@millrace/balancer';
 import { isInternalTopic } from '@millrace/console/internal-topics';
 import { replicationFactors } from '@millrace/console/replication-factors';
 import { succeeded } from '../../cli/admin-results.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { runGoal } from '../balance/run-goal.js';
 import { type Change, type Entry, inBatches, type Plan, type Section, sortedBy, type Step, type Target } from './section.js';
 import { dataLossOf, hasValue } from './topic-settings.js';

@@ -5,7 +5,7 @@ import { describedConfigs, succeeded, topicNames } from '../../cli/admin-results
 import { withAdmin } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { runningProcessesOf } from '../node-ids.js';
 import { changesOf, type ConfigChange } from './config-changes.js';

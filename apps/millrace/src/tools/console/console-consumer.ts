@@ -1,7 +1,7 @@
 /** `kafka-console-consumer`: prints records as they arrive. */
 import { nodeRandom } from '@millrace/platform';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import type { Tool } from '../../cli/tool.js';
 import { consoleConsumerOptions, consumerCommand, type ConsoleConsumerOptions } from './console-consumer-options.js';
 import type { ConsumerPort } from './ports.js';

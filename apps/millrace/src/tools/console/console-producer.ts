@@ -2,7 +2,7 @@
 import { CONNECT_LIMIT_MS } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { recordCounter } from '../../cli/progress.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { readSchemaFile } from '../schema/schema-type.js';
 import { isUndecided } from './ambiguous-decimals.js';

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { clusterAddress } from '../../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import type { ShareConsumerPort } from './ports.js';
 import { printRecords, type PrintOptions } from './print-records.js';

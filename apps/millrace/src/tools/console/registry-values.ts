@@ -10,7 +10,7 @@ import {
 } from '@millrace/serde';
 import { JsonTextDecoder, jsonTextEncoder, schemaIdOf, type DecodedText, type LogicalForm } from '@millrace/serde/internal';
 import { parseSchema, type SchemaType } from '@millrace/schema';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { naming } from '../schema/schema-call.js';
 import { ToolError } from '../../cli/tool.js';
 import { decimalChooser } from './ambiguous-decimals.js';

@@ -3,7 +3,7 @@ import type { Admin } from '@millrace/admin';
 import { patternSizeProblem } from '@millrace/config/internal/patterns';
 import { withAdmin } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { deleteGroups, deleteOffsets } from './delete-groups.js';
 import { describeMembers } from './describe-members.js';

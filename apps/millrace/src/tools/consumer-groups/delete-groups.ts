@@ -3,7 +3,7 @@ import type { Admin, TopicPartition } from '@millrace/admin';
 import { succeeded } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { partitionsOfWholeTopics, splitScopes } from './topic-scope.js';
 
 type PartitionResult = TopicPartition & { error: Error | null };

@@ -2,7 +2,7 @@
 import { extname, resolve } from 'node:path';
 import { nodeFiles, type Files } from '@millrace/platform';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import type { DumpLogFlags } from './dump-log.js';
 import { offsetIndexLines, producerSnapshotLines, timeIndexLines, transactionIndexLines } from './dump-indexes.js';

@@ -37,7 +37,7 @@ import {
   type RecordView,
 } from '@millrace/protocol';
 import { snapshotIdFromFileName } from '@millrace/raft';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { readMessage, storedJson } from '../stored-records.js';
 import type { Dump } from './dump-files.js';
 

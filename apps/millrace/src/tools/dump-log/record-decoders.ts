@@ -1,6 +1,6 @@
 /** How `dump-log` prints keys and values. */
 import { Reader, type RecordView } from '@millrace/protocol';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import {
   readCoordinatorKey,
   readCoordinatorValue,

@@ -3,7 +3,7 @@ import { decodeMetadataRecord, type MetadataImage, MetadataLoader } from '@millr
 import type { Files } from '@millrace/platform';
 import { batchPartitionLeaderEpoch, RecordReader } from '@millrace/protocol';
 import { readSnapshot, snapshotIdFromFileName } from '@millrace/raft';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 
 export interface ReadMetadata {

@@ -8,7 +8,7 @@ import { consumerOptions } from '../console/connect-consumer.js';
 import { producerOptions } from '../console/connect-producer.js';
 import type { ToolIo } from '../../cli/io.js';
 import { FLOW_INTERVAL_MS } from '../../cli/progress.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import type { MirrorOptions } from './mirror-maker.js';
 
 /** Polls whose records may wait for the target at a time. */

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { Random } from '@millrace/platform';
 import type { Transaction } from '@millrace/producer';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import { metricLines, MIB, Pace, percentiles, withLoad, type Load, type Properties } from './load.js';
 import type { ProducerPerfFlags } from './perf-tools.js';

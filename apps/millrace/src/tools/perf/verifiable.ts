@@ -1,7 +1,7 @@
 /** `kafka-verifiable-producer` and `kafka-verifiable-consumer` print what they do as JSON, so that a test can find lost and repeated records. */
 import type { Consumer, ConsumerRecord, OffsetToCommit, TopicPartition } from '@millrace/consumer';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { Pace, withLoad, type Load, type Properties } from './load.js';
 import type { VerifiableConsumerFlags, VerifiableProducerFlags } from './verifiable-tools.js';
 

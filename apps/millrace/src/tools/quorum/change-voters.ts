@@ -5,7 +5,7 @@ import { addressText, withoutBrackets } from '@millrace/text/internal/address';
 import { withAdmin } from '../../cli/cluster.js';
 import { propertiesFile, type CommonOptions } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 
 export interface AddOptions extends CommonOptions {

@@ -2,7 +2,7 @@
 import type { ReplicaMove, Admin, ItemResult, TopicPartition } from '@millrace/admin';
 import type { ToolIo } from '../../cli/io.js';
 import { progressPace } from '../../cli/progress.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';
 import { currentAssignments } from './current-assignments.js';

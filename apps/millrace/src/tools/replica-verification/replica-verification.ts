@@ -16,7 +16,7 @@ import {
 } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { offsetsOrErrors } from '../../cli/log-offsets.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { byTopicAndPartition, topicPattern } from '../../cli/topic-filter.js';
 import type { FetchedReplica } from './compare-replicas.js';

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { StandardSchema } from '@millrace/serde';
 import { convertedSchema, isStandardSchema, plannedSchema, type ConvertedSchema } from '@millrace/serde/internal';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import { writeOut, type SchemaCall } from './schema-call.js';
 

@@ -1,7 +1,7 @@
 /** `millrace schema export` and `import`: every version of every subject as one JSON object per line. */
 import type { SchemaRegistryClient, SubjectVersion } from '@millrace/serde/registry';
 import { progressPace, shareText } from '../../cli/progress.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import { argument, writeOut, type SchemaCall } from './schema-call.js';
 

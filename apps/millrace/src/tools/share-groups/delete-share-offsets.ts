@@ -3,7 +3,7 @@ import type { Admin } from '@millrace/admin';
 import { problemOf } from '../groups-of-kind.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 
 export async function deleteShareOffsets(groupId: string, topics: readonly string[], admin: Admin, io: ToolIo): Promise<number> {
   const names = [...new Set(topics)].toSorted();

@@ -3,7 +3,7 @@ import type { Admin } from '@millrace/admin';
 import { withAdmin } from '../../cli/cluster.js';
 import { deleteGroupsOfKind, type GroupKind, listGroupsOfKind, selectGroupsOfKind } from '../groups-of-kind.js';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { deleteShareOffsets } from './delete-share-offsets.js';
 import { describeShareGroups } from './describe-share-groups.js';

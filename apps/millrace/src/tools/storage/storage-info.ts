@@ -5,7 +5,7 @@ import type { Platform } from '@millrace/platform';
 import { readMetaProperties, type MetaProperties } from '@millrace/storage';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 
 /** Returns the exit code: 1 if a directory has a problem. */

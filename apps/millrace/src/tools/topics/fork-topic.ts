@@ -21,7 +21,7 @@ import {
 } from '../backup/transfer.js';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import type { TopicsOptions } from './topics.js';
 

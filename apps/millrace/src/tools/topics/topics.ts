@@ -18,7 +18,7 @@ import {
 import { epochMs } from '../consumer-groups/datetime.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
-import { oneLine } from '../../cli/run-tool.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { moveFlagNames, type MoveFlags, withMoveFlags } from '../balance/move-flags.js';
 import { createTopic, parseReplicaAssignment } from './create-topic.js';

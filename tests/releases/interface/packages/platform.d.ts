@@ -202,15 +202,20 @@ interface HttpClient {
 }
 interface HttpClientOptions {
   readonly tls?: HttpTls | undefined;
-  readonly proxy?: string | undefined;
+  readonly proxy?: string | false | undefined;
   readonly timeoutMs?: number | undefined;
+  readonly connectTimeoutMs?: number | undefined;
+  readonly readTimeoutMs?: number | undefined;
   readonly maxResponseBytes?: number | undefined;
+  readonly cutsLongResponses?: boolean | undefined;
+  readonly timers?: Timers | undefined;
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
 }
 interface HttpRequest {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string | URLSearchParams;
+  readonly body?: string | URLSearchParams | Uint8Array;
+  readonly rawPath?: string;
   readonly redirect?: 'follow' | 'error' | 'manual';
   readonly signal?: AbortSignal | undefined;
 }

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build, serve } from 'vitepress';
-import { bundleProgram } from '../scripts/bundle.mjs';
-import { root, timed } from '../scripts/prepare.mjs';
-import { repositoryUrl } from '../scripts/repository.mjs';
+import { bundleProgram } from '../../scripts/bundle.mjs';
+import { root, timed } from '../../scripts/prepare.mjs';
+import { repositoryUrl } from '../../scripts/repository.mjs';
 import { apiPages } from './api-pages.mjs';
 import { sidebarOf } from './navigation.mjs';
 import { routeOf, sitePages } from './pages.mjs';
@@ -34,7 +34,7 @@ export async function buildSite(base) {
   cpSync(join(site, 'home.md'), join(staged, 'index.md'));
   writeFileSync(join(site, '.cache/site.json'), JSON.stringify({ repository, sidebar: sidebarOf(sources) }));
   await build(site, { base });
-  console.log(`${pages.size} pages are in site/dist. To look at them: npm run docs -- --serve`);
+  console.log(`${pages.size} pages are in docs/site/dist. To look at them: npm run docs -- --serve`);
 }
 
 export async function serveSite(base) {
@@ -52,7 +52,15 @@ function writtenPages() {
     'apps/*/README.md',
     'benchmarks/README.md',
   ];
-  const list = ['ls-files', '--cached', '--others', '--exclude-standard', '-z', ...patterns.map((pattern) => `:(glob)${pattern}`)];
+  const list = [
+    'ls-files',
+    '--cached',
+    '--others',
+    '--exclude-standard',
+    '-z',
+    ...patterns.map((pattern) => `:(glob)${pattern}`),
+    ':!docs/site',
+  ];
   const paths = execFileSync('git', list, { cwd: root, encoding: 'utf8' }).split('\0');
   return new Map(paths.filter((path) => path !== '' && existsSync(join(root, path))).map((path) => [path, textOf(path)]));
 }

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { SyntaxKind } from 'typescript/unstable/ast';
 import { API, SymbolFlags } from 'typescript/unstable/sync';
-import { root } from '../scripts/prepare.mjs';
+import { root } from '../../scripts/prepare.mjs';
 
 const tsconfig = join(import.meta.dirname, 'api.tsconfig.json');
 const packages = JSON.parse(readFileSync(tsconfig, 'utf8')).files.map((file) => file.split('/')[2]);

@@ -1,6 +1,6 @@
 /** Writes the list of metrics into the file of its argument. It lets a broker and its clients work, and reads what they report. */
 import { writeFileSync } from 'node:fs';
-import { observeWork } from '../tests/monitoring/observed-work.js';
+import { observeWork } from '../../tests/monitoring/observed-work.js';
 
 const text = await observeWork(async ({ metricsPort }) => (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text());
 

@@ -1,8 +1,8 @@
-/** `npm run docs`: builds the documentation site into site/dist, and fails if a link is dead. With --serve it then serves the site. */
+/** `npm run docs`: builds the documentation site into docs/site/dist, and fails if a link is dead. With --serve it then serves the site. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { installPackages, npm, root, timed } from './prepare.mjs';
+import { installPackages, npm, timed } from '../../scripts/prepare.mjs';
 
 try {
   const { values } = parseArgs({ options: { serve: { type: 'boolean' }, base: { type: 'string', default: '/' } } });
@@ -11,7 +11,7 @@ try {
   await installPackages();
   await installSite();
   // Loads VitePress, which may be installed only now.
-  const { buildSite, serveSite } = await import('../site/build.mjs');
+  const { buildSite, serveSite } = await import('./build.mjs');
   await buildSite(values.base);
   if (values.serve) await serveSite(values.base);
 } catch (error) {
@@ -20,7 +20,7 @@ try {
 }
 
 async function installSite() {
-  const cwd = join(root, 'site');
+  const cwd = import.meta.dirname;
   const wanted = readFileSync(join(cwd, 'package-lock.json'), 'utf8');
   const installed = join(cwd, 'node_modules/.installed-lock');
   if (existsSync(installed) && readFileSync(installed, 'utf8') === wanted) return;

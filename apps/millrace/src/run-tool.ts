@@ -1,11 +1,11 @@
 /** From the arguments of the process to an exit code. */
-import { KafkaError } from '@millrace/protocol';
 import { editDistance } from '@millrace/text/internal/edit-distance';
-import type { ToolIo } from './io.js';
-import { styled } from './output.js';
-import { withPrintableLines } from './printable.js';
-import { ToolError, VERSION_TEXT } from './tool.js';
-import { tools } from '../tools/table.js';
+import type { ToolIo } from './cli/io.js';
+import { oneLine } from './cli/one-line.js';
+import { styled } from './cli/output.js';
+import { withPrintableLines } from './cli/printable.js';
+import { ToolError, VERSION_TEXT } from './cli/tool.js';
+import { tools } from './tools/table.js';
 
 export async function runTool(args: readonly string[], terminal: ToolIo): Promise<number> {
   const io = withPrintableLines(terminal);
@@ -66,13 +66,6 @@ async function serveMetrics({ environment }: ToolIo): Promise<{ close(): Promise
   const { startJavaAgent } = await import('@millrace/metrics');
   const { nodePlatform, shareMetrics } = await import('@millrace/platform');
   return startJavaAgent(environment, { ...nodePlatform(), metrics: shareMetrics() });
-}
-
-/** The message of an error on one line. If a broker sent the message, only that is returned, as Kafka's tools print it. */
-export function oneLine(error: unknown): string {
-  const original = error instanceof KafkaError && error.cause instanceof KafkaError ? error.cause : error;
-  const text = original instanceof Error ? original.message || original.name : String(original);
-  return text.replaceAll(/\s*\n\s*/g, ' ').trim();
 }
 
 function overview(io: ToolIo): string {
