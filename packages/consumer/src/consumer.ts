@@ -33,7 +33,7 @@ import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
 import { RUN_HAS_ENDED } from './run/departure.js';
-import { outsideHandler, releaseHandlerContext } from './run/handler-calls.js';
+import { outsideHandler } from './run/handler-calls.js';
 import { recordStrategy } from './run/record-strategy.js';
 import { runSettings, type RunOptions } from './run/run-options.js';
 import type { RunTransaction } from './run/run-transactions.js';
@@ -236,7 +236,6 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     try {
       await this.#core.runs.run(recordStrategy(this.#core, parts), polls);
     } finally {
-      releaseHandlerContext();
       // Programs stop their broker, or exit, after this: the offsets must be committed by then.
       await this.#closing;
     }

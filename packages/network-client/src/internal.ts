@@ -14,5 +14,6 @@ export { ChangeSignal, waitForFarewell, withTimeout } from './waits.js';
 export { leaveGroup } from './leave-group.js';
 export { pacedRefresh } from './paced-refresh.js';
 export { fetchStoredOffsets } from './committed-offsets.js';
-export { asyncContext } from './async-context.js';
+export { CallContext, RunningCalls } from './running-calls.js';
+export { textWriter } from './text-writer.js';
 export { isError } from '@millrace/platform';

@@ -1,5 +1,5 @@
 /** Calls `onError`, and lets `flush` and `close` wait for the promises that it returns, also if it calls them itself. */
-import { asyncContext, ChangeSignal } from '@millrace/network-client/internal';
+import { CallContext, ChangeSignal, RunningCalls } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
 import { isPromise } from '@millrace/platform/internal/value-kinds';
 
@@ -15,8 +15,8 @@ export const MAX_WAIT_MS = 30_000;
 
 export class OnErrorCalls {
   readonly #platform: Platform;
-  readonly #running = new Set<OnErrorCall>();
-  readonly #context = asyncContext<OnErrorCall>();
+  /** A call holds no records, so it is its own token. The context is not shared, because `onError` can use another producer. */
+  readonly #running = new RunningCalls<OnErrorCall>(new CallContext());
   readonly #changed: ChangeSignal;
 
   constructor(platform: Platform) {
@@ -25,13 +25,12 @@ export class OnErrorCalls {
   }
 
   get running(): OnErrorCall[] {
-    return [...this.#running];
+    return this.#running.all;
   }
 
   /** The call that the current code is part of. */
   get caller(): OnErrorCall | null {
-    const call = this.#context.getStore();
-    return call !== undefined && this.#running.has(call) ? call : null;
+    return this.#running.current ?? null;
   }
 
   /** An error of `onError` goes on to the process. It is also logged, because a program can exit as soon as `close` resolves. */
@@ -41,10 +40,9 @@ export class OnErrorCalls {
       this.#platform.logger.error('onError has failed', { error });
       throw error;
     };
-    this.#running.add(call);
     let result: unknown;
     try {
-      result = this.#context.run(call, onError);
+      result = this.#running.begin(call, call, onError);
     } catch (error) {
       this.#end(call);
       fail(error);
@@ -81,9 +79,7 @@ export class OnErrorCalls {
   }
 
   #end(call: OnErrorCall): void {
-    this.#running.delete(call);
-    // In Node.js 20, an enabled context slows down every promise of the process.
-    if (this.#running.size === 0) this.#context.disable();
+    this.#running.end(call);
     this.#changed.raise();
   }
 }

@@ -1,21 +1,19 @@
 /**
  * Knows which handler is calling the consumer. A handler passes the consumer itself to `commit`, `sendOffsets` and `close`, so only its
- * asynchronous context can tell. In a browser it ends at the handler's first await, and later calls count as from outside.
+ * asynchronous context can tell.
  */
-import { asyncContext } from '@millrace/network-client/internal';
+import { CallContext, RunningCalls } from '@millrace/network-client/internal';
 import type { Timers } from '@millrace/platform';
 
 /** How long a handler that ends its own run is given to return, in case that it does not await the end. */
 const RETURN_WAIT_MS = 1_000;
 
-/** One for all consumers, because each instance has its cost. It holds a token that keeps no records in memory. */
-const context = asyncContext<object | undefined>();
-let callsInProcess = 0;
+/** One for all consumers, because each context has its cost. */
+const context = new CallContext();
 
 export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   readonly #timers: Timers;
-  /** By their tokens. A timer that a handler has started keeps the token, but stops counting as the handler when that has returned. */
-  readonly #running = new Map<object | undefined, Call>();
+  readonly #running = new RunningCalls<Call>(context);
   readonly #ending = new WeakSet<Call>();
 
   constructor(timers: Timers) {
@@ -23,23 +21,20 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   }
 
   get current(): Call | undefined {
-    return this.#running.size === 0 ? undefined : this.#running.get(context.getStore());
+    return this.#running.current;
   }
 
   /** Includes the abandoned calls that have not returned. */
   get running(): Call[] {
-    return [...this.#running.values()];
+    return this.#running.all;
   }
 
   async run<Result>(call: Call, work: () => Promise<Result>): Promise<Result> {
     const token = {};
-    this.#running.set(token, call);
-    callsInProcess++;
     try {
-      return await context.run(token, work);
+      return await this.#running.begin(token, call, work);
     } finally {
-      this.#running.delete(token);
-      callsInProcess--;
+      this.#running.end(token);
     }
   }
 
@@ -64,12 +59,7 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   }
 }
 
-/** Call when a run has ended. Before Node.js 24, the context slows down all promises until it is disabled. The next handler enables it again. */
-export function releaseHandlerContext(): void {
-  if (callsInProcess === 0) context.disable();
-}
-
 /** For work that a handler only triggers. A rebalance listener in `close` must not count as the handler that has called `close`. */
 export function outsideHandler<Result>(work: () => Result): Result {
-  return context.getStore() === undefined ? work() : context.run(undefined, work);
+  return context.outside(work);
 }

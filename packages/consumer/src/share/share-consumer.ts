@@ -35,7 +35,7 @@ import { HeartbeatMember, type PartitionAssignment, type TopicIdPartitions } fro
 import { TopicNames } from '../group/topic-names.js';
 import { ProcessSpans } from '../process-spans.js';
 import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departure.js';
-import { HandlerCalls, releaseHandlerContext } from '../run/handler-calls.js';
+import { HandlerCalls } from '../run/handler-calls.js';
 import { ensureTopics } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
@@ -268,7 +268,6 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     const running = this.#run(runner).finally(() => {
       this.#runner = null;
       forgetSignal();
-      releaseHandlerContext();
       // Each release counts as a delivery, so the fetched records are kept for a run or poll that follows at once.
       if (this.#closing === null) this.#departure = this.#client.platform.timers.schedule(LEAVE_DELAY_MS, () => void this.#leaveAfterRun());
     });

@@ -3,12 +3,16 @@ import { browserLogger, browserPlatform } from '@millrace/platform/browser';
 import { pbkdf2 } from '@millrace/protocol/sasl-clients';
 import type { AsyncContext, Runtime } from './runtime.js';
 
+const utf8 = new TextEncoder();
+
 export const runtime: Runtime = {
   hasTcp: false,
   platform: browserPlatform,
   logger: browserLogger,
   channel: () => ({ hasSubscribers: false, publish: () => {}, runStores: (_context, run) => run() }),
   asyncContext: synchronousContext,
+  afterTurn: (work) => work(),
+  textWriter: (memory) => (text) => utf8.encodeInto(text, memory).written,
   pathOfUrl: (fileUrl) => fileUrl,
   pbkdf2,
   loadKeyStores: () => Promise.reject(new TypeError('ssl: a browser has no key stores. Use a gateway with wss://')),

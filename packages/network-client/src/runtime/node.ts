@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createPrivateKey, pbkdf2Sync } from 'node:crypto';
 import { channel } from 'node:diagnostics_channel';
+import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { nodeLogger, nodePlatform } from '@millrace/platform';
 import { scramMechanisms } from '@millrace/protocol/sasl-clients';
@@ -14,6 +15,12 @@ export const runtime: Runtime = {
   logger: (clock, level) => nodeLogger(clock, { level, write: (text) => void process.stderr.write(text) }),
   channel,
   asyncContext: () => new AsyncLocalStorage(),
+  afterTurn: (work) => void setImmediate(work),
+  // `encodeInto` returns a new object each time.
+  textWriter(memory) {
+    const buffer = Buffer.from(memory.buffer, memory.byteOffset, memory.length);
+    return (text) => buffer.write(text);
+  },
   pathOfUrl: fileURLToPath,
   pbkdf2(mechanism, password, salt, iterations) {
     const { keyBytes, digest } = scramMechanisms[mechanism];

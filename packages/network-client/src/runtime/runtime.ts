@@ -26,6 +26,10 @@ export interface Runtime {
   logger(clock: Clock, level: LogLevel): Logger;
   channel(name: string): DiagnosticsChannel;
   asyncContext<T>(): AsyncContext<T>;
+  /** In Node.js, runs `work` at the end of this turn of the real event loop. It is only for work that changes no behaviour. */
+  afterTurn(work: () => void): void;
+  /** The result writes a text as UTF-8 to the start of `memory`, which must be large enough, and returns the number of bytes. */
+  textWriter(memory: Uint8Array): (text: string) => number;
   pathOfUrl(fileUrl: string): string;
   /** Salts a password for SCRAM. In Node.js it uses no other thread, which a simulation would not wait for. */
   readonly pbkdf2: typeof pbkdf2;
