@@ -5,25 +5,27 @@
 import { partitionKey, partitionText, type NetworkClient } from '@millrace/network-client';
 import { onAbort, TimeSlice } from '@millrace/network-client/internal';
 import { ErrorCode, errorMessage, isRetriable, KafkaError } from '@millrace/protocol';
+import type { ProducerBatch } from './producer-batch.js';
 import type { ProducerMetrics } from './producer-metrics.js';
 import type { ProducerRecord } from './producer-record.js';
-import type { PendingRecord } from './record-promise.js';
+import { PendingRecord, type Appended } from './record-promise.js';
 
-/** The outcome of a record in its batch. It is in an array, because a promise within a promise would be awaited. */
-type Appended = readonly [PendingRecord];
+/** Returns the batch of the record, or null while memory is short. */
+type TryAppend = (record: ProducerRecord) => ProducerBatch | null;
 
 interface BlockedRecord {
   readonly topic: string;
   readonly partition: number | undefined;
-  /** Puts it into a batch when its turn has come and its topic is known. */
-  readonly append: (blocked: BlockedRecord) => Promise<void>;
+  /** Puts it into a batch when its turn has come and its topic is known. Returns null if it did not have to wait. */
+  readonly append: (blocked: BlockedRecord) => Promise<void> | null;
   /** Metadata from before this time is too old for it. */
   readonly freshMs: number;
   readonly deadlineMs: number;
   readonly reject: (failure: Error) => void;
-  /** Resolves when the record is in a batch or has failed. */
-  readonly served: Promise<void>;
-  readonly onServed: () => void;
+  /** The record is in a batch or has failed. */
+  isServed: boolean;
+  /** Null while nobody waits for that. */
+  onServed: (() => void)[] | null;
   /** Why the record is no longer wanted. It stays in its queue, which only goes on after a wait for metadata. */
   dropped: Error | null;
 }
@@ -83,18 +85,24 @@ export class BlockedRecords {
     return false;
   }
 
-  /** Queues a record until it can be appended, for at most `maxBlockMs`. `tryAppend` returns null while memory is short. */
+  /** Queues a record until it can be appended, for at most `maxBlockMs`. */
   add(
     { topic, partition }: Pick<ProducerRecord, 'topic' | 'partition'>,
     record: ProducerRecord | Promise<ProducerRecord>,
-    tryAppend: (record: ProducerRecord) => PendingRecord | null,
+    tryAppend: TryAppend,
     signal?: AbortSignal,
   ): Promise<Appended> {
     if (record instanceof Promise) record.catch(() => {}); // `append` awaits it later
     return new Promise<Appended>((resolve, reject) => {
-      const append = async (blocked: BlockedRecord): Promise<void> => resolve(await this.#append(blocked, await record, tryAppend));
+      const append = (blocked: BlockedRecord): Promise<void> | null => {
+        if (blocked.dropped !== null) throw blocked.dropped;
+        const batch = record instanceof Promise ? null : tryAppend(record);
+        if (batch === null) return this.#appendLater(blocked, record, tryAppend).then(resolve);
+        resolve([PendingRecord.lastOf(batch)]);
+        return null;
+      };
       const blocked = this.#block({ topic, partition, append, reject, freshMs: -Infinity });
-      if (signal !== undefined) void blocked.served.then(onAbort(signal, () => this.#drop(blocked, signal.reason as Error)));
+      if (signal !== undefined) void whenServed(blocked).then(onAbort(signal, () => this.#drop(blocked, signal.reason as Error)));
     });
   }
 
@@ -125,11 +133,9 @@ export class BlockedRecords {
     append,
     reject,
     freshMs,
-  }: Omit<BlockedRecord, 'deadlineMs' | 'served' | 'onServed' | 'dropped'>): BlockedRecord {
-    let onServed = (): void => {};
-    const served = new Promise<void>((run) => (onServed = run));
+  }: Omit<BlockedRecord, 'deadlineMs' | 'isServed' | 'onServed' | 'dropped'>): BlockedRecord {
     const deadlineMs = this.#client.platform.clock.monotonic() + this.#maxBlockMs;
-    const blocked = { topic, partition, append, freshMs, deadlineMs, reject, served, onServed, dropped: null };
+    const blocked = { topic, partition, append, freshMs, deadlineMs, reject, isServed: false, onServed: null, dropped: null };
     this.#enqueue(topic, blocked);
     return blocked;
   }
@@ -144,7 +150,7 @@ export class BlockedRecords {
 
   /** Resolves when every record that waits now is in a batch or has failed. */
   async served(): Promise<void> {
-    await Promise.all([...this.#queues.values()].flat().map((blocked) => blocked.served));
+    await Promise.all([...this.#queues.values()].flat().map(whenServed));
   }
 
   /** Fails every record that waits. */
@@ -155,7 +161,7 @@ export class BlockedRecords {
   #drop(blocked: BlockedRecord, failure: Error): void {
     blocked.dropped ??= failure ?? new Error('the record was aborted');
     blocked.reject(failure);
-    blocked.onServed();
+    markServed(blocked);
     this.onRoom();
   }
 
@@ -173,11 +179,13 @@ export class BlockedRecords {
   async #serveQueue(key: string, queue: BlockedRecord[]): Promise<void> {
     const { platform, metadata } = this.#client;
     let failedWait: FailedWait | null = null;
+    let isReady = false;
     for (let next = 0; next < queue.length; next++) {
       const blocked = queue[next]!;
       const { topic, partition } = blocked;
       try {
-        await this.#sink.ready;
+        if (!isReady) await this.#sink.ready;
+        isReady = true;
         while (this.#sink.hasPartitioner && this.#slice.isOver) await this.#slice.next();
         if (blocked.dropped !== null) throw blocked.dropped;
         if (!this.#sink.isKnown(topic, undefined) || platform.clock.monotonic() - metadata.ageMs < blocked.freshMs) {
@@ -194,11 +202,13 @@ export class BlockedRecords {
           failedWait = await this.#waitForMetadata(blocked, partition, failedWait);
           if (failedWait !== null) throw failedWait.failure;
         }
-        await blocked.append(blocked);
+        // A program can send thousands of records before the first metadata, so there is no `await` for one that need not wait.
+        const appending = blocked.append(blocked);
+        if (appending !== null) await appending;
       } catch (error) {
         blocked.reject(error as Error);
       }
-      blocked.onServed();
+      markServed(blocked);
       if (next === MAX_SERVED_RECORDS) {
         queue.splice(0, next + 1);
         next = -1;
@@ -207,15 +217,14 @@ export class BlockedRecords {
     this.#queues.delete(key);
   }
 
-  async #append(
-    blocked: BlockedRecord,
-    record: ProducerRecord,
-    tryAppend: (record: ProducerRecord) => PendingRecord | null,
-  ): Promise<Appended> {
+  /** For a record that is still being serialized, or for which memory was short just now. */
+  async #appendLater(blocked: BlockedRecord, record: ProducerRecord | Promise<ProducerRecord>, tryAppend: TryAppend): Promise<Appended> {
+    if (!(record instanceof Promise)) await this.#waitForRoom(blocked.deadlineMs);
+    const written = await record;
     for (;;) {
       if (blocked.dropped !== null) throw blocked.dropped;
-      const pending = tryAppend(record);
-      if (pending !== null) return [pending];
+      const batch = tryAppend(written);
+      if (batch !== null) return [PendingRecord.lastOf(batch)];
       await this.#waitForRoom(blocked.deadlineMs);
     }
   }
@@ -272,6 +281,20 @@ export class BlockedRecords {
       this.#sink.metrics?.waitedForMetadata(platform.clock.monotonic() - begunMs);
     }
   }
+}
+
+function whenServed(blocked: BlockedRecord): Promise<void> {
+  if (blocked.isServed) return Promise.resolve();
+  return new Promise((resolve) => {
+    blocked.onServed ??= [];
+    blocked.onServed.push(resolve);
+  });
+}
+
+function markServed(blocked: BlockedRecord): void {
+  blocked.isServed = true;
+  if (blocked.onServed === null) return;
+  for (const resolve of blocked.onServed) resolve();
 }
 
 export function missingPartition(topic: string, partition: number, partitionCount: number): KafkaError {

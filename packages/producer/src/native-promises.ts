@@ -10,8 +10,51 @@ export interface BatchOutcome {
   metadataOf(index: number, timestamp: number): RecordMetadata;
 }
 
-const awaited = Symbol('awaited');
-type Watched = Promise<RecordMetadata> & { [awaited]?: boolean };
+const ignored = Symbol('ignored');
+type Watched = Promise<RecordMetadata> & { [ignored]?: boolean };
+
+const MAX_UNMARKED = 65_536;
+
+/**
+ * Knows which promises nobody has looked at. A mark on each promise costs a twentieth of the CPU time, and `Promise.all` looks at them in the
+ * order of their creation. So new promises stand in a list with a cursor, and only those that it has not passed get a mark.
+ */
+class Looks {
+  readonly #unmarked: (Watched | undefined)[] = [];
+  #count = 0;
+  #cursor = 0;
+
+  add(promise: Watched): void {
+    if (this.#count === MAX_UNMARKED) this.markIgnored();
+    this.#unmarked[this.#count++] = promise;
+  }
+
+  lookAt(promise: Watched): void {
+    if (this.#cursor < this.#count && this.#unmarked[this.#cursor] === promise) {
+      this.#cursor++;
+      return;
+    }
+    // `Promise.all` looks twice.
+    if (this.#cursor > 0 && this.#unmarked[this.#cursor - 1] === promise) return;
+    if (this.isIgnored(promise)) promise[ignored] = false;
+  }
+
+  isIgnored(promise: Watched): boolean {
+    this.markIgnored();
+    return promise[ignored] === true;
+  }
+
+  /** Empties the list. */
+  markIgnored(): void {
+    if (this.#count === 0) return;
+    for (let at = this.#cursor; at < this.#count; at++) this.#unmarked[at]![ignored] = true;
+    void this.#unmarked.fill(undefined, 0, this.#count);
+    this.#count = 0;
+    this.#cursor = 0;
+  }
+}
+
+const looks = new Looks();
 
 /** An application can replace the global one later. */
 const BasePromise = Promise;
@@ -20,7 +63,7 @@ const BasePromise = Promise;
 const watchedPrototype: object = Object.create(BasePromise.prototype, {
   constructor: {
     get(this: Watched): PromiseConstructor {
-      if (this[awaited] === false) this[awaited] = true;
+      looks.lookAt(this);
       return BasePromise;
     },
   },
@@ -42,25 +85,29 @@ export class NativePromises {
   /** Indexes must increase, because callbacks run in the order in which they were added. */
   add(index: number, timestamp: number): Promise<RecordMetadata> {
     const promise = Object.setPrototypeOf(this.#done.then(this.#settleNext), watchedPrototype) as Watched;
-    promise[awaited] = false;
+    looks.add(promise);
     this.#promises[index] = promise;
     this.#timestamps[index] = timestamp;
     return promise;
   }
 
   isAwaited(index: number): boolean {
-    return this.#promises[index]?.[awaited] === true;
+    const promise = this.#promises[index];
+    return promise !== undefined && !looks.isIgnored(promise);
   }
 
   readonly #settleNext = (): RecordMetadata => {
+    // The list must not keep settled promises in memory.
+    looks.markIgnored();
     while (this.#promises[this.#nextIndex] === undefined) this.#nextIndex++;
     const index = this.#nextIndex++;
     const failure = this.#batch.failureOf(index);
     if (failure === null) return this.#batch.metadataOf(index, this.#timestamps[index]!);
     // A failure that nobody awaits goes to `onError`, and must not end the process as an unhandled rejection.
-    const [promise, isAwaited] = [this.#promises[index]!, this.isAwaited(index)];
+    const promise = this.#promises[index]!;
+    const isIgnored = looks.isIgnored(promise);
     promise.catch(() => {});
-    promise[awaited] = isAwaited;
+    promise[ignored] = isIgnored;
     throw failure;
   };
 }

@@ -52,6 +52,8 @@ export class ProducerBatch {
   isExpired = false;
   /** Bytes of the largest record, before compression. */
   largestRecordBytes = 0;
+  /** The timestamp of the record that was added last. */
+  lastTimestamp = -1;
   /** How many promises were looked at only after further records were added, as `Promise.all` does. */
   collectedPromises = 0;
   /** It takes no more records. */
@@ -125,6 +127,7 @@ export class ProducerBatch {
     if (this.#builder.append(timestamp, key, value, headers) < 0) return -1;
     const bytes = this.#builder.estimatedSize - before;
     if (bytes > this.largestRecordBytes) this.largestRecordBytes = bytes;
+    this.lastTimestamp = timestamp;
     return index;
   }
 
@@ -205,7 +208,9 @@ export class ProducerBatch {
   }
 
   #partOf(index: number): BatchPart | undefined {
-    return this.#parts?.findLast((part) => part.firstIndex <= index);
+    if (this.#parts === null) return undefined;
+    const second = this.#parts[1];
+    return second !== undefined && second.firstIndex <= index ? second : this.#parts[0];
   }
 
   /** Notes that the caller handles the outcome of this record. */

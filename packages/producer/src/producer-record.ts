@@ -41,8 +41,6 @@ export interface RecordMetadata {
   readonly timestamp: number;
 }
 
-const utf8 = new TextEncoder();
-
 /**
  * Checks the argument of `send`, before any of it is in a batch that other records share.
  * @throws TypeError or RangeError naming what is wrong and what was expected
@@ -112,23 +110,19 @@ function ensureHeaders(where: string, headers: RecordHeaders): void {
   for (const header of headerEntries(headers)) {
     if (!Array.isArray(header) || typeof header[0] !== 'string')
       throw new TypeError(`${where}: headers: expected a list of [name, value] or { key, value }, but one item is ${valueText(header)}`);
-    ensureData(`${where}: header '${header[0]}'`, header[1]);
+    if (!isData(header[1])) ensureData(`${where}: header '${header[0]}'`, header[1]);
   }
 }
 
 /** Checks a key or value that is written without a serializer, or what a serializer returned. @throws TypeError */
 export function ensureData(name: string, data: unknown): void {
-  if (typeof data === 'string' || data === null || data instanceof Uint8Array) return;
+  if (isData(data)) return;
   const hint = typeof data === 'object' ? '; use JSON.stringify or a serializer' : '';
   throw new TypeError(`${name}: expected a string, bytes or null, but got ${valueText(data)}${hint}`);
 }
 
-const noHeaders: readonly RecordHeader[] = [];
-
-/** Returns the headers as they are written, in the order given. */
-export function headersOf(headers: RecordHeaders | undefined): readonly RecordHeader[] {
-  if (headers === undefined) return noHeaders;
-  return headerEntries(headers).map(([key, value]) => ({ key, value: typeof value === 'string' ? utf8.encode(value) : value }));
+function isData(data: unknown): data is Data {
+  return typeof data === 'string' || data === null || data instanceof Uint8Array;
 }
 
 /** `instanceof Map` would miss a Map from Jest's sandbox. */
@@ -140,6 +134,8 @@ export function isHeaderMap(headers: object): headers is ReadonlyMap<string, Dat
 export function headerEntries(headers: RecordHeaders): (readonly [string, Data])[] {
   if (!Array.isArray(headers)) {
     const entries = isHeaderMap(headers) ? [...headers] : Object.entries(headers as Readonly<Record<string, Data | readonly Data[]>>);
+    // `flatMap` takes several times as long as the rest of `send`.
+    if (!entries.some((entry) => Array.isArray(entry[1]))) return entries as [string, Data][];
     return entries.flatMap(([name, value]) =>
       // A list is not bytes: Uint8Array is no Array.
       Array.isArray(value) ? value.map((one: Data): [string, Data] => [name, one]) : [[name, value as Data] as const],

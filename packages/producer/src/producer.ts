@@ -17,24 +17,18 @@ import type { BlockedRecords } from './blocked-records.js';
 import { IgnoredMembers } from './ignored-members.js';
 import type { OpenTransaction } from './open-transaction.js';
 import type { Partitioner } from './partitioner.js';
+import type { ProducerBatch } from './producer-batch.js';
 import { ProducerCore } from './producer-core.js';
 import { ProducerMetrics } from './producer-metrics.js';
 import { compressionLevelWarning, producerSettings, type ProducerOptions, type ProducerSettings } from './producer-options.js';
-import {
-  ensureBatch,
-  ensureRecord,
-  headersOf,
-  type Data,
-  type ProducerRecord,
-  type RecordMetadata,
-  type TopicRecord,
-} from './producer-record.js';
+import { ensureBatch, ensureRecord, type Data, type ProducerRecord, type RecordMetadata, type TopicRecord } from './producer-record.js';
 import type { RecordAccumulator, TopicQueues } from './record-accumulator.js';
-import { PendingRecord, PromiseOnDemand } from './record-promise.js';
+import { PendingRecord, PromiseOnDemand, WaitingRecord, type Appended } from './record-promise.js';
 import { captured, RecordSerializer } from './record-serializer.js';
-import { traceSend, withTraceHeaders } from './send-trace.js';
+import { isTraced, traceSend, withTraceHeaders } from './send-trace.js';
 import type { Sender } from './sender.js';
-import { keyBytes, valueBytes } from './text-bytes.js';
+import { SentRecords, type Taken } from './sent-records.js';
+import { encodingCount, headersOf, keyBytes, valueBytes } from './text-bytes.js';
 import { TransactionQueue } from './transaction-queue.js';
 import { Transaction, withSignal } from './transaction.js';
 import { UnawaitedFailures } from './unawaited-failures.js';
@@ -255,9 +249,11 @@ export class Producer<K = Data, V = Data> {
     } catch (error) {
       return this.#refuse(record, error, transaction);
     }
-    const pending = this.#take(record, transaction, signal);
-    if (signal !== undefined) return new PromiseOnDemand(() => abortable(signal, pending));
-    return this.#accumulator.collectsPromises && pending instanceof PendingRecord ? pending.toNative() : pending;
+    const taken = this.#take(record, transaction, signal);
+    if (signal !== undefined) return abortableOutcome(signal, taken);
+    if (taken instanceof WaitingRecord) return taken;
+    if (this.#accumulator.collectsPromises) return taken.nativePromise(taken.recordCount - 1, taken.lastTimestamp);
+    return PendingRecord.lastOf(taken);
   }
 
   #sendBatch(
@@ -275,14 +271,24 @@ export class Producer<K = Data, V = Data> {
       return this.#refuseBatch(topic, error, transaction);
     }
     const now = this.#client.platform.clock.now();
-    const pending = records.map(({ partition, key, value, headers, timestamp = now }) =>
-      this.#take({ topic, partition, key, value, headers, timestamp }, transaction, signal),
-    );
+    const { length } = records;
+    const sent = new SentRecords(length, now);
+    // One object serves all records. Whatever keeps a record copies it, except for a tracer.
+    const reused: ProducerRecord<K, V> = { topic, partition: undefined, key: undefined, value: null, headers: undefined, timestamp: now };
+    for (let at = 0; at < length; at++) {
+      const { partition, key, value, headers, timestamp } = records[at]!;
+      reused.partition = partition;
+      reused.key = key;
+      reused.value = value as V;
+      reused.headers = headers;
+      reused.timestamp = timestamp ?? now;
+      sent.add(this.#take(isTraced(this.#client.settings) ? { ...reused } : reused, transaction, signal));
+    }
     // If nobody awaits the result, nobody awaits the records either, and each failure is reported.
-    return new PromiseOnDemand(() => abortable(signal, PendingRecord.all(pending)));
+    return new PromiseOnDemand(() => abortable(signal, sent.outcome()));
   }
 
-  #refuse(record: ProducerRecord<unknown, unknown>, error: unknown, transaction: OpenTransaction | null): Promise<RecordMetadata> {
+  #refuse(record: ProducerRecord<unknown, unknown>, error: unknown, transaction: OpenTransaction | null): WaitingRecord {
     // What is reported must have the form of a record, even if nothing like one was given.
     let given = typeof record === 'object' && record !== null ? record : { topic: '', value: record };
     try {
@@ -299,22 +305,14 @@ export class Producer<K = Data, V = Data> {
   }
 
   /** The outcome of a record that is not in a batch yet. In a transaction, `commit` reports a failure that nobody awaits. */
-  #watch(
-    record: ProducerRecord,
-    appended: Promise<readonly [Promise<RecordMetadata>]>,
-    transaction: OpenTransaction | null,
-  ): Promise<RecordMetadata> {
+  #watch(record: ProducerRecord, appended: Promise<Appended>, transaction: OpenTransaction | null): WaitingRecord {
     if (transaction === null || transaction.hasEnded) return this.#failures.watch(record, appended);
     appended.catch((error: Error) => transaction.fail(error));
-    return new PromiseOnDemand(() => appended.then(([pending]) => pending));
+    return new WaitingRecord(appended);
   }
 
   /** Adds a record to its batch, or to those that must wait. */
-  #take(
-    record: ProducerRecord<unknown, unknown>,
-    transaction: OpenTransaction | null,
-    signal: AbortSignal | undefined,
-  ): Promise<RecordMetadata> {
+  #take(record: ProducerRecord<unknown, unknown>, transaction: OpenTransaction | null, signal: AbortSignal | undefined): Taken {
     if (record.value === undefined) return this.#take(this.#tombstone(record), transaction, signal);
     const traced = traceSend(record, this.#client.settings);
     if (traced === null || traced.headers.length === 0) return this.#takeTraced(record, transaction, traced, signal);
@@ -338,7 +336,7 @@ export class Producer<K = Data, V = Data> {
     transaction: OpenTransaction | null,
     traced: TracedRecord | null,
     signal: AbortSignal | undefined,
-  ): Promise<RecordMetadata> {
+  ): Taken {
     const refusal =
       this.#closing === null ? (transaction?.refusal ?? null) : new KafkaError(ErrorCode.INVALID_REQUEST, 'send: the producer is closed');
     if (refusal !== null) {
@@ -349,35 +347,41 @@ export class Producer<K = Data, V = Data> {
       // A tracer may have added headers.
       if (traced !== null) ensureRecord(record);
       const written = this.#serializer.serialize(record);
-      if (!(written instanceof Promise)) {
-        const pending = this.#blocked.hasBefore(written) ? null : this.#append(written);
-        if (pending !== null) {
-          if (traced !== null) pending.observe((metadata, failure) => traced.end(metadata, failure));
-          return pending;
-        }
-      }
-      const sent = captured(record);
-      const appended = this.#blocked.add(
-        record,
-        written instanceof Promise ? written : written === record ? sent : captured(written),
-        (one) => this.#append(one),
-        signal,
-      );
-      if (traced !== null) {
-        appended.then(
-          ([pending]) => pending.observe((metadata, failure) => traced.end(metadata, failure)),
-          (error: Error) => traced.end(null, error),
-        );
-      }
-      return this.#watch(sent, appended, transaction);
+      const batch = written instanceof Promise || this.#blocked.hasBefore(written) ? null : this.#append(written);
+      if (batch === null) return this.#block(record, written, transaction, traced, signal);
+      if (traced !== null) PendingRecord.lastOf(batch).observe(traced);
+      return batch;
     } catch (error) {
       traced?.end(null, error as Error);
       return this.#refuse(record, error, transaction);
     }
   }
 
-  /** Returns null while the topic or partition is not known, or memory is short. @throws KafkaError for a record that is too large */
-  #append(record: ProducerRecord): PendingRecord | null {
+  /** It is a method of its own, because V8 allocates what a closure captures at every call of the function around it. */
+  #block(
+    record: ProducerRecord<unknown, unknown>,
+    written: ProducerRecord | Promise<ProducerRecord>,
+    transaction: OpenTransaction | null,
+    traced: TracedRecord | null,
+    signal: AbortSignal | undefined,
+  ): WaitingRecord {
+    const sent = captured(record);
+    const kept = written instanceof Promise ? written : written === record ? sent : captured(written);
+    const appended = this.#blocked.add(record, kept, (one) => this.#append(one), signal);
+    if (traced !== null) {
+      appended.then(
+        ([pending]) => pending.observe(traced),
+        (error: Error) => traced.end(null, error),
+      );
+    }
+    return this.#watch(sent, appended, transaction);
+  }
+
+  /**
+   * Returns the batch of the record, or null while the topic or partition is not known, or memory is short.
+   * @throws KafkaError for a record that is too large
+   */
+  #append(record: ProducerRecord): ProducerBatch | null {
     const topic = this.#core.topicQueues(record.topic);
     if (topic === undefined || (record.partition !== undefined && record.partition >= topic.partitionCount)) return null;
     const { clock } = this.#client.platform;
@@ -388,6 +392,7 @@ export class Producer<K = Data, V = Data> {
     // Measuring exactly takes time, so do it only near the limit, or with headers, whose size is unknown.
     if (size > this.#settings.maxRequestSize - RECORD_OVERHEAD_BYTES || headers.length > 0)
       this.#checkSize(record.topic, BATCH_HEADER_BYTES + encodeRecordSize(key, value, headers));
+    const encodings = encodingCount();
     const partition = record.partition ?? this.#partitionOf(topic, key, value, size);
     const queue = partition < topic.partitionCount ? topic.queues[partition] : undefined;
     if (queue === undefined) {
@@ -395,16 +400,18 @@ export class Producer<K = Data, V = Data> {
         `partitioner: it returned ${valueText(partition)} for topic '${topic.name}', expected a whole number from 0 to ${topic.partitionCount - 1}`,
       );
     }
+    // A partitioner that sends a record itself, such as a line of a log, has overwritten the bytes of this one.
+    if (encodingCount() !== encodings) return this.#append({ ...captured(record), partition });
     const batches = queue.waiting.length;
-    const pending = this.#accumulator.append(queue, record.timestamp ?? clock.now(), key, value, headers);
-    if (pending === null) this.#sender.wake();
+    const batch = this.#accumulator.append(queue, record.timestamp ?? clock.now(), key, value, headers);
+    if (batch === null) this.#sender.wake();
     else if (queue.waiting.length !== batches) {
       topic.lastUsedMs = clock.monotonic();
       // The record opened a batch. A batch before it is complete now and can be sent; otherwise this one may wait for more records.
       if (batches > 0 || this.#settings.lingerMs === 0 || this.#core.flushes > 0) this.#sender.wake();
       else this.#sender.wakeIn(this.#settings.lingerMs);
     }
-    return pending;
+    return batch;
   }
 
   #checkSize(topic: string, size: number): void {
@@ -438,4 +445,9 @@ export class Producer<K = Data, V = Data> {
     const partitions = this.#client.metadata.view.topics.get(topic)?.partitions ?? [];
     return partitions.filter((partition) => partition.leaderId >= 0).map((partition) => partition.partition);
   }
+}
+
+function abortableOutcome(signal: AbortSignal, taken: Taken): Promise<RecordMetadata> {
+  const outcome = taken instanceof WaitingRecord ? taken : PendingRecord.lastOf(taken);
+  return new PromiseOnDemand(() => abortable(signal, outcome));
 }

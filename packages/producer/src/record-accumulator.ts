@@ -5,7 +5,6 @@ import { PartitionQueue } from './partition-queue.js';
 import { StickyPartition } from './partitioner.js';
 import { ProducerBatch, type BatchFormat } from './producer-batch.js';
 import type { ProducerIdentity } from './producer-identity.js';
-import { PendingRecord } from './record-promise.js';
 
 export interface AccumulatorSettings {
   batchSize: number;
@@ -17,7 +16,7 @@ export interface AccumulatorSettings {
 /** Freed buffers are kept for later batches up to this size, and within `bufferMemory`. New ones cost page faults and full collections. */
 const MAX_SPARE_BYTES = 16 * 1024 * 1024;
 
-/** `sendBatch` looks at one promise of a batch, and that must not count as collecting them all. */
+/** A few concurrent callers that each await their record must not count as collecting. */
 const MIN_COLLECTED_PROMISES = 4;
 
 /** The partitions of a topic. */
@@ -85,24 +84,25 @@ export class RecordAccumulator {
     return topic;
   }
 
-  /** Adds a record to the open batch of its partition, or to a new one. Returns null while memory is short. */
+  /** Adds a record to the open batch of its partition, or to a new one. Returns that batch, or null while memory is short. */
   append(
     queue: PartitionQueue,
     timestamp: number,
     key: Uint8Array | null,
     value: Uint8Array | null,
     headers: readonly RecordHeader[],
-  ): PendingRecord | null {
+  ): ProducerBatch | null {
     const open = queue.open;
     if (open !== undefined) {
       const index = open.append(timestamp, key, value, headers);
-      if (index >= 0) return new PendingRecord(open, index, timestamp);
+      if (index >= 0) return open;
     }
     const size = Math.max(this.#settings.batchSize, BATCH_HEADER_BYTES + encodeRecordSize(key, value, headers));
     // One batch is always allowed, or a record larger than `bufferMemory` could never be sent.
     if (this.#usedBytes > 0 && this.#usedBytes + size > this.#settings.bufferMemory) return null;
     const batch = this.#newBatch(queue, size);
-    return new PendingRecord(batch, batch.append(timestamp, key, value, headers), timestamp);
+    batch.append(timestamp, key, value, headers);
+    return batch;
   }
 
   /** The batches of a partition must be added in the order of their creation. */

@@ -3,6 +3,7 @@
  * sending three times slower, and a failure would end the process as an unhandled rejection. A failure that nobody awaits is reported by
  * `UnawaitedFailures` instead.
  */
+import type { TracedRecord } from '@millrace/network-client';
 import type { ProducerBatch } from './producer-batch.js';
 import type { RecordMetadata } from './producer-record.js';
 
@@ -26,6 +27,9 @@ abstract class LazyPromise<T> implements Promise<T> {
   }
 }
 
+/** The outcome of a record in its batch. It is in an array, because a promise within a promise would be awaited. */
+export type Appended = readonly [PendingRecord];
+
 /** The outcome of a record that is in a batch. */
 export class PendingRecord extends LazyPromise<RecordMetadata> {
   readonly #batch: ProducerBatch;
@@ -39,33 +43,20 @@ export class PendingRecord extends LazyPromise<RecordMetadata> {
     this.#timestamp = timestamp;
   }
 
-  /** As `Promise.all`, but with one native promise for each batch instead of several for each record. */
-  static async all(records: readonly Promise<RecordMetadata>[]): Promise<RecordMetadata[]> {
-    if (!records.every((record) => record instanceof PendingRecord)) return Promise.all(records);
-    const byBatch = new Map<ProducerBatch, PendingRecord>();
-    for (const record of records) {
-      record.#batch.markAwaited(record.#index);
-      if (!byBatch.has(record.#batch)) byBatch.set(record.#batch, record);
-    }
-    await Promise.all(byBatch.values());
-    return records.map((record) => {
-      // One half of a batch that was split can fail alone.
-      const failure = record.#batch.failureOf(record.#index);
-      if (failure !== null) throw failure;
-      return record.#batch.metadataOf(record.#index, record.#timestamp);
-    });
+  static lastOf(batch: ProducerBatch): PendingRecord {
+    return new PendingRecord(batch, batch.recordCount - 1, batch.lastTimestamp);
   }
 
-  /** Call it before the next record is sent. */
-  toNative(): Promise<RecordMetadata> {
-    return this.#batch.nativePromise(this.#index, this.#timestamp);
+  /** @param isCollected whether this look counts as a sign that the application collects its promises */
+  outcome(isCollected: boolean): Promise<RecordMetadata> {
+    return this.#follow(isCollected);
   }
 
-  /** Calls `onSettled` with the outcome. The record still counts as one that nobody awaits. */
-  observe(onSettled: (metadata: RecordMetadata | null, failure: Error | null) => void): void {
+  /** Ends the trace with the outcome. The record still counts as one that nobody awaits. */
+  observe(traced: TracedRecord): void {
     void this.#batch.done.then(() => {
       const failure = this.#batch.failureOf(this.#index);
-      onSettled(failure === null ? this.#batch.metadataOf(this.#index, this.#timestamp) : null, failure);
+      traced.end(failure === null ? this.#batch.metadataOf(this.#index, this.#timestamp) : null, failure);
     });
   }
 
@@ -74,8 +65,16 @@ export class PendingRecord extends LazyPromise<RecordMetadata> {
     onFulfilled?: ((metadata: RecordMetadata) => A | PromiseLike<A>) | null,
     onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
   ): Promise<A | B> {
+    return this.#follow(this.#index < this.#batch.recordCount - 1, onFulfilled, onRejected);
+  }
+
+  #follow<A = RecordMetadata, B = never>(
+    isCollected: boolean,
+    onFulfilled?: ((metadata: RecordMetadata) => A | PromiseLike<A>) | null,
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
     this.#batch.markAwaited(this.#index);
-    if (this.#index < this.#batch.recordCount - 1) this.#batch.collectedPromises++;
+    if (isCollected) this.#batch.collectedPromises++;
     // Both callbacks belong to one step: an error thrown by `onFulfilled` must not reach `onRejected`.
     return this.#batch.done.then((): A | B | PromiseLike<A | B> => {
       const failure = this.#batch.failureOf(this.#index);
@@ -89,6 +88,37 @@ export class PendingRecord extends LazyPromise<RecordMetadata> {
   }
 }
 
+/** The outcome of a record that was not put into a batch at once: it waits, or was refused. */
+export class WaitingRecord extends LazyPromise<RecordMetadata> {
+  static #count = 0;
+  readonly #number = ++WaitingRecord.#count;
+  readonly #appended: Promise<Appended>;
+  #outcome: Promise<RecordMetadata> | null = null;
+
+  constructor(appended: Promise<Appended>) {
+    super();
+    this.#appended = appended;
+  }
+
+  get isAwaited(): boolean {
+    return this.#outcome !== null;
+  }
+
+  /** As `outcome` of `PendingRecord`. */
+  outcome(isCollected: boolean): Promise<RecordMetadata> {
+    this.#outcome ??= this.#appended.then((appended) => appended[0].outcome(isCollected));
+    return this.#outcome;
+  }
+
+  // oxlint-disable-next-line unicorn/no-thenable -- it implements all of a promise
+  then<A = RecordMetadata, B = never>(
+    onFulfilled?: ((metadata: RecordMetadata) => A | PromiseLike<A>) | null,
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    return this.outcome(this.#number < WaitingRecord.#count).then(onFulfilled, onRejected);
+  }
+}
+
 /** A promise that is made when somebody first looks at it. */
 export class PromiseOnDemand<T> extends LazyPromise<T> {
   readonly #make: () => Promise<T>;
@@ -97,11 +127,6 @@ export class PromiseOnDemand<T> extends LazyPromise<T> {
   constructor(make: () => Promise<T>) {
     super();
     this.#make = make;
-  }
-
-  /** Whether somebody looked at it. */
-  get isAwaited(): boolean {
-    return this.#promise !== null;
   }
 
   // oxlint-disable-next-line unicorn/no-thenable -- it implements all of a promise

@@ -18,6 +18,10 @@ export class RecordSerializer {
   /** Returns a promise only if a serializer does, as those do that must first ask a schema registry. @throws what a serializer throws */
   serialize(record: ProducerRecord<unknown, unknown>): ProducerRecord | Promise<ProducerRecord> {
     if (this.#key === null && this.#value === null) return checked(record, record.key, record.value);
+    return this.#applySerializers(record);
+  }
+
+  #applySerializers(record: ProducerRecord<unknown, unknown>): ProducerRecord | Promise<ProducerRecord> {
     const { topic, key = null, value } = record;
     // Serializers may add headers, such as the id of a schema.
     const headers = headerEntries(record.headers ?? []).map(([name, content]): [string, Data] => [name, content]);

@@ -5,6 +5,10 @@ import { headerEntries, type Data, type ProducerRecord, type RecordHeaders } fro
 
 const channel = new TraceChannel('send');
 
+export function isTraced(settings: NetworkClient['settings']): boolean {
+  return Boolean(settings.instrumentation) || channel.isObserved;
+}
+
 /** Returns null if nobody listens. */
 export function traceSend(record: ProducerRecord<unknown, unknown>, settings: NetworkClient['settings']): TracedRecord | null {
   const traced = settings.instrumentation?.send(record as ProducerRecord & { value: Data }, settings) ?? null;

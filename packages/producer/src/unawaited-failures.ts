@@ -2,8 +2,8 @@
 import type { Platform } from '@millrace/platform';
 import { MAX_WAIT_MS, OnErrorCalls } from './on-error-calls.js';
 import type { ProducerBatch } from './producer-batch.js';
-import type { Data, ProducerRecord, RecordMetadata } from './producer-record.js';
-import { PromiseOnDemand } from './record-promise.js';
+import type { Data, ProducerRecord } from './producer-record.js';
+import { WaitingRecord, type Appended } from './record-promise.js';
 
 /** Records that failed for the same reason, as `onError` gets them. */
 export interface FailedRecords {
@@ -19,7 +19,7 @@ export type OnError = (error: Error, failed: FailedRecords) => unknown;
 
 interface WatchedRecord {
   readonly record: ProducerRecord;
-  readonly outcome: PromiseOnDemand<RecordMetadata>;
+  readonly outcome: WaitingRecord;
 }
 
 interface FailedGroup {
@@ -78,12 +78,9 @@ export class UnawaitedFailures {
     this.#plan(() => this.#report(error, { topic, partition, records: batch.unawaitedRecords() as FailedRecords['records'] }, 0));
   }
 
-  /**
-   * Returns the outcome of a record that is not in a batch yet. `appended` resolves with its outcome in the batch, in an array because a
-   * promise within a promise would be awaited; from then on the batch reports the record.
-   */
-  watch(record: ProducerRecord, appended: Promise<readonly [Promise<RecordMetadata>]>): Promise<RecordMetadata> {
-    const outcome = new PromiseOnDemand(() => appended.then(([pending]) => pending));
+  /** Returns the outcome of a record that is not in a batch yet. Once `appended` has resolved, the batch reports the record. */
+  watch(record: ProducerRecord, appended: Promise<Appended>): WaitingRecord {
+    const outcome = new WaitingRecord(appended);
     const resends = this.#isClosing ? 1 + (this.#calls.caller?.resends ?? -1) : 0;
     appended.catch((error: Error) => this.#add(error, { record, outcome }, resends));
     return outcome;

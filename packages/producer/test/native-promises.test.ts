@@ -72,6 +72,34 @@ test('collected promises need no wrapper, and their callbacks keep their async c
   });
 });
 
+test.each(Array.from({ length: 30 }, (_, index) => index + 1))(
+  'onError gets exactly the records that nobody has looked at, in whatever order the others were, seed %d',
+  async (seed) => {
+    const world = new ProducerWorld(seed, 2);
+    const { random } = world.simulation;
+    const reported = [];
+    const onError = (_error, { records }) => void reported.push(...records.map(({ timestamp }) => timestamp));
+    const producers = [world.producer({ onError }), world.producer({ onError })];
+    const sent = [];
+    const looked = new Set();
+    await world.run(async () => {
+      for (const producer of producers) await collect(producer);
+      world.fault = () => ErrorCode.INVALID_RECORD;
+      for (let step = 0; step < 8; step++) {
+        const first = sent.length;
+        for (let left = random.below(6); left >= 0; left--)
+          sent.push(producers[random.below(2)].send({ topic: 't', value: 'x', timestamp: sent.length }));
+        const from = random.below(2) === 0 ? first : random.below(sent.length);
+        const ids = [...sent.keys()].slice(from, from + random.below(7));
+        for (const id of ids) looked.add(id);
+        void Promise.allSettled(ids.map((id) => sent[id]));
+      }
+      for (const producer of producers) await producer.close();
+    });
+    expect(reported.toSorted((a, b) => a - b)).toEqual([...sent.keys()].filter((id) => !looked.has(id)));
+  },
+);
+
 async function collect(producer) {
   for (const length of [1, 10]) await Promise.all(Array.from({ length }, () => producer.send({ topic: 't', partition: 0, value: 'x' })));
 }
