@@ -3,7 +3,7 @@ import type { ClusterPart, Part } from './arguments.js';
 import type { Outcome } from './macro/target.js';
 import type { Spread } from './percentiles.js';
 
-export type Unit = 'MB/s' | 'req/s' | 'ms' | 'µs' | 'MB' | '×';
+export type Unit = 'MB/s' | 'req/s' | 'ms' | 'µs' | 'MB' | 'B' | '×';
 
 export interface Limit {
   name: string;

@@ -1,7 +1,8 @@
-/** Does kcat's job with our clients, and prints the microseconds of CPU time that it took. */
+/** Does kcat's job with our clients, and prints the microseconds of CPU time that it took, or with `count` what it allocated and copied. */
 import { readFileSync } from 'node:fs';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
+import { countWork } from './client-counts.js';
 import type { ClientJob } from './librdkafka.js';
 
 const MAX_UNACKNOWLEDGED = 10_000;
@@ -29,7 +30,14 @@ async function consume(): Promise<void> {
   await consumer.close();
 }
 
-const before = process.cpuUsage();
-await (job.side === 'produce' ? produce(readFileSync(job.file, 'latin1')) : consume());
-const { user, system } = process.cpuUsage(before);
-console.log(user + system);
+function work(): Promise<void> {
+  return job.side === 'produce' ? produce(readFileSync(job.file, 'latin1')) : consume();
+}
+
+if (process.argv[3] === 'count') console.log(JSON.stringify(await countWork(work)));
+else {
+  const before = process.cpuUsage();
+  await work();
+  const { user, system } = process.cpuUsage(before);
+  console.log(user + system);
+}

@@ -1,6 +1,6 @@
 /** The CPU time of our producer and consumer beside that of librdkafka, which runs as kcat. Both have their default options. */
 import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { addressText } from '@millrace/text/internal/address';
@@ -10,6 +10,7 @@ import { startMillrace } from '../macro/millrace-process.js';
 import { inTurns } from '../macro/target.js';
 import { row, type Row } from '../rows.js';
 import { eventText, isInstalled } from './application.js';
+import type { ClientCounts } from './client-counts.js';
 import { compiled } from './compiled.js';
 
 const PARTITIONS = 100;
@@ -60,9 +61,11 @@ export async function measureBesideLibrdkafka(run: BrokersRun): Promise<{ target
         await deleteTopic(address, topic);
         return { produce, consume: (await cpuMicros({ ...job, side: 'consume', topic: codec })) / records };
       });
-      await deleteTopic(address, codec);
       for (const side of ['produce', 'consume'])
         rows.push(row('librdkafka', `${side}, ${codec}: CPU time per record`, 'µs', null, outcomes, side));
+      // Producing comes last, because it adds to the topic.
+      for (const side of ['consume', 'produce'] as const) rows.push(...(await countRows(script, { ...job, side, topic: codec })));
+      await deleteTopic(address, codec);
     }
   } finally {
     await kill();
@@ -72,6 +75,19 @@ export async function measureBesideLibrdkafka(run: BrokersRun): Promise<{ target
 
 async function ourCpuMicros(script: string, job: ClientJob): Promise<number> {
   return Number((await execute(process.execPath, [script, JSON.stringify(job)], limits)).stdout);
+}
+
+/** These rows have no cell for librdkafka. */
+async function countRows(script: string, job: ClientJob): Promise<Row[]> {
+  const outcomes = await inTurns([{ name: 'our client' }], 1, async () => {
+    const { stdout } = await execute(process.execPath, [script, JSON.stringify(job), 'count'], limits);
+    const { allocatedBytes, copiedBytes } = JSON.parse(stdout) as ClientCounts;
+    return { allocated: allocatedBytes / job.records, copies: copiedBytes / statSync(job.file).size };
+  });
+  return [
+    row('librdkafka', `${job.side}, ${job.codec}: allocated per record`, 'B', null, outcomes, 'allocated'),
+    row('librdkafka', `${job.side}, ${job.codec}: copies of each byte`, '×', null, outcomes, 'copies'),
+  ];
 }
 
 async function kcatCpuMicros({ side, broker, topic, codec, file, records }: ClientJob): Promise<number> {
