@@ -51,6 +51,7 @@ class Story {
   readonly #admin: Admin;
   #sent = 0;
   #throttles = 0;
+  #isClosing = false;
   #failure: unknown = null;
 
   constructor(seed: number, trouble: Trouble, changes: ClientOptions) {
@@ -80,6 +81,7 @@ class Story {
     const deadlineMs = this.simulation.timeMs + 200_000;
     await this.#until(() => missing().length === 0 || this.simulation.timeMs > deadlineMs);
     await this.#wait(1_000);
+    this.#isClosing = true;
     await member.close();
     const [committed] = await this.#admin.listConsumerGroupOffsets('g');
     this.#demand(missing().length === 0, `the group skipped ${missing().join(' ')}`);
@@ -148,7 +150,7 @@ class Story {
     if (this.#way === 'run') return consumer.run({ eachMessage: ({ message }) => handle(message) });
     if (this.#way === 'for await') for await (const record of consumer) await handle(record);
     else
-      while (consumer.assignment().length > 0 || this.#processed.length === 0)
+      while (!this.#isClosing && (consumer.assignment().length > 0 || this.#processed.length === 0))
         for (const record of await consumer.poll()) await handle(record);
   }
 
