@@ -142,6 +142,7 @@ declare class ProducerBatch {
   logStartOffset: number;
   isExpired: boolean;
   largestRecordBytes: number;
+  lastTimestamp: number;
   collectedPromises: number;
   isClosed: boolean;
   constructor(format: BatchFormat, order: number, createdMs: number, buffer: Uint8Array);
