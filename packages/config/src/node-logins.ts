@@ -47,7 +47,7 @@ export function reportedNodeUsers(entries: Entries): NodeUser[] {
 
 /** The subject of the sentence is the node that reports the problem. */
 export function loginProblemText({ kind, listener, reason, peer, user }: LoginProblem): string {
-  if (kind === 'stores') return `the key store or trust store of listener ${listener} would fail after a restart: ${reason}`;
+  if (kind === 'stores') return `the key store or trust store of listener ${listener} cannot be used: ${reason}`;
   if (kind === 'authorization') return `the node is User:${user} on listener ${listener}, and ${reason}`;
   const target = `listener ${listener}${peer === undefined ? '' : ` of node ${peer.nodeId}`}`;
   if (kind === 'tls') return `a new TLS connection to ${target} fails: ${reason}`;

@@ -6,3 +6,4 @@ export { principalMapper, type PrincipalMapper } from './principal-mapper.js';
 export { readTls, tlsSettings, type ClientCertificates, type ReadFile, type SettingText, type Tls, type TlsSetting } from './read-tls.js';
 export { checkSuccessor } from './successor.js';
 export { tlsVersions, type TlsVersions } from './tls-versions.js';
+export { chainValidity, type Validity } from './validity.js';

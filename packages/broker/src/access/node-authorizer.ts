@@ -1,5 +1,6 @@
 /** Decides what clients may do on this node, by the ACLs in the metadata log, and logs denials (authorizer.class.name). */
 import type { BrokerConfig } from '@millrace/config';
+import type { NodeUser } from '@millrace/config/internal';
 import { type AccessControlEntry, type AclsImage, ImmutableMap, type MetadataUpdate } from '@millrace/metadata';
 import {
   hostAddress,
@@ -98,6 +99,7 @@ export class NodeAuthorizer {
   onDenied: ((fields: LogFields) => void) | null = null;
   readonly #acls: StandardAuthorizer;
   readonly #superUsers: ReadonlySet<string>;
+  readonly #allowEveryoneIfNoAclFound: boolean;
   readonly #logger: Logger;
   #image: AclsImage = ImmutableMap.empty();
   /** Whether the ACLs are complete. Until then only super users get in: the missing ones could deny something. */
@@ -106,6 +108,7 @@ export class NodeAuthorizer {
   constructor(options: AuthorizerOptions, logger: Logger) {
     this.#acls = new StandardAuthorizer(options);
     this.#superUsers = options.superUsers;
+    this.#allowEveryoneIfNoAclFound = options.allowEveryoneIfNoAclFound;
     this.#logger = logger;
   }
 
@@ -142,6 +145,18 @@ export class NodeAuthorizer {
       });
     }
     return decision.isAllowed;
+  }
+
+  /** Whether a node with this user may send its requests. */
+  allowsClusterAction(user: string, host: string): boolean {
+    const client = { principal: `User:${user}`, host: hostAddress(host) };
+    return this.#acls.authorize(client, AclOperation.CLUSTER_ACTION, AclResourceType.CLUSTER, CLUSTER_RESOURCE).isAllowed;
+  }
+
+  /** What a tool needs to answer `allowsClusterAction` for other ACLs. Null for a super user. */
+  dependenceOnAcls(user: string, host: string): NodeUser['acls'] {
+    if (this.#superUsers.has(`User:${user}`)) return null;
+    return { host: hostAddress(host), allowEveryoneIfNoAclFound: this.#allowEveryoneIfNoAclFound };
   }
 
   logOmission({ user, host, api }: AccessClient): void {

@@ -12,6 +12,8 @@ import {
 import {
   DAMAGED_OFFSETS_ENTRY,
   formatOffsetRange,
+  LOGIN_PROBLEMS_ENTRY,
+  NODE_USERS_ENTRY,
   UNDECIDED_TRANSACTIONS_ENTRY,
   UNREPAIRABLE_OFFSETS_ENTRY,
   UNWRITABLE_PARTITIONS_ENTRY,
@@ -50,7 +52,10 @@ type Resource = Decoded<DescribeConfigsRequestDescribeConfigsResource>;
 
 export const describeConfigs: NodeHandler = nodeHandler(describeConfigsApi, {
   permission(access, request) {
-    const { allowed, results } = checkResources(access, AclOperation.DESCRIBE_CONFIGS, request.resources, asksOnlyForMachines);
+    // Whoever can change users and ACLs must be able to tell which of them the nodes need.
+    const isGranted = (resource: DescribeConfigsRequestDescribeConfigsResource): boolean =>
+      asksOnlyForMachines(resource) || (asksOnlyForLogins(resource) && access.allowsOnCluster(AclOperation.ALTER, false));
+    const { allowed, results } = checkResources(access, AclOperation.DESCRIBE_CONFIGS, request.resources, isGranted);
     if (results.length === 0) return null;
     return {
       request: allowed.length === 0 ? null : { ...request, resources: allowed },
@@ -75,6 +80,11 @@ export const describeConfigs: NodeHandler = nodeHandler(describeConfigsApi, {
 /** The entry has nothing but the IDs of brokers, which every client may see. Commands with other permissions depend on it. */
 function asksOnlyForMachines({ resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): boolean {
   return resourceType === ConfigResourceType.BROKER && keys?.length === 1 && keys[0] === MACHINES_ENTRY;
+}
+
+function asksOnlyForLogins({ resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): boolean {
+  if (resourceType !== ConfigResourceType.BROKER || !keys?.length) return false;
+  return keys.every((key) => key === NODE_USERS_ENTRY || key === LOGIN_PROBLEMS_ENTRY);
 }
 
 function describe(
@@ -109,7 +119,14 @@ function settingsOf(node: NodeServices, { resourceType, resourceName, configurat
       if (!isInteger(resourceName))
         return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `Broker id must be an integer, but it is: ${resourceName}` };
       if (Number(resourceName) === node.nodeId)
-        return { settings: [...describeBroker(broker), ...damageEntries(node), ...machineEntries(node, configurationKeys)] };
+        return {
+          settings: [
+            ...describeBroker(broker),
+            ...damageEntries(node),
+            ...machineEntries(node, configurationKeys),
+            ...loginEntries(node, configurationKeys),
+          ],
+        };
       return {
         errorCode: ErrorCode.INVALID_REQUEST,
         errorMessage: `Unexpected broker id, expected ${node.nodeId} or empty string, but received ${resourceName}`,
@@ -132,6 +149,13 @@ function machineEntries({ image }: NodeServices, keys: readonly string[] | null)
   if (keys?.includes(MACHINES_ENTRY) !== true) return [];
   const value = JSON.stringify([...new Set(machinesByBroker(image.brokers.values()).values())]);
   return [{ ...report, typeCode: configTypeCodes.STRING, name: MACHINES_ENTRY, value }];
+}
+
+function loginEntries({ logins }: NodeServices, keys: readonly string[] | null): ConfigDescription[] {
+  const entries = { [LOGIN_PROBLEMS_ENTRY]: logins.problems, [NODE_USERS_ENTRY]: keys?.includes(NODE_USERS_ENTRY) ? logins.users : [] };
+  return Object.entries(entries)
+    .filter(([, items]) => items.length > 0)
+    .map(([name, items]) => ({ ...report, typeCode: configTypeCodes.STRING, name, value: JSON.stringify(items) }));
 }
 
 /** Kafka's protocol has no field for the health of replicas, so a broker reports it as read-only entries that every admin client can show. */

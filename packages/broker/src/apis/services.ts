@@ -1,4 +1,5 @@
 /** The parts of a node that the APIs use. The levels below the APIs name the few that they need in interfaces of their own. */
+import type { LoginProblem, NodeUser } from '@millrace/config/internal';
 import type { Platform } from '@millrace/platform';
 import type { MetadataImage } from '@millrace/metadata';
 import type { LogManager } from '@millrace/storage';
@@ -33,6 +34,15 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.js';
 import type { RemoteLogManager } from '../tiered-storage/remote-log-manager.js';
 import type { RequestInterceptor } from './handler.js';
 
+/** Whether this node could log in to the other nodes again, and as whom. */
+export interface NodeLogins {
+  /** Those of the last check. */
+  readonly problems: readonly LoginProblem[];
+  readonly users: readonly NodeUser[];
+  /** Logs in afresh. */
+  check(): Promise<readonly LoginProblem[]>;
+}
+
 /** What every node has. */
 export interface NodeServices {
   readonly platform: Platform;
@@ -56,6 +66,7 @@ export interface NodeServices {
   readonly clientQuotas: ClientQuotas;
   /** Null without authorizer.class.name: then everybody may do everything. */
   readonly authorizer: NodeAuthorizer | null;
+  readonly logins: NodeLogins;
   /** Only `startBroker` and `startCluster` set it. */
   interceptor?: RequestInterceptor;
 }

@@ -1,4 +1,5 @@
 /** The pages `/ready`, `/caught-up` and `/can-stop`. Each check returns null, or why it fails. */
+import { loginProblemText } from '@millrace/config/internal';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 import type { NodeServices } from '../apis/services.js';
@@ -22,7 +23,7 @@ export function nodeChecks(node: NodeServices, isRunning: () => boolean, compani
   return new Map([
     ['/ready', check('ready', 'not ready', () => readinessProblem(node))],
     ['/caught-up', check('caught up', 'not caught up', () => readinessProblem(node) ?? whyNodeIsBehind(node))],
-    ['/can-stop', check('can stop', 'do not stop', () => whyNodeMustStay(node, false, companions))],
+    ['/can-stop', check('can stop', 'do not stop', () => whyRestartIsUnsafe(node, companions))],
     ['/can-stop/skip-unavoidable', check('can stop', 'do not stop', () => whyNodeMustStay(node, true, companions))],
   ]);
 }
@@ -66,6 +67,14 @@ export async function whyNodeIsBehind(node: NodeServices): Promise<string | null
   const voters = await votersOf(node).catch(() => null);
   const isInSync = voters?.every((voter) => voter.replicaId !== nodeId || isVoterInSync(voter, voters));
   return isInSync === true ? null : 'the metadata log is not in sync';
+}
+
+/** `skip-unavoidable` leaves out the logins: no waiting repairs them, and the repair can be a restart with other settings. */
+async function whyRestartIsUnsafe(node: NodeServices, companions: readonly number[]): Promise<string | null> {
+  const [login] = await node.logins.check();
+  const ofLogin = login === undefined ? null : `the node could not connect again: ${loginProblemText(login)}`;
+  const problems = [ofLogin, await whyNodeMustStay(node, false, companions)];
+  return problems.filter((problem) => problem !== null).join('; ') || null;
 }
 
 export async function whyNodeMustStay(

@@ -2,21 +2,26 @@
  * TLS of a node: the keys and certificates of each listener, for its clients and for connections to the same listener of other nodes. Changed
  * files and settings apply without a restart.
  */
+import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { tlsListeners, type BrokerConfig } from '@millrace/config';
-import { checkSuccessor, distinguishedName, principalMapper, tlsSettings, type PrincipalMapper } from '@millrace/key-stores';
+import type { LoginProblem } from '@millrace/config/internal';
+import { distinguishedName } from '@millrace/key-stores';
 import type { Connection, ListenerTls, Platform, Timer, Tls } from '@millrace/platform';
 import { ANONYMOUS } from '../network/client-connection.js';
-import { readTlsFrom, readTlsTask, type TlsSources } from './read-tls-task.js';
+import { ListenerStores, type Refusal } from './listener-stores.js';
 import { StartError } from '../start-error.js';
 
 const CHECK_INTERVAL_MS = 10_000;
 
 export class NodeSecurity {
+  /** Called when the stores in use, those after a restart, or their problems have changed. */
+  onChanged: (() => void) | null = null;
   readonly #platform: Platform;
   readonly #config: () => BrokerConfig;
   readonly #listeners = new Map<string, ListenerStores>();
   #timer: Timer | null = null;
+  #refreshing: Promise<void> = Promise.resolve();
   #isClosed = false;
 
   /**
@@ -30,6 +35,7 @@ export class NodeSecurity {
     try {
       for (const name of names) this.#listeners.set(name, new ListenerStores(platform, config(), name));
     } catch (error) {
+      this.close();
       throw new StartError((error as Error).message, { cause: error });
     }
     this.#checkLater();
@@ -68,14 +74,50 @@ export class NodeSecurity {
     return stores === undefined || peerCertificate === undefined ? ANONYMOUS : stores.mapper(distinguishedName(peerCertificate));
   }
 
+  /** Undefined for a listener without TLS. */
+  tlsAfterRestart(listenerName: string): Tls | undefined {
+    return this.#listeners.get(listenerName)?.tlsAfterRestart;
+  }
+
+  /** The name that `userOf` would give this node. */
+  userAfterRestart(listenerName: string): string | null {
+    const stores = this.#listeners.get(listenerName);
+    if (stores === undefined) return ANONYMOUS;
+    const { cert, clientCertificates } = stores.tlsAfterRestart;
+    // Without a listener of its own, the node cannot know whether the others ask for its certificate.
+    if (cert === undefined || (stores.servesNodes && clientCertificates === 'none')) return ANONYMOUS;
+    return stores.mapper(distinguishedName(new X509Certificate(cert).raw));
+  }
+
+  /** The stores that the last `refresh` could not use. */
+  get problems(): LoginProblem[] {
+    return [...this.#listeners].flatMap(([listener, { problem }]) =>
+      problem === null ? [] : { kind: 'stores', listener, reason: problem },
+    );
+  }
+
   /** Applies changed files and settings. */
-  async refresh(): Promise<void> {
-    for (const stores of this.#listeners.values()) await stores.refresh(this.#config());
+  refresh(): Promise<void> {
+    this.#refreshing = this.#refreshing.then(() => this.#refreshAll());
+    return this.#refreshing;
   }
 
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
+    for (const stores of this.#listeners.values()) stores.close();
+  }
+
+  async #refreshAll(): Promise<void> {
+    const nodesFirst = [...this.#listeners.values()].toSorted((left, right) => Number(right.servesNodes) - Number(left.servesNodes));
+    const state = (): unknown => nodesFirst.map(({ tls, tlsAfterRestart, problem }) => ({ tls, tlsAfterRestart, problem }));
+    const before = state();
+    const refusals: Refusal[] = [];
+    for (const stores of nodesFirst) {
+      const refusal = await stores.refresh(this.#config(), refusals);
+      if (refusal !== null) refusals.push(refusal);
+    }
+    if (!isDeepStrictEqual(state(), before)) this.onChanged?.();
   }
 
   #checkLater(): void {
@@ -84,76 +126,5 @@ export class NodeSecurity {
       if (!this.#isClosed) this.#checkLater();
     };
     this.#timer = this.#platform.timers.schedule(CHECK_INTERVAL_MS, () => void check(), { keepAlive: false });
-  }
-}
-
-/** What was read for one listener. */
-class ListenerStores {
-  readonly mapper: PrincipalMapper;
-  #tls: Tls;
-  #sources: TlsSources;
-  readonly #platform: Platform;
-  readonly #name: string;
-  /** It stays as long as the listener is open, whatever a dynamic listener.security.protocol.map says. */
-  readonly #isSasl: boolean;
-
-  constructor(platform: Platform, config: BrokerConfig, name: string) {
-    this.#platform = platform;
-    this.#name = name;
-    this.#isSasl = config.listenerProtocols.get(name) === 'SASL_SSL';
-    this.mapper = principalMapper(this.#settingOf(config, 'ssl.principal.mapping.rules') ?? 'DEFAULT');
-    this.#sources = this.#sourcesOf(config);
-    this.#tls = readTlsFrom(this.#sources, platform.clock.now());
-    const isBound = config.listeners.some(({ listenerName }) => listenerName === name);
-    if (isBound && this.#tls.key === undefined)
-      throw new TypeError(`Listener ${name} needs a private key and its certificate: set ssl.keystore.location`);
-    if (isBound && this.#tls.clientCertificates !== 'none' && this.#tls.ca === undefined)
-      platform.logger.warn(`listener ${name} accepts client certificates of all public authorities. Set ssl.truststore.location`);
-  }
-
-  get tls(): Tls {
-    return this.#tls;
-  }
-
-  /** Reads the stores again if a file or setting has changed. Keeps the old ones if the new ones cannot be used. */
-  async refresh(config: BrokerConfig): Promise<void> {
-    const { clock, compute, logger } = this.#platform;
-    try {
-      const sources = this.#sourcesOf(config);
-      if (isDeepStrictEqual(sources, this.#sources)) return;
-      this.#sources = sources;
-      const next = await compute.run(readTlsTask, { ...sources, nowMs: clock.now() });
-      const allows = (name: string): boolean => this.#settingOf(config, name)?.toLowerCase() === 'true';
-      checkSuccessor(this.#tls, next, { dnChanges: allows('ssl.allow.dn.changes'), sanChanges: allows('ssl.allow.san.changes') });
-      this.#tls = next;
-      logger.info('new connections use the changed key store and trust store', { listener: this.#name });
-    } catch (error) {
-      logger.warn(`keeping the old key store and trust store: ${(error as Error).message}`, { listener: this.#name });
-    }
-  }
-
-  #sourcesOf(config: BrokerConfig): TlsSources {
-    const settings = Object.fromEntries(tlsSettings.map((name) => [name, this.#settingOf(config, name)])) as TlsSources['settings'];
-    const paths = [settings['ssl.keystore.location'], settings['ssl.truststore.location']].flatMap((path) => path || []);
-    return { settings, files: Object.fromEntries(paths.map((path) => [path, this.#contentOf(path)])) };
-  }
-
-  #contentOf(path: string): Uint8Array | string {
-    try {
-      return this.#platform.files.readAll(path);
-    } catch (error) {
-      return (error as Error).message;
-    }
-  }
-
-  /** A listener can have settings of its own: `listener.name.internal.ssl.keystore.location`. */
-  #settingOf(config: BrokerConfig, name: string): string | null {
-    const own = `listener.name.${this.#name.toLowerCase()}.${name}`;
-    const { dynamicBroker, dynamicDefault, static: fixed } = config.layers;
-    const text = dynamicBroker.get(own) ?? dynamicDefault.get(own) ?? fixed.get(own)?.text;
-    if (text !== undefined) return text.trim();
-    // As in Kafka, clients that log in need a certificate only if the listener itself says so (KIP-684).
-    const isForOthers = name === 'ssl.client.auth' && this.#isSasl;
-    return config.isGiven(name) && !isForOthers ? config.text(name) : null;
   }
 }

@@ -10,7 +10,7 @@ import { brokerHeartbeat } from '../apis/broker-heartbeat.js';
 import { brokerRegistration } from '../apis/broker-registration.js';
 import { controllerRegistration } from '../apis/controller-registration.js';
 import { createTopics } from '../apis/create-topics.js';
-import { type NodeServices, withImage } from '../apis/services.js';
+import { type NodeLogins, type NodeServices, withImage } from '../apis/services.js';
 import { loadedLogConfig } from '../dynamic-config/log-config.js';
 import { nodeSettings } from '../dynamic-config/node-settings.js';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
@@ -136,7 +136,12 @@ function quorumListener({ authorizer, health, stops }: NodeBase, subscribers: Sh
 }
 
 /** @param local the controller of this node; null on a node that is only a broker */
-export function nodeServices(shared: SharedParts, local: ActiveController | null, servesMetrics: boolean): NodeServices {
+export function nodeServices(
+  shared: SharedParts,
+  local: ActiveController | null,
+  logins: NodeLogins,
+  servesMetrics: boolean,
+): NodeServices {
   const { platform, config, clusterId, logs, quorum, quorumPeers, toControllers, dynamicConfig, logLevels, changes, authorizer } = shared;
   const windows = (prefix: 'quota.window' | 'controller.quota.window') => ({
     count: config.int(`${prefix}.num`),
@@ -171,6 +176,7 @@ export function nodeServices(shared: SharedParts, local: ActiveController | null
     changes,
     clientQuotas,
     authorizer,
+    logins,
     telemetry: servesMetrics ? new ClientTelemetry(platform, () => quorum.image, config.int('telemetry.max.bytes')) : null,
     requestMetrics: new RequestMetrics(platform.metrics, platform.clock),
   });

@@ -18,8 +18,10 @@ import type { RecordValidator } from '../record-validation/record-validator.js';
 import type { AdvertisedListener } from './broker-lifecycle.js';
 import type { NodeServices } from '../apis/services.js';
 import { formattedClusterId } from './format.js';
+import { LoginCheck } from './login-check.js';
 import { nodeChecks } from './node-checks.js';
 import { NodeListeners } from './node-listeners.js';
+import type { NodeSecurity } from './node-security.js';
 import { StartCancelledError, StartError } from '../start-error.js';
 import { nodeServices, openSecurity, sharedParts, type SharedParts } from './shared-parts.js';
 
@@ -92,7 +94,13 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
   const ofController = { ...platform, logger: base.loggerOf(CONTROLLER_LOGGER) };
   const controller = config.isController ? controllerParts({ ...shared, platform: ofController }, security) : null;
   const activeController = controller?.active ?? null;
-  const common = nodeServices(shared, activeController, options.servesMetrics === true || config.intOrNull('metrics.port') !== null);
+  const logins = loginCheck(shared, security);
+  const common = nodeServices(
+    shared,
+    activeController,
+    logins,
+    options.servesMetrics === true || config.intOrNull('metrics.port') !== null,
+  );
   const recordValidator = options.recordValidator ?? null;
   const broker = config.isBroker ? brokerParts(shared, common, security, { remoteLogs, recordValidator }) : null;
   const node = broker?.services ?? common;
@@ -127,6 +135,7 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
   const space = shared.logs.directories.find(({ path }) => path === config.metadataLogDir)?.space;
   shared.metadataLog.space = space ?? new DiskSpace(platform, config.metadataLogDir);
   reached = BrokerState.RUNNING;
+  logins.start();
   return {
     nodeId: config.nodeId,
     clusterId: base.clusterId,
@@ -137,6 +146,18 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
     activeController,
     ...waysToStop(base),
   };
+}
+
+function loginCheck(shared: SharedParts, security: NodeSecurity | null): LoginCheck {
+  const logins = new LoginCheck(shared, security);
+  shared.stops.set('logins', () => logins.close());
+  shared.subscribers.push({
+    publish: (update) => {
+      logins.publish(update);
+      return null;
+    },
+  });
+  return logins;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type BrokerConfig, brokerConfig, loadBrokerConfig } from '@millrace/config';
 import { tlsSettings } from '@millrace/key-stores';
@@ -63,6 +64,48 @@ test.each([true, false])('applies a changed file; with another name only if ssl.
   const changed = await certificateAfter(other);
   expect(changed === first).toBe(!allowed);
   expect(await certificateAfter(own)).toBe(first);
+  security.close();
+});
+
+test('announces the end of a certificate by metrics and one line a day, and then reports that a start would fail', async () => {
+  const { simulation, platform, config } = world();
+  const endMs = Date.parse(new X509Certificate(store('server.crt')).validTo);
+  const caEndMs = Date.parse(new X509Certificate(store('ca.pem')).validTo);
+  const firstEndMs = Math.min(endMs, caEndMs);
+  let nowMs = firstEndMs - 31 * 86_400_000;
+  const lines: string[] = [];
+  const log = (text: string): void => void lines.push(text);
+  const clock = { now: () => nowMs, monotonic: () => nowMs };
+  const security = new NodeSecurity({ ...platform, clock, logger: { ...platform.logger, warn: log, error: log } }, () => config);
+  const metricsAt = async (atMs: number) => {
+    nowMs = atMs;
+    const untilMs = simulation.timeMs + 25_000;
+    await simulation.run({ until: () => simulation.timeMs >= untilMs });
+    return Object.fromEntries(platform.metrics.snapshot().map(({ name, value }) => [/name=(\w+),listener=SSL/.exec(name)?.[1], value]));
+  };
+  expect(await metricsAt(nowMs)).toEqual({ CertificateExpiring: 0, CertificateSecondsLeft: 31 * 86_400 });
+  expect(lines).toEqual([]);
+  expect(await metricsAt(firstEndMs - 29 * 86_400_000)).toEqual({ CertificateExpiring: 1, CertificateSecondsLeft: 29 * 86_400 });
+  expect(lines).toEqual([expect.stringContaining(`expires on ${new Date(firstEndMs).toISOString()}`)]);
+  await metricsAt(firstEndMs - 28 * 86_400_000);
+  expect(lines).toHaveLength(2);
+  expect(security.problems).toEqual([]);
+  await metricsAt(endMs + 1000);
+  expect(security.problems).toEqual([{ kind: 'stores', listener: 'SSL', reason: expect.stringContaining('expired on') }]);
+  security.close();
+});
+
+test('reports a file that a start needs, although a dynamic setting hides it', async () => {
+  const { simulation, platform, config } = world();
+  let current = config;
+  const security = new NodeSecurity(platform, () => current);
+  platform.files.replace('/renewed.pem', store('server.pem'));
+  platform.files.replace('/server.pem', new Uint8Array(0));
+  const dynamicBroker = new Map([['listener.name.ssl.ssl.keystore.location', '/renewed.pem']]);
+  current = brokerConfig({ ...config.layers, dynamicBroker }).config;
+  const untilMs = simulation.timeMs + 25_000;
+  await simulation.run({ until: () => simulation.timeMs >= untilMs });
+  expect(security.problems).toMatchObject([{ reason: expect.stringContaining('server.properties: ssl.keystore.location=/server.pem') }]);
   security.close();
 });
 

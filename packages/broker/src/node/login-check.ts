@@ -1,0 +1,259 @@
+/**
+ * Proves that the node could connect again. Open connections hide a wrong certificate or a deleted user until the next restart, so the
+ * node logs in afresh to the controller and inter-broker listeners, as it would after a restart.
+ */
+import { type BrokerConfig, interNodeLogin, type SaslLogin } from '@millrace/config';
+import { type LoginProblem, loginProblemText, type NodeUser } from '@millrace/config/internal';
+import type { MetadataUpdate } from '@millrace/metadata';
+import { addressText, openConnection } from '@millrace/network-client';
+import { NetworkError, type Platform, type Timer, type Tls, TLS_FAILED } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
+import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { aliveBrokers } from '../metadata/endpoints.js';
+import { ANONYMOUS } from '../network/client-connection.js';
+import type { NodeSecurity } from './node-security.js';
+import { controllerListener } from './part-options.js';
+import type { SharedParts } from './shared-parts.js';
+
+const INTERVAL_MS = 60_000;
+/** Before the first check, and while there is a problem, so that a repair shows soon. */
+const SHORT_INTERVAL_MS = 5000;
+/** Between two checks. Anybody who reaches `/can-stop` can ask for one. */
+const PAUSE_MS = 500;
+const TIMEOUT_MS = 2000;
+/** A broker logs in to itself and to those with the next IDs, so that the work of a large cluster grows only with its size. */
+const MAX_BROKERS = 6;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
+const MAX_REASON_LENGTH = 500;
+const refusedLogins: readonly number[] = [
+  ErrorCode.SASL_AUTHENTICATION_FAILED,
+  ErrorCode.UNSUPPORTED_SASL_MECHANISM,
+  ErrorCode.ILLEGAL_SASL_STATE,
+];
+
+interface Peer {
+  readonly nodeId: number;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** One of the listeners between nodes. */
+interface Route {
+  readonly listener: string;
+  readonly sasl: SaslLogin | null;
+  readonly peers: () => Peer[];
+  /** The address from which this node connects. ACLs can depend on it. */
+  localHost: string | null;
+  /**
+   * A node need not trust its own certificate, or know its own PLAIN password or principal, as long as the others do. So such a failure
+   * counts only after a success.
+   */
+  hasAcceptedItself: boolean;
+  hasAuthorizedItself: boolean;
+}
+
+export class LoginCheck {
+  readonly #shared: SharedParts;
+  readonly #security: NodeSecurity | null;
+  readonly #routes: readonly Route[];
+  #problems: readonly LoginProblem[] = [];
+  #timer: Timer | null = null;
+  /** The check that has not begun yet. */
+  #next: Promise<void> | null = null;
+  #last: Promise<void> = Promise.resolve();
+  #lastEndMs = -Infinity;
+  #isRunning = false;
+
+  constructor(shared: SharedParts, security: NodeSecurity | null) {
+    const { config, platform } = shared;
+    this.#shared = shared;
+    this.#security = security;
+    this.#routes = [
+      newRoute(config, controllerListener(config), () => this.#controllers()),
+      ...(config.isBroker ? [newRoute(config, config.interBrokerListenerName, () => this.#brokers())] : []),
+    ];
+    if (this.#isNeeded) platform.metrics.gauge('kafka.server:type=NodeSecurity,name=LoginProblems', () => this.#problems.length);
+  }
+
+  /** Those of the last check. */
+  get problems(): readonly LoginProblem[] {
+    return this.#problems;
+  }
+
+  get users(): NodeUser[] {
+    return this.#routes.flatMap((route) => {
+      const user = this.#userOf(route);
+      if (user === null) return [];
+      const acls = this.#shared.authorizer?.dependenceOnAcls(user, this.#hostOf(route)) ?? null;
+      return { listener: route.listener, user, mechanism: route.sasl?.mechanism ?? null, acls };
+    });
+  }
+
+  /** Call this when the node serves requests. */
+  start(): void {
+    if (!this.#isNeeded || this.#shared.stops.hasBegun) return;
+    this.#isRunning = true;
+    this.#checkAfter(SHORT_INTERVAL_MS);
+    if (this.#security !== null) this.#security.onChanged = () => void this.check();
+  }
+
+  /** Kafka's protocol cannot force a change, so the cluster accepts one that locks out its nodes, and they report it at once. */
+  publish({ changes }: MetadataUpdate): void {
+    if (!this.#isRunning || changes.scram.length + changes.acls.length === 0) return;
+    const isChanged = ({ user, acls }: NodeUser): boolean =>
+      changes.scram.some((key) => key.endsWith(`:${user}`)) || (acls !== null && changes.acls.length > 0);
+    if (this.users.some(isChanged)) void this.check();
+  }
+
+  /** Returns the problems of a check that begins after this call. */
+  async check(): Promise<readonly LoginProblem[]> {
+    if (this.#isRunning) {
+      this.#next ??= this.#last.then(() => this.#run());
+      this.#last = this.#next;
+      await this.#next;
+    }
+    return this.#problems;
+  }
+
+  close(): void {
+    this.#isRunning = false;
+    this.#timer?.cancel();
+  }
+
+  get #isNeeded(): boolean {
+    return this.#security !== null || this.#routes.some(({ sasl }) => sasl !== null);
+  }
+
+  #checkAfter(delayMs: number): void {
+    if (!this.#isRunning) return;
+    this.#timer?.cancel();
+    this.#timer = this.#shared.platform.timers.schedule(delayMs, () => void this.check(), { keepAlive: false });
+  }
+
+  async #run(): Promise<void> {
+    const { clock, timers, logger } = this.#shared.platform;
+    await sleep(timers, Math.max(0, this.#lastEndMs + PAUSE_MS - clock.monotonic()), { keepAlive: false });
+    this.#next = null;
+    try {
+      if (this.#isRunning) await this.#security?.refresh();
+      const ofRoutes = await Promise.all(this.#routes.map((route) => this.#problemsOf(route)));
+      const problems = [...(this.#security?.problems ?? []), ...ofRoutes.flat()];
+      if (this.#isRunning) this.#report(problems.map((problem) => ({ ...problem, reason: problem.reason.slice(0, MAX_REASON_LENGTH) })));
+    } catch (error) {
+      logger.error('cannot check the logins of this node', { error: String(error) });
+    }
+    this.#lastEndMs = clock.monotonic();
+    if (this.#next === null) this.#checkAfter(this.#problems.length > 0 ? SHORT_INTERVAL_MS : INTERVAL_MS);
+  }
+
+  #report(problems: readonly LoginProblem[]): void {
+    const { logger } = this.#shared.platform;
+    const known = new Set(this.#problems.map(loginProblemText));
+    for (const text of problems.map(loginProblemText))
+      if (!known.has(text)) logger.warn(`this node could not connect again after a restart: ${text}`);
+    if (problems.length === 0 && known.size > 0) logger.info('new logins of this node succeed again');
+    this.#problems = problems;
+  }
+
+  async #problemsOf(route: Route): Promise<LoginProblem[]> {
+    const tls = this.#security?.tlsAfterRestart(route.listener);
+    if (tls === undefined && route.sasl === null) return [];
+    const problems = await Promise.all(route.peers().map((peer) => this.#problemWith(route, peer, tls)));
+    return [...problems, this.#authorizationProblem(route)].filter((problem) => problem !== null);
+  }
+
+  async #problemWith(route: Route, peer: Peer, tls: Tls | undefined): Promise<LoginProblem | null> {
+    if ((await this.#logIn(route, peer, tls)) === null) return null;
+    // A peer that is just starting or stopping can look as if it refused.
+    await sleep(this.#shared.platform.timers, PAUSE_MS, { keepAlive: false });
+    const problem = await this.#logIn(route, peer, tls);
+    // All nodes have the same SCRAM credentials.
+    const isOfCluster = problem?.kind === 'credentials' && problem.mechanism?.startsWith('SCRAM') === true;
+    return peer.nodeId !== this.#shared.config.nodeId || route.hasAcceptedItself || isOfCluster ? problem : null;
+  }
+
+  /** Also returns null for a peer that cannot be reached, which other checks report. */
+  async #logIn(route: Route, peer: Peer, tls: Tls | undefined): Promise<LoginProblem | null> {
+    if (!this.#isRunning) return null;
+    const { platform, config } = this.#shared;
+    const { listener, sasl } = route;
+    let isConnected = false;
+    const network: Platform['network'] = {
+      listen: (options, accept) => platform.network.listen(options, accept),
+      connect: async (options) => {
+        const socket = await platform.network.connect({ ...options, ...(tls !== undefined && { tls }) });
+        isConnected = true;
+        route.localHost = socket.localHost;
+        return socket;
+      },
+    };
+    try {
+      const connection = await openConnection(
+        { host: peer.host, port: peer.port },
+        {
+          platform: { ...platform, network },
+          clientId: `login-check-${config.nodeId}`,
+          connectTimeoutMs: TIMEOUT_MS,
+          requestTimeoutMs: TIMEOUT_MS + config.int('connection.failed.authentication.delay.ms'),
+          maxInFlightRequests: 1,
+          maxResponseBytes: MAX_RESPONSE_BYTES,
+          sasl,
+        },
+      );
+      connection.close();
+      if (peer.nodeId === config.nodeId) route.hasAcceptedItself = true;
+      return null;
+    } catch (error) {
+      const place = { listener, peer: { nodeId: peer.nodeId, address: addressText(peer) } };
+      if (sasl !== null && error instanceof KafkaError && refusedLogins.includes(error.code)) {
+        const user = this.#userOf(route);
+        return { kind: 'credentials', ...place, reason: error.message, mechanism: sasl.mechanism, ...(user !== null && { user }) };
+      }
+      if (!(error instanceof NetworkError)) return null;
+      if (error.code === TLS_FAILED) return { kind: 'tls', ...place, reason: error.message };
+      // Node.js sends no alert if it does not trust the certificate of a client.
+      const wasDropped = isConnected && tls?.cert !== undefined && ['ECONNRESET', 'EPIPE'].includes(error.code);
+      const reason = 'the peer closes it after the handshake. It does not trust the certificate of this node, or has too many connections';
+      return wasDropped ? { kind: 'tls', ...place, reason } : null;
+    }
+  }
+
+  #authorizationProblem(route: Route): LoginProblem | null {
+    const { authorizer } = this.#shared;
+    const user = this.#userOf(route);
+    if (authorizer === null || user === null) return null;
+    if (authorizer.allowsClusterAction(user, this.#hostOf(route))) {
+      route.hasAuthorizedItself = true;
+      return null;
+    }
+    const reason = 'neither super.users nor an ACL gives it ClusterAction on the cluster';
+    return route.hasAuthorizedItself ? { kind: 'authorization', listener: route.listener, user, reason } : null;
+  }
+
+  /** Null for a token, whose owner only the peer can tell. */
+  #userOf({ listener, sasl }: Route): string | null {
+    if (sasl === null) return this.#security === null ? ANONYMOUS : this.#security.userAfterRestart(listener);
+    return sasl.mechanism === 'OAUTHBEARER' || sasl.tokenAuth ? null : sasl.username;
+  }
+
+  #hostOf({ localHost, peers }: Route): string {
+    return localHost ?? peers().find(({ nodeId }) => nodeId === this.#shared.config.nodeId)?.host ?? '';
+  }
+
+  #controllers(): Peer[] {
+    const { quorum, quorumPeers } = this.#shared;
+    return quorum.voters.flatMap(({ id }) => quorumPeers.endpoint(id) ?? []);
+  }
+
+  #brokers(): Peer[] {
+    const { quorum, config } = this.#shared;
+    const brokers = aliveBrokers(quorum.image, config.interBrokerListenerName);
+    const later = brokers.filter(({ nodeId }) => nodeId >= config.nodeId);
+    const earlier = brokers.filter(({ nodeId }) => nodeId < config.nodeId);
+    return [...later, ...earlier].slice(0, MAX_BROKERS);
+  }
+}
+
+function newRoute(config: BrokerConfig, listener: string, peers: () => Peer[]): Route {
+  return { listener, sasl: interNodeLogin(config, listener), peers, localHost: null, hasAcceptedItself: false, hasAuthorizedItself: false };
+}
