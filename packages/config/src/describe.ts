@@ -3,7 +3,7 @@ import type { BrokerConfig } from './broker-config.js';
 import { parseValue } from './parse-value.js';
 import type { Setting, SettingType } from './setting.js';
 import { brokerTable } from './tables/broker.js';
-import { isListenerLimit, withoutListenerPrefix } from './tables/effects.js';
+import { withoutListenerPrefix } from './tables/effects.js';
 import { brokerQuotas } from './tables/run-time.js';
 
 export type ConfigSource =
@@ -57,36 +57,40 @@ export interface ConfigDescription extends ConfigSynonym {
   doc: string | null;
 }
 
-/** All settings of a node except internal ones, the throttles and limits of listeners that are set, and unknown settings from its file. */
+/** All settings of a node except internal ones, and whatever else is set: throttles, settings of listeners and unknown settings. */
 export function describeBroker(config: BrokerConfig): ConfigDescription[] {
-  const unknownNames = [...config.originals.keys()].filter((name) => !brokerTable.has(name) && !isListenerLimit(name));
   const { dynamicBroker, dynamicDefault } = config.layers;
-  const throttles = brokerQuotas.filter(({ name }) => dynamicBroker.has(name) || dynamicDefault.has(name));
-  const limits = [...new Set([...dynamicBroker.keys(), ...dynamicDefault.keys(), ...config.originals.keys()])].flatMap(
-    (name) => listenerLimitSetting(name) ?? [],
-  );
+  const given = new Set([...config.originals.keys(), ...dynamicBroker.keys(), ...dynamicDefault.keys()]);
   return [
     ...[...brokerTable.values()].filter((setting) => setting.internal !== true).map((setting) => describeBrokerSetting(config, setting)),
-    ...[...throttles, ...limits].map((setting) => {
-      const synonyms = brokerSynonyms(config, setting.name);
-      return description(setting, synonyms[0]!.value, synonyms, false);
-    }),
-    ...unknownNames.map((name) => describeUnknown(name)),
+    ...[...given].filter((name) => !brokerTable.has(name)).map((name) => describeGiven(config, name)),
   ];
+}
+
+function describeGiven(config: BrokerConfig, name: string): ConfigDescription {
+  const synonyms = brokerSynonyms(config, name);
+  const source = synonyms[0]?.source ?? 'STATIC_BROKER_CONFIG';
+  const setting = settingOf(name);
+  // A throttle has no effect in the file.
+  const isIgnored = source === 'STATIC_BROKER_CONFIG' && !name.startsWith('listener.name.');
+  if (setting === undefined || isIgnored) return describeUnknown(name, source);
+  return description(setting, synonyms[0]?.value ?? null, synonyms, setting.update === 'read-only');
 }
 
 /** The dynamic settings of all brokers. */
 export function describeClusterDefaults(config: BrokerConfig): ConfigDescription[] {
   return [...config.layers.dynamicDefault].map(([name, text]) => {
-    const setting = brokerTable.get(name) ?? brokerQuotas.find((quota) => quota.name === name) ?? listenerLimitSetting(name);
-    if (setting === undefined) return { ...describeUnknown(name), source: 'DYNAMIC_DEFAULT_BROKER_CONFIG' };
+    const setting = settingOf(name);
+    if (setting === undefined) return describeUnknown(name, 'DYNAMIC_DEFAULT_BROKER_CONFIG');
     const value = setting.type === 'PASSWORD' ? null : text;
     return description(setting, value, [{ name, value, source: 'DYNAMIC_DEFAULT_BROKER_CONFIG' }], setting.update === 'read-only');
   });
 }
 
-function listenerLimitSetting(name: string): Setting | undefined {
-  return isListenerLimit(name) ? { ...brokerTable.get(withoutListenerPrefix(name))!, name } : undefined;
+/** A name with the prefix of a listener has the type of the name without it. */
+function settingOf(name: string): Setting | undefined {
+  const setting = brokerTable.get(withoutListenerPrefix(name));
+  return setting === undefined ? brokerQuotas.find((quota) => quota.name === name) : { ...setting, name };
 }
 
 function describeBrokerSetting(config: BrokerConfig, setting: Setting): ConfigDescription {
@@ -114,8 +118,7 @@ export function description(
 }
 
 /** The value of an unknown setting may be a secret. */
-function describeUnknown(name: string): ConfigDescription {
-  const source = 'STATIC_BROKER_CONFIG';
+function describeUnknown(name: string, source: ConfigSource): ConfigDescription {
   return {
     name,
     value: null,
@@ -137,7 +140,7 @@ export function brokerSynonyms(config: BrokerConfig, name: string): ConfigSynony
     for (const synonym of names) {
       const text = textOf(synonym);
       if (text !== null && text !== undefined)
-        found.push({ name: synonym, value: brokerTable.get(synonym)?.type === 'PASSWORD' ? null : text, source });
+        found.push({ name: synonym, value: brokerTable.get(withoutListenerPrefix(synonym))?.type === 'PASSWORD' ? null : text, source });
     }
   };
   look('DYNAMIC_BROKER_CONFIG', (synonym) => dynamicBroker.get(synonym));

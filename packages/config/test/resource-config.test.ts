@@ -112,6 +112,20 @@ describe('settings of brokers and groups', () => {
     expect(entries.get('log.retention.hours')?.synonyms).toEqual([{ name: 'log.retention.hours', value: '168', source: 'DEFAULT_CONFIG' }]);
   });
 
+  test.each([
+    ['listener.name.internal.ssl.keystore.location', '/new.pem'],
+    ['listener.name.internal.sasl.enabled.mechanisms', 'PLAIN'],
+    ['listener.name.internal.ssl.keystore.password', null],
+    ['listener.name.internal.plain.sasl.jaas.config', null],
+    ['listener.name.internal.ssl.unknown', null],
+  ])('include the dynamic setting %s of a listener', (name, value) => {
+    const { config } = withDynamicSettings(broker(), new Map([[name, value ?? 'secret']]), new Map());
+    const source = 'DYNAMIC_BROKER_CONFIG';
+    expect(describeBroker(config).filter((entry) => entry.name === name)).toMatchObject([
+      { value, source, isSensitive: value === null, synonyms: [{ name, value, source }] },
+    ]);
+  });
+
   test('include the throttles of replication that are set', () => {
     const rate = 'leader.replication.throttled.rate';
     expect(describeBroker(broker()).filter(({ name }) => name === rate)).toEqual([]);
