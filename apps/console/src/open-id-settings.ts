@@ -8,6 +8,8 @@ export interface OpenIdSettings {
   readonly clientId: string;
   /** Null for a public client. */
   readonly clientSecret: string | null;
+  /** How the secret is sent. Null: in the Authorization header, unless the provider does not list that method. */
+  readonly authMethod: (typeof authMethods)[number] | null;
   /** Where browsers reach the console. Null: where the request came to. */
   readonly consoleUrl: URL | null;
   readonly scope: string;
@@ -18,10 +20,12 @@ export interface OpenIdSettings {
   readonly members: Readonly<Record<Role, readonly string[]>>;
 }
 
+const authMethods = ['client_secret_basic', 'client_secret_post'] as const;
 const names = [
   'issuer',
   'client.id',
   'client.secret',
+  'client.auth.method',
   'console.url',
   'scope',
   'name.claim',
@@ -55,11 +59,17 @@ export function openIdSettings(text: string): OpenIdSettings {
   const listOf = (role: Role): string[] => (given.get(`role.${role}`) ?? '').split(',').flatMap((member) => member.trim() || []);
   const members = { admin: listOf('admin'), editor: listOf('editor'), viewer: listOf('viewer') };
   if (Object.values(members).flat().length === 0) throw wrong('nobody could log in. Set role.viewer, role.editor or role.admin');
+  const methodText = given.get('client.auth.method');
+  const authMethod = authMethods.find((method) => method === methodText) ?? null;
+  if (methodText !== undefined && authMethod === null)
+    throw wrong(`client.auth.method=${methodText}: expected ${authMethods.join(' or ')}`);
+  if (authMethod !== null && !given.has('client.secret')) throw wrong('client.auth.method needs client.secret');
   const nameClaim = given.get('name.claim');
   return {
     issuer,
     clientId,
     clientSecret: given.get('client.secret') ?? null,
+    authMethod,
     consoleUrl,
     scope,
     nameClaims: nameClaim === undefined ? ['preferred_username', 'email', 'sub'] : [nameClaim],

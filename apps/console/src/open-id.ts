@@ -69,11 +69,12 @@ export class OpenIdProvider {
 
   /** The provider is called for the first login, so the console also starts while it is away. */
   #configuration(): Promise<client.Configuration> {
-    const { issuer, clientId, clientSecret } = this.settings;
+    const { issuer, clientId, clientSecret, authMethod } = this.settings;
     const authenticate: client.ClientAuth = (server, ...request) => {
       if (clientSecret === null) return client.None()(server, ...request);
       const hasBasic = server.token_endpoint_auth_methods_supported?.includes('client_secret_basic') ?? true;
-      return (hasBasic ? client.ClientSecretBasic : client.ClientSecretPost)(clientSecret)(server, ...request);
+      const usesBasic = authMethod === null ? hasBasic : authMethod === 'client_secret_basic';
+      return (usesBasic ? basicAuthentication : client.ClientSecretPost)(clientSecret)(server, ...request);
     };
     // The settings allow HTTP only for a provider on this machine.
     const execute = [client.enableNonRepudiationChecks, ...(issuer.protocol === 'http:' ? [client.allowInsecureRequests] : [])];
@@ -83,6 +84,16 @@ export class OpenIdProvider {
     });
     return this.#discovery;
   }
+}
+
+/**
+ * RFC 6749 has both parts escaped, but some providers do not decode them. The library also escapes `-`, `_`, `.` and `~`, which most IDs
+ * and secrets contain. Left as they are, they mean the same to both kinds of provider.
+ */
+function basicAuthentication(secret: string): client.ClientAuth {
+  return (_server, { client_id: id }, _body, headers) => {
+    headers.set('authorization', `Basic ${btoa(`${encodeURIComponent(id)}:${encodeURIComponent(secret)}`)}`);
+  };
 }
 
 /** A name can contain dots itself, as in `https://shop.example/roles`, or be a path, as in `realm_access.roles`. */
@@ -95,7 +106,7 @@ function claimOf(claims: Claims, name: string): unknown {
 
 function failure(error: unknown): string {
   if (error instanceof client.WWWAuthenticateChallengeError)
-    return `it responded with status ${error.status}. Check client.id and client.secret`;
+    return `it responded with status ${error.status}. Check client.id and client.secret, or try client.auth.method=client_secret_post`;
   if (!(error instanceof client.ResponseBodyError || error instanceof client.AuthorizationResponseError)) return fetchFailure(error);
   return error.error_description === undefined ? error.error : `${error.error} (${error.error_description})`;
 }

@@ -8,6 +8,8 @@ import Provider from 'oidc-provider';
 export interface RunningProvider {
   /** For the option `openId` of a console on any port. */
   readonly settings: string;
+  /** The Authorization header of each request for a token. */
+  readonly authorizations: (string | undefined)[];
   stop(): Promise<void>;
 }
 
@@ -23,7 +25,7 @@ export async function startProvider(): Promise<RunningProvider> {
     clients: [
       {
         client_id: 'console',
-        client_secret: 'secret',
+        client_secret: 's-e_c.r~e+t',
         application_type: 'native',
         redirect_uris: ['http://127.0.0.1/api/login/openid/callback'],
       },
@@ -58,8 +60,13 @@ export async function startProvider(): Promise<RunningProvider> {
   }
   const handle = provider.callback();
   server.on('request', (request, response) => void (request.url?.startsWith('/interaction/') ? logIn : handle)(request, response));
+  const authorizations: (string | undefined)[] = [];
+  server.on('request', ({ url, headers }) => {
+    if (url === '/token') authorizations.push(headers.authorization);
+  });
   return {
-    settings: `issuer=${issuer}\nclient.id=console\nclient.secret=secret\nrole.admin=operators\nrole.editor=developers`,
+    authorizations,
+    settings: `issuer=${issuer}\nclient.id=console\nclient.secret=s-e_c.r~e+t\nrole.admin=operators\nrole.editor=developers`,
     stop: async () => {
       server.close().closeAllConnections();
       await once(server, 'close');

@@ -59,6 +59,16 @@ test.each([
   expect(await visitor.json(`${url}/api/settings`)).toMatchObject({ code: 'LOGIN_REQUIRED' });
 });
 
+test.each([
+  ['', `Basic ${btoa('console:s-e_c.r~e%2Bt')}`],
+  ['client.auth.method=client_secret_post', undefined],
+])('sends the secret as %j says, and escapes only what must be', async (more, authorization) => {
+  const [url, visitor] = [await start(more), new Visitor()];
+  await visitor.logIn(url, 'ada');
+  expect(await visitor.json(`${url}/api/settings`)).toMatchObject({ user: 'ada' });
+  expect(provider.authorizations.at(-1)).toBe(authorization);
+});
+
 test('makes everybody a viewer in read-only mode', async () => {
   const [url, visitor] = [await start('', { isReadOnly: true }), new Visitor()];
   await visitor.logIn(url, 'ada');
@@ -106,6 +116,7 @@ test('starts while the provider is away, and lets the users of the file in', asy
 test.each([
   ['clientid=x', 'line 6 has an unknown setting'],
   ['issuer=http://login.example', 'expected https'],
+  ['client.auth.method=post', 'expected client_secret_basic or client_secret_post'],
   ['scope=email', 'expected openid'],
   ['console.url=https://console.example/kafka', 'expected only a scheme'],
 ])('does not start with %s', (more, message) => expect(start(more)).rejects.toThrow(message));
