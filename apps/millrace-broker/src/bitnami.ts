@@ -57,6 +57,7 @@ function addStores(given: GivenSettings, config: BrokerConfig, machine: Machine)
 
 function addLogins(given: GivenSettings, config: BrokerConfig, machine: Machine): void {
   supply(given, 'sasl.enabled.mechanisms', 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512', null);
+  requireNodePasswords(given, config, machine);
   for (const listener of saslListeners(config)) {
     const isController = config.controllerListenerNames.includes(listener);
     const own = nodeUser(config, listener, machine);
@@ -79,6 +80,25 @@ function addLogins(given: GivenSettings, config: BrokerConfig, machine: Machine)
       supply(given, jaasSetting(listener, mechanism), text, 'KAFKA_CLIENT_USERS');
     }
   }
+}
+
+/** Without this, the error would name sasl.jaas.config, which a file for Bitnami's image does not have. */
+function requireNodePasswords(given: GivenSettings, config: BrokerConfig, machine: Machine): void {
+  const lacksPassword = (
+    listener: string,
+    setting: 'sasl.mechanism.controller.protocol' | 'sasl.mechanism.inter.broker.protocol',
+  ): boolean => {
+    const mechanism = config.text(setting) ?? '';
+    const needsPassword = isSasl(config.listenerProtocols.get(listener)) && /^(?:PLAIN|SCRAM-)/.test(mechanism);
+    return needsPassword && !given.has(jaasSetting(listener, mechanism)) && nodeUser(config, listener, machine) === null;
+  };
+  const missing: string[] = [];
+  if (lacksPassword(config.controllerListenerNames[0] ?? '', 'sasl.mechanism.controller.protocol'))
+    missing.push('KAFKA_CONTROLLER_PASSWORD');
+  if (config.isBroker && lacksPassword(config.interBrokerListenerName, 'sasl.mechanism.inter.broker.protocol'))
+    missing.push('KAFKA_INTER_BROKER_PASSWORD');
+  if (missing.length > 0)
+    throw new Error(`Set ${missing.join(' and ')}: the nodes log in to each other with SASL, and there is no default password`);
 }
 
 /** The users that a new cluster has for a mechanism of SCRAM. */

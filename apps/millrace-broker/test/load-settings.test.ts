@@ -237,3 +237,16 @@ describe('formatting a controller without static voters', () => {
     expect(await outcome('kafka:9093', [], 'node.id=1\nversion=1\ncluster.id=\n')).toBe('begins');
   });
 });
+
+test("names Bitnami's variables for the missing passwords of the nodes", async () => {
+  const environment = {
+    ...withLogins,
+    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+    KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL: 'PLAIN',
+    KAFKA_CLIENT_USERS: 'alice',
+    KAFKA_CLIENT_PASSWORDS: 'secret',
+  };
+  await expect(load(machineOf(environment))).rejects.toThrow('Set KAFKA_CONTROLLER_PASSWORD and KAFKA_INTER_BROKER_PASSWORD: ');
+  const passwords = { KAFKA_CONTROLLER_PASSWORD: 'controller', KAFKA_INTER_BROKER_PASSWORD: 'broker' };
+  expect((await load(machineOf({ ...environment, ...passwords }))).errors).toEqual([]);
+});
