@@ -55,8 +55,9 @@ controllers:
 
 # Whether two brokers, or two controllers, may share a machine if no other is free (preferred) or never (required).
 antiAffinity: preferred
-# How long a pod that is told to stop waits until the cluster can do without it.
-safeStopTimeoutSeconds: 1800
+# How long a pod that is told to stop waits until the cluster can do without it. It gets 120 s more to shut down, and cluster
+# autoscalers kill a pod after 600 s in all.
+safeStopTimeoutSeconds: 480
 # Lets Kubernetes evict one broker and one separate controller at a time.
 disruptionBudget: true
 

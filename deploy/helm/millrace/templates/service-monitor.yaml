@@ -17,10 +17,12 @@ spec:
     - port: {{ $port }}
       path: /metrics
       interval: {{ $.Values.serviceMonitor.interval }}
-      {{- if eq $component "nodes" }}
-      # The alerts in docs/monitoring/rules.yml expect this job.
-      relabelings: [{ action: replace, targetLabel: job, replacement: kafka }]
-      {{- end }}
+      # The alerts in docs/monitoring/rules.yml keep clusters apart by this label, and expect the job of the nodes.
+      relabelings:
+        - { action: replace, targetLabel: cluster, replacement: {{ printf "%s/%s" $.Release.Namespace $.Release.Name | quote }} }
+        {{- if eq $component "nodes" }}
+        - { action: replace, targetLabel: job, replacement: kafka }
+        {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
