@@ -41,14 +41,28 @@ test('creates an authority, a node and a client that trust each other', async ()
 test('adds certificates of the same authority', async () => {
   const first = await create(['--client', 'alice']);
   const second = await create(['--node', 'kafka-2,10.0.0.2'], first.written);
-  expect(second.written['/certificates/ca.pem']).toBe(first.written['/certificates/ca.pem']);
+  expect(Object.keys(second.written)).toEqual(['/certificates/kafka-2.pem', '/certificates/kafka-2.properties']);
+  expect(first.printed()).toContain('Created a new CA');
+  expect(second.printed()).not.toContain('Created a new CA');
+  const issued = new X509Certificate(second.written['/certificates/kafka-2.pem']);
+  expect(issued.verify(new X509Certificate(first.written['/certificates/ca.pem']).publicKey)).toBe(true);
   expect(second.written).not.toHaveProperty(['/certificates/client.pem']);
-  expect(new X509Certificate(tlsOf(second, 'kafka-2').cert!).subjectAltName).toBe('DNS:kafka-2, IP Address:10.0.0.2');
+  expect(issued.subjectAltName).toBe('DNS:kafka-2, IP Address:10.0.0.2');
+
+  for (const name of ['ca.key', 'ca.pem']) {
+    const { [`/certificates/${name}`]: _missing, ...files } = first.written;
+    const io = fakeIo({ files });
+    await expect(certificatesTool.run(['--directory', '/certificates'], io)).rejects.toThrow(`${name} is missing`);
+    expect(io.written).toEqual({});
+  }
+  const otherKey = { ...first.written, '/certificates/ca.key': first.written['/certificates/alice.pem'] };
+  await expect(create([], otherKey)).rejects.toThrow('is not the key of a certificate');
 });
 
 test.each([
   [['--client', '../alice'], '../alice cannot be the name'],
   [['--client', 'ca'], 'ca cannot be the name'],
+  [['--client', 'CA'], 'CA cannot be the name'],
   [['--client', 'a', '--node', 'a'], 'a is given twice'],
 ])('refuses %j', async (args, message) => {
   await expect(create(args)).rejects.toThrow(message);

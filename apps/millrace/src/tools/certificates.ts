@@ -1,4 +1,5 @@
 /** `millrace certificates`: an authority, and certificates of nodes and clients, for development. */
+import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { isAbsolute, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { KeyPair } from '@millrace/key-stores';
@@ -27,11 +28,15 @@ export const certificatesTool: Tool = {
     for (const name of names) checkName(name, names);
     const { createCertificate } = await import('@millrace/key-stores');
     const validFromMs = io.nowMs() - HOUR_MS;
-    const authority =
-      readAuthority(directory, io) ??
-      createCertificate({ commonName: 'Millrace CA', issuer: null, validFromMs, validForDays: AUTHORITY_DAYS });
-    io.writeSecret(join(directory, 'ca.key'), authority.key);
-    io.writeText(join(directory, 'ca.pem'), authority.cert);
+    let authority = readAuthority(directory, io);
+    if (authority === null) {
+      // OpenSSL tries only the first CA of a name, so a trust store could not hold both CAs while one replaces the other.
+      const commonName = `Millrace CA ${randomBytes(4).toString('hex')}`;
+      authority = createCertificate({ commonName, issuer: null, validFromMs, validForDays: AUTHORITY_DAYS });
+      io.writeSecret(join(directory, 'ca.key'), authority.key);
+      io.writeText(join(directory, 'ca.pem'), authority.cert);
+      io.out(`Created a new CA in ${flags.directory}. Nodes and clients of another CA do not trust its certificates.`);
+    }
     const write = (name: string, hosts: readonly string[], settings: readonly string[]): void => {
       const { key, cert } = createCertificate({ commonName: name, issuer: authority, hosts, validFromMs, validForDays: flags.days });
       io.writeSecret(join(directory, `${name}.pem`), key + cert + authority.cert);
@@ -65,14 +70,25 @@ function certificatesCommand(io: ToolIo): Command {
     .option('--days <number>', 'how long the certificates are valid', wholeNumber, 365);
 }
 
-/** Names become parts of file names. */
+/** Names become parts of file names. Where capitals do not count, `CA.pem` would replace the CA. */
 function checkName(name: string, all: readonly string[]): void {
-  if (!/^[\w.@:-]+$/.test(name) || name.startsWith('.') || name === 'ca')
+  if (!/^[\w.@:-]+$/.test(name) || name.startsWith('.') || name.toLowerCase() === 'ca')
     throw new ToolError(`${name === '' ? 'An empty name' : name} cannot be the name of a node or client: use letters, digits and hyphens`);
   if (all.indexOf(name) !== all.lastIndexOf(name)) throw new ToolError(`${name} is given twice`);
 }
 
+/** Null if the directory has no part of a CA. One that is replaced cannot be made again. */
 function readAuthority(directory: string, io: ToolIo): KeyPair | null {
-  const path = join(directory, 'ca.key');
-  return io.exists(path) ? { key: io.readText(path), cert: io.readText(join(directory, 'ca.pem')) } : null;
+  const keyPath = join(directory, 'ca.key');
+  const certPath = join(directory, 'ca.pem');
+  const missing = [keyPath, certPath].filter((path) => !io.exists(path));
+  if (missing.length === 2) return null;
+  if (missing.length === 1)
+    throw new ToolError(`${missing[0]} is missing. Put it back to sign with this CA, or create a new CA in another --directory`);
+  const key = io.readText(keyPath);
+  // While a CA is changed, the file is also the trust store of both.
+  const certificates = io.readText(certPath).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  const cert = certificates.find((text) => new X509Certificate(text).checkPrivateKey(createPrivateKey(key)));
+  if (cert === undefined) throw new ToolError(`${keyPath} is not the key of a certificate in ${certPath}`);
+  return { key, cert: `${cert}\n` };
 }
