@@ -28,6 +28,31 @@ describe('with authentication and ACLs', () => {
     checkRandomFiles(broker.bootstrapServers, seed),
   );
 
+  test('ignores a line break at the end of a variable, unless the password in the cluster has it', async () => {
+    const apply = (user, SECRET) =>
+      tool(['apply', '--bootstrap-server', broker.bootstrapServers, '--file=c.yaml', '--command-config=admin'], {
+        files: { admin: adminProperties, 'c.yaml': `users: [{ name: ${user}, password: { env: SECRET } }]` },
+        environment: { SECRET },
+      });
+    await apply('echoed', 'secret\n');
+    expect((await apply('echoed', 'secret')).out).toContain('No changes.');
+    await apply('kept', 'secret\n\n');
+    expect((await apply('kept', 'secret\n')).out).toMatch(/^The password of kept ends with a line break[^]*\nNo changes/);
+  });
+
+  test('tells drift from errors, by the exit code and in JSON', async () => {
+    const check = (text, ...flags) => applyTo(broker, { admin: adminProperties })(text, '--check', '--json', ...flags);
+    expect((await check('topics: [{ name: drift }]', '--command-config=admin')).code).toBe(1);
+    expect((await check('topics: [{ name: drift }]', '--command-config=admin', '--detailed-exit-code')).code).toBe(2);
+    for (const [text, message] of [
+      ['topics: 1', /line 1: topics: expected a list/],
+      ['topics: []', /sasl/i],
+    ]) {
+      const { code, out } = await check(text, '--detailed-exit-code');
+      expect([code, JSON.parse(out)]).toEqual([1, { errors: [expect.stringMatching(message)] }]);
+    }
+  });
+
   test('changes its own password last, and does not prune its own access', async () => {
     const login = (password) =>
       `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="ci" password="${password}";`;
@@ -71,6 +96,7 @@ test.each([
   ['users:\n- { name: a, password:hunter2 }', 'line 2: unknown key password:…: expected'],
   ['users:\n- name: a\n  password: !hunter2', /line 3: YAML tags are not supported[^2]*$/],
   ['users:\n- name: a\n  password: |hunter2', /line 3: [^2]*$/],
+  ['users:\n- name: jürgen\n  password: { env: NEW }', 'line 2: name: expected a name in ASCII'],
   ['schemas:\n- { subject: a, file: a.avsc }', 'line 2: a.avsc: no such file'],
 ])('names the line of the mistake in %j', async (text, message) => {
   await expect(readClusterFile('c.yaml', fakeIo({ files: { 'c.yaml': text } }))).rejects.toThrow(message);

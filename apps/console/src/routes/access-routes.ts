@@ -1,22 +1,36 @@
 /** Who may use the cluster, and how much: ACLs, SCRAM users and quotas. */
-import type { Acl, ScramMechanism } from '@millrace/client';
+import { isDeepStrictEqual } from 'node:util';
+import { type Acl, Admin, type ScramMechanism } from '@millrace/client';
 import type { FastifyInstance } from 'fastify';
 import type { QuotaRequest, QuotaRow, UserRow } from '../api.js';
+import { ConsoleError } from '../errors.js';
+import { Lockouts } from '../lockouts.js';
 import type { Services } from '../start-console.js';
 
-interface OfUser {
+interface Forced {
+  Querystring: { allowLockout?: string };
+}
+
+interface OfUser extends Forced {
   Params: { user: string; mechanism: ScramMechanism };
 }
 
-export function addAccessRoutes(server: FastifyInstance, { admin, changes }: Services): void {
+export function addAccessRoutes(server: FastifyInstance, services: Services): void {
+  const { admin, changes } = services;
   server.get('/api/acls', (): Promise<Acl[]> => admin.describeAcls());
 
-  server.post<{ Body: readonly Acl[] }>('/api/acls', async ({ body }) => {
+  server.post<Forced & { Body: readonly Acl[] }>('/api/acls', async ({ body, query }) => {
+    if (query.allowLockout !== 'true') await checkAcls(changes, (before) => before.concat(body));
     for (const { error } of await changes.createAcls(body)) if (error !== null) throw error;
     return {};
   });
 
-  server.delete<{ Body: Acl }>('/api/acls', async ({ body }) => {
+  server.delete<Forced & { Body: Acl }>('/api/acls', async ({ body, query }) => {
+    const without = async (before: readonly Acl[]): Promise<Acl[]> => {
+      const removed = await changes.describeAcls(body);
+      return before.filter((acl) => !removed.some((other) => isDeepStrictEqual(acl, other)));
+    };
+    if (query.allowLockout !== 'true') await checkAcls(changes, without);
     for (const { error } of await changes.deleteAcls([body])) if (error !== null) throw error;
     return {};
   });
@@ -36,14 +50,54 @@ export function addAccessRoutes(server: FastifyInstance, { admin, changes }: Ser
     return described.filter(({ error }) => error === null).map(({ user, credentials }) => ({ user, credentials }));
   });
 
-  server.put<OfUser & { Body: { password: string; iterations?: number } }>('/api/users/:user/:mechanism', async ({ params, body }) => {
-    for (const { error } of await changes.alterUserScramCredentials([{ ...params, password: body.password, iterations: body.iterations }]))
-      if (error !== null) throw error;
-    return {};
-  });
+  server.put<OfUser & { Body: { password: string; iterations?: number } }>(
+    '/api/users/:user/:mechanism',
+    async ({ params, body, query }) => {
+      if (query.allowLockout !== 'true') await checkCredential(services, params, body.password);
+      for (const { error } of await changes.alterUserScramCredentials([
+        { ...params, password: body.password, iterations: body.iterations },
+      ]))
+        if (error !== null) throw error;
+      return {};
+    },
+  );
 
-  server.delete<OfUser>('/api/users/:user/:mechanism', async ({ params }) => {
+  server.delete<OfUser>('/api/users/:user/:mechanism', async ({ params, query }) => {
+    if (query.allowLockout !== 'true') await checkCredential(services, params, null);
     for (const { error } of await changes.alterUserScramCredentials([{ ...params }])) if (error !== null) throw error;
     return {};
   });
+}
+
+async function checkAcls(admin: Admin, change: (before: readonly Acl[]) => Acl[] | Promise<Acl[]>): Promise<void> {
+  const lockouts = await Lockouts.of(admin);
+  if (!lockouts.dependOnAcls) return;
+  const before = await admin.describeAcls({ resourceType: 'cluster' });
+  const reason = lockouts.ofAcls(before, await change(before));
+  if (reason !== null) throw refusal(reason, 'acls');
+}
+
+/** @param password null for a deletion */
+async function checkCredential(services: Services, { user, mechanism }: OfUser['Params'], password: string | null): Promise<void> {
+  const { bootstrapServers, client, changes } = services;
+  const reason = (await Lockouts.of(changes)).ofCredential(user, mechanism);
+  if (reason === null) return;
+  const [existing] = await changes.describeUserScramCredentials([user]);
+  if (existing?.credentials.some((credential) => credential.mechanism === mechanism) !== true) return;
+  if (password !== null && client.sasl) {
+    // Only a login shows whether the password stays the same.
+    await using asUser = new Admin({
+      ...client,
+      bootstrapServers,
+      sasl: { mechanism, username: user, password },
+      bootstrapTimeoutMs: 3_000,
+    });
+    const cluster = await asUser.describeCluster().catch(() => null);
+    if (cluster !== null) return;
+  }
+  throw refusal(reason, 'configs');
+}
+
+function refusal(reason: string, tool: string): ConsoleError {
+  return new ConsoleError(409, 'LOCKOUT', `Nothing was changed: ${reason}. If you mean that, use millrace ${tool} with --allow-lockout.`);
 }

@@ -1,6 +1,7 @@
 /** `kafka-acls`: adds, removes and lists ACLs. */
 import { jsonText, parseJsonFile } from '@millrace/text';
 import type { Acl, AclFilter, Admin } from '@millrace/admin';
+import { Lockouts } from '@millrace/console/internal/lockouts';
 import { isHostRange } from '@millrace/metadata/authorizer';
 import { CLUSTER_RESOURCE } from '@millrace/protocol';
 import { InvalidArgumentError, type Command } from 'commander';
@@ -18,6 +19,7 @@ import {
 import type { ToolIo } from '../cli/io.js';
 import { printJson } from '../cli/output.js';
 import { ToolError, type Tool } from '../cli/tool.js';
+import { lockoutOption, lockoutRefusal } from './node-access.js';
 
 type Operation = Acl['operation'];
 type ResourceType = Acl['resourceType'];
@@ -50,6 +52,7 @@ export interface AclsOptions extends CommonOptions {
   consumer?: true;
   idempotent?: true;
   force?: true;
+  allowLockout?: true;
   file?: string;
 }
 
@@ -104,7 +107,8 @@ function aclsCommand(io: ToolIo): Command {
     .option('--consumer', 'the ACLs that a consumer needs for the topics and groups')
     .addOption(repeated('--principal <type:name>', 'with --list: only the ACLs of this principal'))
     .option('--file <path>', 'with --add: read the ACLs from the output of --list --json, or from a backup')
-    .option('--force', 'remove without a confirmation prompt');
+    .option('--force', 'remove without a confirmation prompt')
+    .addOption(lockoutOption());
 }
 
 function patternType(text: string): PatternType {
@@ -163,7 +167,30 @@ export function aclsOptions(args: readonly string[], io: ToolIo): AclsOptions {
 export async function runAcls(options: AclsOptions, admin: Admin, io: ToolIo): Promise<void> {
   if (options.list) return listAcls(options, admin, io);
   const wanted = options.file === undefined ? wantedAcls(options) : aclsOfFile(options.file, io);
+  if (!options.allowLockout) await refuseLockout(wanted, options, admin);
   return options.add ? addAcls(wanted, admin, io) : removeAcls(wanted, options, admin, io);
+}
+
+async function refuseLockout(wanted: readonly Wanted[], { add }: AclsOptions, admin: Admin): Promise<void> {
+  const ofCluster = wanted.filter(({ resource }) => resource.resourceType === 'cluster');
+  if (ofCluster.length === 0) return;
+  const lockouts = await Lockouts.of(admin);
+  if (!lockouts.dependOnAcls) return;
+  const before = await admin.describeAcls({ resourceType: 'cluster' });
+  let after = before;
+  if (add) after = [...before, ...ofCluster.flatMap(({ resource, entries }) => entries.map((entry) => ({ ...resource, ...entry }) as Acl))];
+  else {
+    const removed = await Promise.all(ofCluster.flatMap(filtersOf).map((filter) => admin.describeAcls(filter)));
+    const textOf = (acl: Acl): string => resourceText(acl) + entryText(acl);
+    const texts = new Set(removed.flat().map(textOf));
+    after = before.filter((acl) => !texts.has(textOf(acl)));
+  }
+  const reason = lockouts.ofAcls(before, after);
+  if (reason !== null) throw new ToolError(`Nothing was changed: ${lockoutRefusal(reason)}`);
+}
+
+function filtersOf({ resource, entries }: Wanted): AclFilter[] {
+  return entries.length === 0 ? [resource] : entries.map((entry) => ({ ...resource, ...entry }));
 }
 
 async function addAcls(wanted: readonly Wanted[], admin: Admin, io: ToolIo): Promise<void> {
@@ -197,8 +224,7 @@ async function removeAcls(wanted: readonly Wanted[], { force }: AclsOptions, adm
       const answer = await answers.next();
       if (answer.done === true || answer.value.trim().toLowerCase() !== 'y') continue;
     }
-    const filters = entries.length === 0 ? [resource] : entries.map((entry) => ({ ...resource, ...entry }));
-    for (const { error } of await admin.deleteAcls(filters)) if (error !== null) throw error;
+    for (const { error } of await admin.deleteAcls(filtersOf({ resource, entries }))) if (error !== null) throw error;
   }
   io.closeInput();
 }

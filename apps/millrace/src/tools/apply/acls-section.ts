@@ -4,6 +4,7 @@ import type { Acl, AclAction, AclResource, Admin } from '@millrace/admin';
 import { isHostRange } from '@millrace/metadata/authorizer';
 import { AclOperation, CLUSTER_RESOURCE } from '@millrace/protocol';
 import { succeeded } from '../../cli/admin-results.js';
+import { lockoutRefusal } from '../node-access.js';
 import { type Entry, inBatches, type Section, sortedBy } from './section.js';
 import { oneOf } from './yaml-field.js';
 
@@ -68,6 +69,10 @@ export const aclsSection: Section<WantedAcls> = {
     const isOwn = ({ principal, permission }: Acl): boolean => principal === `User:${target.ownUser}` && permission === 'allow';
     if (target.prunes && surplus.some(isOwn))
       throw new Error(`--prune would delete ACLs of ${target.ownUser}, as whom this tool runs. List them, or use millrace acls --remove`);
+    if ([...missing, ...(target.prunes ? surplus : [])].some(({ resourceType }) => resourceType === 'cluster')) {
+      const lockout = (await target.lockouts()).ofAcls(found, target.prunes ? [...wanted.values()] : [...found, ...missing]);
+      if (lockout !== null) throw new Error(`list an ACL that allows the brokers cluster-action: ${lockoutRefusal(lockout)}`);
+    }
     for (const acls of inBatches(surplus, ACLS_AT_ONCE))
       plan.prune(target, {
         phase: 'access',

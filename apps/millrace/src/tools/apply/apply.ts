@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import { parseFlags, toolCommand, withBootstrap, withJson } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import type { Tool } from '../../cli/tool.js';
+import { lockoutOption } from '../node-access.js';
 import type { ApplyFlags } from './run-apply.js';
 
 export const applyTool: Tool = {
@@ -23,9 +24,11 @@ function applyCommand(io: ToolIo): Command {
       .option('-f, --file <path>', 'the cluster file')
       .option('--dry-run', 'print the plan, and change nothing')
       .option('--check', 'like --dry-run, but exit with 1 if the cluster differs from the file')
+      .option('--detailed-exit-code', 'with --check: exit with 2 if the cluster differs, so that 1 means an error')
       .option('--prune', 'also delete what is missing from the sections that the file has')
+      .addOption(lockoutOption())
       .option('--dev', 'for a development cluster: limit replication factors, and skip what lacks an authorizer, registry or password')
       .option('--schema-registry <url,…>', 'the schema registry (default: SCHEMA_REGISTRY_URL)')
-      .addOption(exporting.conflicts(['dryRun', 'check', 'prune', 'dev', 'json']))
+      .addOption(exporting.conflicts(['dryRun', 'check', 'prune', 'dev', 'json', 'allowLockout', 'detailedExitCode']))
   );
 }

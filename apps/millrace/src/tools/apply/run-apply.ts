@@ -1,7 +1,7 @@
 /** Connects, prints the plan for a cluster file, and carries it out. */
 import { setTimeout } from 'node:timers/promises';
 import { parseJaasConfig } from '@millrace/config';
-import { jaasText } from '@millrace/config/internal';
+import { Lockouts } from '@millrace/console/internal/lockouts';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { withAdmin } from '../../cli/cluster.js';
 import { type CommonOptions, propertiesFile } from '../../cli/command.js';
@@ -9,6 +9,7 @@ import type { ToolIo } from '../../cli/io.js';
 import { printJson, styled } from '../../cli/output.js';
 import { printable } from '../../cli/printable.js';
 import { oneLine } from '../../cli/one-line.js';
+import { passwordCheck } from '../node-access.js';
 import { registryTls } from '../schema/registry-tls.js';
 import { ToolError } from '../../cli/tool.js';
 import { type ClusterFile, exportCluster, planFile, readClusterFile } from './cluster-file.js';
@@ -19,7 +20,9 @@ export interface ApplyFlags extends CommonOptions {
   file?: string;
   dryRun?: true;
   check?: true;
+  detailedExitCode?: true;
   prune?: true;
+  allowLockout?: true;
   dev?: true;
   export?: true;
   schemaRegistry?: string;
@@ -33,12 +36,22 @@ const signs = { create: '+', update: '~', delete: '-' } as const;
 export async function runApply(flags: ApplyFlags, io: ToolIo): Promise<number> {
   if (flags.export) return runExport(flags, io);
   if (flags.file === undefined) throw new ToolError('Missing required argument: --file or --export');
+  if (flags.detailedExitCode && !flags.check) throw new ToolError('--detailed-exit-code needs --check');
+  let hasPlan = false;
   try {
     const file = await readClusterFile(flags.file, io);
-    return await withTarget(flags, io, (target) => applyFile(file, flags, target));
+    return await withTarget(flags, io, async (target) => {
+      const plan = await checkedPlan(file, target);
+      hasPlan = true;
+      return applyPlan(plan, file, flags, target);
+    });
   } catch (error) {
-    if (!(error instanceof FileErrors)) throw error;
-    for (const line of error.lines.toSorted(new Intl.Collator('en', { numeric: true }).compare)) io.err(printable(line));
+    const isOfFile = error instanceof FileErrors;
+    const errors = isOfFile ? error.lines.toSorted(new Intl.Collator('en', { numeric: true }).compare) : [oneLine(error)];
+    // Standard output has exactly one JSON document.
+    if (flags.json && !hasPlan) printJson(io, { errors });
+    if (!isOfFile) throw error;
+    for (const line of errors) io.err(printable(line));
     throw new ToolError('Nothing was changed.');
   }
 }
@@ -59,6 +72,7 @@ async function withTarget<T>(flags: ApplyFlags, io: ToolIo, use: (target: Target
   const urls = flags.schemaRegistry ?? io.environment['SCHEMA_REGISTRY_URL'];
   const token = io.environment['SCHEMA_REGISTRY_TOKEN'];
   const tls = await registryTls(io, urls ?? '', {});
+  let lockouts = flags.allowLockout ? Promise.resolve(new Lockouts([])) : null;
   return withAdmin(flags, io, (admin) =>
     use({
       admin,
@@ -67,36 +81,22 @@ async function withTarget<T>(flags: ApplyFlags, io: ToolIo, use: (target: Target
       prunes: flags.prune === true,
       isDevelopment: flags.dev === true,
       ownUser: (jaas && parseJaasConfig(jaas).options.get('username')) ?? null,
-      acceptsPassword: usesSasl ? passwordCheck(flags, io) : () => Promise.resolve(null),
+      acceptsPassword: passwordCheck(flags, io),
+      lockouts: () => (lockouts ??= Lockouts.of(admin)),
     }),
   );
 }
 
-function passwordCheck(flags: ApplyFlags, io: ToolIo): Target['acceptsPassword'] {
-  const unsupported = new Set<string>();
-  return async (username, mechanism, password) => {
-    if (unsupported.has(mechanism)) return null;
-    const loginModule = 'org.apache.kafka.common.security.scram.ScramLoginModule';
-    const options = new Map(Object.entries({ username, password }));
-    const overrides = { 'sasl.mechanism': mechanism, 'sasl.jaas.config': jaasText({ loginModule, options }) };
-    try {
-      await withAdmin(flags, { ...io, err: () => {} }, (admin) => admin.describeCluster(), { overrides });
-      return true;
-    } catch (error) {
-      if ((error as Error).name === 'SASL_AUTHENTICATION_FAILED') return false;
-      if ((error as Error).name !== 'UNSUPPORTED_SASL_MECHANISM') throw error;
-      unsupported.add(mechanism);
-      return null;
-    }
-  };
-}
-
-async function applyFile(file: ClusterFile, flags: ApplyFlags, target: Target): Promise<number> {
-  const { io } = target;
+async function checkedPlan(file: ClusterFile, target: Target): Promise<Plan> {
   // A failed connection or authentication is not a mistake in a line of the file.
   await target.admin.describeCluster();
   const plan = await planFile(file, target);
   if (plan.errors.length > 0) throw new FileErrors(plan.errors);
+  return plan;
+}
+
+async function applyPlan(plan: Plan, file: ClusterFile, flags: ApplyFlags, target: Target): Promise<number> {
+  const { io } = target;
   const changes = changesOf(plan);
   const notes = [...new Set(plan.notes)];
   if (flags.json) printJson(io, { changes, kept: plan.kept, notes });
@@ -108,7 +108,8 @@ async function applyFile(file: ClusterFile, flags: ApplyFlags, target: Target): 
   if (!isDry) await carryOut(plan, file, target);
   const count = `${changes.length} ${changes.length === 1 ? 'change' : 'changes'}`;
   say(changes.length === 0 ? 'No changes.' : isDry ? `The plan has ${count}. Nothing was changed.` : `Applied ${count}.`);
-  return flags.check && changes.length > 0 ? 1 : 0;
+  if (!flags.check || changes.length === 0) return 0;
+  return flags.detailedExitCode ? 2 : 1;
 }
 
 async function carryOut(plan: Plan, file: ClusterFile, target: Target): Promise<void> {

@@ -1,8 +1,10 @@
 /** What the sections of a cluster file have in common: each reads its entries, compares them with the cluster, and exports them. */
-import type { Admin, ScramMechanism } from '@millrace/admin';
+import type { Admin } from '@millrace/admin';
+import type { Lockouts } from '@millrace/console/internal/lockouts';
 import type { SchemaRegistryClient } from '@millrace/serde/registry';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';
+import type { PasswordCheck } from '../node-access.js';
 import { type Field, FileErrors } from './yaml-field.js';
 
 export interface Target {
@@ -14,8 +16,9 @@ export interface Target {
   readonly isDevelopment: boolean;
   /** The user as whom the tool authenticates. */
   readonly ownUser: string | null;
-  /** Null if the listener does not offer the mechanism. */
-  acceptsPassword(user: string, mechanism: ScramMechanism, password: string): Promise<boolean | null>;
+  readonly acceptsPassword: PasswordCheck;
+  /** With `--allow-lockout` it knows of none. */
+  lockouts(): Promise<Lockouts>;
 }
 
 export interface Change {

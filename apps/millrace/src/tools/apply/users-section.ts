@@ -2,6 +2,7 @@
 import type { Admin, ScramMechanism } from '@millrace/admin';
 import { succeeded } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
+import { lockoutRefusal, uncomparedPassword } from '../node-access.js';
 import { type Change, type Entry, type Plan, type Section, sortedBy, type Target } from './section.js';
 import type { Field } from './yaml-field.js';
 
@@ -28,6 +29,9 @@ export const usersSection: Section<WantedUser> = {
     const [secret, ...others] = password?.value instanceof Map ? password.entries() : [];
     if (password !== undefined && (others.length > 0 || (secret?.name !== 'env' && secret?.name !== 'file')))
       throw password.expected('{ env: VARIABLE } or { file: path }. A password itself does not belong in this file');
+    // A user without a password is only listed, and an exported file can have any name.
+    if (secret !== undefined && /\P{ASCII}/u.test(name.text()))
+      throw name.expected('a name in ASCII, because no other can log in with SCRAM');
     const credential: Credential = {
       user: name.text(),
       mechanism: mechanism?.choice(['SCRAM-SHA-256', 'SCRAM-SHA-512']) ?? 'SCRAM-SHA-512',
@@ -45,6 +49,9 @@ export const usersSection: Section<WantedUser> = {
     for (const [resource, { user, mechanism }] of existing) {
       if (target.prunes && user === target.ownUser)
         throw new Error(`--prune would delete ${resource}, as whom this tool runs. List it; it needs no password`);
+      const lockout = target.prunes ? (await target.lockouts()).ofCredential(user, mechanism) : null;
+      if (lockout !== null)
+        throw new Error(`--prune would delete ${resource}. List it; it needs no password. Otherwise ${lockoutRefusal(lockout)}`);
       plan.prune(target, {
         phase: 'delete',
         changes: [{ action: 'delete', resource, warning: 'clients and brokers that use it cannot authenticate' }],
@@ -65,7 +72,9 @@ export const usersSection: Section<WantedUser> = {
 async function planUser(wanted: WantedUser, found: Credential | undefined, target: Target, plan: Plan): Promise<void> {
   const { resource, user, mechanism, secret, iterations = found?.iterations } = wanted;
   if (secret === undefined && found !== undefined && found.iterations === iterations) return;
-  const password = secret === undefined ? '' : passwordOf(secret, target.io);
+  const text = secret === undefined ? '' : secretText(secret, target.io);
+  // Editors and `echo` end a text with a line break, which is not part of the password.
+  let password = text.replace(/\r?\n$/, '');
   if (password === '') {
     if (target.isDevelopment) return void plan.notes.push(`The ${resource} is skipped, because its password is missing.`);
     if (secret === undefined) throw new Error(`${resource} needs a password to be ${found === undefined ? 'created' : 'changed'}`);
@@ -74,24 +83,32 @@ async function planUser(wanted: WantedUser, found: Credential | undefined, targe
     const source = secret.name === 'env' ? `environment variable${name}` : `file ${secret.path()}`;
     throw new Error(`the ${source} with the password of ${user} is missing or empty`);
   }
+  // Clients that read the same variable may log in with the line break.
+  if (found !== undefined && secret?.name === 'env' && text !== password && (await target.acceptsPassword(user, mechanism, text))) {
+    plan.notes.push(`The password of ${user} ends with a line break in the cluster. To remove it there, remove it from the variable.`);
+    password = text;
+  }
+  const isSame = found === undefined ? false : await target.acceptsPassword(user, mechanism, password);
+  const lockout = found === undefined || isSame === true ? null : (await target.lockouts()).ofCredential(user, mechanism);
+  if (lockout !== null) {
+    if (isSame === false) throw new Error(`the password of ${user} differs from that in the cluster, and ${lockoutRefusal(lockout)}`);
+    plan.notes.push(uncomparedPassword(user, mechanism));
+    return;
+  }
   const changes: Change[] = [];
   if (found === undefined) changes.push({ action: 'create', resource });
   else if (found.iterations !== iterations)
     changes.push({ action: 'update', resource, detail: `iterations ${found.iterations} -> ${iterations}` });
-  else {
-    const isSame = await target.acceptsPassword(user, mechanism, password);
-    if (isSame === true) return;
-    if (isSame === false) changes.push({ action: 'update', resource, detail: 'password' });
-    else plan.notes.push(`This listener does not offer ${mechanism}, so passwords cannot be compared. Applying the file sets them again.`);
-  }
+  else if (isSame === true) return;
+  else if (isSame === false) changes.push({ action: 'update', resource, detail: 'password' });
+  else plan.notes.push(`This listener does not offer ${mechanism}, so passwords cannot be compared. Applying the file sets them again.`);
   const run = (): Promise<unknown> => target.admin.alterUserScramCredentials([{ user, mechanism, password, iterations }]).then(succeeded);
   plan.steps.push({ phase: user === target.ownUser ? 'login' : 'write', changes, run });
 }
 
-/** Editors and `echo` end a file with a line break, which is not part of the password. */
-function passwordOf(secret: Field, io: ToolIo): string {
+function secretText(secret: Field, io: ToolIo): string {
   if (secret.name === 'env') return Object.hasOwn(io.environment, secret.text()) ? (io.environment[secret.text()] ?? '') : '';
-  return io.exists(secret.path()) ? io.readText(secret.path()).replace(/\r?\n$/, '') : '';
+  return io.exists(secret.path()) ? io.readText(secret.path()) : '';
 }
 
 async function existingCredentials(admin: Admin): Promise<Credential[]> {

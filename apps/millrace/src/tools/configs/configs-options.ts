@@ -13,6 +13,7 @@ import {
 } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+import { lockoutOption } from '../node-access.js';
 
 const entityTypes = ['topics', 'clients', 'users', 'brokers', 'ips', 'client-metrics', 'groups', 'broker-loggers'] as const;
 
@@ -33,6 +34,7 @@ export interface ConfigsOptions extends CommonOptions {
   addConfig?: string;
   addConfigFile?: string;
   deleteConfig?: string;
+  allowLockout?: true;
 }
 
 interface ConfigsFlags extends CommonOptions {
@@ -55,6 +57,7 @@ interface ConfigsFlags extends CommonOptions {
   addConfig?: string;
   addConfigFile?: string;
   deleteConfig?: string[];
+  allowLockout?: true;
 }
 
 /** In Kafka's order, because messages name the first entity. */
@@ -101,7 +104,8 @@ export function configsCommand(io: ToolIo): Command {
       'settings to set; put values with commas in brackets: k=[a,b], SCRAM-SHA-256=[iterations=8192,password=p]',
     )
     .option('--add-config-file <file>', 'a properties file with settings to set')
-    .addOption(repeated('--delete-config <key,…>', 'settings to remove'));
+    .addOption(repeated('--delete-config <key,…>', 'settings to remove'))
+    .addOption(lockoutOption());
 }
 
 export function configsOptions(args: readonly string[], io: ToolIo): ConfigsOptions {
@@ -128,6 +132,7 @@ export function configsOptions(args: readonly string[], io: ToolIo): ConfigsOpti
     ...(describe && { describe }),
     ...(alter && { alter }),
     ...(all && { all }),
+    ...(flags.allowLockout && { allowLockout: true }),
     ...(addConfig !== undefined && { addConfig }),
     ...(addConfigFile !== undefined && { addConfigFile }),
     ...(deleteConfig !== undefined && { deleteConfig: deleteConfig.join(',') }),

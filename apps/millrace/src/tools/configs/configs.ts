@@ -33,7 +33,7 @@ export async function runConfigs(options: ConfigsOptions, admin: Admin, io: Tool
   const { entities } = options;
   const [{ type, name }] = entities;
   const changes = changesOf(options, io);
-  if (type === 'users' || type === 'clients') await alterUsersAndClients(entities, changes, admin);
+  if (type === 'users' || type === 'clients') await alterUsersAndClients(options, changes, admin, io);
   else if (type === 'ips') await alterQuotas(entities, changes, admin);
   else await alterSettings(type, name ?? '', changes, admin);
   io.out(
@@ -59,7 +59,8 @@ async function describe(options: ConfigsOptions, admin: Admin, io: ToolIo): Prom
 }
 
 /** A user has quotas and credentials, which cannot be changed together. Other entities have only quotas. */
-async function alterUsersAndClients(entities: ConfigsOptions['entities'], changes: readonly ConfigChange[], admin: Admin): Promise<void> {
+async function alterUsersAndClients(options: ConfigsOptions, changes: readonly ConfigChange[], admin: Admin, io: ToolIo): Promise<void> {
+  const { entities } = options;
   const scram = changes.filter(({ name }) => isScram(name));
   const unknown = changes.filter(({ name }) => !isScram(name) && !isQuota(name));
   const [{ type, name: user }] = entities;
@@ -71,7 +72,7 @@ async function alterUsersAndClients(entities: ConfigsOptions['entities'], change
     throw new ToolError('The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials.');
   if (scram.length < changes.length)
     throw new ToolError("Cannot alter both quota and SCRAM credential configs simultaneously for 'users'.");
-  await alterCredentials(user, scram, admin);
+  await alterCredentials(user, scram, options, admin, io);
 }
 
 function isScram(name: string): boolean {

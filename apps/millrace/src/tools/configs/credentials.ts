@@ -1,9 +1,20 @@
 /** SCRAM credentials of users. */
 import type { Admin, ScramMechanism, UserScramCredentials } from '@millrace/admin';
+import { Lockouts } from '@millrace/console/internal/lockouts';
 import { succeeded } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+import { lockoutRefusal, passwordCheck, uncomparedPassword } from '../node-access.js';
 import type { ConfigChange } from './config-changes.js';
+import type { ConfigsOptions } from './configs-options.js';
+
+/** Without a password, it deletes the credential. */
+interface Alteration {
+  readonly user: string;
+  readonly mechanism: ScramMechanism;
+  readonly iterations?: number;
+  readonly password?: string;
+}
 
 const MIN_ITERATIONS = 4096;
 
@@ -20,11 +31,38 @@ export function printCredentials(described: readonly UserScramCredentials[], io:
 }
 
 /** The name of a change is the mechanism, its value `[iterations=n,]password=text`. -1 iterations mean the default. */
-export async function alterCredentials(user: string, changes: readonly ConfigChange[], admin: Admin): Promise<void> {
-  const results = await admin.alterUserScramCredentials(
-    changes.map(({ name, value }) => ({ user, mechanism: name as ScramMechanism, ...(value !== null && credentialOf(name, value)) })),
-  );
-  succeeded(results);
+export async function alterCredentials(
+  user: string,
+  changes: readonly ConfigChange[],
+  options: ConfigsOptions,
+  admin: Admin,
+  io: ToolIo,
+): Promise<void> {
+  const wanted = changes.map(({ name, value }) => ({
+    user,
+    mechanism: name as ScramMechanism,
+    ...(value !== null && credentialOf(name, value)),
+  }));
+  const alterations = options.allowLockout ? wanted : await withoutLockout(wanted, options, admin, io);
+  if (alterations.length > 0) succeeded(await admin.alterUserScramCredentials(alterations));
+}
+
+/** @throws ToolError if an alteration is known to lock out the nodes */
+async function withoutLockout(wanted: readonly Alteration[], options: ConfigsOptions, admin: Admin, io: ToolIo): Promise<Alteration[]> {
+  const lockouts = await Lockouts.of(admin);
+  const isHarmless = async ({ user, mechanism, password }: Alteration): Promise<boolean> => {
+    const reason = lockouts.ofCredential(user, mechanism);
+    if (reason === null) return true;
+    const [existing] = await describeCredentials([user], admin);
+    if (existing?.credentials.some((credential) => credential.mechanism === mechanism) !== true) return true;
+    const isSame = password === undefined ? false : await passwordCheck(options, io)(user, mechanism, password);
+    if (isSame === false) throw new ToolError(`Nothing was changed: ${lockoutRefusal(reason)}`);
+    if (isSame === null) io.err(`Warning: ${uncomparedPassword(user, mechanism)}`);
+    return isSame === true;
+  };
+  const harmless: Alteration[] = [];
+  for (const alteration of wanted) if (await isHarmless(alteration)) harmless.push(alteration);
+  return harmless;
 }
 
 function credentialOf(mechanism: string, text: string): { iterations: number; password: string } {
