@@ -30,6 +30,12 @@ interface TlsVersions {
   readonly maxVersion?: SecureVersion;
   readonly ciphers?: string;
 }
+interface Validity {
+  readonly subject: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+declare function chainValidity({ cert, ca }: Pick<Tls, 'cert' | 'ca'>): Validity[];
 declare function checkSuccessor(old: Tls, next: Tls, allowed: {
   readonly dnChanges: boolean;
   readonly sanChanges: boolean;
@@ -65,6 +71,8 @@ export type { SettingText };
 export type { Tls };
 export type { TlsSetting };
 export type { TlsVersions };
+export type { Validity };
+export { chainValidity };
 export { checkSuccessor };
 export { createCertificate };
 export { distinguishedName };
