@@ -75,6 +75,7 @@ export class ControllerChannel {
   readonly #options: ControllerChannelOptions;
   readonly #pool: ConnectionPool;
   readonly #waiting: (() => void)[] = [];
+  readonly #connecting = new Set<() => void>();
   /** False if the active controller's ACLs deny DescribeQuorum to this node. Asking again would only fill its log with denials. */
   #mayDescribeQuorum = true;
   #closed = false;
@@ -275,6 +276,7 @@ export class ControllerChannel {
   /** Call this when the active controller has changed. Waiting requests are repeated at once. */
   controllerChanged(): void {
     this.#mayDescribeQuorum = true;
+    for (const giveUp of this.#connecting) giveUp();
     for (const resume of this.#waiting.splice(0)) resume();
   }
 
@@ -288,7 +290,15 @@ export class ControllerChannel {
   async #connection(channel: string): Promise<BrokerConnection> {
     const endpoint = this.#peers.endpoint(this.#quorum.leaderId);
     if (endpoint === null || endpoint.nodeId === this.#options.nodeId) throw new KafkaError(ErrorCode.NOT_CONTROLLER);
-    return this.#pool.connection({ ...endpoint, rack: null }, channel);
+    const opening = this.#pool.connection({ ...endpoint, rack: null }, channel);
+    // A frozen controller accepts the connection and never responds. Waiting for the timeout would let its successor fence this broker.
+    return new Promise((resolve, reject) => {
+      const giveUp = (): void => {
+        if (this.#quorum.leaderId !== endpoint.nodeId) reject(new KafkaError(ErrorCode.NOT_CONTROLLER));
+      };
+      this.#connecting.add(giveUp);
+      void opening.then(resolve, reject).then(() => this.#connecting.delete(giveUp));
+    });
   }
 
   /** @param retryMs how long to begin new attempts */
