@@ -12,6 +12,11 @@ import { GROUP_METADATA_TOPIC, isInternalTopic, SHARE_GROUP_STATE_TOPIC, TRANSAC
 
 const CONTROLLER_DEFAULT = -1;
 const logged = { key: createTopicsApi.key, changes: createdTopics };
+const factorSettings = new Map([
+  [GROUP_METADATA_TOPIC, 'offsets.topic.replication.factor'],
+  [TRANSACTION_STATE_TOPIC, 'transaction.state.log.replication.factor'],
+  [SHARE_GROUP_STATE_TOPIC, 'share.coordinator.state.topic.replication.factor'],
+]);
 
 export interface TopicCreationParts extends RoomParts {
   readonly settings: NodeSettings;
@@ -49,11 +54,19 @@ export async function autoCreateTopics(
   // The cluster has no controller at the moment. The client will try again.
   if (response === null) for (const { name } of wanted) errors.set(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   for (const topic of response?.topics ?? []) {
+    if (topic.errorCode === ErrorCode.INVALID_REPLICATION_FACTOR) warnOfFactor(node, topic.name, topic.errorMessage);
     if (topic.errorCode !== ErrorCode.NONE && topic.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) errors.set(topic.name, topic.errorCode);
     // The image of this node lags far behind. Every client asks again after this error, but kafkajs gives up on an unknown topic.
     else if (node.image.topicByName(topic.name) === undefined) errors.set(topic.name, ErrorCode.LEADER_NOT_AVAILABLE);
   }
   return errors;
+}
+
+/** The client only learns that no coordinator is available, and waits in silence. */
+function warnOfFactor({ platform: { logger } }: TopicCreationParts, topic: string, reason: string | null): void {
+  const setting = factorSettings.get(topic);
+  if (setting === undefined) return;
+  logger.warn(`cannot create ${topic}, so its clients wait: start more brokers, or lower ${setting}`, { error: reason ?? '' });
 }
 
 /** Returns false if `__consumer_offsets` does not exist and cannot be created now. */
