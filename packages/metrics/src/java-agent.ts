@@ -76,7 +76,8 @@ export async function listen(setting: string, options: MetricsServerOptions): Pr
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = code === 'EADDRINUSE' ? 'address already in use' : code === 'EACCES' ? 'permission denied' : message;
-    throw new MetricsStartError(`${setting}: cannot serve metrics on ${addressText(options)}: ${reason}`, { cause: error });
+    const advice = code === 'EADDRINUSE' ? `. Stop the program that has this port, or choose another port in ${setting}` : '';
+    throw new MetricsStartError(`${setting}: cannot serve metrics on ${addressText(options)}: ${reason}${advice}`, { cause: error });
   }
 }
 

@@ -89,7 +89,7 @@ test('does not start with a wrong file or on a port in use', async () => {
   await expect(start(platform, '0:/missing.yaml')).rejects.toThrow('/missing.yaml');
   const { port } = await start(platform, '127.0.0.1:0:/c.yaml');
   await expect(start(platform, `127.0.0.1:${port}:/c.yaml`)).rejects.toThrow(
-    `KAFKA_OPTS: cannot serve metrics on 127.0.0.1:${port}: address already in use`,
+    `KAFKA_OPTS: cannot serve metrics on 127.0.0.1:${port}: address already in use. Stop the program that has this port, or choose another port in KAFKA_OPTS`,
   );
 });
 
