@@ -14,6 +14,7 @@ export const unitPackages = [
   'protocol',
   'raft',
   'remote-storage',
+  'rules',
   'schema',
   'serialization',
   'storage',

@@ -4,6 +4,8 @@ export interface ApiError {
   /** Such as `UNKNOWN_TOPIC_OR_PARTITION`, `UNREACHABLE` or `READ_ONLY`. */
   readonly code: string;
   readonly message: string;
+  /** What the client reported, if `message` does not have it. */
+  readonly detail?: string;
 }
 
 /** Viewers see everything but secrets. Editors change topics, records, groups, schemas and connectors. Administrators change everything. */
@@ -159,6 +161,8 @@ export interface Problem {
   readonly severity: 'error' | 'warning';
   readonly title: string;
   readonly detail: string;
+  /** The message of the failed request or connection. */
+  readonly error?: string;
   /** The page that shows more. */
   readonly link: string;
   /** For the findings of `millrace doctor`: what to do, and the commands for it. */
@@ -167,12 +171,16 @@ export interface Problem {
 }
 
 export interface Overview {
+  /** The time since the cluster was asked. */
+  readonly ageMs: number;
+  /** The cluster has been asked again, and is slow to respond. */
+  readonly isLate: boolean;
   readonly clusterId: string;
   readonly brokers: readonly BrokerRow[];
   readonly quorum: { readonly leaderId: number; readonly leaderEpoch: number; readonly replicas: readonly QuorumRow[] } | null;
   readonly topics: number;
   readonly partitions: number;
-  readonly groups: number;
+  readonly groups: number | null;
   readonly bytes: number | null;
   readonly rate: number | null;
   readonly rateHistory: History;

@@ -1,6 +1,7 @@
 /** Topics, partitions, offsets and sizes of the cluster, as one picture. */
 import { setTimeout } from 'node:timers/promises';
-import type { Admin, ClusterDescription, LogDirDescription, OffsetResponse, TopicDescription } from '@millrace/client';
+import type { Admin, ClusterDescription, LogDirDescription, TopicDescription } from '@millrace/client';
+import { unlessRefused } from '@millrace/doctor';
 import type { Clock } from '@millrace/platform';
 import type { BrokerRow, PartitionRow, TopicRow } from './api.js';
 import { isInternalTopic } from './internal-topics.js';
@@ -18,6 +19,8 @@ export interface ClusterPicture {
   readonly cluster: ClusterDescription;
   readonly topics: ReadonlyMap<string, WatchedTopic>;
   readonly brokers: readonly Omit<BrokerRow, 'problems'>[];
+  /** False if a broker that leads partitions did not give their offsets. */
+  readonly isComplete: boolean;
 }
 
 /** The first page shows the names of topics after this time, even if their offsets and sizes take longer. */
@@ -47,11 +50,19 @@ export class ClusterWatch {
     this.#admin = admin;
     this.#reassignments = reassignments;
     this.#clock = clock;
-    this.#shared = new SharedRead(clock, () => this.#take());
+    this.#shared = new SharedRead(
+      clock,
+      () => this.#take(),
+      ({ isComplete }) => !isComplete,
+    );
   }
 
   read(): Promise<ClusterPicture> {
     return this.#shared.get();
+  }
+
+  get ageMs(): number {
+    return this.#shared.ageMs;
   }
 
   /** Something was changed. */
@@ -79,17 +90,26 @@ export class ClusterWatch {
     const topics = described.filter(({ error, topicId }) => error === null && !this.#deleted.has(topicId));
     const inTime = <T>(response: Promise<T>): Promise<T | null> =>
       this.#hasRead ? response : Promise.race([response, setTimeout(FIRST_WAIT_MS, null, { ref: false })]);
-    const [factors, ends, starts, directories] = await Promise.all([
+    // Each broker is asked on its own, so that a dead one does not hide the figures of the others.
+    const ofEach = <T>(ask: (nodeId: number, signal: AbortSignal) => Promise<T[]>): Promise<(T[] | null)[]> =>
+      Promise.all(
+        cluster.brokers
+          .filter(({ isFenced }) => !isFenced)
+          .map((broker) => inTime(unlessRefused(this.#admin, broker, (signal) => ask(broker.nodeId, signal)).catch(() => null))),
+      );
+    const [factors, endLists, startLists, directoryLists] = await Promise.all([
       bestEffortFactors(this.#reassignments, topics),
-      inTime(this.#offsets(topics, 'latest')),
-      inTime(this.#offsets(topics, 'earliest')),
-      // Also a cluster whose brokers refuse this has a useful list of topics.
-      inTime(
-        this.#admin.describeLogDirs(cluster.brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)).catch(() => null),
-      ),
+      ofEach((nodeId, signal) => this.#offsets(topics, nodeId, 'latest', signal)),
+      ofEach((nodeId, signal) => this.#offsets(topics, nodeId, 'earliest', signal)),
+      ofEach((nodeId, signal) => this.#admin.describeLogDirs([nodeId], undefined, { signal })),
     ]);
     this.#hasRead = true;
-    const sizes = directories === null ? null : replicaSizes(directories);
+    const isComplete = !endLists.includes(null);
+    const ends = new Map(endLists.flatMap((list) => list ?? []));
+    const starts = new Map(startLists.flatMap((list) => list ?? []));
+    const directories = directoryLists.flatMap((list) => list ?? []);
+    const reporting = new Set(directories.map(({ nodeId }) => nodeId));
+    const sizes = replicaSizes(directories);
     const nowMs = this.#clock.now();
     const measured = new Map<string, TopicMeasurements>();
     const watched = new Map<string, WatchedTopic>();
@@ -103,9 +123,9 @@ export class ClusterWatch {
           leader,
           replicas: partition.replicas,
           inSyncReplicas: partition.inSyncReplicas,
-          startOffset: starts?.get(key) ?? null,
-          endOffset: ends?.get(key) ?? null,
-          bytes: sizes?.get(`${key} ${leader}`) ?? null,
+          startOffset: starts.get(key) ?? null,
+          endOffset: ends.get(key) ?? null,
+          bytes: sizes.get(`${key} ${leader}`) ?? null,
         };
       });
       const before = this.#topics.get(description.topic);
@@ -115,14 +135,9 @@ export class ClusterWatch {
           : { topicId: description.topicId, appended: new Measurements(), bytes: new Measurements() };
       measured.set(description.topic, measurements);
       const appended = sum(partitionRows.map(({ endOffset }) => endOffset));
-      const bytes =
-        sizes === null
-          ? null
-          : sum(
-              description.partitions.flatMap(({ partition, replicas }) =>
-                replicas.map((nodeId) => sizes.get(`${description.topic}-${partition} ${nodeId}`) ?? 0),
-              ),
-            );
+      const sizeOf = (partition: number, nodeId: number): number | null =>
+        reporting.has(nodeId) ? (sizes.get(`${description.topic}-${partition} ${nodeId}`) ?? 0) : null;
+      const bytes = sum(description.partitions.flatMap(({ partition, replicas }) => replicas.map((nodeId) => sizeOf(partition, nodeId))));
       if (appended !== null) measurements.appended.add(nowMs, appended);
       if (bytes !== null) measurements.bytes.add(nowMs, bytes);
       if (!isInternalTopic(description)) allAppended += appended ?? 0;
@@ -133,18 +148,22 @@ export class ClusterWatch {
       });
     }
     this.#topics = measured;
-    if (ends !== null) this.#appended.add(nowMs, allAppended);
-    return { cluster, topics: watched, brokers: brokerRows(cluster, topics, directories) };
+    if (isComplete) this.#appended.add(nowMs, allAppended);
+    return { cluster, topics: watched, brokers: brokerRows(cluster, topics, directories), isComplete };
   }
 
-  /** Null if the brokers did not respond in time, such as while a partition moves. */
-  async #offsets(topics: readonly TopicDescription[], at: 'latest' | 'earliest'): Promise<ByPartition | null> {
+  /** The offsets of the partitions that one broker leads, by their names. */
+  async #offsets(
+    topics: readonly TopicDescription[],
+    nodeId: number,
+    at: 'latest' | 'earliest',
+    signal: AbortSignal,
+  ): Promise<[string, number][]> {
     const questions = topics.flatMap(({ topic, partitions }) =>
-      partitions.filter(({ leader }) => leader !== null).map(({ partition }) => ({ topic, partition, at })),
+      partitions.filter(({ leader }) => leader?.nodeId === nodeId).map(({ partition }) => ({ topic, partition, at })),
     );
-    if (questions.length === 0) return new Map();
-    const offsets: OffsetResponse[] | null = await this.#admin.listOffsets(questions).catch(() => null);
-    return offsets === null ? null : new Map(offsets.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
+    const offsets = questions.length === 0 ? [] : await this.#admin.listOffsets(questions, { signal });
+    return offsets.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]);
   }
 }
 
@@ -165,14 +184,14 @@ function topicRow(
     underReplicated: partitions.filter((one) => one.inSyncReplicas.length < factors(topic, one).current).length,
     records: sum(rows.map(({ startOffset, endOffset }) => (startOffset === null || endOffset === null ? null : endOffset - startOffset))),
     bytes,
-    rate: appended.rate,
+    rate: rows.some(({ endOffset }) => endOffset === null) ? null : appended.rate,
   };
 }
 
 function brokerRows(
   { brokers }: ClusterDescription,
   topics: readonly TopicDescription[],
-  directories: readonly LogDirDescription[] | null,
+  directories: readonly LogDirDescription[],
 ): ClusterPicture['brokers'] {
   const leaders = new Map<number, number>();
   const replicas = new Map<number, number>();
@@ -184,7 +203,7 @@ function brokerRows(
     }
   }
   return brokers.map(({ nodeId, host, port, rack }) => {
-    const own = directories?.filter((directory) => directory.nodeId === nodeId) ?? [];
+    const own = directories.filter((directory) => directory.nodeId === nodeId);
     const space = (of: 'totalBytes' | 'usableBytes'): number | null =>
       own.length === 0 || own.some((directory) => directory[of] < 0) ? null : sum(own.map((directory) => directory[of]));
     return {

@@ -1,5 +1,6 @@
 /** Every failure becomes an `ApiError` that a page can show as it is. */
 import { KafkaError, NetworkError } from '@millrace/client';
+import { TLS_FAILED } from '@millrace/platform';
 import { RegistryError } from '@millrace/serde/registry';
 import { TextFileError } from '@millrace/text';
 import type { FastifyInstance } from 'fastify';
@@ -38,17 +39,12 @@ export function apiError(error: unknown, bootstrapServers: string): ApiError & {
   const message = error instanceof Error ? error.message : String(error);
   if (error instanceof ConsoleError) return { status: error.status, code: error.code, message };
   if (error instanceof FilterError) return { status: 400, code: 'WRONG_FILTER', message };
-  if (error instanceof NetworkError)
-    return {
-      status: 503,
-      code: 'UNREACHABLE',
-      // Of all attempts, the last failure says the most.
-      message:
-        `The cluster at ${bootstrapServers} does not respond: ${message.replace(/^.*Last error: (connecting to \S+: )?/s, '')}`.replace(
-          /[^.?!]$/,
-          '$&.',
-        ),
-    };
+  if (error instanceof NetworkError) {
+    // Of all attempts, the last failure says the most.
+    const detail = message.replace(/^.*Last error: /s, '');
+    const problem = error.code === TLS_FAILED ? 'fails the TLS handshake' : 'does not respond';
+    return { status: 503, code: 'UNREACHABLE', message: `The cluster at ${bootstrapServers} ${problem}.`, detail };
+  }
   if (error instanceof KafkaError) {
     // Only the message of the broker, without the prefix that the admin client adds.
     const text = error.cause instanceof KafkaError ? error.cause.message : message;

@@ -3,7 +3,7 @@ import { Consumer, type Admin, type ClientOptions, type ConsumerRecord, type Top
 import { ConsoleError } from './errors.js';
 import type { DecodedRecord, View } from './record-content.js';
 import type { RecordSearch } from './search/record-search.js';
-import type { Services } from './start-console.js';
+import type { Services } from './services.js';
 import { turns } from './turns.js';
 
 export interface RecordQuery {

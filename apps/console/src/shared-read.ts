@@ -9,24 +9,42 @@ const MIN_PAUSE_MS = 1_500;
 const PAUSE_FACTOR = 3;
 /** After a longer time without a reading, a page waits for a new one. */
 const MAX_DELAY_MS = 10_000;
+const MIN_LATE_MS = 1_500;
 
 interface Reading<T> {
   readonly value: T;
   /** The next reading may start then. */
   readonly nextMs: number;
+  readonly startMs: number;
+  readonly tookMs: number;
 }
 
 export class SharedRead<T> {
   readonly #clock: Clock;
   readonly #read: () => Promise<T>;
+  readonly #hasTimedOut: (value: T) => boolean;
   #last: Reading<T> | null = null;
   #running: Promise<T> | null = null;
+  #runningSinceMs = 0;
   /** The first reading also opens connections and loads code. Its time says nothing about the next ones. */
   #isFirst = true;
 
-  constructor(clock: Clock, read: () => Promise<T>) {
+  /** @param hasTimedOut is true for a reading that waited for a dead node. That is no load, and the next one should soon show the recovery. */
+  constructor(clock: Clock, read: () => Promise<T>, hasTimedOut: (value: T) => boolean = () => false) {
     this.#clock = clock;
     this.#read = read;
+    this.#hasTimedOut = hasTimedOut;
+  }
+
+  /** The time since the last reading began. */
+  get ageMs(): number {
+    return this.#last === null ? 0 : this.#clock.monotonic() - this.#last.startMs;
+  }
+
+  /** Whether the running reading takes much longer than the last one. That is the first sign of an outage. */
+  get isLate(): boolean {
+    if (this.#running === null || this.#last === null) return false;
+    return this.#clock.monotonic() - this.#runningSinceMs >= Math.max(MIN_LATE_MS, PAUSE_FACTOR * this.#last.tookMs);
   }
 
   async get(): Promise<T> {
@@ -44,6 +62,7 @@ export class SharedRead<T> {
 
   #start(): Promise<T> {
     const startMs = this.#clock.monotonic();
+    this.#runningSinceMs = startMs;
     const reading = this.#read();
     const end = (last: Reading<T> | null): void => {
       // A reading from before a change is too old already.
@@ -54,7 +73,9 @@ export class SharedRead<T> {
     reading.then(
       (value) => {
         const endMs = this.#clock.monotonic();
-        end({ value, nextMs: endMs + (this.#isFirst ? MIN_PAUSE_MS : Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (endMs - startMs))) });
+        const tookMs = endMs - startMs;
+        const isLoad = !this.#isFirst && !this.#hasTimedOut(value);
+        end({ value, startMs, tookMs, nextMs: endMs + Math.max(MIN_PAUSE_MS, isLoad ? PAUSE_FACTOR * tookMs : 0) });
         this.#isFirst = false;
       },
       // The next page tries again, and gets the error if that fails too.

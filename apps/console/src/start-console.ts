@@ -1,6 +1,7 @@
 /** Starts the console: the pages, and the API that they use. */
 import { Admin, type ClientOptions, Producer } from '@millrace/client';
-import { httpClient, nodeClock, nodeRandom, type Clock, type HttpClientOptions } from '@millrace/platform';
+import { Doctor } from '@millrace/doctor';
+import { httpClient, nodeClock, nodeRandom, type HttpClientOptions } from '@millrace/platform';
 import { Users } from '@millrace/schema-registry/users';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { fastify, type FastifyInstance } from 'fastify';
@@ -9,7 +10,6 @@ import type { ConsoleSettings } from './api.js';
 import { addAudit, type AuditEvent } from './audit.js';
 import { ClusterWatch } from './cluster-watch.js';
 import { ConnectWorker } from './connect-worker.js';
-import { Doctor } from './doctor/doctor.js';
 import { addErrors } from './errors.js';
 import { GroupWatch } from './group-watch.js';
 import { addGuard } from './guard.js';
@@ -39,6 +39,7 @@ import { addTopicRoutes } from './routes/topic-routes.js';
 import { addTransactionRoutes } from './routes/transaction-routes.js';
 import { FilterPool } from './search/filter-pool.js';
 import { isThisMachine, serviceUrl } from './service-address.js';
+import type { Services } from './services.js';
 import { StreamsWatch } from './streams-watch.js';
 
 export interface ConsoleOptions {
@@ -83,31 +84,6 @@ export interface RunningConsole extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
-/** What the routes use. */
-export interface Services {
-  readonly bootstrapServers: string;
-  readonly clock: Clock;
-  /** For consumers, of which each stream of records has its own. */
-  readonly client: ClientOptions;
-  /** For what pages show. It soon gives up a cluster that cannot be reached, so that a page can say so. */
-  readonly admin: Admin;
-  /** For changes, which may take longer. */
-  readonly changes: Admin;
-  readonly producer: Producer;
-  readonly cluster: ClusterWatch;
-  readonly doctor: Doctor;
-  readonly retention: RetentionWatch;
-  readonly groups: GroupWatch;
-  readonly metrics: MetricsWatch;
-  readonly streams: StreamsWatch;
-  readonly registry: SchemaRegistryClient | null;
-  readonly connect: ConnectWorker | null;
-  readonly decoder: RecordDecoder;
-  readonly writer: RecordWriter;
-  readonly filters: FilterPool;
-  readonly masks: Masks;
-}
-
 /** A value may be larger than its record was: `max.message.bytes` is 1 MiB, and JSON escapes need room. */
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
 /** One response may have all schemas of a registry. */
@@ -144,7 +120,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   // An address without a broker is noticed soon. A busy cluster gets more time.
   const admin = new Admin({ ...client, defaultApiTimeoutMs: 12_000, requestTimeoutMs: 12_000, bootstrapTimeoutMs: 3_000 });
   // Without a controller, its requests block their connections. The pages must not wait behind them.
-  const checks = new Admin({ ...client, defaultApiTimeoutMs: 12_000, requestTimeoutMs: 6_000, bootstrapTimeoutMs: 3_000 });
+  const checks = new Admin({ ...client, defaultApiTimeoutMs: 9_000, requestTimeoutMs: 4_000, bootstrapTimeoutMs: 3_000 });
   const reassignments = new Admin({ ...client, defaultApiTimeoutMs: 6_000, requestTimeoutMs: 6_000, bootstrapTimeoutMs: 3_000 });
   const changes = new Admin({ ...client, bootstrapTimeoutMs: 3_000 });
   const producer = new Producer({ ...client, maxRequestSize: MAX_BODY_BYTES, deliveryTimeoutMs: 35_000, maxBlockMs: 5_000 });

@@ -13,6 +13,12 @@ test('the overview names the dead broker and the lost quorum', async () => {
     const { problems } = await (await fetch(`${running.url}/api/overview`)).json();
     return problems.filter(({ severity }) => severity === 'error').map(({ title }) => title);
   };
-  await expect.poll(errors, { interval: 1000 }).toEqual(['Broker 1', 'No active controller']);
+  await expect.poll(errors, { interval: 1000 }).toEqual(['No active controller', 'Broker 1']);
+  const overview = await (await fetch(`${running.url}/api/overview`)).json();
+  expect(overview).toMatchObject({ groups: null, ageMs: expect.any(Number) });
+  expect(overview.problems.map(({ title, detail }) => title + detail).join()).not.toMatch(/ECONN|Describe[A-Z]/);
+  expect(overview.problems[1].error).toContain('ECONNREFUSED');
+  const disks = async () => (await (await fetch(`${running.url}/api/overview`)).json()).brokers.map(({ totalBytes }) => totalBytes);
+  await expect.poll(disks, { interval: 1000 }).toEqual([null, expect.any(Number)]);
   broker.kill();
 });

@@ -201,6 +201,8 @@ test('ACLs are added and removed', async () => {
   await dialog.getByText('--allow-principal User:alice --operation Read --operation Describe --topic shipments').waitFor();
   expect(await seriousFindings()).toEqual([]);
   await dialog.getByRole('button', { name: 'Add 2 ACLs' }).click();
+  await page.getByRole('button', { name: 'Remove: User:alice may describe topic shipments' }).waitFor();
+  await page.goto('/topics/shipments/access');
   await page.getByRole('button', { name: 'Remove: User:alice may read topic shipments' }).click();
   await dialog.getByRole('button', { name: 'Remove' }).click();
   await page.getByText('The ACL is removed.').waitFor();

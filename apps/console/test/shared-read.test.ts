@@ -11,12 +11,16 @@ let shared: SharedRead<string>;
 beforeEach(() => {
   nowMs = 0;
   readings = [];
-  shared = new SharedRead(clock, () => {
-    const reading = { promise: Promise.resolve(''), resolve: (_: string) => {}, reject: (_: Error) => {} };
-    reading.promise = new Promise((resolve, reject) => Object.assign(reading, { resolve, reject }));
-    readings.push(reading);
-    return reading.promise;
-  });
+  shared = new SharedRead(
+    clock,
+    () => {
+      const reading = { promise: Promise.resolve(''), resolve: (_: string) => {}, reject: (_: Error) => {} };
+      reading.promise = new Promise((resolve, reject) => Object.assign(reading, { resolve, reject }));
+      readings.push(reading);
+      return reading.promise;
+    },
+    (value) => value === 'timed out',
+  );
 });
 
 test('several pages share a reading', async () => {
@@ -59,4 +63,23 @@ test('a page waits if the last reading is old, was followed by a failure, or is 
   readings[2]?.resolve('too old');
   readings[3]?.resolve('new');
   expect([await again, await changed, await shared.get()]).toEqual(['too old', 'new', 'new']);
+});
+
+test('a slow reading is late while it runs, and is followed soon if it has only waited for a dead node', async () => {
+  const first = shared.get();
+  readings[0]?.resolve('first');
+  await first;
+  nowMs = 1_500;
+  await shared.get();
+  nowMs = 2_999;
+  expect(shared.isLate).toBe(false);
+  nowMs = 3_000;
+  expect([shared.isLate, shared.ageMs]).toEqual([true, 3_000]);
+  nowMs = 5_500;
+  readings[1]?.resolve('timed out');
+  await readings[1]?.promise;
+  expect([shared.isLate, shared.ageMs]).toEqual([false, 4_000]);
+  nowMs = 7_000;
+  await shared.get();
+  expect(readings).toHaveLength(3);
 });

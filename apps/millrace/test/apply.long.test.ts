@@ -155,7 +155,10 @@ test('prints a plan, changes replication factors, and spares the topics of progr
   });
   expect((await apply(file, '--prune')).out.split('\n')).toEqual([
     '~ topic 007: min.insync.replicas 2 -> 1  [CAN LOSE DATA: writes are acknowledged with fewer copies]',
-    '~ topic 007: replicationFactor 2 -> 1  [CAN LOSE DATA: fewer copies survive the loss of a disk]',
+    // The disk of the machine that runs the test can add a warning.
+    expect.stringMatching(
+      /^~ topic 007: replicationFactor 2 -> 1  \[CAN LOSE DATA: fewer copies survive the loss of a disk\]  \[warning: .*goes offline if its broker fails\]$/,
+    ),
     '~ topic 007: partitions 1 -> 2  [warning: keys map to other partitions, so their new records can overtake the old ones]',
     '- topic old  [CAN LOSE DATA: all its records are deleted]',
     'Applied 4 changes.',

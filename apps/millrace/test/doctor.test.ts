@@ -1,7 +1,8 @@
 import { Admin } from '@millrace/admin';
 import { startBroker } from '@millrace/broker';
 import { startConsole } from '@millrace/console';
-import { Doctor } from '@millrace/console/doctor';
+import { Doctor } from '@millrace/doctor';
+import { nodePlatform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
 import { Certificates } from '@millrace/tests/end-to-end/certificates.js';
 import { freePort } from '@millrace/tests/processes/free-port.js';
@@ -24,7 +25,9 @@ test('finds settings, throttles and a dead node as the console does, and its com
   const bootstrapServers = `127.0.0.1:${cluster.nodes[0].port}`;
   await using admin = new Admin({ bootstrapServers, logLevel: 'silent' });
   const doctor = `millrace doctor --bootstrap-server ${bootstrapServers}`;
-  const findings = async () => JSON.parse((await run(`${doctor} --json`)).out).findings;
+  const all = async () => JSON.parse((await run(`${doctor} --json`)).out).findings;
+  const isRisk = ({ check }) => check === 'fault-tolerance';
+  const findings = async () => (await all()).filter((finding) => !isRisk(finding));
   const lines = async () => linesOf(await findings());
   await admin.createTopics([
     { topic: 'single', assignments: [[3]] },
@@ -38,12 +41,17 @@ test('finds settings, throttles and a dead node as the console does, and its com
   await expect
     .poll(lines)
     .toEqual([
-      'warning: message.max.bytes differs between brokers: 1048588 on broker 1, 3; 5000 on broker 2',
       'warning: Replication throttles without a reassignment: on all brokers, topic orders',
+      'warning: message.max.bytes differs between brokers: 1048588 on broker 1, 3; 5000 on broker 2',
     ]);
   expect(await run(doctor)).toMatchObject({ code: 0 });
   await follow(await findings());
-  await expect.poll(async () => (await run(doctor)).out).toMatch(/^Cluster \S+, 3 brokers, 3 partitions: no problems.\n$/);
+  await expect.poll(async () => (await run(doctor)).out).toMatch(/^Cluster \S+, 3 brokers, 3 partitions: 0 errors, 3 warnings.\n$/m);
+  expect(linesOf(await all())).toEqual([
+    'warning: 1 topic cannot lose a broker: single: with one replica, a partition goes offline if its broker fails',
+    'warning: 1 topic cannot lose a broker: strict: the replication factor is not above min.insync.replicas, so writes with acks=all stop if one broker fails',
+    'warning: The quorum cannot lose a controller: if node 4 fails, no partition gets a new leader',
+  ]);
 
   await cluster.nodes[2].stop();
   await expect
@@ -54,19 +62,81 @@ test('finds settings, throttles and a dead node as the console does, and its com
       'error: 1 partition below min.insync.replicas: in strict',
       'warning: 1 partition under-replicated: in orders',
     ]);
-  expect(await run(doctor)).toMatchObject({
-    code: 1,
-    out: expect.stringContaining('\n    millrace cluster drain --id 3 --bootstrap-server'),
-  });
-  const found = await findings();
+  // A drain could not copy the partition that has no leader.
+  expect(await run(doctor)).toMatchObject({ code: 1, out: expect.not.stringContaining('millrace cluster') });
+  const found = await all();
   await using running = await startConsole({ bootstrapServers, port: 0 });
   await expect
     .poll(async () => (await (await fetch(`${running.url}/api/overview`)).json()).problems)
     .toMatchObject(found.map(({ severity, title, detail, advice, commands }) => ({ severity, title, detail, advice, commands })));
   await admin.deleteTopics(['single']);
   await expect.poll(lines).toHaveLength(3);
-  await follow(found);
-  await expect.poll(lines).toEqual([]);
+  for (const action of ['drain', 'unregister']) {
+    await expect
+      .poll(async () => (await findings())[0].commands)
+      .toEqual([`millrace cluster ${action} --id 3 --bootstrap-server ${bootstrapServers}`]);
+    await follow(await findings());
+  }
+  await expect.poll(lines).toEqual([expect.stringContaining('cannot be created: the replication factor is above the 2 brokers')]);
+});
+
+test('names the internal topics that a single broker cannot create, and so does its log', async () => {
+  const properties = { 'offsets.topic.replication.factor': 3, 'transaction.state.log.replication.factor': 2 };
+  const logged: string[] = [];
+  const platform = nodePlatform({ log: { level: 'warn', write: (line) => logged.push(line) } });
+  await using broker = await startBroker({ platform, properties });
+  const { code, out } = await tool(['doctor', '--bootstrap-server', broker.bootstrapServers]);
+  expect(code).toBe(0);
+  expect(out.split('\n').slice(0, 2)).toEqual([
+    'warning: __consumer_offsets, __transaction_state cannot be created: the replication factor is above the 1 broker of the cluster, so consumer groups, transactions cannot start',
+    '  Add brokers, or set offsets.topic.replication.factor=1, transaction.state.log.replication.factor=1 in the properties of each broker, and restart it.',
+  ]);
+  await using admin = new Admin({ bootstrapServers: broker.bootstrapServers, logLevel: 'silent' });
+  admin.listConsumerGroupOffsets('billing').catch(() => {});
+  await expect
+    .poll(() => logged.join())
+    .toContain('cannot create __consumer_offsets, so its clients wait: start more brokers, or lower offsets.topic.replication.factor');
+});
+
+test('the plan of apply has the risks of the planned state, and the bytes to copy', async () => {
+  await using cluster = await startPatientCluster(3, { 'min.insync.replicas': 2 });
+  const bootstrapServers = `127.0.0.1:${cluster.nodes[0].port}`;
+  await using admin = new Admin({ bootstrapServers, logLevel: 'silent' });
+  await using producer = new Producer({ bootstrapServers, logLevel: 'silent' });
+  await admin.createTopics([
+    { topic: 'raised', assignments: [[1]] },
+    { topic: 'stricter', assignments: [[1, 2, 3]] },
+    { topic: 'lowered', assignments: [[1, 2, 3]] },
+    { topic: 'price-changelog', assignments: [[1]] },
+  ]);
+  await producer.send({ topic: 'raised', value: 'x'.repeat(10_170) });
+  const topics = [
+    { name: 'single', replicationFactor: 1 },
+    { name: 'pair', replicationFactor: 2 },
+    { name: 'safe', replicationFactor: 3 },
+    { name: 'raised', replicationFactor: 3 },
+    { name: 'stricter', config: { 'min.insync.replicas': 3 } },
+    { name: 'lowered', replicationFactor: 2, config: { 'min.insync.replicas': 1 } },
+  ];
+  const apply = (...flags) =>
+    tool(['apply', '--bootstrap-server', bootstrapServers, ...flags], { files: { 'f.yaml': JSON.stringify({ topics }) } });
+  const plan = async () =>
+    JSON.parse((await apply('--file', 'f.yaml', '--dry-run', '--json')).out).changes.map(
+      ({ resource, detail, warning = '' }) => `${resource}: ${detail}: ${warning}`,
+    );
+  const unwritable = 'the replication factor is not above min.insync.replicas, so writes with acks=all stop if one broker fails';
+  await expect
+    .poll(plan)
+    .toEqual([
+      'topic single: replicationFactor=1: with one replica, a partition goes offline if its broker fails',
+      `topic pair: replicationFactor=2: ${unwritable}`,
+      'topic safe: replicationFactor=3: ',
+      expect.stringMatching(/^topic raised: replicationFactor 1 -> 3, copies 20.0 KiB: .*refuses writes with acks=all while it is copied/),
+      `topic stricter: min.insync.replicas 2 (default) -> 3: ${unwritable}`,
+      'topic lowered: min.insync.replicas 2 (default) -> 1: ',
+      expect.stringMatching(/^topic lowered: replicationFactor 3 -> 2: (?!.*one broker fails)/),
+    ]);
+  expect((await apply('--export')).err).toContain('such names: price-changelog.');
 });
 
 test('treats the processes of a machine as one broker', async () => {
@@ -152,7 +222,7 @@ test('reports disks, voters, and the checks that it could not run', async () => 
     await examine({ describeLogDirs: [disk('/a', 2e9), disk('/b', 1e9), disk('/c', 1e8), disk('/d', -1, new Error('offline'))] }),
   ).toEqual([
     'error: Broker 1: its disk is 99 % full (/c), which leaves no room for producers',
-    'error: Broker 1: /d: offline',
+    'error: Broker 1: its log directory /d has failed',
     'warning: Broker 1: its disk is 90 % full (/b)',
   ]);
   const partitions = [{ partition: 0, leader: null, replicas: [1], inSyncReplicas: [1], offlineReplicas: [] }];
@@ -161,8 +231,8 @@ test('reports disks, voters, and the checks that it could not run', async () => 
     describeLogDirs: [disk('/a', 2e9), disk('/d', -1, new Error('offline'))],
   };
   expect((await new Doctor(watched(admin, failed), []).examine(0)).findings).toMatchObject([
-    { commands: ['millrace topics --describe --unavailable-partitions'] },
     { advice: expect.stringContaining('the only complete copy of single-0') },
+    { commands: ['millrace topics --describe --unavailable-partitions'] },
   ]);
   const voter = (replicaId, lastFetchTimestamp, lastCaughtUpTimestamp = lastFetchTimestamp) => ({
     replicaId,
@@ -176,10 +246,13 @@ test('reports disks, voters, and the checks that it could not run', async () => 
     `error: Controller 5: node 5 has a new disk and no vote. ${state}`,
     `warning: Controller 4: node 4 lags behind the metadata log. ${state}`,
   ]);
-  expect(await examine({ describeMetadataQuorum: new Error('timed out') })).toEqual(['error: No active controller: timed out']);
+  expect(await examine({ describeMetadataQuorum: new Error('timed out') })).toEqual([
+    'error: No active controller: no partition gets a new leader, and topics and settings cannot change',
+    'warning: Not checked: transactions: the cluster did not provide the data',
+  ]);
   const denied = Object.assign(new Error('denied'), { name: 'CLUSTER_AUTHORIZATION_FAILED' });
-  expect(await examine({ describeMetadataQuorum: denied, describeLogDirs: denied })).toEqual([
-    'warning: Not checked: disks: denied',
-    'warning: Not checked: the quorum: denied',
+  expect((await examine({ describeMetadataQuorum: denied, describeLogDirs: denied })).toSorted()).toEqual([
+    'warning: Not checked: disks: this user lacks the permission',
+    'warning: Not checked: the quorum: this user lacks the permission',
   ]);
 });

@@ -80,7 +80,8 @@ export function watched(admin: Admin, responses: Content['responses'] = {}): Wat
     if (responses[name] instanceof Error) throw responses[name];
     return name in responses ? responses[name] : await admin[name](...args);
   };
+  const own = { calls, on: admin.on.bind(admin) };
   return new Proxy(admin, {
-    get: (_, name: string) => (name === 'calls' ? calls : name in admin ? (...args) => call(name, args) : undefined),
+    get: (_, name: string) => (Object.hasOwn(own, name) ? own[name] : name in admin ? (...args) => call(name, args) : undefined),
   }) as WatchedAdmin;
 }

@@ -31,7 +31,14 @@ export async function describeMachines(admin: Pick<BalanceAdmin, 'describeCluste
   const results = await Promise.allSettled(brokers.filter(({ isFenced }) => !isFenced).map(ask));
   const responses = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   if (responses.length === 0 && results[0]?.status === 'rejected') throw results[0].reason;
-  const reported = responses.find((machines) => machines !== null) ?? [];
+  return machinesOf(brokers, responses.find((machines) => machines !== null) ?? []);
+}
+
+/** A broker that is in none of the reported machines is a machine of its own. */
+export function machinesOf(
+  brokers: readonly { readonly nodeId: number; readonly host: string }[],
+  reported: readonly Machine[],
+): Machine[] {
   const others = brokers.filter(({ nodeId }) => machineOf(reported, nodeId) === undefined);
   return [...reported, ...others.map(({ nodeId: id, host }) => ({ id, brokerIds: [id], host }))].sort((a, b) => a.id - b.id);
 }

@@ -5,7 +5,7 @@ import type { FastifyInstance } from 'fastify';
 import type { QuotaRequest, QuotaRow, UserRow } from '../api.js';
 import { ConsoleError } from '../errors.js';
 import { Lockouts } from '../lockouts.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 interface Forced {
   Querystring: { allowLockout?: string };

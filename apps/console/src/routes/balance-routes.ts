@@ -4,7 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Balance } from '../api.js';
 import { ConsoleError } from '../errors.js';
 import { SharedRead } from '../shared-read.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 const MAX_LISTED_MOVES = 1_000;
 /** The oldest plan beyond this number is forgotten. */

@@ -1,44 +1,60 @@
 /** The overview: health, nodes, throughput, and what needs attention. */
 import type { QuorumDescription } from '@millrace/client';
+import type { CheckName, ReportedFinding } from '@millrace/rules';
 import type { FastifyInstance } from 'fastify';
 import type { BrokerCharts, Overview, Problem, QuorumRow } from '../api.js';
 import { type ClusterPicture, sum } from '../cluster-watch.js';
 import type { ConnectWorker } from '../connect-worker.js';
-import type { Finding } from '../doctor/finding.js';
 import type { WatchedGroup } from '../group-watch.js';
 import { lagProblem } from '../lag-problem.js';
 import { path } from '../segments.js';
 import { SharedRead } from '../shared-read.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 import { connectorRows } from './connector-routes.js';
 
 const BUSIEST = 6;
 const TREND_MS = 60_000;
+/** The topics of these findings are not among the unhealthy ones. */
+const pages: Partial<Record<CheckName, string>> = { transactions: '/transactions', 'fault-tolerance': '/topics', settings: '/topics' };
 
 export function addClusterRoutes(server: FastifyInstance, { cluster, doctor, groups, metrics, connect, clock, masks }: Services): void {
-  const diagnosis = new SharedRead(clock, () => doctor.examine(clock.now()));
+  const diagnosis = new SharedRead(
+    clock,
+    () => doctor.examine(clock.now()),
+    ({ findings }) => findings.some(isSilence),
+  );
   const connectors = new SharedRead(clock, () => failedConnectors(connect));
 
   server.get('/api/metrics', (): Promise<BrokerCharts> => metrics.read());
 
   server.get('/api/overview', async (): Promise<Overview> => {
     const ofGroups: Problem[] = [];
-    const [picture, allGroups, ofConnect, { quorum, findings }] = await Promise.all([
-      cluster.read(),
-      // Listing groups needs every broker, and the findings matter most when one is dead.
-      groups.read().catch((error: Error) => {
-        ofGroups.push({ severity: 'warning', title: 'Not checked: groups', detail: error.message, link: '/groups' });
-        return new Map<string, WatchedGroup>();
-      }),
-      connectors.get(),
-      diagnosis.get(),
-    ]);
+    const [picture, ofConnect, { quorum, findings }] = await Promise.all([cluster.read(), connectors.get(), diagnosis.get()]);
+    const { isLate } = diagnosis;
+    const ageMs = Math.round(Math.max(diagnosis.ageMs, cluster.ageMs));
+    // Listing groups needs every broker and every coordinator, and the findings must not wait for a dead one.
+    const lacksCoordinator = (picture.topics.get('__consumer_offsets')?.row.withoutLeader ?? 0) > 0;
+    const allGroups =
+      isLate || lacksCoordinator || findings.some(isSilence)
+        ? null
+        : await groups.read().catch(({ message: error }: Error) => {
+            ofGroups.push({
+              severity: 'warning',
+              title: 'Not checked: groups',
+              detail: 'the cluster did not list them',
+              error,
+              link: '/groups',
+            });
+            return null;
+          });
     const rows = [...picture.topics.values()].map(({ row }) => row);
     const lagBefore = (groupId: string): number | null => groups.historiesOf(groupId).lagBefore(TREND_MS);
     const ofMasks = masks
       .unmatched([...picture.topics.keys()])
       .map((detail): Problem => ({ severity: 'warning', title: 'Masks', detail, link: '/topics' }));
     return {
+      ageMs,
+      isLate,
       clusterId: picture.cluster.clusterId,
       brokers: picture.brokers.map((broker) => ({
         ...broker,
@@ -47,9 +63,9 @@ export function addClusterRoutes(server: FastifyInstance, { cluster, doctor, gro
       quorum: quorum === null ? null : quorumOf(quorum),
       topics: rows.filter(({ isInternal }) => !isInternal).length,
       partitions: rows.reduce((total, { partitions }) => total + partitions, 0),
-      groups: allGroups.size,
+      groups: allGroups?.size ?? null,
       bytes: sum(rows.map(({ bytes }) => bytes)),
-      rate: cluster.appended.rate,
+      rate: picture.isComplete ? cluster.appended.rate : null,
       rateHistory: cluster.appended.rateHistory,
       busiest: rows
         .filter(({ isInternal }) => !isInternal)
@@ -57,7 +73,7 @@ export function addClusterRoutes(server: FastifyInstance, { cluster, doctor, gro
         .slice(0, BUSIEST),
       problems: [
         ...findings.map(problemOf),
-        ...laggingGroups(picture, [...allGroups.values()], lagBefore),
+        ...laggingGroups(picture, [...(allGroups?.values() ?? [])], lagBefore),
         ...ofGroups,
         ...ofConnect,
         ...ofMasks,
@@ -77,14 +93,19 @@ function quorumOf({ leaderId, leaderEpoch, voters, observers }: QuorumDescriptio
   return { leaderId, leaderEpoch, replicas: [...voters.map((one) => row('voter', one)), ...observers.map((one) => row('observer', one))] };
 }
 
-function impairs({ check, severity, nodeIds = [] }: Finding<string>, brokerId: number): boolean {
+/** The finding of a broker or a controller that gave no response. */
+function isSilence({ check, error }: ReportedFinding): boolean {
+  return error !== undefined && (check === 'nodes' || check === 'quorum');
+}
+
+function impairs({ check, severity, nodeIds = [] }: ReportedFinding, brokerId: number): boolean {
   return nodeIds.includes(brokerId) && (check === 'nodes' || (severity === 'error' && check !== 'quorum'));
 }
 
-function problemOf({ check, severity, title, detail, advice, commands, nodeIds, topics = [] }: Finding<string>): Problem {
-  const ofTopics = topics.length === 1 ? path('topics', topics[0]!) : check === 'transactions' ? '/transactions' : '/topics?show=unhealthy';
+function problemOf({ check, severity, title, detail, error, advice, commands, nodeIds, topics = [] }: ReportedFinding): Problem {
+  const ofTopics = topics.length === 1 ? path('topics', topics[0]!) : (pages[check] ?? '/topics?show=unhealthy');
   const link = nodeIds !== undefined || topics.length === 0 || check === 'placement' ? '/brokers' : ofTopics;
-  return { severity, title, detail, link, advice, commands };
+  return { severity, title, detail, link, advice, commands, ...(error !== undefined && { error }) };
 }
 
 function laggingGroups(
@@ -107,7 +128,8 @@ async function failedConnectors(connect: ConnectWorker | null): Promise<Problem[
   // The page of the connectors says why their worker does not respond. All roles share these rows, so they have no secrets.
   const rows = await connectorRows(connect, true).catch(() => []);
   return rows.flatMap(({ name, state, trace, tasks }) => {
-    const failed = [{ state, trace }, ...tasks].find((one) => one.state === 'FAILED');
+    // A running task has a trace while it loses the records of a table.
+    const failed = [{ state, trace }, ...tasks].find((one) => one.state === 'FAILED' || Boolean(one.trace));
     const [detail = ''] = (failed?.trace ?? '').split('\n');
     return failed === undefined
       ? []

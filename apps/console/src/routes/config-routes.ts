@@ -3,7 +3,7 @@ import type { Admin, ConfigResource } from '@millrace/client';
 import type { FastifyInstance } from 'fastify';
 import type { BrokerDetails, ConfigRequest, ConfigRow } from '../api.js';
 import { ConsoleError } from '../errors.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 export function addConfigRoutes(server: FastifyInstance, { admin, changes, cluster, retention }: Services): void {
   server.get<{ Params: { broker: string } }>('/api/brokers/:broker', async ({ params }): Promise<BrokerDetails> => {

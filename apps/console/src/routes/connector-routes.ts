@@ -4,7 +4,7 @@ import type { ConnectorDetails, ConnectorPlugin, ConnectorRow, ConnectorSetting 
 import type { ConnectWorker } from '../connect-worker.js';
 import { ConsoleError } from '../errors.js';
 import { settingWithoutSecrets, traceWithoutSecrets } from '../secrets.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 type Config = Readonly<Record<string, string>>;
 

@@ -4,7 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import type { GroupDetails, GroupPartition, GroupRow, ResetPreview, ResetRequest } from '../api.js';
 import { ConsoleError } from '../errors.js';
 import type { WatchedGroup } from '../group-watch.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 interface OfGroup {
   Params: { group: string };

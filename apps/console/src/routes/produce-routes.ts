@@ -5,7 +5,7 @@ import type { Draft, NewRecord, TopicSchemas } from '../api.js';
 import { ConsoleError } from '../errors.js';
 import { importedRecord, type ImportedRecord } from '../record-lines.js';
 import { describeTopic } from '../record-reader.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 import { turns } from '../turns.js';
 import { existingRecord, type OfRecord, type OfTopic, viewOf, wholeRecord } from './record-routes.js';
 

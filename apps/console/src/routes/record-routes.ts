@@ -11,7 +11,7 @@ import { describeTopic, readRecord, readRecords, type RecordQuery } from '../rec
 import { FilterError } from '../search/filter-messages.js';
 import { RecordSearch } from '../search/record-search.js';
 import { recordWithoutSecrets } from '../secrets.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 export interface OfTopic {
   Params: { topic: string };

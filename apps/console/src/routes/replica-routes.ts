@@ -1,7 +1,7 @@
 /** Moving replicas to other brokers, and electing leaders. */
 import type { FastifyInstance } from 'fastify';
 import type { MoveRow, NewReplicas, TopicReplicas } from '../api.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 interface ElectionRequest {
   readonly type: 'preferred' | 'unclean';

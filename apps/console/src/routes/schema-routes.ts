@@ -3,7 +3,7 @@ import type { SchemaRegistryClient, SchemaToRegister } from '@millrace/serde/reg
 import type { FastifyInstance } from 'fastify';
 import type { Compatibility, SubjectDetails } from '../api.js';
 import { ConsoleError } from '../errors.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 interface OfSubject {
   Params: { subject: string };

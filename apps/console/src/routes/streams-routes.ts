@@ -4,7 +4,7 @@ import type { StreamsDetails, StreamsList, StreamsRow } from '../api.js';
 import { sum } from '../cluster-watch.js';
 import { ConsoleError } from '../errors.js';
 import type { WatchedGroup } from '../group-watch.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 import type { WatchedInstance } from '../streams-watch.js';
 import { boxesOfGroup, boxesOfInstances, type TopicFigures } from '../topology-boxes.js';
 

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import type { ListedTopic, TopicDetails } from '../api.js';
 import { ConsoleError } from '../errors.js';
 import type { WatchedGroup } from '../group-watch.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 import { configRows } from './config-routes.js';
 
 const noHistory = { times: [], values: [] };

@@ -1,7 +1,7 @@
 /** Transactions, as their coordinators see them. */
 import type { FastifyInstance } from 'fastify';
 import type { TransactionRow } from '../api.js';
-import type { Services } from '../start-console.js';
+import type { Services } from '../services.js';
 
 const openStates: ReadonlySet<string> = new Set(['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']);
 /** Each description is a request. A cluster with more open transactions shows the rest without details. */

@@ -6,10 +6,12 @@ import { useToast } from './toasts.js';
 
 export class RequestError extends Error {
   readonly code: string;
+  readonly detail: string | undefined;
 
-  constructor({ code, message }: ApiError) {
+  constructor({ code, message, detail }: ApiError) {
     super(message);
     this.code = code;
+    this.detail = detail;
   }
 }
 
@@ -47,12 +49,12 @@ export function usePolled<T>(options: UseQueryOptions<T, RequestError>): Polled<
 }
 
 /** A live value: it is read again every few seconds. */
-export function useApi<T>(path: string): Polled<T> {
+export function useApi<T>(path: string, intervalMs = 3_000): Polled<T> {
   return usePolled<T>({
     queryKey: [path],
     queryFn: () => call<T>('GET', path),
     // Rates need a second measurement: it comes soon.
-    refetchInterval: ({ state }) => (state.dataUpdateCount === 1 ? 1_700 : 3_000),
+    refetchInterval: ({ state }) => (state.dataUpdateCount === 1 ? Math.min(1_700, intervalMs) : intervalMs),
   });
 }
 

@@ -69,28 +69,43 @@ export function Loaded<T>({ query, missing, children }: { query: Polled<T>; miss
     return error === null ? (
       <State title="Loading …" />
     ) : (
-      <State title={failureTitles[error.code] ?? 'This cannot be shown'}>
+      <State title={failureTitles[error.code] ?? 'This cannot be shown'} detail={error.detail}>
         {sentence(error.message)} This page tries again every few seconds.
       </State>
     );
   return (
     <>
       {error !== null && (
-        <p className="notice error" role="alert">
-          {sentence(error.message)} These figures are from {time(dataUpdatedAt).replace(/\.\d+$/, '')}.
-        </p>
+        <div className="notice error" role="alert">
+          <div>
+            {sentence(error.message)} These figures are from {time(dataUpdatedAt).replace(/\.\d+$/, '')}.
+            <ErrorDetail text={error.detail} />
+          </div>
+        </div>
       )}
       {children(data)}
     </>
   );
 }
 
-export function State({ title, children }: { title: ReactNode; children?: ReactNode }) {
+export function State({ title, detail, children }: { title: ReactNode; detail?: string | undefined; children?: ReactNode }) {
   return (
     <div className="panel state" role="status">
       <h2>{title}</h2>
       {children !== undefined && <p>{children}</p>}
+      <ErrorDetail text={detail} />
     </div>
+  );
+}
+
+/** The words of the protocol or the system, for somebody who searches for them. */
+export function ErrorDetail({ text }: { text: string | undefined }) {
+  if (text === undefined) return null;
+  return (
+    <details className="fix">
+      <summary>Technical details</summary>
+      <p className="mono">{text}</p>
+    </details>
   );
 }
 

@@ -1,7 +1,8 @@
 /** `millrace health --can-stop`. */
 import type { Admin } from '@millrace/admin';
 import { describeMachines } from '@millrace/balancer';
-import { type CheckedPartition, stopProblem } from '@millrace/broker/internal';
+import { loginProblemText, LOGIN_PROBLEMS_ENTRY, reportedLoginProblems } from '@millrace/config/internal';
+import { type CheckedPartition, stopProblem } from '@millrace/rules/internal';
 import { describedConfigs, describedTopics, topicNames } from '../cli/admin-results.js';
 import { nodesAt, type ClusterNode } from '../cli/cluster.js';
 import { ToolError } from '../cli/tool.js';
@@ -38,7 +39,16 @@ export async function checkCanStop(admin: Admin, node: number | string, skipsUna
   }
   const problem = stopProblem({ nodeId: machineId, companions, partitions, voters, skipsUnavoidable });
   if (problem !== null) throw new ToolError(`without node ${nodeId}, ${problem}`);
+  if (!skipsUnavoidable && nodes.some((broker) => broker.nodeId === machineId)) await checkLogins(admin, machineId);
   return nodeId;
+}
+
+/** A node that cannot log in again would not come back. A user who may not read its settings gets the other checks all the same. */
+async function checkLogins(admin: Admin, nodeId: number): Promise<void> {
+  const resource = { type: 'broker', name: String(nodeId), names: [LOGIN_PROBLEMS_ENTRY] } as const;
+  const [described] = await admin.describeConfigs([resource]);
+  const problems = reportedLoginProblems(described?.configs ?? []).map(loginProblemText);
+  if (problems.length > 0) throw new ToolError(`node ${nodeId} could not rejoin the cluster: ${problems.join('; ')}`);
 }
 
 /** A guess could allow stopping the wrong node, so the address must be the advertised one. */

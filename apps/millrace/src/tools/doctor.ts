@@ -1,5 +1,6 @@
-/** `millrace doctor`: what is wrong with a cluster, and how to fix it. The console has the checks, because its overview shows them too. */
-import type { Diagnosis } from '@millrace/console/doctor';
+/** `millrace doctor`: what is wrong with a cluster, and how to fix it. */
+import type { Admin } from '@millrace/admin';
+import type { Diagnosis } from '@millrace/doctor';
 import type { Command } from 'commander';
 import { CONNECT_LIMIT_MS, withAdmin } from '../cli/cluster.js';
 import { type CommonOptions, numberFrom, parseFlags, toolCommand, withBootstrap, withJson } from '../cli/command.js';
@@ -9,19 +10,25 @@ import { printable } from '../cli/printable.js';
 import { oneLine } from '../cli/one-line.js';
 import type { Tool } from '../cli/tool.js';
 
+const DEFAULT_TIMEOUT_MS = 15_000;
+/** Two frozen brokers and a missing controller together must not take more than ten seconds. */
+const quickLimits = { 'request.timeout.ms': '2500', 'socket.connection.setup.timeout.ms': '2000' };
+
 export const doctorTool: Tool = {
   async run(args, io) {
-    const flags = parseFlags<CommonOptions & { timeout: number }>(doctorCommand(io), args);
-    const { bootstrapServer, commandConfig, timeout } = flags;
+    const flags = parseFlags<CommonOptions & { timeout?: number }>(doctorCommand(io), args);
+    const { bootstrapServer, commandConfig, timeout = DEFAULT_TIMEOUT_MS } = flags;
     const connection = [
       ...(bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer]),
       ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
     ];
-    const { Doctor } = await import('@millrace/console/doctor');
+    const { Doctor } = await import('@millrace/doctor');
+    const examine = (admin: Admin): Promise<Diagnosis> => new Doctor(admin, connection, { patienceMs: flags.timeout }).examine(io.nowMs());
+    // A request to a frozen broker must leave time to try another one.
+    const limits = flags.timeout === undefined ? quickLimits : { 'request.timeout.ms': String(Math.ceil(timeout / 3)) };
     // The client would warn about each dead broker, which the findings name anyway.
-    const diagnosis = await withAdmin(flags, { ...io, err: () => {} }, (admin) => new Doctor(admin, connection).examine(io.nowMs()), {
-      // A request to a frozen broker must leave time to try another one.
-      overrides: { 'default.api.timeout.ms': String(timeout), 'request.timeout.ms': String(Math.ceil(timeout / 3)) },
+    const diagnosis = await withAdmin(flags, { ...io, err: () => {} }, examine, {
+      overrides: { 'default.api.timeout.ms': String(timeout), ...limits },
       connectLimitMs: Math.min(timeout, CONNECT_LIMIT_MS),
     }).catch((error: unknown) => {
       if (flags.json) printJson(io, { isHealthy: false, error: oneLine(error), findings: [] });
@@ -44,15 +51,15 @@ function doctorCommand(io: ToolIo): Command {
   );
   return withJson(withBootstrap(command)).option(
     '--timeout <ms>',
-    'how long to keep trying each request',
+    'how long to keep trying each request; without it, a node counts as down after 4 seconds',
     numberFrom(1, 2 ** 31 - 1),
-    15_000,
   );
 }
 
 function print({ clusterId, brokers, partitions, findings }: Diagnosis, io: ToolIo): void {
-  for (const { severity, title, detail, advice, commands } of findings) {
+  for (const { severity, title, detail, error, advice, commands } of findings) {
     io.out(`${styled(io.hasColours.out, severity === 'error' ? 'red' : 'yellow', severity)}: ${printable(`${title}: ${detail}`)}`);
+    if (error !== undefined) io.out(`  (${printable(error)})`);
     io.out(`  ${advice}`);
     for (const command of commands) io.out(`    ${command}`);
     io.out('');

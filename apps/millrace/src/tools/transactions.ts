@@ -1,6 +1,6 @@
 /** `kafka-transactions`: transactions and their producers, and the end of those that hang. */
 import type { HangingTransaction, ProducerState, Admin, TopicPartition } from '@millrace/admin';
-import { hangingTransactions } from '@millrace/console/hanging-transactions';
+import { hangingTransactions } from '@millrace/doctor';
 import type { Command } from 'commander';
 import { action, actionTool } from '../cli/action-tool.js';
 import { describedTopics, topicNames } from '../cli/admin-results.js';

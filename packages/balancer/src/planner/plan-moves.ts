@@ -1,4 +1,5 @@
 /** The planner. It is pure: the same cluster and goal give the same plan, and planning the result of a plan gives no moves. */
+import { riskOfFactor, riskSentence, stopsWritesWhileCopied } from '@millrace/rules/internal';
 import { type Cluster, listed, nameOf } from './cluster.js';
 import { LeaderEvener } from './even-leaders.js';
 import { ReplicaEvener } from './even-replicas.js';
@@ -62,7 +63,7 @@ export function* planInSteps(cluster: Cluster, goal: Goal, options: PlanOptions 
     ...sentence(unknown, (ids) => `The cluster has no broker ${ids}. It has ${listed([...layout.nodes.keys()])}.`),
     ...findings.problems,
   ];
-  const warnings = [...findings.warnings, ...(yield* redundancyWarnings(layout))];
+  const warnings = [...findings.warnings, ...(yield* redundancyWarnings(layout)), ...riskWarnings(layout)];
   return { ...(yield* differences(layout)), ...findings, problems, warnings };
 }
 
@@ -220,9 +221,22 @@ function* pinUnsafe({ assignments }: Layout): Steps<void> {
   }
 }
 
-/** Brokers limit min.insync.replicas to the number of replicas, and a replica that is still being copied raises that number. */
 function stopsWrites({ source }: Assignment): boolean {
-  return source.replicas.length < source.minInSyncReplicas;
+  return stopsWritesWhileCopied({ replicationFactor: source.replicas.length, minInSyncReplicas: source.minInSyncReplicas });
+}
+
+/** Names the topics whose new replication factor has no replica to spare. */
+function riskWarnings({ assignments, nodes }: Layout): string[] {
+  const machineCount = spreadOf([...nodes.values()], 'machine');
+  const resized = assignments.filter(({ source, replicas }) => replicas.length !== source.replicas.length);
+  return (['offline', 'unwritable'] as const).flatMap((outage) => {
+    const isAtRisk = ({ source: { minInSyncReplicas }, replicas }: Assignment): boolean =>
+      riskOfFactor({ replicationFactor: replicas.length, minInSyncReplicas }, machineCount) === outage;
+    return sentence(
+      topicsOf(resized.filter(isAtRisk)),
+      (topics) => `Topic ${topics} cannot lose a broker afterwards: ${riskSentence(outage)}.`,
+    );
+  });
 }
 
 function diskWarnings({ targets }: Layout): string[] {

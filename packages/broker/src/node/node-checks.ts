@@ -3,7 +3,7 @@ import { loginProblemText } from '@millrace/config/internal';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 import type { NodeServices } from '../apis/services.js';
-import { type CheckedPartition, type CheckedVoter, isVoterInSync, stopProblem } from './stop-check.js';
+import { type CheckedPartition, type CheckedVoter, isVoterInSync, stopProblem } from '@millrace/rules/internal';
 
 const QUORUM_TIMEOUT_MS = 2000;
 

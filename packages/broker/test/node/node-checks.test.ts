@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { nodeChecks } from '../../src/node/node-checks.js';
-import { stopProblem } from '../../src/node/stop-check.js';
+import { stopProblem } from '@millrace/rules/internal';
 
 test('gives the reasons that the preStop hook of the Helm chart looks for', async () => {
   const hook = readFileSync(new URL('../../../../deploy/helm/millrace/files/wait-to-stop.mjs', import.meta.url), 'utf8');

@@ -27,70 +27,81 @@ function permitted({ permission, operation }: Pick<AclRow, 'permission' | 'opera
   return permission === 'allow' ? words(operation) : `not ${words(operation)}`;
 }
 
-const columns = (remove: ((acl: AclRow) => void) | null): readonly Column<AclRow>[] => [
+interface PrincipalRow {
+  readonly principal: string;
+  readonly acls: readonly AclRow[];
+}
+
+function groupedBy(acls: readonly AclRow[], keyOf: (acl: AclRow) => string): [key: string, acls: AclRow[]][] {
+  const groups = new Map<string, AclRow[]>();
+  for (const acl of acls) {
+    const group = groups.get(keyOf(acl)) ?? [];
+    group.push(acl);
+    groups.set(keyOf(acl), group);
+  }
+  return [...groups].toSorted(([left], [right]) => left.localeCompare(right, 'en'));
+}
+
+const columns = (remove: ((acl: AclRow) => void) | null): readonly Column<PrincipalRow>[] => [
   {
     title: 'Principal',
-    width: 'minmax(84px, 3fr)',
-    isName: true,
+    width: 'minmax(84px, 1fr)',
     by: ({ principal }) => principal,
     show: ({ principal }) => <strong title={principal}>{principal}</strong>,
   },
-  {
-    title: 'May',
-    width: 'minmax(70px, 1fr)',
-    by: ({ permission, operation }) => `${permission} ${operation}`,
-    show: (acl) => <span className={acl.permission === 'allow' ? 'badge good' : 'badge error'}>{permitted(acl)}</span>,
-  },
-  {
-    title: 'Resource',
-    width: 'minmax(84px, 3fr)',
-    by: ({ resourceType, resourceName }) => `${resourceType} ${resourceName}`,
-    show: ({ resourceType, resourceName, patternType }) =>
-      resourceType === 'cluster' ? (
-        'the cluster'
-      ) : (
-        <>
-          <span className="muted">{words(resourceType)}</span> {resourceName === '*' ? 'all' : resourceName}
-          {patternType === 'prefixed' && (
-            <span className="muted" title="All names that begin so">
-              …
-            </span>
-          )}
-        </>
-      ),
-  },
-  {
-    title: 'From',
-    width: '90px',
-    isSecondary: true,
-    by: ({ host }) => host,
-    show: ({ host }) => (host === '*' ? <span className="muted">everywhere</span> : <span className="mono">{host}</span>),
-  },
-  ...(remove === null
-    ? []
-    : [
-        {
-          title: '',
-          width: '58px',
-          isNumber: true,
-          show: (acl: AclRow) => (
-            <button type="button" className="text-button danger" aria-label={`Remove: ${sentence(acl)}`} onClick={() => remove(acl)}>
-              Remove
-            </button>
-          ),
-        },
-      ]),
+  { title: 'May', width: 'minmax(160px, 3fr)', show: ({ acls }) => <Grants acls={acls} remove={remove} /> },
 ];
 
-function sentence(acl: AclRow): string {
-  const { principal, operation, resourceType, resourceName, patternType, host } = acl;
-  const name = resourceName === '*' ? `every ${words(resourceType)}` : `${words(resourceType)} ${resourceName}`;
-  const resource = resourceType === 'cluster' ? 'the cluster' : `${name}${patternType === 'prefixed' ? '…' : ''}`;
-  const verb = operation === 'all' ? `do ${permitted(acl)} with` : permitted(acl);
-  return `${principal} may ${verb} ${resource}${host === '*' ? '' : ` from ${host}`}`;
+/** A line for each resource and host. */
+function Grants({ acls, remove }: { acls: readonly AclRow[]; remove: ((acl: AclRow) => void) | null }) {
+  return (
+    <ul className="grants">
+      {groupedBy(acls, placeOf).map(([place, ofPlace]) => (
+        <li key={place}>
+          <span>{place}</span>
+          {ofPlace.map((acl) => (
+            <span key={permitted(acl)} className={acl.permission === 'allow' ? 'badge good' : 'badge error'}>
+              {permitted(acl)}
+              {remove !== null && (
+                <button
+                  type="button"
+                  className="text-button"
+                  title="Remove"
+                  aria-label={`Remove: ${sentence(acl)}`}
+                  onClick={() => remove(acl)}
+                >
+                  ×
+                </button>
+              )}
+            </span>
+          ))}
+        </li>
+      ))}
+    </ul>
+  );
 }
 
-export function Acls() {
+function placeOf({ resourceType, resourceName, patternType, host }: AclRow): string {
+  const isAll = resourceName === '*' && patternType === 'literal';
+  const name = isAll ? `every ${words(resourceType)}` : `${words(resourceType)} ${resourceName}${patternType === 'prefixed' ? '…' : ''}`;
+  return `${resourceType === 'cluster' ? 'the cluster' : name}${host === '*' ? '' : ` from ${host}`}`;
+}
+
+function appliesTo(topic: string, { resourceType, resourceName, patternType }: AclRow): boolean {
+  return resourceType === 'topic' && (patternType === 'prefixed' ? topic.startsWith(resourceName) : [topic, '*'].includes(resourceName));
+}
+
+function sentence(acl: AclRow): string {
+  const verb = acl.operation === 'all' ? `do ${permitted(acl)} with` : permitted(acl);
+  return `${acl.principal} may ${verb} ${placeOf(acl)}`;
+}
+
+/** With `topic`, only the ACLs that apply to it, also by a prefix or by `*`. */
+export function Acls({ topic }: { topic?: string }) {
+  const rowsOf = (acls: readonly AclRow[]): PrincipalRow[] => {
+    const shown = acls.filter((acl) => topic === undefined || appliesTo(topic, acl));
+    return groupedBy(shown, ({ principal }) => principal).map(([principal, own]) => ({ principal, acls: own }));
+  };
   const query = useApi<AclRow[]>('/api/acls');
   const { isAdmin } = useSettings();
   const [isAdding, setAdding] = useState(false);
@@ -105,12 +116,13 @@ export function Acls() {
         <>
           <FilteredTable
             label="ACLs"
-            noun="ACL"
+            noun="principal"
             filterBy="principal or resource"
-            rows={acls}
-            textOf={(acl) => `${sentence(acl)} ${acl.resourceName}`}
+            rows={rowsOf(acls)}
+            textOf={(row) => row.acls.map((acl) => `${sentence(acl)} ${acl.resourceName}`).join('\n')}
+            summary={(rows) => `, ${plural(rows.flatMap((row) => row.acls).length, 'ACL')}`}
             columns={columns(isAdmin ? setRemoved : null)}
-            keyOf={(acl) => JSON.stringify(acl)}
+            keyOf={({ principal }) => principal}
             action={
               isAdmin && (
                 <button type="button" className="button primary" onClick={() => setAdding(true)}>
@@ -120,12 +132,12 @@ export function Acls() {
             }
             empty={
               <>
-                <h2>No ACLs yet</h2>
+                <h2>{topic === undefined ? 'No ACLs yet' : 'No ACL applies to this topic'}</h2>
                 <p>Until a resource has one, only super users may use it, unless allow.everyone.if.no.acl.found is true.</p>
               </>
             }
           />
-          {isAdding && <AddAcls onClose={() => setAdding(false)} />}
+          {isAdding && <AddAcls topic={topic ?? ''} onClose={() => setAdding(false)} />}
           {removed !== null && (
             <Confirm
               title="Remove this ACL?"
@@ -148,13 +160,13 @@ export function Acls() {
   );
 }
 
-function AddAcls({ onClose }: { onClose: () => void }) {
+function AddAcls({ topic, onClose }: { topic: string; onClose: () => void }) {
   const [acl, setAcl] = useState<Omit<AclRow, 'operation'>>({
     principal: 'User:',
     permission: 'allow',
     host: '*',
     resourceType: 'topic',
-    resourceName: '',
+    resourceName: topic,
     patternType: 'literal',
   });
   const [chosen, setChosen] = useState<readonly AclRow['operation'][]>(['read', 'describe']);

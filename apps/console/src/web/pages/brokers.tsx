@@ -7,7 +7,7 @@ import { bytes, count, rate } from '../format.js';
 import { Figures, Loaded, Page, Panel, State } from '../parts.js';
 import { Moves } from './replicas.js';
 
-const brokerColumns = (leaderId: number | undefined): readonly Column<BrokerRow>[] => [
+const brokerColumns = (leaderId: number | undefined, isCurrent: boolean): readonly Column<BrokerRow>[] => [
   {
     title: 'Broker',
     width: 'minmax(76px, 1fr)',
@@ -15,9 +15,9 @@ const brokerColumns = (leaderId: number | undefined): readonly Column<BrokerRow>
     show: ({ nodeId, problems }) => (
       <>
         <span
-          className={problems.length === 0 ? 'dot' : 'dot error'}
+          className={problems.length === 0 ? (isCurrent ? 'dot' : 'dot unknown') : 'dot error'}
           role="img"
-          aria-label={problems.length === 0 ? 'healthy' : 'has problems'}
+          aria-label={problems.length === 0 ? (isCurrent ? 'healthy' : 'unknown') : 'has problems'}
         />{' '}
         <Link href={path('brokers', nodeId)}>{nodeId}</Link> {nodeId === leaderId && <span className="badge">controller</span>}
       </>
@@ -64,12 +64,12 @@ const brokerColumns = (leaderId: number | undefined): readonly Column<BrokerRow>
   },
 ];
 
-export function BrokerTable({ overview }: { overview: Overview }) {
+export function BrokerTable({ overview, isCurrent }: { overview: Overview; isCurrent: boolean }) {
   return (
     <DataTable
       label="Brokers"
       rows={overview.brokers}
-      columns={brokerColumns(overview.quorum?.leaderId)}
+      columns={brokerColumns(overview.quorum?.leaderId, isCurrent)}
       keyOf={({ nodeId }) => String(nodeId)}
       empty="No broker is registered."
     />
@@ -140,7 +140,7 @@ export function BrokersPage() {
       <Loaded query={query}>
         {(overview) => (
           <>
-            <BrokerTable overview={overview} />
+            <BrokerTable overview={overview} isCurrent={!overview.isLate && query.error === null} />
             <Moves />
             {hasMetrics && <Charts />}
             <div className="page-header">

@@ -1,20 +1,33 @@
+import { useEffect, useState } from 'react';
 import { Link } from 'wouter';
 import type { Overview } from '../../api.js';
-import { path, useApi, useSettings } from '../api-client.js';
+import { path, type Polled, useApi, useSettings } from '../api-client.js';
 import { Chart } from '../chart.js';
-import { bytes, count, rate, shortCount } from '../format.js';
-import { Figures, Loaded, Name, Page, Panel } from '../parts.js';
+import { bytes, count, duration, rate, shortCount } from '../format.js';
+import { ErrorDetail, Figures, Loaded, Name, Page, Panel } from '../parts.js';
 import { BrokerTable } from './brokers.js';
 
+/** An outage must show within five seconds. The server shares its readings, so this adds no requests to the cluster. */
+const OVERVIEW_INTERVAL_MS = 1_000;
+const MAX_RESPONSE_MS = 3_000;
+
 export function OverviewPage() {
-  const query = useApi<Overview>('/api/overview');
+  const query = useApi<Overview>('/api/overview', OVERVIEW_INTERVAL_MS);
   const { bootstrapServers } = useSettings();
+  const ageMs = useAge(query);
+  // While the console itself waits for the cluster, no response comes that could say so.
+  const isLate = query.data !== undefined && (query.data.isLate || ageMs - query.data.ageMs > MAX_RESPONSE_MS);
   return (
-    <Page title="Overview">
+    <Page title="Overview" actions={query.data !== undefined && <span className="muted">Checked {duration(ageMs)} ago</span>}>
       <Loaded query={query}>
         {(overview) => (
           <>
-            <Health overview={overview} />
+            {isLate && query.error === null && (
+              <p className="notice" role="alert">
+                The cluster is slow to respond, so a node may be down. This page shows its state of {duration(ageMs)} ago.
+              </p>
+            )}
+            {(overview.problems.length > 0 || (!isLate && query.error === null)) && <Health overview={overview} />}
             <Figures
               items={[
                 ['Records/s', rate(overview.rate)],
@@ -67,12 +80,21 @@ export function OverviewPage() {
                 )}
               </Panel>
             </div>
-            <BrokerTable overview={overview} />
+            <BrokerTable overview={overview} isCurrent={!isLate && query.error === null} />
           </>
         )}
       </Loaded>
     </Page>
   );
+}
+
+function useAge({ data, dataUpdatedAt }: Polled<Overview>): number {
+  const [nowMs, setNowMs] = useState(Date.now);
+  useEffect(() => {
+    const timer = setInterval(() => setNowMs(Date.now()), OVERVIEW_INTERVAL_MS);
+    return () => clearInterval(timer);
+  }, []);
+  return (data?.ageMs ?? 0) + Math.max(0, nowMs - dataUpdatedAt);
 }
 
 function Health({ overview: { problems, brokers } }: { overview: Overview }) {
@@ -85,7 +107,7 @@ function Health({ overview: { problems, brokers } }: { overview: Overview }) {
     );
   return (
     <ul className="problems" aria-label="Needs attention">
-      {problems.map(({ severity, title, detail, link, advice, commands = [] }) => (
+      {problems.map(({ severity, title, detail, error, link, advice, commands = [] }, index) => (
         <li key={`${title} ${detail}`}>
           <Link href={link}>
             <span className={`dot ${severity}`} role="img" aria-label={severity} />
@@ -94,14 +116,19 @@ function Health({ overview: { problems, brokers } }: { overview: Overview }) {
             </span>
           </Link>
           {advice !== undefined && (
-            <details className="fix">
+            // The first error is the cause of the others.
+            <details className="fix" open={index === 0 && severity === 'error'}>
               <summary>How to fix it</summary>
               <p>{advice}</p>
-              <div className="command">
-                <pre tabIndex={0}>{commands.join('\n')}</pre>
-              </div>
+              {commands.length > 0 && (
+                <div className="command">
+                  <pre tabIndex={0}>{commands.join('\n')}</pre>
+                </div>
+              )}
+              <ErrorDetail text={error} />
             </details>
           )}
+          {advice === undefined && <ErrorDetail text={error} />}
         </li>
       ))}
     </ul>

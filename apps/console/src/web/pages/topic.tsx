@@ -7,15 +7,16 @@ import { Chart } from '../chart.js';
 import { DataTable, type Column } from '../data-table.js';
 import { bytes, count, plural, rate, shortCount } from '../format.js';
 import { Confirm, Dialog, Field, Figures, FormEnd, Loaded, Page, Panel, SameInShell, Tabs } from '../parts.js';
+import { Acls } from './acls.js';
 import { ConfigTable } from './configs.js';
 import { groupColumns } from './groups.js';
 import { ImportDialog } from './import-dialog.js';
 import { ProduceDialog, useTopicSchemas } from './produce.js';
 import { Records } from './records.js';
 import { ElectionDialog, MoveDialog, Moves, withOtherLeader } from './replicas.js';
-import { TopicHealth } from './topics.js';
+import { retentionText, TopicHealth } from './topics.js';
 
-const tabs = ['messages', 'partitions', 'settings', 'groups'] as const;
+const tabs = ['messages', 'partitions', 'settings', 'groups', 'access'] as const;
 
 export function TopicPage({ name, tab }: { name: string; tab: string }) {
   const query = useApi<TopicDetails>(`/api${path('topics', name)}`);
@@ -66,15 +67,20 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
                 ['Partitions', count(topic.partitions)],
                 ['Replicas', count(topic.replicationFactor)],
                 ['Clean-up', topic.configs.find((config) => config.name === 'cleanup.policy')?.value ?? '–'],
+                ['Retention', retentionOf(topic)],
                 ...subjects,
               ]}
             />
             <Tabs
               label="Parts of the topic"
               items={tabs.map((one) => ({
-                text: { messages: 'Messages', partitions: 'Partitions', settings: 'Settings', groups: `Groups (${topic.groups.length})` }[
-                  one
-                ],
+                text: {
+                  messages: 'Messages',
+                  partitions: 'Partitions',
+                  settings: 'Settings',
+                  groups: `Groups (${topic.groups.length})`,
+                  access: 'Access',
+                }[one],
                 href: one === 'messages' ? path('topics', name) : path('topics', name, one),
                 isCurrent: one === tab,
               }))}
@@ -83,6 +89,8 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
               <Partitions topic={topic} />
             ) : tab === 'settings' ? (
               <ConfigTable owner={{ topic: name }} configs={topic.configs} />
+            ) : tab === 'access' ? (
+              <Acls topic={name} />
             ) : tab === 'groups' ? (
               <DataTable<GroupRow>
                 label="Groups that read this topic"
@@ -108,13 +116,20 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
           onClose={() => setDialog(null)}
           onConfirm={() => remove.start(undefined, () => navigate('/topics'))}
         >
-          Its {plural(query.data?.records ?? 0, 'record')} will be lost.
+          Its {typeof query.data?.records === 'number' ? plural(query.data.records, 'record') : 'records'} will be lost.
           {(query.data?.groups.length ?? 0) > 0 &&
             ` ${plural(query.data?.groups.length ?? 0, 'group')} read it: ${query.data?.groups.map(({ groupId }) => groupId).join(', ')}.`}
         </Confirm>
       )}
     </Page>
   );
+}
+
+function retentionOf({ configs }: TopicDetails): string {
+  const [policy, ms, size] = ['cleanup.policy', 'retention.ms', 'retention.bytes'].map(
+    (key) => configs.find(({ name }) => name === key)?.value,
+  );
+  return typeof policy === 'string' ? retentionText({ policy, ms: Number(ms ?? -1), bytes: Number(size ?? -1) }) : '–';
 }
 
 const partitionColumns = (lags: TopicDetails['lags']): readonly Column<PartitionRow>[] => [

@@ -70,7 +70,7 @@ const columns: readonly Column<ListedTopic>[] = [
   },
 ];
 
-function retentionText({ policy, ms, bytes: size }: Retention): string {
+export function retentionText({ policy, ms, bytes: size }: Retention): string {
   if (!policy.includes('delete')) return policy.includes('compact') ? 'compacted' : 'no limit';
   const limits = [...(ms < 0 ? [] : [configMeaning('retention.ms', String(ms)) || `${ms} ms`]), ...(size < 0 ? [] : [bytes(size)])];
   return limits.join(', ') || 'no limit';

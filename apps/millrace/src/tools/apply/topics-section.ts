@@ -5,9 +5,10 @@ import { isInternalTopic } from '@millrace/console/internal-topics';
 import { replicationFactors } from '@millrace/console/replication-factors';
 import { succeeded } from '../../cli/admin-results.js';
 import { oneLine } from '../../cli/one-line.js';
-import { runGoal } from '../balance/run-goal.js';
+import { bytesText, runGoal } from '../balance/run-goal.js';
 import { type Change, type Entry, inBatches, type Plan, type Section, sortedBy, type Step, type Target } from './section.js';
 import { dataLossOf, hasValue } from './topic-settings.js';
+import { MIN_IN_SYNC_REPLICAS, PlannedRisks } from './planned-risks.js';
 import type { Field } from './yaml-field.js';
 
 interface WantedTopic extends Entry {
@@ -51,17 +52,18 @@ export const topicsSection: Section<WantedTopic> = {
     const maxFactor = target.isDevelopment ? (await admin.describeCluster({ includeFencedBrokers: true })).brokers.length : Infinity;
     const isCapped = ({ replicationFactor = 0 }: WantedTopic): boolean => replicationFactor > maxFactor;
     if (entries.some(isCapped)) plan.notes.push(`Replication factors are limited to ${maxFactor}, the number of brokers.`);
+    const risks = new PlannedRisks(admin);
     const newNames = new Map<string, string>();
     for (const entry of entries)
       await plan.attempt(entry.at, async () => {
         const wanted = isCapped(entry) ? { ...entry, replicationFactor: maxFactor } : entry;
         const found = existing.get(wanted.topic);
-        if (found !== undefined) return planUpdate(wanted, found, target, plan);
+        if (found !== undefined) return planUpdate(wanted, found, target, plan, risks);
         // The cluster validates each new topic alone, so it would notice this only after it has created the first.
         const key = wanted.topic.replaceAll('.', '_');
         if (newNames.has(key)) throw new Error(`${wanted.resource} collides with ${newNames.get(key)}: Kafka treats . and _ alike`);
         newNames.set(key, wanted.topic);
-        plan.steps.push(await creation(wanted, admin));
+        plan.steps.push(await creation(wanted, admin, risks));
       });
     for (const { topic, topicId } of sortedBy(all, (one) => one.topic))
       if (!names.has(topic) && !belongsToProgram(topic))
@@ -73,8 +75,15 @@ export const topicsSection: Section<WantedTopic> = {
         });
   },
 
-  async export({ admin }) {
-    const own = (await admin.describeTopics(null)).filter(({ topic }) => !belongsToProgram(topic));
+  async export({ admin, io }) {
+    const all = await admin.describeTopics(null);
+    const own = all.filter(({ topic }) => !belongsToProgram(topic));
+    // Only its name suggests that such a topic belongs to Streams, so it can be one of the user's own.
+    const guessed = all
+      .map(({ topic }) => topic)
+      .filter((topic) => belongsToProgram(topic) && !isInternalTopic({ topic, isInternal: false }));
+    if (guessed.length > 0)
+      io.err(`Left out, because Streams gives its topics such names: ${guessed.toSorted().join(', ')}. Add those that are your own.`);
     return sortedBy((await withSettings(admin, own)).values(), ({ topic }) => topic).map(({ topic, partitions, factors, configs }) => {
       const overrides = sortedBy(configs.filter(isOverride), ({ name }) => name).map((entry) => [entry.name, exportedValue(entry)]);
       return {
@@ -142,21 +151,52 @@ async function validated(
   return { phase: 'write', changes, run };
 }
 
-function creation(wanted: WantedTopic, admin: Admin): Promise<Step> {
+async function creation(wanted: WantedTopic, admin: Admin, risks: PlannedRisks): Promise<Step> {
   const { resource, topic, partitions, replicationFactor } = wanted;
   const configs = Object.fromEntries(wanted.config.map(({ name, value }) => [name, value]));
   const given = Object.entries({ partitions, replicationFactor, ...configs }).filter(([, value]) => value !== undefined);
   const detail = given.map((pair) => pair.join('=')).join(', ') || undefined;
-  return validated(wanted, [{ action: 'create', resource, detail }], (validateOnly) =>
-    admin.createTopics([{ topic, partitions, replicationFactor, configs }], { validateOnly }),
-  );
+  // The response has the factor that the cluster would choose.
+  let factor = -1;
+  const step = await validated(wanted, [{ action: 'create', resource, detail }], async (validateOnly) => {
+    const results = await admin.createTopics([{ topic, partitions, replicationFactor, configs }], { validateOnly });
+    factor = replicationFactor ?? results[0]?.replicationFactor ?? -1;
+    return results;
+  });
+  const minimum = configs[MIN_IN_SYNC_REPLICAS];
+  return withWarning(step, await risks.warningOf(factor, minimum === undefined ? undefined : Number(minimum)));
 }
 
-async function planUpdate(wanted: WantedTopic, found: ExistingTopic, target: Target, plan: Plan): Promise<void> {
+/** @param isCause selects the changes that get the warning */
+function withWarning(step: Step, warning: string | undefined, isCause: (change: Change) => boolean = () => true): Step {
+  if (warning === undefined) return step;
+  const warned = (change: Change): Change => ({
+    ...change,
+    warning: change.warning === undefined ? warning : `${change.warning}; ${warning}`,
+  });
+  return { ...step, changes: step.changes.map((change) => (isCause(change) ? warned(change) : change)) };
+}
+
+/** The value after the plan. */
+function plannedMinimum(wanted: WantedTopic, { configs }: ExistingTopic, { prunes }: Target): number {
+  const current = configs.find(({ name }) => name === MIN_IN_SYNC_REPLICAS);
+  const inherited = prunes ? (current?.synonyms.find(({ source }) => source !== 'DYNAMIC_TOPIC_CONFIG')?.value ?? 1) : current?.value;
+  return Number(wanted.config.find(({ name }) => name === MIN_IN_SYNC_REPLICAS)?.value ?? inherited);
+}
+
+async function planUpdate(wanted: WantedTopic, found: ExistingTopic, target: Target, plan: Plan, risks: PlannedRisks): Promise<void> {
   const count = found.partitions.length;
   const { resource, topic, partitions: totalCount = count, replicationFactor = 0 } = wanted;
   if (totalCount < count) throw new Error(`${resource} has ${count} partitions, and Kafka cannot reduce them to ${totalCount}`);
-  const steps = [...(await settingsUpdate(wanted, found, target, plan)), ...(await factorUpdate(wanted, found, target))];
+  const settings = await settingsUpdate(wanted, found, target, plan);
+  const resizing = await factorUpdate(wanted, found, target);
+  // A change of the factor carries the warning if there is one, and otherwise the change of the minimum does.
+  const cause = resizing.length > 0 ? 'replicationFactor ' : `${MIN_IN_SYNC_REPLICAS} `;
+  const isCause = ({ detail = '' }: Change): boolean => detail.startsWith(cause);
+  const isAffected = [...settings, ...resizing].some(({ changes }) => changes.some(isCause));
+  const factor = wanted.replicationFactor ?? Math.min(...found.factors);
+  const risk = isAffected ? await risks.warningOf(factor, plannedMinimum(wanted, found, target)) : undefined;
+  const steps = [...settings, ...resizing].map((step) => withWarning(step, risk, isCause));
   // In between, min.insync.replicas must not exceed the replication factor.
   plan.steps.push(...(replicationFactor > Math.min(...found.factors) ? steps.toReversed() : steps));
   if (totalCount === count) return;
@@ -192,26 +232,30 @@ async function settingsUpdate(wanted: WantedTopic, { configs }: ExistingTopic, {
   ];
 }
 
-async function factorUpdate(wanted: WantedTopic, { factors, configs }: ExistingTopic, { admin, io, prunes }: Target): Promise<Step[]> {
+async function factorUpdate(wanted: WantedTopic, found: ExistingTopic, target: Target): Promise<Step[]> {
+  const { factors } = found;
+  const { admin, io } = target;
   const { resource, topic, replicationFactor } = wanted;
   if (replicationFactor === undefined || factors.every((factor) => factor === replicationFactor)) return [];
   const goal: Goal = { type: 'replication-factor', topics: [topic], replicationFactor };
   const isLower = replicationFactor < Math.max(...factors);
   // The planner sees today's min.insync.replicas, but the file can lower that first.
-  const name = 'min.insync.replicas';
-  const current = configs.find((entry) => entry.name === name);
-  const inherited = prunes ? (current?.synonyms.find(({ source }) => source !== 'DYNAMIC_TOPIC_CONFIG')?.value ?? 1) : current?.value;
-  const minimum = Number(wanted.config.find((setting) => setting.name === name)?.value ?? inherited);
+  const name = MIN_IN_SYNC_REPLICAS;
+  const minimum = plannedMinimum(wanted, found, target);
   if (isLower && replicationFactor < minimum)
     throw new Error(`${resource}: replicationFactor ${replicationFactor} is below ${name}=${minimum}. Lower that in its config too`);
-  const problems = (await describePlan(admin, goal)).problems.filter((problem) => !isLower || !problem.includes(name));
+  const moves = await describePlan(admin, goal);
+  const problems = moves.problems.filter((problem) => !isLower || !problem.includes(name));
   if (problems.length > 0) throw new Error(`${resource}: ${problems.join(' ')}`);
-  const detail = `replicationFactor ${factors.join(' and ')} -> ${replicationFactor}`;
+  const detail = `replicationFactor ${factors.join(' and ')} -> ${replicationFactor}${moves.bytes > 0 ? `, copies ${bytesText(moves.bytes)}` : ''}`;
+  // The risk afterwards is left to the caller, which knows the planned min.insync.replicas.
+  const ofMoves = moves.warnings.filter((text) => !text.includes('cannot lose a broker afterwards'));
+  const warning = ofMoves.length === 0 ? undefined : ofMoves.join(' ').replace(/\.$/, '');
   const dataLoss = isLower ? 'fewer copies survive the loss of a disk' : undefined;
   return [
     {
       phase: 'write',
-      changes: [{ action: 'update', resource, detail, dataLoss }],
+      changes: [{ action: 'update', resource, detail, dataLoss, warning }],
       run: () => runGoal(goal, {}, admin, { ...io, out: () => {} }),
     },
   ];

@@ -116,7 +116,7 @@ function partitionsText(count: number): string {
   return `${count} partition${count === 1 ? '' : 's'}`;
 }
 
-function bytesText(bytes: number): string {
+export function bytesText(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
   const power = Math.floor(Math.log2(Math.max(1, bytes)) / 10);
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;

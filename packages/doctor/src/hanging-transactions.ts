@@ -1,5 +1,5 @@
 /** The search of `millrace doctor` and `millrace transactions find-hanging` (KIP-664). */
-import type { Admin, PartitionProducers, ProducerState, TopicPartition } from '@millrace/client';
+import type { Admin, PartitionProducers, ProducerState, TopicPartition } from '@millrace/admin';
 
 export interface OpenTransaction extends TopicPartition {
   readonly producer: ProducerState;

@@ -1,4 +1,5 @@
 /** Whether a node can be stopped now. `/can-stop` and `millrace health --can-stop` share it. */
+import { outageWith } from './spare-replicas.js';
 
 export interface CheckedPartition {
   readonly topic: string;
@@ -36,10 +37,14 @@ export function stopProblem(check: StopCheck): string | null {
 }
 
 function quorumProblem({ nodeId, voters, skipsUnavoidable }: StopCheck): string | null {
-  const majority = Math.floor(voters.length / 2) + 1;
+  const majority = majorityOf(voters);
   if (voters.every(({ replicaId }) => replicaId !== nodeId) || (skipsUnavoidable && voters.length === majority)) return null;
   const left = voters.filter((voter) => voter.replicaId !== nodeId && isVoterInSync(voter, voters)).length;
   return left >= majority ? null : `the quorum would have ${left} of ${voters.length} voters, and needs ${majority}`;
+}
+
+export function majorityOf(voters: readonly unknown[]): number {
+  return Math.floor(voters.length / 2) + 1;
 }
 
 export function isVoterInSync(voter: CheckedVoter, voters: readonly CheckedVoter[]): boolean {
@@ -51,9 +56,9 @@ function partitionsProblem({ nodeId, companions = [], partitions, skipsUnavoidab
   const staying = (ids: readonly number[]): number => ids.filter((id) => id !== nodeId && !companions.includes(id)).length;
   const names: string[] = [];
   for (const { topic, partition, replicas, isr, minInSyncReplicas } of partitions) {
-    const needed = Math.min(minInSyncReplicas, replicas.length);
-    if (staying(isr) < isr.length && staying(isr) < needed && !(skipsUnavoidable && staying(replicas) < needed))
-      names.push(`${topic}-${partition}`);
+    const failsWith = (ids: readonly number[]): boolean =>
+      outageWith(staying(ids), { replicationFactor: replicas.length, minInSyncReplicas }) !== null;
+    if (staying(isr) < isr.length && failsWith(isr) && !(skipsUnavoidable && failsWith(replicas))) names.push(`${topic}-${partition}`);
   }
   if (names.length === 0) return null;
   const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';

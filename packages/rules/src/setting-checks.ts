@@ -1,15 +1,17 @@
-/** Settings that differ between brokers, and throttles that have outlasted their reassignment. */
-import type { ConfigEntry, ConfigSource } from '@millrace/client';
-import { type ClusterFacts, machineOf, valueOf } from './cluster-facts.js';
+/** Settings that differ between brokers, and throttles that do harm. */
+import { type ClusterFacts, machineOf, type Setting, valueOf } from './cluster-facts.js';
 import { type Arguments, type Finding, named } from './finding.js';
 
 /** The identity, addresses, paths and sizing of a node are expected to differ. */
 const ofOneNode =
-  /^(?:node\.id|broker\.(?:id|rack)|process\.roles|listener\.security\.protocol\.map)$|^controller\.quorum\.(?:bootstrap|auto)|^millrace\.machine|[.](?:dirs?|location|file|path|port|host|offsets|unwritable\.partitions)$|listeners$|threads/;
+  /^(?:node\.id|broker\.(?:id|rack)|process\.roles|listener\.security\.protocol\.map)$|^controller\.quorum\.(?:bootstrap|auto)|^millrace\.(?:machine|login\.problems)|[.](?:dirs?|location|file|path|port|host|offsets|unwritable\.partitions)$|listeners$|threads/;
 const throttleRate = /\.replication\.throttled\.rate$|^replica\.alter\.log\.dirs\.io\.max\.bytes\.per\.second$/;
+/** At this rate, a gigabyte takes three hours. */
+const STALLING_BYTES_PER_SECOND = 100 * 1024;
+const USUAL_BYTES_PER_SECOND = 50 * 1024 * 1024;
 
 export function differingSettings(facts: ClusterFacts): Finding[] {
-  const byName = new Map<string, (ConfigEntry & { readonly nodeId: number })[]>();
+  const byName = new Map<string, (Setting & { readonly nodeId: number })[]>();
   for (const { nodeId, configs } of facts.brokers)
     for (const entry of configs)
       if (!entry.isSensitive && !ofOneNode.test(entry.name) && !throttleRate.test(entry.name))
@@ -32,10 +34,13 @@ export function differingSettings(facts: ClusterFacts): Finding[] {
     if (overriding.length > 0) {
       const risk = /retention|cleanup/.test(name) ? ' The value that then applies can delete records.' : '';
       const commands = overriding.map((id) => deletion(['--broker', id], [name]));
-      return [{ ...finding, advice: `If that is not intended, remove the override.${risk}`, commands }];
+      return [
+        { ...finding, advice: `If that is not intended, remove the override.${risk}`, remedy: { introduction: 'To remove it:', commands } },
+      ];
     }
-    const advice = 'Set the same value in the properties file of each broker, and restart one at a time. Before each restart:';
-    return [{ ...finding, advice, commands: machines(entries).map((id) => ['health', '--can-stop', id]) }];
+    const advice =
+      'Set the same value in the properties file of each broker, and restart one at a time, when millrace health --can-stop allows it.';
+    return [{ ...finding, advice }];
   });
 }
 
@@ -44,16 +49,17 @@ export function ineffectivePolicies({ topicConfigs }: ClusterFacts): Finding[] {
   const ineffective = policies.filter(({ policy }) => policy !== policy.toLowerCase());
   if (ineffective.length === 0) return [];
   const topics = ineffective.map(({ topic }) => topic);
+  const commands = ineffective.map(({ topic, policy }) => {
+    return ['configs', '--alter', '--topic', topic, '--add-config', `cleanup.policy=[${policy.toLowerCase()}]`];
+  });
   return [
     {
       check: 'settings',
       severity: 'warning',
       title: 'cleanup.policy in upper case has no effect',
       detail: `in ${named(topics)}`,
-      advice: 'Write it in lower case. The brokers then begin to delete or compact the old records:',
-      commands: ineffective.map(({ topic, policy }) => {
-        return ['configs', '--alter', '--topic', topic, '--add-config', `cleanup.policy=[${policy.toLowerCase()}]`];
-      }),
+      advice: 'Write it in lower case. The brokers then begin to delete or compact the old records.',
+      remedy: { introduction: 'To do that:', commands },
       topics,
     },
   ];
@@ -65,7 +71,7 @@ export function leftoverThrottles(facts: ClusterFacts): Finding[] {
   );
   if (facts.isReassigning !== false || movesDirectories) return [];
   const commands = new Map<string, Arguments>();
-  const add = (place: string, flags: Arguments, entries: readonly ConfigEntry[]): void => {
+  const add = (place: string, flags: Arguments, entries: readonly Setting[]): void => {
     if (entries.length > 0)
       commands.set(
         place,
@@ -76,7 +82,7 @@ export function leftoverThrottles(facts: ClusterFacts): Finding[] {
       );
   };
   for (const { nodeId, configs } of facts.brokers) {
-    const rates = (from: ConfigSource): ConfigEntry[] =>
+    const rates = (from: string): Setting[] =>
       configs.filter((entry) => throttleRate.test(entry.name) && [entry, ...entry.synonyms].some(({ source }) => source === from));
     add('all brokers', ['--broker-defaults'], rates('DYNAMIC_DEFAULT_BROKER_CONFIG'));
     const id = machineOf(facts, nodeId);
@@ -95,8 +101,34 @@ export function leftoverThrottles(facts: ClusterFacts): Finding[] {
       severity: 'warning',
       title: 'Replication throttles without a reassignment',
       detail: `on ${named([...commands.keys()])}`,
-      advice: 'They slow down a replica that has to catch up. Unless a balance or drain is still running, remove them:',
-      commands: [...commands.values()],
+      advice: 'They slow down a replica that has to catch up.',
+      remedy: { introduction: 'Unless a balance or drain is still running, remove them:', commands: [...commands.values()] },
+    },
+  ];
+}
+
+export function stalledReassignments(facts: ClusterFacts): Finding[] {
+  if (facts.isReassigning !== true) return [];
+  const commands = new Map<string, Arguments>();
+  let lowest = Infinity;
+  for (const { nodeId, configs } of facts.brokers) {
+    for (const { name, value, source } of configs) {
+      if (!name.endsWith('.replication.throttled.rate') || !(Number(value ?? Infinity) < STALLING_BYTES_PER_SECOND)) continue;
+      lowest = Math.min(lowest, Number(value));
+      const entity = source === 'DYNAMIC_DEFAULT_BROKER_CONFIG' ? ['--broker-defaults'] : ['--broker', machineOf(facts, nodeId)];
+      const command = ['configs', '--alter', ...entity, '--add-config', `${name}=${USUAL_BYTES_PER_SECOND}`];
+      commands.set(command.join(), command);
+    }
+  }
+  if (commands.size === 0) return [];
+  return [
+    {
+      check: 'throttles',
+      severity: 'warning',
+      title: 'A reassignment is throttled too much',
+      detail: `it copies at most ${lowest} bytes per second`,
+      advice: 'It ends only if it copies faster than producers write.',
+      remedy: { introduction: 'To allow 50 MiB per second:', commands: [...commands.values()] },
     },
   ];
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { differingSettings } from '../src/doctor/setting-checks.js';
+import { differingSettings } from '../src/setting-checks.js';
 
 test('names a process only if its setting differs from that of its machine', () => {
   const brokerIds = [1, 1001, 2001];
@@ -10,7 +10,7 @@ test('names a process only if its setting differs from that of its machine', () 
   expect(differingSettings({ brokers, machines: [{ id: 1, brokerIds }] } as never)).toMatchObject([
     {
       detail: '1000 on broker 1; -1 on broker 1001',
-      commands: [['configs', '--alter', '--broker', 1, '--delete-config', 'log.retention.ms']],
+      remedy: { commands: [['configs', '--alter', '--broker', 1, '--delete-config', 'log.retention.ms']] },
     },
   ]);
 });

@@ -1,0 +1,39 @@
+/** What the routes use. */
+import type { Admin, ClientOptions, Producer } from '@millrace/client';
+import type { Doctor } from '@millrace/doctor';
+import type { Clock } from '@millrace/platform';
+import type { SchemaRegistryClient } from '@millrace/serde/registry';
+import type { ClusterWatch } from './cluster-watch.js';
+import type { ConnectWorker } from './connect-worker.js';
+import type { GroupWatch } from './group-watch.js';
+import type { Masks } from './masks.js';
+import type { MetricsWatch } from './metrics-watch.js';
+import type { RecordDecoder } from './record-content.js';
+import type { RecordWriter } from './record-writer.js';
+import type { RetentionWatch } from './retention-watch.js';
+import type { FilterPool } from './search/filter-pool.js';
+import type { StreamsWatch } from './streams-watch.js';
+
+export interface Services {
+  readonly bootstrapServers: string;
+  readonly clock: Clock;
+  /** For consumers, of which each stream of records has its own. */
+  readonly client: ClientOptions;
+  /** For what pages show. It soon gives up a cluster that cannot be reached, so that a page can say so. */
+  readonly admin: Admin;
+  /** For changes, which may take longer. */
+  readonly changes: Admin;
+  readonly producer: Producer;
+  readonly cluster: ClusterWatch;
+  readonly doctor: Doctor;
+  readonly retention: RetentionWatch;
+  readonly groups: GroupWatch;
+  readonly metrics: MetricsWatch;
+  readonly streams: StreamsWatch;
+  readonly registry: SchemaRegistryClient | null;
+  readonly connect: ConnectWorker | null;
+  readonly decoder: RecordDecoder;
+  readonly writer: RecordWriter;
+  readonly filters: FilterPool;
+  readonly masks: Masks;
+}

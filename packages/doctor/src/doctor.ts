@@ -1,0 +1,129 @@
+/** Checks a whole cluster through Kafka's APIs, for `millrace doctor` and the overview. It changes nothing. */
+import type { Admin, QuorumDescription } from '@millrace/admin';
+import { planMoves } from '@millrace/balancer';
+import { nodeTimers, type Timers } from '@millrace/platform';
+import type { ReportedFinding } from '@millrace/rules';
+import { type Arguments, type ClusterFacts, findingsOf, incomplete, isUp, named, valueOf } from '@millrace/rules/internal';
+import { shellWord } from '@millrace/text';
+import { addressText } from '@millrace/text/internal/address';
+import { hangingTransactions } from './hanging-transactions.js';
+import { within } from './limited-calls.js';
+import { type CertificateReading, readCertificates } from './read-certificates.js';
+import { ClusterReader, type ClusterReading } from './read-cluster.js';
+
+export interface Diagnosis {
+  readonly clusterId: string;
+  readonly brokers: number;
+  readonly partitions: number;
+  readonly quorum: QuorumDescription | null;
+  /** The errors come first, and among them the causes. */
+  readonly findings: readonly ReportedFinding[];
+}
+
+export interface DoctorOptions {
+  /** After this time without a response, a broker or the controller counts as down. Default: 4 seconds. */
+  readonly patienceMs?: number | undefined;
+  readonly timers?: Timers;
+}
+
+type Transactions = Pick<ClusterFacts, 'hangingTransactions' | 'gaps'>;
+
+interface Recent<T> {
+  readonly atMs: number;
+  /** The state of the brokers at that time. A result from before an outage or a repair would contradict the other findings. */
+  readonly brokers: string;
+  readonly result: Promise<T>;
+}
+
+/** These send requests of their own, so an open console repeats them less often. */
+const TRANSACTIONS_INTERVAL_MS = 60_000;
+const CERTIFICATES_INTERVAL_MS = 900_000;
+const DEFAULT_MAX_TRANSACTION_MS = 900_000;
+
+export class Doctor {
+  readonly #admin: Admin;
+  readonly #connectionFlags: readonly string[];
+  readonly #patienceMs: number;
+  readonly #timers: Timers;
+  #transactions: Recent<Transactions> | null = null;
+  #certificates: Recent<CertificateReading> | null = null;
+
+  /** @param connectionFlags are added to each command, so that it reaches the same cluster */
+  constructor(admin: Admin, connectionFlags: readonly string[], { patienceMs = 4_000, timers = nodeTimers() }: DoctorOptions = {}) {
+    this.#admin = admin;
+    this.#connectionFlags = connectionFlags;
+    this.#patienceMs = patienceMs;
+    this.#timers = timers;
+  }
+
+  /** @throws if no broker responds */
+  async examine(nowMs: number): Promise<Diagnosis> {
+    const reading = await new ClusterReader(this.#admin, this.#timers, this.#patienceMs).read();
+    const quorum = reading.quorum instanceof Error ? null : reading.quorum;
+    const brokers = JSON.stringify([quorum === null, reading.brokers.map((broker) => [broker.nodeId, isUp(broker)])]);
+    const renewed = <T>(last: Recent<T> | null, intervalMs: number, read: () => Promise<T>): Recent<T> =>
+      last?.brokers === brokers && Math.abs(nowMs - last.atMs) < intervalMs ? last : { atMs: nowMs, brokers, result: read() };
+    this.#transactions = renewed(this.#transactions, TRANSACTIONS_INTERVAL_MS, () => this.#readTransactions(reading, nowMs));
+    this.#certificates = renewed(this.#certificates, CERTIFICATES_INTERVAL_MS, () =>
+      readCertificates(reading.brokers, quorum).catch((error: Error) => ({ certificates: [], unreached: [error.message] })),
+    );
+    const [transactions, { certificates, unreached }] = await Promise.all([this.#transactions.result, this.#certificates.result]);
+    const ofCertificates =
+      unreached.length === 0 ? [] : [incomplete('certificates', new Error(`no TLS handshake with ${named(unreached)}`))];
+    const reachable = new Map<string, boolean>();
+    const facts: ClusterFacts = {
+      ...reading,
+      nowMs,
+      certificates,
+      hangingTransactions: transactions.hangingTransactions,
+      gaps: [...transactions.gaps, ...ofCertificates, ...reading.gaps],
+      canReach(goal) {
+        const key = JSON.stringify(goal);
+        if (!reachable.has(key)) {
+          const { moves, problems, leaderless } = planMoves(reading.state, goal);
+          reachable.set(key, moves.length > 0 && problems.length === 0 && leaderless.length === 0);
+        }
+        return reachable.get(key) === true;
+      },
+    };
+    const flags = this.#connectionFlags.map((word, index, all) =>
+      all[index - 1] === '--bootstrap-server' ? liveServers(word, reading) : word,
+    );
+    const commandLine = (words: Arguments): string => ['millrace', ...words, ...flags].map((word) => shellWord(String(word))).join(' ');
+    const findings = findingsOf(facts, commandLine);
+    return { clusterId: reading.clusterId, brokers: facts.brokers.length, partitions: facts.partitions.length, quorum, findings };
+  }
+
+  async #readTransactions({ brokers, partitions, quorum }: ClusterReading, nowMs: number): Promise<Transactions> {
+    const running = brokers.filter(isUp);
+    const ids = new Set(running.map(({ nodeId }) => nodeId));
+    const hasLeader = ({ leader }: (typeof partitions)[number]): boolean => ids.has(leader?.nodeId ?? -1);
+    try {
+      // The search needs every broker that is not fenced, and would only wait for the timeout.
+      if (quorum instanceof Error || brokers.some(({ failure }) => failure !== null)) throw new Error('not all nodes respond');
+      // Without its coordinator, a committed transaction would seem to hang, and aborting it would lose its records.
+      if (partitions.some((one) => one.topic === '__transaction_state' && !hasLeader(one)))
+        throw new Error('a transaction coordinator is offline');
+      const limitsMs = running.map(({ configs }) => Number(valueOf(configs, 'transaction.max.timeout.ms') ?? DEFAULT_MAX_TRANSACTION_MS));
+      const searched = partitions.filter(hasLeader).map(({ topic, partition }) => ({ topic, partition }));
+      const found = await within(this.#timers, this.#patienceMs, () =>
+        hangingTransactions(this.#admin, searched, nowMs - Math.max(...limitsMs)),
+      );
+      const hanging = found.map(({ topic, partition, producer }) => ({
+        topic,
+        partition,
+        startOffset: producer.currentTransactionStartOffset,
+      }));
+      return { hangingTransactions: hanging, gaps: [] };
+    } catch (error) {
+      return { hangingTransactions: [], gaps: [incomplete('transactions', error)] };
+    }
+  }
+}
+
+/** A command that begins with the address of a dead broker can wait for it, or give up. */
+function liveServers(servers: string, { brokers }: ClusterReading): string {
+  const live = new Set(brokers.filter(isUp).map(addressText));
+  const known = servers.split(',').filter((server) => live.has(server.trim()));
+  return known.length === 0 ? servers : known.join();
+}

@@ -1,0 +1,152 @@
+/** Brokers that are down, and the quorum. */
+import { addressText } from '@millrace/text/internal/address';
+import { type BrokerFacts, type ClusterFacts, isUp, machineOf, type QuorumFacts } from './cluster-facts.js';
+import { counted, type Finding, named, remedy } from './finding.js';
+import { hasExpiredCertificate } from './security-checks.js';
+import { majorityOf } from './stop-check.js';
+
+/** An idle voter fetches twice a second. */
+const MAX_VOTER_DELAY_MS = 10_000;
+/** A broker that died is fenced after some seconds. One that has fetched this recently has not died. */
+const RUNNING_MS = 1_500;
+
+const failures = {
+  refused: 'it refuses connections',
+  tls: 'the TLS handshake with it fails',
+  login: 'it refuses credentials that other brokers accept',
+  silent: 'it does not respond',
+} as const;
+
+export function missingController(facts: ClusterFacts): Finding[] {
+  if (!(facts.quorum instanceof Error)) return [];
+  const down = [...new Set(facts.brokers.filter((broker) => !isUp(broker)).map(({ nodeId }) => machineOf(facts, nodeId)))];
+  const hint = down.length === 0 ? '' : ` Node ${named(down)} cannot be reached.`;
+  return [
+    {
+      check: 'quorum',
+      severity: 'error',
+      title: 'No active controller',
+      detail: 'no partition gets a new leader, and topics and settings cannot change',
+      error: facts.quorum.message,
+      advice: `Start a majority of the controllers, and check that they reach each other.${hint} No command can help until then.`,
+    },
+  ];
+}
+
+export function deadBrokers(facts: ClusterFacts): Finding[] {
+  const dead = deadIds(facts).filter((id) => !hasExpiredCertificate(facts, id));
+  return [...new Set(dead.map((id) => machineOf(facts, id)))].map((id): Finding => {
+    const nodeIds = dead.filter((one) => machineOf(facts, one) === id);
+    const broker = facts.brokers.find(({ nodeId }) => nodeId === nodeIds[0]);
+    const count = facts.partitions.flatMap(({ replicas }) => replicas).filter((one) => nodeIds.includes(one)).length;
+    const isRunning = fetchesMetadata(facts, nodeIds[0]!);
+    const quorum = activeQuorum(facts);
+    const isMissingVoter = quorum !== null && missingVoters(quorum).some(({ replicaId }) => nodeIds.includes(replicaId));
+    return {
+      check: 'nodes',
+      // Clients still try a broker that is not fenced.
+      severity: count > 0 || broker?.isFenced === false || isMissingVoter ? 'error' : 'warning',
+      title: nodeIds.join() === String(id) ? `Broker ${id}` : `Broker ${id}, process ${named(nodeIds)}`,
+      detail: `${stateOf(broker, isRunning)}. It has ${counted(count, 'replica')}${isMissingVoter ? `. ${votes(quorum)}` : ''}`,
+      ...(broker?.failure && { error: broker.failure.message }),
+      ...(adviceWhileRunning(facts, id, broker, isRunning) ?? adviceWhileDown(facts, id, nodeIds, broker)),
+      nodeIds,
+    };
+  });
+}
+
+/** A voter that is also a broker, and is down, has its finding already. */
+export function laggingVoters(facts: ClusterFacts): Finding[] {
+  const quorum = activeQuorum(facts);
+  if (quorum === null) return [];
+  const dead = deadIds(facts);
+  const oldestMs = newestFetchMs(quorum) - MAX_VOTER_DELAY_MS;
+  const missing = missingVoters(quorum).filter(({ replicaId }) => !dead.includes(replicaId));
+  return missing.map(({ replicaId: id, replicaDirectoryId, lastFetchTimestamp }): Finding => {
+    const isSilent = lastFetchTimestamp < Math.max(0, oldestMs);
+    const isReplaced = isSilent && quorum.observers.some((one) => one.replicaId === id && one.lastFetchTimestamp >= Math.max(0, oldestMs));
+    const removal = ['metadata-quorum', 'remove-controller', '--controller-id', id, `--controller-directory-id=${replicaDirectoryId}`];
+    return {
+      check: 'quorum',
+      severity: isSilent ? 'error' : 'warning',
+      title: `Controller ${id}`,
+      detail: `node ${id} ${isReplaced ? 'has a new disk and no vote' : isSilent ? 'does not fetch the metadata log' : 'lags behind the metadata log'}. ${votes(quorum)}`,
+      advice: `${isSilent ? 'Start it, and stop' : 'Stop'} no other controller until it has caught up.`,
+      remedy: remedy('To watch it:', ['metadata-quorum', 'describe', '--replication']),
+      nodeIds: [id],
+      ...(isReplaced && {
+        advice: 'Remove its old voter, and then run metadata-quorum add-controller on the node.',
+        remedy: remedy('To remove it:', removal),
+      }),
+    };
+  });
+}
+
+/** Before Kafka 4.0, and after it was unregistered, a dead broker appears only among the replicas. */
+function deadIds({ brokers, partitions }: ClusterFacts): number[] {
+  const running = new Set(brokers.filter(isUp).map(({ nodeId }) => nodeId));
+  const all = new Set([...brokers.map(({ nodeId }) => nodeId), ...partitions.flatMap(({ replicas }) => replicas)]);
+  return [...all].filter((id) => !running.has(id));
+}
+
+function stateOf(broker: BrokerFacts | undefined, isRunning: boolean): string {
+  if (broker?.failure) return failures[broker.failure.kind];
+  if (broker === undefined) return isRunning ? 'it runs, but is not registered' : 'not running';
+  return isRunning ? 'it runs, but is fenced' : 'fenced: the controller gets no heartbeats from it';
+}
+
+type Advice = Pick<Finding, 'advice' | 'remedy'>;
+
+/** Null if nothing shows that the node runs. Draining or unregistering a node that runs would make things worse. */
+function adviceWhileRunning(facts: ClusterFacts, id: number, broker: BrokerFacts | undefined, isRunning: boolean): Advice | null {
+  if (broker?.failure?.kind === 'tls')
+    return { advice: 'Give it a valid certificate for its host name, from a CA that the clients trust.' };
+  if (broker?.failure?.kind === 'login') return { advice: 'Compare its SASL settings with those of the other brokers, and read its log.' };
+  if (facts.brokers.some((other) => isUp(other) && machineOf(facts, other.nodeId) === id))
+    return {
+      advice: 'Its supervisor restarts it. If it stays down, read the log of the node.',
+      remedy: remedy('To watch it:', ['cluster', 'list-endpoints', '--include-fenced-brokers']),
+    };
+  if (!isRunning) return null;
+  if (broker === undefined) return { advice: 'Restart it, so that it registers again.' };
+  if (broker.isFenced) return { advice: 'It may be starting or stopping. If it stays fenced, read its log.' };
+  return { advice: `The controller still hears from it. Check that clients can reach it at ${addressText(broker)}.` };
+}
+
+/** The command that unregisters a broker is given only once it has no replicas, so it never follows a drain that has failed. */
+function adviceWhileDown(facts: ClusterFacts, id: number, nodeIds: readonly number[], broker: BrokerFacts | undefined): Advice {
+  const start = broker === undefined ? 'Start it.' : `Start it, and check that it can be reached at ${addressText(broker)}.`;
+  const own = facts.partitions.filter(({ replicas }) => replicas.some((replica) => nodeIds.includes(replica)));
+  if (own.length === 0)
+    return { advice: start, remedy: remedy('If it is gone for good, remove it:', ['cluster', 'unregister', '--id', id]) };
+  const risk = own.some(({ leader }) => leader === null) ? ' An empty disk loses the records of its offline partitions.' : '';
+  const advice = `${start} If it is gone for good, start a replacement with the same node.id.${risk}`;
+  if (!facts.canReach({ type: 'drain', brokerIds: nodeIds })) return { advice };
+  return { advice, remedy: remedy('Or move its replicas to other brokers:', ['cluster', 'drain', '--id', id]) };
+}
+
+export function activeQuorum({ quorum }: ClusterFacts): QuorumFacts | null {
+  return quorum instanceof Error ? null : quorum;
+}
+
+/** The timestamps are on the clock of the leader. */
+function newestFetchMs({ voters }: QuorumFacts): number {
+  return Math.max(0, ...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp));
+}
+
+function missingVoters(quorum: QuorumFacts): QuorumFacts['voters'] {
+  const oldestMs = Math.max(0, newestFetchMs(quorum) - MAX_VOTER_DELAY_MS);
+  return quorum.voters.filter(({ replicaId, lastCaughtUpTimestamp }) => replicaId !== quorum.leaderId && lastCaughtUpTimestamp < oldestMs);
+}
+
+function votes(quorum: QuorumFacts): string {
+  const { voters } = quorum;
+  return `The quorum has ${voters.length - missingVoters(quorum).length} of ${voters.length} voters, and needs ${majorityOf(voters)}`;
+}
+
+function fetchesMetadata(facts: ClusterFacts, nodeId: number): boolean {
+  const quorum = activeQuorum(facts);
+  if (quorum === null) return false;
+  const oldestMs = Math.max(0, newestFetchMs(quorum) - RUNNING_MS);
+  return [...quorum.voters, ...quorum.observers].some((one) => one.replicaId === nodeId && one.lastFetchTimestamp >= oldestMs);
+}

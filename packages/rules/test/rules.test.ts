@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import { findingsOf, riskOfFactor, stopProblem, stopsWritesWhileCopied } from '../src/internal.js';
+
+const broker = (nodeId, configs = []) => ({
+  nodeId,
+  host: `kafka-${nodeId}`,
+  port: 9092,
+  isFenced: false,
+  failure: null,
+  configs,
+  directories: [],
+});
+const setting = (name, value, source = 'DEFAULT_CONFIG') => ({ name, value, source, isSensitive: false, synonyms: [] });
+
+function findings(changes) {
+  const { brokers = [1, 2, 3].map((id) => broker(id)) } = changes;
+  const machines = brokers.map(({ nodeId: id, host }) => ({ id, brokerIds: [id], host }));
+  const empty = { partitions: [], topicConfigs: new Map(), certificates: [], hangingTransactions: [], gaps: [] };
+  const facts = { nowMs: 1000, machines, quorum: null, isReassigning: false, canReach: () => true, ...empty, ...changes, brokers };
+  return findingsOf(facts, (words) => words.join(' '));
+}
+
+test('doctor, the plans and --can-stop agree on which topics can lose a broker', () => {
+  for (const replicationFactor of [1, 2, 3])
+    for (const minInSyncReplicas of [1, 2, 3, 4]) {
+      const replicas = [1, 2, 3].slice(0, replicationFactor);
+      const isSafe = replicationFactor > minInSyncReplicas;
+      const partition = { topic: 'a', partition: 0, leader: { nodeId: 1 }, replicas, inSyncReplicas: replicas, offlineReplicas: [] };
+      const topicConfigs = new Map([['a', [setting('min.insync.replicas', String(minInSyncReplicas))]]]);
+      const partitions = [{ ...partition, isr: replicas, minInSyncReplicas }];
+      expect({
+        doctor: findings({ partitions, topicConfigs }).length === 0,
+        plan: riskOfFactor({ replicationFactor, minInSyncReplicas }, 3) === null,
+        canStop: stopProblem({ nodeId: 1, partitions, voters: [], skipsUnavoidable: false }) === null,
+      }).toEqual({ doctor: isSafe, plan: isSafe, canStop: isSafe });
+      expect(stopsWritesWhileCopied({ replicationFactor, minInSyncReplicas })).toBe(replicationFactor < minInSyncReplicas);
+    }
+});
+
+test('a single node has no risks', () => {
+  const partitions = [{ topic: 'a', partition: 0, leader: { nodeId: 1 }, replicas: [1], inSyncReplicas: [1], offlineReplicas: [] }];
+  const quorum = { leaderId: 1, voters: [{ replicaId: 1, lastFetchTimestamp: 1000, lastCaughtUpTimestamp: 1000 }], observers: [] };
+  expect(findings({ brokers: [broker(1)], partitions, quorum })).toEqual([]);
+});
+
+test('names a throttle that stalls a reassignment', () => {
+  const at = (rate) =>
+    [1, 2].map((id) => broker(id, [setting('leader.replication.throttled.rate', rate, 'DYNAMIC_DEFAULT_BROKER_CONFIG')]));
+  expect(findings({ brokers: at('1000000'), isReassigning: true })).toEqual([]);
+  expect(findings({ brokers: at('100'), isReassigning: true })).toMatchObject([
+    {
+      severity: 'warning',
+      detail: 'it copies at most 100 bytes per second',
+      commands: ['configs --alter --broker-defaults --add-config leader.replication.throttled.rate=52428800'],
+    },
+  ]);
+});
+
+test('an expired certificate is the one finding for the broker that has it and for the logins that it breaks', () => {
+  const logins = setting('millrace.login.problems', JSON.stringify([{ kind: 'tls', listener: 'SSL', reason: '', peer: { nodeId: 3 } }]));
+  const brokers = [broker(1, [logins]), broker(2, [logins]), { ...broker(3), failure: { kind: 'tls', message: '' } }];
+  const certificates = [{ name: 'kafka-3', validFromMs: 0, validToMs: 500, listeners: [{ nodeId: 3, name: 'SSL' }] }];
+  expect(findings({ brokers, certificates })).toMatchObject([{ title: 'Certificate kafka-3', severity: 'error', commands: [] }]);
+});
