@@ -11,6 +11,8 @@ scrape_configs:
   - job_name: kafka
     static_configs:
       - targets: ['localhost:9404']
+        # Give each cluster its own entry and name. The rules and dashboards keep them apart by it.
+        labels: { cluster: main }
 
   # Applications that were started with `node --import @millrace/metrics/agent`.
   - job_name: kafka-clients

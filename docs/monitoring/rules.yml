@@ -1,4 +1,5 @@
 # Consumer lag, and alerts for a cluster of Kafka. The names of the metrics are those of jmx-exporter.yml.
+# Nodes belong to one cluster if they have the same labels cluster, namespace and job. Any of these may be missing.
 groups:
   - name: kafka-lag
     rules:
@@ -7,9 +8,9 @@ groups:
         expr: |
           label_replace(
             clamp_min(
-              max by (topic, partition) (kafka_log_log_logendoffset)
-                - on (topic, partition) group_right ()
-              max by (group, topic, partition) (kafka_coordinator_group_groupmetadatamanager_committedoffset),
+              max by (cluster, namespace, job, topic, partition) (kafka_log_log_logendoffset)
+                - on (cluster, namespace, job, topic, partition) group_right ()
+              max by (cluster, namespace, job, group, topic, partition) (kafka_coordinator_group_groupmetadatamanager_committedoffset),
               0
             ),
             "consumergroup", "$1", "group", "(.*)"
@@ -25,7 +26,7 @@ groups:
           summary: '{{ $labels.instance }} does not serve its metrics'
 
       - alert: KafkaOfflinePartitions
-        expr: max(kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        expr: max by (cluster, namespace, job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -33,7 +34,7 @@ groups:
           description: All in-sync replicas of these partitions are down. Start their brokers again.
 
       - alert: KafkaNoActiveController
-        expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1
+        expr: sum by (cluster, namespace, job) (kafka_controller_kafkacontroller_activecontrollercount) != 1
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -73,7 +74,7 @@ groups:
           summary: '{{ $value }} partitions that {{ $labels.instance }} leads have replicas that are not in sync'
 
       - alert: KafkaUncleanLeaderElection
-        expr: sum(increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0
+        expr: sum by (cluster, namespace, job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0
         labels: { severity: critical }
         annotations:
           summary: A replica that was not in sync became a leader, so committed records may be lost
@@ -93,11 +94,74 @@ groups:
           summary: '{{ $labels.logdirectory }} on {{ $labels.instance }} is full, or will be within a day'
           description: Lower retention.ms or retention.bytes of the largest topics, or move replicas to other brokers.
 
+      - alert: KafkaNodeCannotRejoin
+        expr: kafka_server_nodesecurity_loginproblems > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} could not rejoin the cluster after a restart: run millrace doctor'
+
+      - alert: KafkaCertificateExpiring
+        expr: kafka_server_nodesecurity_certificateexpiring == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires soon, or has expired: run millrace doctor'
+
+      - alert: KafkaFencedBrokers
+        expr: max by (cluster, namespace, job) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} brokers are fenced: run millrace doctor'
+
+      - alert: KafkaHangingTransactions
+        expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} partitions on {{ $labels.instance }} have a transaction that does not end: run millrace doctor'
+
+      - alert: KafkaNoCoordinator
+        expr: rate(kafka_network_requestmetrics_errors_total{request="FindCoordinator",error="COORDINATOR_NOT_AVAILABLE"}[2m]) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Clients of {{ $labels.instance }} find no coordinator for their groups or transactions: run millrace doctor'
+
+      - alert: KafkaReassignmentStalls
+        expr: kafka_server_replicamanager_reassigningpartitions > 0
+        for: 12h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has been reassigning partitions for 12 hours: run millrace doctor'
+
+      # A single node is left out, because nobody expects it to survive its own failure.
+      - alert: KafkaNoSpareReplica
+        expr: |
+          kafka_server_replicamanager_atminisrpartitioncount > 0
+            and on (cluster, namespace, job)
+          count by (cluster, namespace, job) (kafka_server_raft_metrics_current_epoch) > 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} partitions that {{ $labels.instance }} leads cannot lose a broker: run millrace doctor'
+
+      - alert: KafkaNoSpareController
+        expr: |
+          max by (cluster, namespace, job) (kafka_server_raft_metrics_number_of_voters) < 3
+            and on (cluster, namespace, job)
+          count by (cluster, namespace, job) (kafka_server_raft_metrics_current_epoch) > 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The quorum has {{ $value }} voters, and cannot lose one: run millrace doctor'
+
       - alert: KafkaConsumerLagGrows
         expr: |
-          sum by (consumergroup, topic) (kafka_consumergroup_lag) > 1000
+          sum by (cluster, namespace, job, consumergroup, topic) (kafka_consumergroup_lag) > 1000
             and
-          sum by (consumergroup, topic) (deriv(kafka_consumergroup_lag[15m])) > 0
+          sum by (cluster, namespace, job, consumergroup, topic) (deriv(kafka_consumergroup_lag[15m])) > 0
         for: 15m
         labels: { severity: warning }
         annotations:

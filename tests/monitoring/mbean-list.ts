@@ -67,19 +67,13 @@ export interface Absence {
   readonly attributes: readonly string[];
 }
 
-/** A table of `docs/monitoring.md`, which says what Millrace leaves out and why. */
+/** A list in `docs/monitoring.md`, which says what Millrace leaves out and why. An item is: MBeans (attributes): reason. */
 export function documentedAbsences(heading = 'Metrics of Kafka that are missing'): Absence[] {
   const page = readFileSync(new URL('../../docs/monitoring.md', import.meta.url), 'utf8');
-  const [, table = ''] = page.split(`## ${heading}`);
-  return table
-    .split('\n## ')[0]!
-    .split('\n')
-    .filter((line) => line.startsWith('| `'))
-    .flatMap((line) => {
-      const [, mbeans = '', attributes = ''] = line.split(/(?<!\\)\|/);
-      const codes = (cell: string): string[] => Array.from(cell.matchAll(/`([^`]+)`/g), ([, code]) => code!);
-      return codes(mbeans).map((mbean) => ({ mbean, attributes: codes(attributes) }));
-    });
+  const [, rest = ''] = page.split(`## ${heading}`);
+  const items = rest.split('\n## ')[0]!.matchAll(/^- ((?:`[^`]*[:*][^`]*`\s*)+)(?:\(([^)]*)\))?:/gm);
+  const codes = (text: string): string[] => Array.from(text.matchAll(/`([^`]+)`/g), ([, code]) => code!);
+  return [...items].flatMap(([, mbeans = '', attributes = '']) => codes(mbeans).map((mbean) => ({ mbean, attributes: codes(attributes) })));
 }
 
 export function isAbsent({ mbean, attributes }: Absence, name: string, attribute: string): boolean {

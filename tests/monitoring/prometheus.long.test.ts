@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../processes/free-port.js';
 import { observeWork } from './observed-work.js';
 import { dashboardQueries, metricNames, monitoringFile } from './queries.js';
@@ -89,3 +89,46 @@ test.skipIf(missing !== null)(
     rmSync(directory, { recursive: true });
   },
 );
+
+test.skipIf(missing !== null)('the rules keep two clusters apart, and stay quiet about a single node', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'prometheus-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const series = (name, cluster, node, value, labels = '') => ({
+    series: `kafka_${name}{job="kafka",cluster="${cluster}",instance="${cluster}-${node}"${labels}}`,
+    values: `${value}x70`,
+  });
+  const partition = ',topic="orders",partition="0"';
+  const nodes = { production: [1, 0, 0], lost: [0, 0], laptop: [1] };
+  const input = [
+    ...Object.entries(nodes).flatMap(([cluster, controllers]) =>
+      controllers.flatMap((isActive, node) => [
+        series('controller_kafkacontroller_activecontrollercount', cluster, node, isActive),
+        series('server_raft_metrics_current_epoch', cluster, node, 1),
+        series('server_raft_metrics_number_of_voters', cluster, node, controllers.length),
+        series('server_replicamanager_atminisrpartitioncount', cluster, node, isActive),
+      ]),
+    ),
+    series('server_nodesecurity_loginproblems', 'lost', 0, 1),
+    series('server_nodesecurity_certificateexpiring', 'laptop', 0, 1),
+    series('log_log_logendoffset', 'production', 0, 50_000, partition),
+    series('log_log_logendoffset', 'laptop', 0, 30, partition),
+    series('coordinator_group_groupmetadatamanager_committedoffset', 'laptop', 0, 5, `${partition},group="billing"`),
+  ];
+  const expected = (expr, samples) => ({ expr, eval_time: '65m', exp_samples: samples });
+  const firing = (name, cluster) => ({ labels: `{alertname="${name}",cluster="${cluster}"}`, value: 1 });
+  const checks = [
+    expected('sum by (cluster) (kafka_consumergroup_lag)', [{ labels: '{cluster="laptop"}', value: 25 }]),
+    expected('sum by (alertname, cluster) (ALERTS{alertstate="firing"})', [
+      firing('KafkaNoActiveController', 'lost'),
+      firing('KafkaNoSpareController', 'lost'),
+      firing('KafkaNodeCannotRejoin', 'lost'),
+      firing('KafkaNoSpareReplica', 'production'),
+      firing('KafkaCertificateExpiring', 'laptop'),
+    ]),
+  ];
+  writeFileSync(join(directory, 'rules.yml'), monitoringFile('rules.yml'));
+  const tests = [{ interval: '1m', input_series: input, promql_expr_test: checks }];
+  writeFileSync(join(directory, 'test.yml'), JSON.stringify({ rule_files: ['rules.yml'], tests }));
+  const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', 'test.yml'], { cwd: directory, encoding: 'utf8' });
+  expect(status, stdout + stderr).toBe(0);
+});

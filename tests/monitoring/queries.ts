@@ -13,13 +13,16 @@ export function monitoringFile(name: string): string {
   return readFileSync(new URL(name, monitoring), 'utf8');
 }
 
+export function dashboards(): Dashboard[] {
+  return readdirSync(new URL('grafana/', monitoring)).map((file) => JSON.parse(monitoringFile(`grafana/${file}`)) as Dashboard);
+}
+
 /** By the place where each one stands. Variables have the value that means all. */
 export function dashboardQueries(): Map<string, string> {
   const queries = new Map<string, string>();
-  for (const file of readdirSync(new URL('grafana/', monitoring))) {
-    const { title, templating, panels } = JSON.parse(monitoringFile(`grafana/${file}`)) as Dashboard;
+  for (const { title, templating, panels } of dashboards()) {
     for (const { name, query } of templating.list) {
-      const metric = /^label_values\((\w+), \w+\)$/.exec(query)?.[1];
+      const metric = /^label_values\((\w+)(?:\{.*\})?, \w+\)$/.exec(query)?.[1];
       if (metric !== undefined) queries.set(`${title}, variable ${name}`, metric);
     }
     for (const panel of panels)
@@ -29,9 +32,9 @@ export function dashboardQueries(): Map<string, string> {
   return queries;
 }
 
-/** The names of metrics in a text, without those that rules.yml records. */
+/** The names of metrics in a text, without those that rules.yml records, and those that only a node with TLS or SASL has. */
 export function metricNames(text: string): Set<string> {
   const recorded = new Set(Array.from(monitoringFile('rules.yml').matchAll(/record: (\w+)/g), ([, name]) => name!));
   const names = text.replaceAll(/^ *#.*/gm, '').match(/\b(?:kafka|nodejs|process)_\w+/g) ?? [];
-  return new Set(names.filter((name) => !recorded.has(name)));
+  return new Set(names.filter((name) => !recorded.has(name) && !name.startsWith('kafka_server_nodesecurity_')));
 }
