@@ -28,6 +28,8 @@ export class SharedRead<T> {
   #runningSinceMs = 0;
   /** The first reading also opens connections and loads code. Its time says nothing about the next ones. */
   #isFirst = true;
+  /** One slow reading may have waited for an election. Only two in a row show a large cluster. */
+  #formerLoadMs = Infinity;
 
   /** @param hasTimedOut is true for a reading that waited for a dead node. That is no load, and the next one should soon show the recovery. */
   constructor(clock: Clock, read: () => Promise<T>, hasTimedOut: (value: T) => boolean = () => false) {
@@ -75,7 +77,13 @@ export class SharedRead<T> {
         const endMs = this.#clock.monotonic();
         const tookMs = endMs - startMs;
         const isLoad = !this.#isFirst && !this.#hasTimedOut(value);
-        end({ value, startMs, tookMs, nextMs: endMs + Math.max(MIN_PAUSE_MS, isLoad ? PAUSE_FACTOR * tookMs : 0) });
+        end({
+          value,
+          startMs,
+          tookMs,
+          nextMs: endMs + Math.max(MIN_PAUSE_MS, isLoad ? PAUSE_FACTOR * Math.min(tookMs, this.#formerLoadMs) : 0),
+        });
+        if (isLoad) this.#formerLoadMs = tookMs;
         this.#isFirst = false;
       },
       // The next page tries again, and gets the error if that fails too.

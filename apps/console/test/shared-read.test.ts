@@ -47,6 +47,13 @@ test('a page gets the last reading while the next one runs', async () => {
   nowMs = 5_500;
   await shared.get();
   expect(readings).toHaveLength(3);
+  // One slow reading does not lengthen the pause.
+  nowMs = 15_500;
+  readings[2]?.resolve('third');
+  await readings[2]?.promise;
+  nowMs = 18_500;
+  await shared.get();
+  expect(readings).toHaveLength(4);
 });
 
 test('a page waits if the last reading is old, was followed by a failure, or is from before a change', async () => {

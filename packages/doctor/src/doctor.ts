@@ -60,7 +60,7 @@ export class Doctor {
   async examine(nowMs: number): Promise<Diagnosis> {
     const reading = await new ClusterReader(this.#admin, this.#timers, this.#patienceMs).read();
     const quorum = reading.quorum instanceof Error ? null : reading.quorum;
-    const brokers = JSON.stringify([quorum === null, reading.brokers.map((broker) => [broker.nodeId, isUp(broker)])]);
+    const brokers = JSON.stringify([quorum === null, reading.brokers.map((broker) => [broker.nodeId, broker.isFenced, isUp(broker)])]);
     const renewed = <T>(last: Recent<T> | null, intervalMs: number, read: () => Promise<T>): Recent<T> =>
       last?.brokers === brokers && Math.abs(nowMs - last.atMs) < intervalMs ? last : { atMs: nowMs, brokers, result: read() };
     this.#transactions = renewed(this.#transactions, TRANSACTIONS_INTERVAL_MS, () => this.#readTransactions(reading, nowMs));

@@ -20,7 +20,7 @@ const failures = {
 export function missingController(facts: ClusterFacts): Finding[] {
   if (!(facts.quorum instanceof Error)) return [];
   const down = [...new Set(facts.brokers.filter((broker) => !isUp(broker)).map(({ nodeId }) => machineOf(facts, nodeId)))];
-  const hint = down.length === 0 ? '' : ` Node ${named(down)} cannot be reached.`;
+  const hint = down.length === 0 ? '' : ` Nodes that cannot be reached: ${named(down)}.`;
   return [
     {
       check: 'quorum',

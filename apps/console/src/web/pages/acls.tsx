@@ -45,11 +45,11 @@ function groupedBy(acls: readonly AclRow[], keyOf: (acl: AclRow) => string): [ke
 const columns = (remove: ((acl: AclRow) => void) | null): readonly Column<PrincipalRow>[] => [
   {
     title: 'Principal',
-    width: 'minmax(84px, 1fr)',
+    width: 'minmax(110px, 1fr)',
     by: ({ principal }) => principal,
     show: ({ principal }) => <strong title={principal}>{principal}</strong>,
   },
-  { title: 'May', width: 'minmax(160px, 3fr)', show: ({ acls }) => <Grants acls={acls} remove={remove} /> },
+  { title: 'Permissions', width: 'minmax(160px, 3fr)', show: ({ acls }) => <Grants acls={acls} remove={remove} /> },
 ];
 
 /** A line for each resource and host. */
@@ -82,8 +82,9 @@ function Grants({ acls, remove }: { acls: readonly AclRow[]; remove: ((acl: AclR
 }
 
 function placeOf({ resourceType, resourceName, patternType, host }: AclRow): string {
-  const isAll = resourceName === '*' && patternType === 'literal';
-  const name = isAll ? `every ${words(resourceType)}` : `${words(resourceType)} ${resourceName}${patternType === 'prefixed' ? '…' : ''}`;
+  const type = words(resourceType);
+  const literal = resourceName === '*' ? `every ${type}` : `${type} ${resourceName}`;
+  const name = patternType === 'prefixed' ? `every ${type} that begins with ${resourceName}` : literal;
   return `${resourceType === 'cluster' ? 'the cluster' : name}${host === '*' ? '' : ` from ${host}`}`;
 }
 
