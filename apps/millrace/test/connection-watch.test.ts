@@ -3,15 +3,15 @@ import { describe, expect, test } from 'vitest';
 import { ConnectionWatch } from '../src/cli/connection-watch.js';
 
 /** A fake network and clock, controlled by the test. */
-function world(connect: () => Error | null) {
+function world(connect: (options) => Error | null) {
   const due = new Set<() => void>();
   const handlers: ConnectionHandler[] = [];
   const warnings: string[] = [];
   const notes: string[] = [];
   const network: Network = {
     listen: () => Promise.reject(new Error('not used')),
-    connect: () => {
-      const error = connect();
+    connect: (options) => {
+      const error = connect(options);
       if (error !== null) return Promise.reject(error);
       return Promise.resolve({ start: (handler: ConnectionHandler) => void handlers.push(handler) } as Partial<Connection> as Connection);
     },
@@ -121,4 +121,15 @@ describe('the watch over first connections', () => {
     handlers[0]?.onBytes(new TextEncoder().encode(text));
     expect(await failure()).toContain(message);
   });
+});
+
+test('the first attempt at an address leaves time for the next address', async () => {
+  const timeouts = [];
+  const { connect } = world(({ timeoutMs }) => {
+    timeouts.push(timeoutMs);
+    return new NetworkError('ETIMEDOUT', 'no connection');
+  });
+  await connect();
+  await connect();
+  expect(timeouts).toEqual([2_000, undefined]);
 });

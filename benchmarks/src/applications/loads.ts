@@ -121,7 +121,7 @@ async function onNewTopic<T>(
     const [created] = await admin.createTopics([{ topic, partitions, replicationFactor: nodes.length, configs }]);
     if (created?.error) throw created.error;
     await untilServed(admin, topic, partitions);
-    const broker = addressText({ host: address.host, port: usesTls ? tlsPort : address.port });
+    const broker = addressText({ host: address.host, port: usesTls ? tlsPort! : address.port });
     const clients = { producers: CLIENTS, consumers: Math.min(CLIENTS, partitions), maxUnread: Number.MAX_SAFE_INTEGER };
     const result = await run(
       { ...timing, ...clients, broker, topic, codec, truststore: usesTls ? truststore : '', rate: 0, backlog: 0 },

@@ -26,6 +26,7 @@ export interface WatchOptions {
 
 /** After this time without a response, a tool says what it waits for. */
 const SLOW_MS = 5_000;
+const FIRST_ATTEMPT_MS = 2_000;
 
 const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
@@ -130,9 +131,13 @@ export class ConnectionWatch {
           timers.schedule(SLOW_MS, () => this.#reportSilence(), { keepAlive: false });
         }
         const address = addressText(options);
-        if (!this.#failures.has(address)) this.#failures.set(address, 'no response');
+        const isFirstAttempt = !this.#failures.has(address);
+        if (isFirstAttempt) this.#failures.set(address, 'no response');
+        // A host without power must leave time for the other bootstrap addresses.
+        const isHurried = isFirstAttempt && !this.#isReached;
+        const timeoutMs = Math.min(options.timeoutMs ?? Infinity, FIRST_ATTEMPT_MS);
         try {
-          const connection = await network.connect(options);
+          const connection = await network.connect(isHurried ? { ...options, timeoutMs } : options);
           if (!this.#isReached) this.#listen(connection, address);
           return connection;
         } catch (error) {
