@@ -70,7 +70,7 @@ export function literal(text: string, cell: Cell): string {
 
 export function columnOf(field: FieldPacket): Column {
   const reader = readerOf(field);
-  const hasTimestamps = field.columnType === codes.dateTime || field.columnType === codes.timestamp;
+  const hasTimestamps = field.columnType === codes.date || field.columnType === codes.dateTime || field.columnType === codes.timestamp;
   const write = (cell: Cell): unknown => {
     const value = reader.schema.name === JSON_SCHEMA ? documentOf(cell) : scalarOf(fitted(cell, field));
     if (value instanceof Uint8Array) return Buffer.from(value);

@@ -3,6 +3,7 @@ import type { SinkConnector, SourceConnector } from '@millrace/connect';
 import { defineSqlSink, defineSqlSource, type Dialect } from '@millrace/connect-sql';
 import { columnType, literal } from './columns.js';
 import { connect, FAILURE, isSystemFailure, isTemporary } from './connection.js';
+import { evolution, quoted } from './evolution.js';
 import { serverOf } from './jdbc-url.js';
 
 export { debeziumMariadbSource, debeziumMysqlSource } from './cdc-source.js';
@@ -18,7 +19,7 @@ export const mysqlDialect: Dialect = {
   isTemporary,
   isSystemFailure,
   isMissingTable: (error) => (error as { readonly code?: unknown }).code === 'ER_NO_SUCH_TABLE',
-  quoted: (...names) => names.map((name) => `\`${name.replaceAll('`', '``')}\``).join('.'),
+  quoted,
   literal,
   forUpdate: 'FOR UPDATE',
   folded: (name) => name.toLowerCase(),
@@ -31,6 +32,7 @@ export const mysqlDialect: Dialect = {
     WHERE table_name = ? AND table_schema = ? AND index_name = 'PRIMARY' ORDER BY seq_in_index`,
   columnType,
   onConflict,
+  evolution,
 };
 
 /** Polls tables or a query. */

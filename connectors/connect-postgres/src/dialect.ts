@@ -3,6 +3,7 @@ import type { SinkConnector, SourceConnector } from '@millrace/connect';
 import { defineSqlSink, defineSqlSource, onConflict, quoted, type Connection, type Dialect, type Login } from '@millrace/connect-sql';
 import { columnOf, columnType, DURATION } from './columns.js';
 import { connect, isTemporary, literal } from './connection.js';
+import { evolution } from './evolution.js';
 import { clientConfigOf, serverOf } from './jdbc-url.js';
 import { scan } from './scan.js';
 
@@ -43,6 +44,7 @@ export const postgresDialect: Dialect = {
     UNION ALL SELECT 1 FROM pg_constraint WHERE conrelid = to_regclass($1) AND confrelid = conrelid AND confupdtype IN ('c', 'n', 'd')`,
   columnType,
   onConflict,
+  evolution,
 };
 
 /** Polls tables or a query. It needs only the right to read them, but sees no deletions. */

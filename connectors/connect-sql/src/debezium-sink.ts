@@ -36,7 +36,7 @@ const options = {
     type: 'STRING',
     default: 'none',
     check: '(case insensitive) [none, basic]',
-    doc: 'With `basic`, missing tables and columns are created.',
+    doc: 'With `basic`, missing tables and columns are created, and columns are widened or lose NOT NULL after a migration.',
   },
   'quote.identifiers': { type: 'BOOLEAN', default: false, doc: 'Whether the names of tables and columns keep their case.' },
   'field.include.list': { type: 'LIST', default: '', doc: 'The fields to write, as `field` or `topic:field`. Default: all.' },
@@ -52,6 +52,7 @@ const options = {
     default: 1000,
     doc: 'Multiplied by `flush.max.retries`, the time for which the sink retries.',
   },
+  'text.nul.replacement': sinkOptions['text.nul.replacement'],
   'offsets.table': sinkOptions['offsets.table'],
 } as const;
 

@@ -1,6 +1,7 @@
 /** Everything that differs between databases. The source and the sink write standard SQL around it. */
 import type { Data, Schema } from '@millrace/connect';
 import type { Cell } from './cells.js';
+import type { Evolution } from './evolution.js';
 
 export interface Dialect {
   /** What follows `jdbc:` in its URLs. A connector for several databases needs it. */
@@ -44,6 +45,8 @@ export interface Dialect {
   columnType(cell: Cell, isKey: boolean): string;
   /** The end of an INSERT that makes it update the other columns if the key exists. All names are quoted. */
   onConflict(keys: readonly string[], others: readonly string[]): string;
+  /** Without it, the sink only adds columns, and does not notice one that rounds values. */
+  readonly evolution?: Evolution;
 }
 
 export interface Login {

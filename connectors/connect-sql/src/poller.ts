@@ -59,6 +59,7 @@ export class Poller {
           await sleep(0);
         }
         this.#failures.delete(reader);
+        this.#context.reportUndelivered?.(reader.origin.label, null);
       } catch (error) {
         const named = new Error(`Cannot read ${reader.origin.label}: ${reasonOf(error)}`, { cause: error });
         const failures = this.#failures.get(reader) ?? 0;
@@ -66,7 +67,10 @@ export class Poller {
         this.#failures.set(reader, failures + 1);
         errors.push(this.#passes(error) ? error : named);
         if (readers.length > 1) logger.error(`${named.message}. The next poll tries again`);
-        if (this.#dialect.isMissingTable(error)) this.#nextSearchMs = -Infinity;
+        const isMissing = this.#dialect.isMissingTable(error);
+        if (isMissing) this.#nextSearchMs = -Infinity;
+        // A dropped table has nothing to deliver.
+        this.#context.reportUndelivered?.(reader.origin.label, isMissing ? null : reasonOf(error));
         // The session may be lost, or in the middle of a result.
         await this.#disconnect();
       }
@@ -99,6 +103,7 @@ export class Poller {
       const problem = `The topic ${topic} would get both ${owners.get(topic)} and ${label}. Put one of them into table.blacklist`;
       if (this.#readers === null) throw new ConfigError(problem);
       this.#context.logger.error(problem);
+      this.#context.reportUndelivered?.(label, problem);
       return false;
     });
   }

@@ -1,5 +1,5 @@
 /** Turns records into the changes of tables. */
-import { isDataObject, memberOf, schemaOf, type DataObject, type Schema, type SinkRecord } from '@millrace/connect';
+import { isDataObject, memberOf, schemaOf, TableError, type DataObject, type Schema, type SinkRecord } from '@millrace/connect';
 import { documentOf, type Cell } from './cells.js';
 import { timestampCell } from './sink-cells.js';
 import type { SinkSettings } from './sink-options.js';
@@ -63,6 +63,12 @@ export function eventOf({ valueSchema, value }: SinkRecord): DataObject | null {
   return isEvent && ('op' in value || 'after' in value) ? value : null;
 }
 
+/** Whether the fields of the row are those of a schema, so that other records have them too. */
+export function hasSchemas({ row, key }: RowChange): boolean {
+  const others = [...(row ?? [])].filter(([name]) => !key.has(name));
+  return (others.length > 0 ? others : [...key]).every(([, cell]) => cell.schema !== null);
+}
+
 /** Equal keys have equal texts. */
 export function keyText(key: Cells): string {
   return Array.from(key.values(), documentOf).join();
@@ -95,8 +101,16 @@ function keyOf(record: SinkRecord, row: Cells, settings: SinkSettings): Cells {
     return value === null || isUnavailable(value);
   });
   if (missing.length > 0) throw new Error(`${terms.keyMode}=${mode}: the record has no value for the key field ${missing.join(', ')}`);
-  if (key.size === 0) throw new Error(`${terms.keyMode}=${mode}: the record has no key; use another ${terms.keyMode}`);
+  if (key.size === 0) throw missingKey(record, settings);
   return key;
+}
+
+/** If a change event has no key, its table has none. */
+function missingKey(record: SinkRecord, { 'pk.mode': mode, terms }: SinkSettings): Error {
+  const problem = `${terms.keyMode}=${mode}, but the record has no key`;
+  const remedy = `move this topic to a sink of its own, with ${terms.keyMode}=record_value and its unique columns in ${terms.keyFields}, or with ${terms.keyMode}=kafka for a row per record`;
+  const error = new TableError({ table: record.topic, isTopic: true, problem, remedy });
+  return eventOf(record) === null ? new Error(error.message) : error;
 }
 
 function keyCells({ keySchema, key, headers }: SinkRecord, settings: SinkSettings): Cells {
@@ -125,10 +139,12 @@ function eventCells(record: SinkRecord, side: 'before' | 'after', settings: Sink
 
 function cellsOf(struct: Schema | null, object: DataObject, settings: SinkSettings): Cells {
   const schemas = new Map(struct?.fields.map((field) => [field.name, field.schema]));
+  const nul = settings['text.nul.replacement'];
   const cells = new Map<string, Cell>();
   for (const [name, member] of Object.entries(object)) {
     const schema = schemas.get(name) ?? struct?.valueSchema ?? null;
-    const cell = { schema, value: member ?? (settings['replace.null.with.default'] ? (schema?.defaultValue ?? null) : null) };
+    const value = member ?? (settings['replace.null.with.default'] ? (schema?.defaultValue ?? null) : null);
+    const cell = { schema, value: typeof value === 'string' && nul !== null ? value.replaceAll('\0', () => nul) : value };
     const original = settings.flavor === 'debezium' ? schema?.parameters?.['__debezium.source.column.name'] : undefined;
     cells.set(original ?? name, settings['timestamp.fields.list'].includes(name) ? timestampCell(cell, settings) : cell);
   }

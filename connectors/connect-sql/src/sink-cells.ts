@@ -1,9 +1,9 @@
 /** Adapts a cell to the column that stores it, by the settings of the sink. */
 import { logicalNames, schemaOf } from '@millrace/connect';
 import { DAY_MS } from '@millrace/text/internal/time-units';
-import { JSON_SCHEMA, standardType, type Cell } from './cells.js';
-import type { Column } from './dialect.js';
+import { JSON_SCHEMA, scalarOf, standardType, type Cell } from './cells.js';
 import type { SinkSettings } from './sink-options.js';
+import type { TargetColumn } from './target-table.js';
 import { splitMicros } from './times.js';
 
 const localSchema = schemaOf('int64', { isOptional: true, name: 'io.debezium.time.Timestamp' });
@@ -31,8 +31,15 @@ export function modelOf(cell: Cell, { flavor }: SinkSettings): Cell {
 }
 
 /** The cell is not null. */
-export function fitted(cell: Cell, column: Pick<Column, 'schema'>, settings: SinkSettings): Cell {
+export function fitted(cell: Cell, column: Pick<TargetColumn, 'schema' | 'definition'>, settings: SinkSettings): Cell {
   const { schema, value } = cell;
+  const kind = column.definition?.capacity.kind;
+  // PostgreSQL refuses `true` and `3.0` for an integer.
+  if (typeof value === 'boolean') return kind === 'exact' || kind === 'float' ? { schema: null, value: Number(value) } : cell;
+  if (kind === 'exact' && column.schema.type.startsWith('int') && typeof value !== 'number' && standardType(cell) === 'numeric') {
+    const whole = /^(-?\d+)\.0+$/.exec(String(scalarOf(cell)))?.[1];
+    if (whole !== undefined) return { schema: null, value: BigInt(whole) };
+  }
   const isJava = settings.flavor !== 'millrace';
   if (typeof value === 'string')
     return isJava && schema?.type === 'string' && column.schema.name === JSON_SCHEMA ? { schema: column.schema, value } : cell;

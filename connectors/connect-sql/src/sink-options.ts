@@ -38,7 +38,16 @@ export const sinkOptions = {
     doc: 'Whether a tombstone or a delete event deletes its row. It needs the key mode `record_key` (in the Debezium class, any `record_*` mode). Without deletes, such a record is skipped, or is an error in the Confluent class.',
   },
   'auto.create': { type: 'BOOLEAN', default: true, doc: 'Whether missing tables are created.' },
-  'auto.evolve': { type: 'BOOLEAN', default: true, doc: 'Whether missing columns are added.' },
+  'auto.evolve': {
+    type: 'BOOLEAN',
+    default: true,
+    doc: 'Whether missing columns are added, and columns are widened or lose NOT NULL after a migration.',
+  },
+  'text.nul.replacement': {
+    type: 'STRING',
+    default: null,
+    doc: 'Replaces U+0000 in strings, which PostgreSQL and SQLite refuse. It can be empty.',
+  },
   'truncate.enabled': {
     type: 'BOOLEAN',
     default: null,

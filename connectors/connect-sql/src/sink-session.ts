@@ -45,6 +45,20 @@ export class SinkSession {
     }
   }
 
+  /** Names the column that has refused a step. Null if that column was changed, so that the step can be written now. */
+  async explain(step: Step, failure: Error): Promise<Error | null> {
+    try {
+      const change = this.#changesOf(step).at(-1);
+      return change === undefined ? failure : await change.table.explain(change, failure);
+    } catch (error) {
+      if (this.#target.dialect.isTemporary(error)) throw error;
+      // The record is no row, or the table cannot be read. The failure says so already.
+      return failure;
+    } finally {
+      this.#tables.clear();
+    }
+  }
+
   close(): Promise<void> {
     return this.#target.connection.close();
   }

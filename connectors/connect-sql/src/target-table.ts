@@ -1,8 +1,11 @@
 /** A table of the sink: finds, creates and extends it. */
-import { isDataObject, memberOf, textOf, type SinkRecord } from '@millrace/connect';
+import { isDataObject, memberOf, TableError, textOf, type SinkRecord, type TableProblem } from '@millrace/connect';
 import { scalarOf, type Cell } from './cells.js';
+import type { ColumnNotes } from './column-notes.js';
+import { ColumnReview } from './column-review.js';
 import { columnsOf, type Column, type Connection, type Dialect } from './dialect.js';
-import { eventOf, type Cells, type RowChange } from './row-changes.js';
+import type { ColumnDefinition } from './evolution.js';
+import { eventOf, hasSchemas, type Cells, type RowChange } from './row-changes.js';
 import { fitted, modelOf } from './sink-cells.js';
 import type { SinkSettings } from './sink-options.js';
 
@@ -10,8 +13,12 @@ export interface Target {
   readonly dialect: Dialect;
   readonly connection: Connection;
   readonly settings: SinkSettings;
+  readonly notes: ColumnNotes;
   onDefined(statement: string): void;
 }
+
+/** Only a dialect with `evolution` gives a definition. */
+export type TargetColumn = Column & { readonly definition?: ColumnDefinition | undefined };
 
 /** The quoted name. Null for a tombstone if the name is in the event before it. @throws Error if the record lacks a part of the name */
 export function tableOf(record: SinkRecord, dialect: Dialect, settings: SinkSettings): string | null {
@@ -50,30 +57,52 @@ export class TargetTable {
   /** Whether one statement for several rows has the same effect as one for each. */
   isBatchable = true;
   readonly #target: Target;
+  readonly #review: ColumnReview | null;
   /** By folded name. Null unless the table is known to exist. */
-  #columns: Map<string, Column> | null = null;
+  #columns: Map<string, TargetColumn> | null = null;
 
   constructor(name: string, target: Target) {
     this.name = name;
     this.#target = target;
+    const { evolution } = target.dialect;
+    this.#review = evolution === undefined ? null : new ColumnReview(this, target, evolution);
   }
 
   get exists(): boolean {
     return this.#columns !== null;
   }
 
-  columnOf(field: string): Column | undefined {
-    return this.#columns?.get(this.#target.dialect.folded(this.#nameOf(field)));
+  columnOf(field: string): TargetColumn | undefined {
+    return this.columnNamed(this.#nameOf(field));
   }
 
-  /** Creates the table or its missing columns. @throws Error if the options forbid that */
+  columnNamed(name: string): TargetColumn | undefined {
+    return this.#columns?.get(this.#target.dialect.folded(name));
+  }
+
+  /** @param isOfTable false if other records of the table may not have the problem, so that `errors.tolerance=all` skips this one */
+  errorOf(problem: Omit<TableProblem, 'table'>, isOfTable: boolean): Error {
+    const error = new TableError({ table: this.name, ...problem });
+    return isOfTable ? error : new Error(error.message);
+  }
+
+  /** Adds the column and a remedy to the refusal of a change. Null if the table was changed, so that it can be written now. */
+  async explain(change: RowChange, failure: Error): Promise<Error | null> {
+    await this.describe();
+    return this.#review === null || !this.exists ? failure : this.#review.explain(change, failure);
+  }
+
+  /** Creates the table or its missing columns, and widens columns. @throws Error if the options forbid that */
   async prepare(changes: readonly RowChange[]): Promise<void> {
     const { settings } = this.#target;
     const cells = new Map<string, Cell>();
     for (const { row } of changes) for (const [name, cell] of row ?? []) if (!hasType(cells.get(name))) cells.set(name, cell);
-    if (!this.exists || [...cells.keys()].some((name) => !this.#has(name))) await this.#describe();
+    if (!this.exists || [...cells.keys()].some((name) => !this.#has(name))) await this.describe();
     const typed = [...cells].filter(([, cell]) => hasType(cell));
     for (const [name] of typed) checkName(name);
+    const isOfTable = changes.every(hasSchemas);
+    if (!this.exists && typed.length > 0 && !settings['auto.create'])
+      throw this.errorOf({ problem: 'the table does not exist', remedy: `set ${settings.terms.create} or create it` }, isOfTable);
     if (!this.exists && typed.length > 0)
       await this.#create(
         typed,
@@ -82,14 +111,18 @@ export class TargetTable {
       );
     for (const [name, cell] of typed) {
       if (this.#has(name)) continue;
-      if (!settings['auto.evolve']) throw new Error(`the table has no column ${name}. Add it, or set ${settings.terms.evolve}`);
-      await this.#define(`ALTER TABLE ${this.name} ADD COLUMN ${this.#definition(name, cell, false)}`, () => this.#has(name));
+      const statement = `ALTER TABLE ${this.name} ADD COLUMN ${this.#definition(name, cell, false)}`;
+      if (!settings['auto.evolve']) {
+        const remedy = `run \`${statement}\` in the target database, or set ${settings.terms.evolve}`;
+        throw this.errorOf({ column: name, problem: `the table has no column ${name}`, remedy }, isOfTable);
+      }
+      await this.#define(statement, () => this.#has(name));
     }
+    await this.#review?.check(changes);
   }
 
   async #create(cells: readonly (readonly [string, Cell])[], rows: readonly Cells[], key: Cells): Promise<void> {
     const { settings, dialect, connection } = this.#target;
-    if (!settings['auto.create']) throw new Error(`the table does not exist. Create it, or set ${settings.terms.create}`);
     const isJava = settings.flavor !== 'millrace';
     const columns = new Map<string, string>();
     for (const [name, cell] of cells) {
@@ -121,16 +154,19 @@ export class TargetTable {
       () => null,
       (error: Error) => error,
     );
-    await this.#describe();
+    await this.describe();
     if (failure === null) this.#target.onDefined(statement);
     else if (!isDone()) throw failure;
   }
 
-  async #describe(): Promise<void> {
+  async describe(): Promise<void> {
     const { connection, dialect } = this.#target;
     try {
       const columns = await columnsOf(connection, this.name);
-      this.#columns = new Map(columns.map((column) => [dialect.folded(column.name), column]));
+      const definitions = new Map((await dialect.evolution?.definitionsOf(connection, this.name))?.map((one) => [one.name, one]));
+      this.#columns = new Map(
+        columns.map((column) => [dialect.folded(column.name), { ...column, definition: definitions.get(column.name) }]),
+      );
       if (dialect.lateEffects !== undefined)
         this.isBatchable = (await connection.query(dialect.lateEffects, [this.name])).rows.length === 0;
     } catch (error) {

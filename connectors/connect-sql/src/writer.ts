@@ -1,5 +1,6 @@
 /** The task of a sink. It tells the failures of records from those of the database, and a refused record does not hold up the others. */
 import { RetriableError, type OptionTable, type SinkContext, type SinkRecord, type SinkTask } from '@millrace/connect';
+import { ColumnNotes } from './column-notes.js';
 import { connect, reasonOf } from './connection.js';
 import type { Dialect } from './dialect.js';
 import { joinKeyChanges, placeOf, type Step } from './key-changes.js';
@@ -19,6 +20,7 @@ export class Writer implements SinkTask {
   readonly #settings: SinkSettings;
   readonly #context: Context;
   readonly #offsets: OffsetsTable | null;
+  readonly #notes: ColumnNotes;
   /** The worker repeats all records after an interruption. These are committed or skipped already. */
   readonly #done = new WeakSet<SinkRecord>();
   /** Since when each table refuses records for a reason that is not in them. */
@@ -33,6 +35,7 @@ export class Writer implements SinkTask {
     this.#dialect = dialect;
     this.#settings = settings;
     this.#context = context;
+    this.#notes = new ColumnNotes(context.notes, context.logger);
     const table = settings['offsets.table'];
     this.#offsets = table === '' ? null : new OffsetsTable(table, context.config['name'] ?? '', dialect);
   }
@@ -91,7 +94,10 @@ export class Writer implements SinkTask {
   async #connect(): Promise<SinkSession> {
     const connection = await connect(this.#dialect, this.#settings, false);
     const onDefined = (statement: string): void => this.#context.logger.info('changed the definition of a table', { statement });
-    const session = new SinkSession({ dialect: this.#dialect, connection, settings: this.#settings, onDefined }, this.#offsets);
+    const session = new SinkSession(
+      { dialect: this.#dialect, connection, settings: this.#settings, notes: this.#notes, onDefined },
+      this.#offsets,
+    );
     this.#session = session;
     await this.#offsets?.create(connection);
     return session;
@@ -115,7 +121,9 @@ export class Writer implements SinkTask {
       }
       // Somebody else may have changed the table, which is not the fault of the record.
       if (mayBeOutdated) return this.#write(session, steps);
-      for (const record of steps[0]!) await this.#refuse(record, outcome.failure);
+      const failure = await session.explain(steps[0]!, outcome.failure);
+      if (failure === null) return this.#write(session, steps);
+      for (const record of steps[0]!) await this.#refuse(record, failure);
     }
     for (const step of steps) for (const record of step) this.#done.add(record);
   }

@@ -46,7 +46,7 @@ function read(type: SchemaType, value: Row[number]): Data {
 /** The driver may bind a number as REAL, which a column of text would store as `1.0`. */
 function write(cell: Cell): unknown {
   const value = scalarOf(cell);
-  if (typeof value === 'string' && value.includes('\0')) throw new Error('text cannot contain the character U+0000. Send it as bytes');
+  if (typeof value === 'string' && value.includes('\0')) throw new Error('text cannot contain the character U+0000');
   // SQLite would store NaN as NULL, and has no integers beyond 64 bits.
   if (Number.isNaN(value) || (typeof value === 'bigint' && BigInt.asIntN(64, value) !== value)) return String(value);
   return typeof value === 'boolean' || (typeof value === 'number' && Number.isSafeInteger(value)) ? BigInt(value) : value;

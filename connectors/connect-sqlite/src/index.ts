@@ -6,12 +6,15 @@ import {
   inBatches,
   onConflict,
   quoted,
+  type Column,
   type Connection,
   type Dialect,
   type Login,
   type Row,
 } from '@millrace/connect-sql';
 import { columnOf, columnType } from './columns.js';
+import { evolution } from './evolution.js';
+import { wholeStringsOf, withWholeStrings } from './whole-strings.js';
 
 /** The driver blocks the event loop while it waits for a lock. After this time, the connector tries again later. */
 const BUSY_TIMEOUT_MS = 20;
@@ -42,6 +45,7 @@ export const sqliteDialect: Dialect = {
   primaryKey: 'SELECT name FROM pragma_table_info(?, ?) WHERE pk > 0 ORDER BY pk',
   columnType,
   onConflict,
+  evolution,
 };
 
 /** Polls tables or a query. It opens the file for reading only. */
@@ -76,6 +80,18 @@ async function connect({ url, isReadOnly }: Login): Promise<Connection> {
     return statements.get(sql)!;
   };
   let cursor: IterableIterator<Row> | undefined;
+  const endReading = (): void => {
+    cursor?.return?.();
+    cursor = undefined;
+    if (database.isTransaction) database.exec('ROLLBACK');
+  };
+  const columnsNow = (sql: string): Column[] => {
+    // A connection notices a changed table only when a statement runs. The version keeps older statements out of use.
+    const version = prepare('SELECT schema_version FROM pragma_schema_version, sqlite_schema LIMIT 1').all()[0]?.[0];
+    return prepare(`${sql}\n-- ${String(version)}`)
+      .columns()
+      .map(columnOf);
+  };
   return {
     async query(sql, parameters = []) {
       // Other databases allow this, and SQLite ends a transaction by itself after some errors.
@@ -94,15 +110,19 @@ async function connect({ url, isReadOnly }: Login): Promise<Connection> {
         .map((one) => ({ ...columnOf(one), isRequired: required.all(one.table ?? '', one.column ?? '').length > 0 }));
     },
     async *stream(sql, parameters, maxRows) {
-      const statement = prepare(sql);
-      cursor = statement.iterate(...parameters);
-      for await (const rows of inBatches(cursor, maxRows)) yield { columns: statement.columns().map(columnOf), rows };
-      cursor = undefined;
+      // Under one read lock, the columns cannot change between the two statements.
+      database.exec('BEGIN');
+      try {
+        const columns = columnsNow(sql);
+        cursor = prepare(withWholeStrings(sql, columns.length)).iterate(...parameters);
+        for await (const rows of inBatches(cursor, maxRows)) yield { columns, rows: rows.map(wholeStringsOf) };
+      } finally {
+        if (database.isOpen) endReading();
+      }
     },
     async close() {
-      // Without these two steps, the file stays locked until all statements are freed.
-      cursor?.return?.();
-      if (database.isTransaction) database.exec('ROLLBACK');
+      // Without this, the file stays locked until all statements are freed.
+      endReading();
       database.close();
     },
   };

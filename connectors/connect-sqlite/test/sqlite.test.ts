@@ -50,6 +50,16 @@ test('refuses text that the driver would cut', async () => {
   expect(sink.skipped).toEqual([expect.stringContaining('U+0000')]);
 });
 
+test('reads strings whole, whatever characters they have', async () => {
+  const names = ['a\0b', '\0', '\x01"', '["ž"]', ''];
+  const values = names.map((name, id) => `(${id}, CAST(x'${Buffer.from(name).toString('hex')}' AS TEXT))`);
+  await sql(database, 'CREATE TABLE whole (id INTEGER PRIMARY KEY, name TEXT)', `INSERT INTO whole VALUES ${values.join()}`);
+  for (const mode of ['bulk', 'incrementing']) {
+    const records = await driveSource(database, { mode, 'table.whitelist': 'whole' }).poll();
+    expect(records.map(({ value }) => value)).toEqual(names.map((name, id) => ({ id, name })));
+  }
+});
+
 test.each([
   ['seconds', "unixepoch('now', shift)", 'UTC'],
   ['millis', "unixepoch('now', shift) * 1000", 'UTC'],

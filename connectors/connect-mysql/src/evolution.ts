@@ -1,0 +1,77 @@
+/** How the sink reads and changes the columns of MySQL and MariaDB. */
+import { capacityOf as standardCapacity, type Capacity, type Connection, type Evolution } from '@millrace/connect-sql';
+
+/** These are limits in bytes. The server's error names the column if a value has fewer characters but more bytes. */
+const textLengths = new Map(Object.entries({ tinytext: 255, text: 65_535, mediumtext: 16_777_215, longtext: Infinity }));
+/** Out of range, truncated, and the two errors for an incorrect value. */
+const valueErrors = new Set([1264, 1265, 1292, 1366, 1406]);
+const LOCK = "'millrace.alter'";
+const LOCK_TIMEOUT_SECONDS = 86_400;
+
+export const evolution: Evolution = {
+  async definitionsOf(connection, table) {
+    const { rows } = await connection.query(`SHOW COLUMNS FROM ${table}`);
+    return rows.map(([name, type, , , , extra]) => ({
+      name: textOf(name),
+      type: textOf(type),
+      capacity: capacityOf(textOf(type)),
+      isComputed: /(?:VIRTUAL|STORED) GENERATED/.test(textOf(extra)),
+    }));
+  },
+  capacityOf,
+  async changeType(connection, table, { name, type: current }, { type }) {
+    const options = (await definitionOf(connection, table, name)).slice(current.length);
+    const modify = (to: string): string => `ALTER TABLE ${table} MODIFY ${quoted(name)} ${to}${options}`;
+    const isText = capacityOf(type).kind === 'text';
+    // A FLOAT as text has only six digits, and a TIMESTAMP is converted in the time zone of the session.
+    if (current.startsWith('float') && isText) return [modify('double'), modify(type)];
+    return current.startsWith('timestamp') ? ["SET time_zone = '+00:00'", modify(type)] : [modify(type)];
+  },
+  async allowNulls(connection, table, column) {
+    // An ENUM can have these words in its values.
+    const definition = (await definitionOf(connection, table, column)).replace(/^((?:'[^']*'|[^'])*?) NOT NULL/, '$1 NULL');
+    return [`ALTER TABLE ${table} MODIFY ${quoted(column)} ${definition}`];
+  },
+  lock: () => ({
+    take: [`DO GET_LOCK(${LOCK}, ${LOCK_TIMEOUT_SECONDS})`],
+    release: `DO RELEASE_LOCK(${LOCK})`,
+    abort: `DO RELEASE_LOCK(${LOCK})`,
+  }),
+  requiredColumnOf(error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    return code === 'ER_BAD_NULL_ERROR' || code === 'ER_NO_DEFAULT_FOR_FIELD' ? (/ '(.*)' /s.exec(message)?.[1] ?? null) : null;
+  },
+  isValueError: (error) => valueErrors.has((error as NodeJS.ErrnoException).errno ?? 0),
+};
+
+export function quoted(...names: readonly string[]): string {
+  return names.map((name) => `\`${name.replaceAll('`', '``')}\``).join('.');
+}
+
+function capacityOf(type: string): Capacity {
+  const [, name = '', size = ''] = /^(\w+)(\([\d, ]+\))?/.exec(type) ?? [];
+  const length = textLengths.get(name);
+  if (length !== undefined) return { kind: 'text', length, isPadded: false };
+  // The sink converts the offset of a value to UTC.
+  if (name === 'datetime' || name === 'timestamp') return standardCapacity(`timestamptz${size || '(0)'}`);
+  if (name === 'time') return standardCapacity(`time${size || '(0)'}`);
+  // A float with a scale rounds like a decimal.
+  if ((name === 'float' || name === 'double') && size !== '') return standardCapacity(`decimal${size}`);
+  return standardCapacity(name === 'float' ? 'real' : name === 'boolean' ? 'tinyint' : type);
+}
+
+/** The type and all options of a column. MODIFY drops the options that it does not repeat, such as the default and the comment. */
+async function definitionOf(connection: Connection, table: string, column: string): Promise<string> {
+  const { rows } = await connection.query(`SHOW CREATE TABLE ${table}`);
+  const start = `  ${quoted(column)} `;
+  const line = textOf(rows[0]![1])
+    .split('\n')
+    .find((one) => one.startsWith(start));
+  if (line === undefined) throw new Error(`SHOW CREATE TABLE ${table} has no column ${column}`);
+  return line.slice(start.length).replace(/,$/, '');
+}
+
+/** MySQL returns some columns of SHOW as bytes. */
+function textOf(value: unknown): string {
+  return value instanceof Uint8Array ? Buffer.from(value).toString() : String(value);
+}

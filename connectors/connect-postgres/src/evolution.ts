@@ -1,0 +1,55 @@
+/** How the sink reads and changes the columns of PostgreSQL. */
+import { capacityOf, quoted, type Capacity, type ColumnDefinition, type Evolution } from '@millrace/connect-sql';
+
+/** A domain counts as its base type. Servers before version 12 have no `attgenerated`. */
+const COLUMNS = `SELECT attname,
+    CASE WHEN typtype = 'd' THEN format_type(typbasetype, typtypmod) ELSE format_type(atttypid, atttypmod) END,
+    pg_get_expr(adbin, adrelid), to_jsonb(a) ->> 'attgenerated' <> '', attidentity = 'a'
+  FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+  WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped`;
+const NOT_NULL_VIOLATION = '23502';
+
+export const evolution: Evolution = {
+  async definitionsOf(connection, table) {
+    const { rows } = await connection.query(COLUMNS, [table]);
+    return rows.map(([name, type, fallback, isComputed, isAlwaysIdentity]) => ({
+      name: String(name),
+      type: String(type),
+      capacity: capacityOf(String(type)),
+      fallback: fallback as string | null,
+      isComputed: isComputed === 't',
+      isAlwaysIdentity: isAlwaysIdentity === 't',
+    }));
+  },
+  capacityOf,
+  async changeType(_connection, table, column, { type }) {
+    const name = quoted(column.name);
+    const change = `ALTER ${name} TYPE ${type} USING ${converted(name, column, type)}`;
+    if (column.capacity.kind !== 'boolean' || !column.fallback) return [`ALTER TABLE ${table} ${change}`];
+    // The server converts other defaults by itself.
+    const fallback = converted(`(${column.fallback})`, column, type);
+    return [`ALTER TABLE ${table} ALTER ${name} DROP DEFAULT, ${change}, ALTER ${name} SET DEFAULT ${fallback}`];
+  },
+  allowNulls: async (_connection, table, column) => [`ALTER TABLE ${table} ALTER ${quoted(column)} DROP NOT NULL`],
+  lock: (table) => ({ take: ['BEGIN', `LOCK TABLE ${table} IN SHARE UPDATE EXCLUSIVE MODE`], release: 'COMMIT', abort: 'ROLLBACK' }),
+  requiredColumnOf(error) {
+    const { code, column } = error as { readonly code?: unknown; readonly column?: string };
+    return code === NOT_NULL_VIOLATION ? (column ?? null) : null;
+  },
+  isValueError: (error) => String((error as { readonly code?: unknown }).code).startsWith('22'),
+};
+
+/** The expression must give the same result in the session of an operator, whose time zone may not be UTC. */
+function converted(value: string, { capacity }: ColumnDefinition, type: string): string {
+  const from = kindOf(capacity);
+  const to = kindOf(capacityOf(type));
+  const brackets = capacity.kind === 'array' ? '[]' : '';
+  // The direct cast keeps only 15 digits of a double.
+  if (from === 'float' && to === 'exact') return `${value}::text${brackets}::${type}`;
+  if (from === 'boolean' && to === 'exact') return `${value}::int${brackets}::${type}`;
+  return type === 'timestamptz' && from !== 'timestamptz' ? `${value}::timestamp AT TIME ZONE 'UTC'` : `${value}::${type}`;
+}
+
+function kindOf(capacity: Capacity): Capacity['kind'] {
+  return capacity.kind === 'array' ? capacity.element.kind : capacity.kind;
+}

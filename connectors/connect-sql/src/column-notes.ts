@@ -1,0 +1,71 @@
+/** What the sink remembers of each column. With it, a task can tell after a restart whether a migration has changed a field. */
+import type { SinkNotes, SourcePosition, TaskContext, OptionTable } from '@millrace/connect';
+
+/** This is stored data: a later release must read it. */
+export type ColumnNote = {
+  /** If the column has another type now, its owner has chosen that, and the note begins again. */
+  readonly columnType: string;
+  /** The type of the first field that was written to the column. */
+  readonly fieldType: string;
+  /** Whether the column has rounded a value of that first field. */
+  readonly hasRounded: boolean;
+  /** Whether the field was ever required. */
+  readonly wasRequired: boolean;
+};
+
+const MAX_ENTRIES = 100_000;
+
+export class ColumnNotes {
+  readonly #store: SinkNotes | undefined;
+  readonly #logger: TaskContext<OptionTable>['logger'];
+  /** Without a store, they stay here. */
+  readonly #unsaved = new Map<string, ColumnNote>();
+  readonly #warned = new Set<string>();
+  #hasNews = false;
+
+  constructor(store: SinkNotes | undefined, logger: TaskContext<OptionTable>['logger']) {
+    this.#store = store;
+    this.#logger = logger;
+  }
+
+  of(table: string, column: string): ColumnNote | null {
+    const key = `${table}.${column}`;
+    return this.#unsaved.get(key) ?? ((this.#store?.get(key) ?? null) as ColumnNote | null);
+  }
+
+  set(table: string, column: string, note: ColumnNote): void {
+    if (this.#unsaved.size >= MAX_ENTRIES) this.#unsaved.clear();
+    this.#unsaved.set(`${table}.${column}`, note);
+    this.#hasNews = true;
+  }
+
+  async refresh(): Promise<void> {
+    await this.#store?.refresh().catch((error: Error) => this.#onFailure(error));
+  }
+
+  async save(): Promise<void> {
+    if (!this.#hasNews || this.#store === undefined) return;
+    this.#hasNews = false;
+    try {
+      await this.#store.set(new Map<string, SourcePosition>(this.#unsaved));
+      this.#unsaved.clear();
+    } catch (error) {
+      this.#onFailure(error as Error);
+    }
+  }
+
+  hasWarned(table: string, column: string): boolean {
+    return this.#warned.has(`${table}.${column}`);
+  }
+
+  warnOfRounding(table: string, column: string, details: { readonly type: string; readonly remedy: string }): void {
+    if (this.#warned.size >= MAX_ENTRIES) this.#warned.clear();
+    this.#warned.add(`${table}.${column}`);
+    this.#logger.warn('a column is narrower than its field, so the database rounds its values', { table, column, ...details });
+  }
+
+  /** Rows can be written without notes. A migration then gets the warning of a narrow column. */
+  #onFailure(error: Error): void {
+    this.#logger.warn('cannot keep the types of columns in the offset store', { error: error.message });
+  }
+}

@@ -1,0 +1,243 @@
+/**
+ * Compares the cells of rows with the columns of their table. If a value does not fit and its field has changed its type since the sink
+ * first wrote the column, that is a migration: the column is widened, or the task fails. Any other rounding gets a warning.
+ */
+import { decimalSchema, schemaOf, type Schema } from '@millrace/connect';
+import { typeTextOf } from '@millrace/connect/internal';
+import { contains, fitOf, isPlainText, type Capacity, type Fit } from './capacity.js';
+import { scalarOf, standardType, type Cell } from './cells.js';
+import type { ColumnNote } from './column-notes.js';
+import type { ColumnDefinition, Evolution } from './evolution.js';
+import { hasSchemas, type RowChange } from './row-changes.js';
+import { fitted, modelOf } from './sink-cells.js';
+import type { Target, TargetColumn, TargetTable } from './target-table.js';
+
+type Action = 'none' | 'note' | 'warn' | 'widen';
+
+const text = schemaOf('string');
+const anyDecimal = schemaOf('struct', { name: 'io.debezium.data.VariableScaleDecimal' });
+const zonedTimestamp = schemaOf('string', { name: 'io.debezium.time.ZonedTimestamp' });
+const numberTypes = new Set(['smallint', 'integer', 'bigint', 'real', 'double precision', 'numeric']);
+
+export class ColumnReview {
+  readonly #table: TargetTable;
+  readonly #target: Target;
+  readonly #evolution: Evolution;
+  /** Looking a note up for each cell would take longer than writing the cell. */
+  readonly #notes = new WeakMap<TargetColumn, ColumnNote | null>();
+
+  constructor(table: TargetTable, target: Target, evolution: Evolution) {
+    this.#table = table;
+    this.#target = target;
+    this.#evolution = evolution;
+  }
+
+  /** Makes the columns ready for the rows. @throws TableError if a column cannot follow a migration */
+  async check(changes: readonly RowChange[]): Promise<void> {
+    let isFresh = false;
+    for (const { row, key } of changes)
+      for (const [field, cell] of row ?? []) {
+        if (this.#actionFor(field, cell) === 'none') continue;
+        // Another task or an operator may have changed the column.
+        if (!isFresh) await this.#refresh();
+        isFresh = true;
+        if (this.#actionFor(field, cell) === 'note') this.#note(field, cell);
+        if (this.#actionFor(field, cell) === 'warn') this.#warn(field, cell, await this.#remedy(field, cell, key.has(field)));
+        if (this.#actionFor(field, cell) === 'widen') await this.#widen(field, cell, key.has(field));
+      }
+    await this.#target.notes.save();
+  }
+
+  /** Adds the column and a remedy to the database's refusal of a row. Null if the table was changed, so that the row can be written. */
+  async explain(change: RowChange, failure: Error): Promise<Error | null> {
+    const required = this.#evolution.requiredColumnOf(failure);
+    if (required !== null) return this.#relax(change, required, failure);
+    if (!this.#evolution.isValueError(failure)) return failure;
+    const cells = [...(change.row ?? [])];
+    const [withNul] = cells.find(([, { value }]) => typeof value === 'string' && value.includes('\0')) ?? [];
+    if (withNul !== undefined && /0x00|U\+0000/.test(failure.message))
+      return this.#errorOf(withNul, failure.message, 'set text.nul.replacement=? or another text to replace U+0000', false);
+    const foreign = cells.filter(([field, cell]) => this.#fit(field, cell) === 'foreign');
+    const [field, cell] =
+      cells.find(([field, cell]) => this.#fit(field, cell) === 'overflow') ??
+      foreign.find(([, cell]) => failure.message.includes(String(scalarOf(cell)))) ??
+      (foreign.length === 1 ? foreign[0]! : []);
+    if (field === undefined || cell === undefined) return failure;
+    return this.#errorOf(field, failure.message, await this.#remedy(field, cell, change.key.has(field)), false);
+  }
+
+  #actionFor(field: string, cell: Cell): Action {
+    const column = this.#table.columnOf(field);
+    if (column?.definition === undefined || column.definition.isComputed) return 'none';
+    const { schema } = cell;
+    const note = this.#noteOf(column);
+    if (schema !== null && (note?.columnType !== column.definition.type || (!schema.isOptional && !note.wasRequired))) return 'note';
+    const fit = this.#fit(field, cell);
+    if (fit === 'exact') return 'none';
+    if (schema !== null && !note!.hasRounded && note!.fieldType !== typeTextOf(schema)) return 'widen';
+    if (fit !== 'rounded') return 'none';
+    return this.#target.notes.hasWarned(this.#table.name, column.name) && (schema === null || note!.hasRounded) ? 'none' : 'warn';
+  }
+
+  #fit(field: string, cell: Cell): Fit {
+    const column = this.#table.columnOf(field);
+    if (cell.value === null || column?.definition === undefined) return 'exact';
+    const { settings } = this.#target;
+    const written = fitted(cell, column, settings);
+    const fit = fitOf(written, column.definition.capacity);
+    // A time goes into a numeric column as a plain number, which only Confluent's sink does by default.
+    const isRawTime = written !== cell && written.schema === null && /^(?:date|time)/.test(standardType(cell));
+    return fit === 'exact' && isRawTime && settings.flavor !== 'confluent' ? 'foreign' : fit;
+  }
+
+  #note(field: string, { schema }: Cell): void {
+    const column = this.#table.columnOf(field)!;
+    const note = this.#noteOf(column);
+    const columnType = column.definition!.type;
+    const kept = note?.columnType === columnType ? note : { columnType, fieldType: typeTextOf(schema!), hasRounded: false };
+    this.#setNote(column, { ...kept, wasRequired: note?.wasRequired === true || !schema!.isOptional });
+  }
+
+  #warn(field: string, { schema }: Cell, remedy: string): void {
+    const column = this.#table.columnOf(field)!;
+    this.#target.notes.warnOfRounding(this.#table.name, column.name, { type: column.definition!.type, remedy });
+    const note = this.#noteOf(column);
+    if (schema !== null && !note!.hasRounded) this.#setNote(column, { ...note!, hasRounded: true });
+  }
+
+  async #widen(field: string, cell: Cell, isKey: boolean): Promise<void> {
+    const { settings } = this.#target;
+    const note = this.#noteOf(this.#table.columnOf(field)!)!;
+    let reason = '';
+    if (settings['auto.evolve']) {
+      reason = await this.#alter(async () => {
+        const type = this.#fit(field, cell) === 'exact' ? null : this.#widerType(field, cell, isKey);
+        return type === null ? null : this.#retyping(field, type, isKey);
+      });
+      const column = this.#table.columnOf(field)!;
+      this.#setNote(column, { ...note, columnType: column.definition!.type });
+      await this.#target.notes.save();
+      if (this.#fit(field, cell) === 'exact') return;
+    }
+    const { type } = this.#table.columnOf(field)!.definition!;
+    const problem = `the field changed from ${note.fieldType} to ${typeTextOf(cell.schema!)}, and the type ${type} does not hold its value${reason}`;
+    const canEvolve = !settings['auto.evolve'] && this.#widerType(field, cell, isKey) !== null;
+    const remedy = await this.#remedy(field, cell, isKey);
+    throw this.#errorOf(field, problem, canEvolve ? `${remedy}, or set ${settings.terms.evolve}` : remedy, true);
+  }
+
+  /** The sink waits for the refusal, because a default or a trigger may fill the column. */
+  async #relax(change: RowChange, name: string, failure: Error): Promise<Error | null> {
+    const column = this.#table.columnNamed(name);
+    const isUnchanged = change.unchanged.some((field) => this.#table.columnOf(field) === column);
+    if (column?.definition === undefined || change.row === null || isUnchanged) return failure;
+    const [field, cell] = [...change.row].find(([field]) => this.#table.columnOf(field) === column) ?? [];
+    if (field !== undefined && (change.key.has(field) || cell!.value !== null)) return failure;
+    const { connection, settings } = this.#target;
+    const note = this.#noteOf(column);
+    const isDropped = cell === undefined && hasSchemas(change);
+    const isMigration = note !== null && (isDropped || (note.wasRequired && cell?.schema?.isOptional === true));
+    const statements = (): Promise<readonly string[]> => this.#evolution.allowNulls(connection, this.#table.name, column.name);
+    let reason = '';
+    if (isMigration && settings['auto.evolve']) {
+      reason = await this.#alter(statements);
+      // If the column allowed nulls already, the refusal came from another table, through a trigger.
+      if (reason === '' && column.isRequired === true) return null;
+    }
+    const problem = `${cell === undefined ? 'the record has no such field' : 'the field is null'} (${failure.message})${reason}`;
+    return this.#errorOf(column.name, problem, running(await statements()), isMigration || isDropped);
+  }
+
+  /**
+   * Plans the change under a lock, or a slower task could narrow what another has just widened.
+   * Returns the end of a sentence that says why it failed, or an empty string.
+   */
+  async #alter(plan: () => Promise<readonly string[] | null>): Promise<string> {
+    const { connection, dialect } = this.#target;
+    const { take, release, abort } = this.#evolution.lock(this.#table.name);
+    let reason = '';
+    try {
+      for (const statement of take) await connection.query(statement);
+      await this.#table.describe();
+      const statements = (await plan()) ?? [];
+      for (const statement of statements) await connection.query(statement);
+      await connection.query(release);
+      for (const statement of statements) this.#target.onDefined(statement);
+    } catch (error) {
+      if (dialect.isTemporary(error)) throw error;
+      await connection.query(abort);
+      reason = `. The sink could not change the column: ${(error as Error).message}`;
+    }
+    await this.#table.describe();
+    return reason;
+  }
+
+  /** Text holds every value, so it is the remedy if there is no wider type. */
+  async #remedy(field: string, cell: Cell, isKey: boolean): Promise<string> {
+    const type = this.#widerType(field, cell, isKey) ?? this.#target.dialect.columnType({ schema: text, value: null }, isKey);
+    const isEnough = fitOf(cell, this.#evolution.capacityOf(type)) === 'exact';
+    const statements = isEnough ? await this.#retyping(field, type, isKey) : null;
+    return statements === null ? 'create the table again, with a type for this column that holds the value' : running(statements);
+  }
+
+  #retyping(field: string, type: string, isKey: boolean): Promise<readonly string[] | null> {
+    const definition: ColumnDefinition = this.#table.columnOf(field)!.definition!;
+    return this.#evolution.changeType(this.#target.connection, this.#table.name, definition, { type, isKey });
+  }
+
+  /** The first type that holds both the values of the column and the new one. */
+  #widerType(field: string, cell: Cell, isKey: boolean): string | null {
+    const { dialect, settings } = this.#target;
+    const column = this.#table.columnOf(field)!;
+    const { capacity } = column.definition!;
+    const types = candidates(modelOf(cell, settings), capacity).map((model) => dialect.columnType(model, isKey));
+    const isWider = (type: string): boolean => {
+      const wider = this.#evolution.capacityOf(type);
+      return contains(wider, capacity) && fitOf(fitted(cell, column, settings), wider) === 'exact';
+    };
+    return types.find(isWider) ?? null;
+  }
+
+  async #refresh(): Promise<void> {
+    await this.#target.notes.refresh();
+    await this.#table.describe();
+  }
+
+  #noteOf(column: TargetColumn): ColumnNote | null {
+    if (!this.#notes.has(column)) this.#notes.set(column, this.#target.notes.of(this.#table.name, column.name));
+    return this.#notes.get(column) ?? null;
+  }
+
+  #setNote(column: TargetColumn, note: ColumnNote): void {
+    this.#notes.set(column, note);
+    this.#target.notes.set(this.#table.name, column.name, note);
+  }
+
+  #errorOf(field: string, problem: string, remedy: string, isOfTable: boolean): Error {
+    return this.#table.errorOf({ column: this.#table.columnOf(field)?.name ?? field, problem, remedy }, isOfTable);
+  }
+}
+
+/** The cell itself, and then cells of the wider types of its family. */
+function candidates(cell: Cell, capacity: Capacity): Cell[] {
+  const { schema } = cell;
+  if (capacity.kind === 'array' && schema?.valueSchema) {
+    const elements = candidates({ schema: schema.valueSchema, value: null }, capacity.element);
+    return elements.map((element) => ({ schema: { ...schema, valueSchema: element.schema }, value: null }));
+  }
+  const wider: Schema[] = [];
+  const type = standardType(cell);
+  if (numberTypes.has(type)) {
+    const scale = Math.max('scale' in capacity ? capacity.scale : 0, Number(schema?.parameters?.['scale'] ?? 0));
+    if (type === 'real' || type === 'double precision' || capacity.kind === 'float') wider.push(schemaOf('float64'));
+    else if (Number.isFinite(scale)) wider.push(schemaOf('int64'), decimalSchema(scale));
+    wider.push(anyDecimal);
+  }
+  if (type === 'timestamp') wider.push(zonedTimestamp);
+  if (capacity.kind === 'text' || isPlainText(cell)) wider.push(text);
+  return [cell, ...wider.map((one) => ({ schema: one, value: null }))];
+}
+
+function running(statements: readonly string[]): string {
+  return `run \`${statements.join('; ')}\` in the target database`;
+}

@@ -1,0 +1,38 @@
+/** What the sink needs from a database to follow the migrations of its source. Names of tables are quoted, and those of columns are not. */
+import type { Capacity } from './capacity.js';
+import type { Connection } from './dialect.js';
+
+export interface Evolution {
+  /** The table exists. */
+  definitionsOf(connection: Connection, table: string): Promise<readonly ColumnDefinition[]>;
+  /** @param type from `definitionsOf` or `Dialect.columnType` */
+  capacityOf(type: string): Capacity;
+  /** The statements that convert a column with its values. Null if the database cannot do that. */
+  changeType(connection: Connection, table: string, column: ColumnDefinition, change: TypeChange): Promise<readonly string[] | null>;
+  /** The statements that drop NOT NULL. */
+  allowNulls(connection: Connection, table: string, column: string): Promise<readonly string[]>;
+  /** The statements that let one connection at a time change a table. `abort` replaces `release` after a failure. */
+  lock(table: string): { readonly take: readonly string[]; readonly release: string; readonly abort: string };
+  /** The column whose NOT NULL has caused the error, if any. */
+  requiredColumnOf(error: unknown): string | null;
+  /** Whether the type of a column has refused a value. */
+  isValueError(error: unknown): boolean;
+}
+
+export interface TypeChange {
+  readonly type: string;
+  readonly isKey: boolean;
+}
+
+export interface ColumnDefinition {
+  readonly name: string;
+  /** As the database writes it, such as `numeric(6,2)`. */
+  readonly type: string;
+  readonly capacity: Capacity;
+  /** The expression of its default, if `changeType` needs it. */
+  readonly fallback?: string | null;
+  /** No statement may write such a column. */
+  readonly isComputed: boolean;
+  /** `GENERATED ALWAYS AS IDENTITY`: an INSERT can write it with `OVERRIDING SYSTEM VALUE`, and an UPDATE cannot. */
+  readonly isAlwaysIdentity?: boolean;
+}

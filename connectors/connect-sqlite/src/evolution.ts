@@ -1,0 +1,43 @@
+/** How the sink reads and changes the columns of SQLite. */
+import { quoted, type Capacity, type Evolution } from '@millrace/connect-sql';
+
+/** The values of `hidden` for virtual and stored columns. */
+const computed = new Set([2n, 3n]);
+const SPARE = quoted('millrace_widened');
+
+export const evolution: Evolution = {
+  async definitionsOf(connection, table) {
+    const name = /"((?:[^"]|"")*)"$/.exec(table.replace(/^"(?:[^"]|"")*"\.(?=")/, ''))![1]!.replaceAll('""', '"');
+    const { rows } = await connection.query('SELECT name, type, dflt_value, hidden FROM pragma_table_xinfo(?)', [name]);
+    return rows.map(([column, type, fallback, hidden]) => ({
+      name: String(column),
+      type: String(type),
+      capacity: capacityOf(String(type)),
+      fallback: fallback as string | null,
+      isComputed: computed.has(hidden as bigint),
+    }));
+  },
+  capacityOf,
+  /** SQLite cannot change a type, so a new column replaces the old one. It refuses that if a key, an index or a view needs the column. */
+  async changeType(_connection, table, column, { type, isKey }) {
+    if (isKey) return null;
+    const name = quoted(column.name);
+    return [
+      `ALTER TABLE ${table} ADD COLUMN ${SPARE} ${type}${column.fallback ? ` DEFAULT (${column.fallback})` : ''}`,
+      `UPDATE ${table} SET ${SPARE} = ${name}`,
+      `ALTER TABLE ${table} DROP COLUMN ${name}`,
+      `ALTER TABLE ${table} RENAME COLUMN ${SPARE} TO ${name}`,
+    ];
+  },
+  allowNulls: async (_connection, table, column) => [`ALTER TABLE ${table} ALTER COLUMN ${quoted(column)} DROP NOT NULL`],
+  lock: () => ({ take: ['BEGIN IMMEDIATE'], release: 'COMMIT', abort: 'ROLLBACK' }),
+  requiredColumnOf: (error) => /NOT NULL constraint failed: .*\.(.*)$/s.exec((error as Error).message)?.[1] ?? null,
+  isValueError: (error) => (error as Error).message.includes('U+0000'),
+};
+
+/** The rules for affinity at sqlite.org/datatype3.html. */
+function capacityOf(type: string): Capacity {
+  if (/INT/i.test(type)) return { kind: 'dynamic', hasIntegers: true };
+  if (/CHAR|CLOB|TEXT|BLOB|^$/i.test(type)) return { kind: 'text', length: Infinity, isPadded: false };
+  return { kind: 'dynamic', hasIntegers: !/REAL|FLOA|DOUB/i.test(type) };
+}

@@ -1,0 +1,98 @@
+/** The SQL sink through migrations of its source, on real databases. MILLRACE_MYSQLD runs MariaDB's part on MySQL. */
+import { decimalSchema, schemaOf } from '@millrace/connect';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { titled } from '../compatibility/foreign-programs.js';
+import { seeds } from '../settings/seeds.js';
+import { missingMariadb } from './mariadb-server.js';
+import { missingPostgres } from './postgres-server.js';
+import { driveSink, event, record, sql, startMariadb, startPostgres, startSqlite, typedRecord, type Database } from './sql-database.js';
+import { checkMigrations } from './sql-sink-migrations.js';
+
+let database: Database;
+
+const int = schemaOf('int32');
+
+function testMigrations(start: () => Promise<Database>): void {
+  beforeAll(async () => {
+    database = await start();
+    return () => database.server.remove();
+  });
+
+  test.each(seeds({ short: 15, full: 200 }))('keeps every value, or fails with a remedy that works: seed %i', (seed) =>
+    checkMigrations(database, seed),
+  );
+
+  test('keeps the default of a column that it widens and relaxes', async () => {
+    await sql(database, 'CREATE TABLE stars (id int PRIMARY KEY, n int NOT NULL DEFAULT 7)');
+    const sink = await driveSink(database, 'stars');
+    await sink.put(typedRecord(1, { n: [int, 1] }), typedRecord(2, { n: [decimalSchema(20), '2.50000000000000000001'] }));
+    await sink.put(typedRecord(3, { n: [decimalSchema(20, true), null] }));
+    const rows = await sql(database, 'INSERT INTO stars (id) VALUES (4)', 'SELECT n FROM stars ORDER BY id');
+    expect([sink.skipped, rows.map((row) => row.replace(/\.0+$/, ''))]).toEqual([[], ['1', '2.50000000000000000001', 'null', '7']]);
+  });
+
+  test('leaves NOT NULL alone if the field was always optional, and names the column', async () => {
+    await sql(database, 'CREATE TABLE strict_one (id int PRIMARY KEY, n int NOT NULL)');
+    const sink = await driveSink(database, 'strict_one');
+    await sink.put(...[1, null].map((n, id) => typedRecord(id, { n: [{ ...int, isOptional: true }, n] })));
+    expect(sink.skipped).toEqual([expect.stringMatching(/column n: the field is null .* Remedy: run `ALTER TABLE/)]);
+  });
+
+  test('warns once of a column that rounds values without a schema, and never changes it', async () => {
+    await sql(database, 'CREATE TABLE loose (id int PRIMARY KEY, n float4)');
+    const sink = await driveSink(database, 'loose');
+    for (const n of [1.5, 2n ** 62n + 1n, 2n ** 62n + 3n]) await sink.put(record(1, { n }));
+    expect([sink.skipped, sink.warnings]).toEqual([[], [expect.stringMatching(/rounds its values.*"column":"n"/)]]);
+  });
+
+  test('replaces U+0000 on request', async () => {
+    const sink = await driveSink(database, 'nul', { 'text.nul.replacement': '$&' });
+    await sink.put(record(1, { name: 'a\0b' }));
+    expect(await sql(database, 'SELECT name FROM nul')).toEqual(['a$&b']);
+  });
+}
+
+describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres), () => {
+  testMigrations(startPostgres);
+
+  test('names the column that refuses U+0000 or a long text', async () => {
+    await sql(database, 'CREATE TABLE named (id int PRIMARY KEY, a text, b varchar(2))');
+    const sink = await driveSink(database, 'named');
+    await sink.put(record(1, { a: '\0', b: '' }), record(2, { a: '', b: 'abc' }), { ...event('c', 3, { a: '' }), key: null });
+    const errors = [/column a: .*set text.nul.replacement=/, /column b: .*ALTER "b" TYPE text/, /no key. Remedy: move this topic/];
+    expect(sink.skipped).toEqual(errors.map((error) => expect.stringMatching(error)));
+  });
+
+  test('widens the elements of an array', async () => {
+    const arrayOf = (valueSchema) => schemaOf('array', { valueSchema });
+    const sink = await driveSink(database, 'lists');
+    await sink.put(typedRecord(1, { n: [arrayOf(int), [1]] }), typedRecord(2, { n: [arrayOf(decimalSchema(1)), ['2.5', null]] }));
+    expect(await sql(database, 'SELECT n FROM lists ORDER BY id')).toEqual(['{1}', '{2.5,NULL}']);
+  });
+
+  test('says why it cannot widen a column', async () => {
+    await sql(database, 'CREATE TABLE viewed (id int PRIMARY KEY, n int)', 'CREATE VIEW viewer AS TABLE viewed');
+    const sink = await driveSink(database, 'viewed');
+    await sink.put(typedRecord(1, { n: [int, 1] }), ...['2.0', '2.5'].map((n) => typedRecord(2, { n: [decimalSchema(1), n] })));
+    expect(sink.skipped).toEqual([expect.stringMatching(/column n: the field changed from int32 to decimal.*used by a view/)]);
+    expect(await sql(database, 'SELECT n FROM viewed ORDER BY id')).toEqual(['1', '2']);
+  });
+
+  test('writes an identity column outside the key, and refuses to lose its change', async () => {
+    await sql(database, 'CREATE TABLE serials (id int PRIMARY KEY, n int GENERATED ALWAYS AS IDENTITY, a text)');
+    const sink = await driveSink(database, 'serials');
+    await sink.put(record(1, { n: 5, a: 'x' }), record(1, { n: 5, a: 'y' }), record(1, { n: 6, a: 'z' }));
+    expect(await sql(database, 'TABLE serials')).toEqual(['1|5|y']);
+    await sql(database, /run `(.*)`/.exec(sink.skipped[0]!)![1]!);
+    await (await driveSink(database, 'serials')).put(record(1, { n: 6, a: 'z' }));
+    expect(await sql(database, 'TABLE serials')).toEqual(['1|6|z']);
+  });
+});
+
+describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () => {
+  testMigrations(startMariadb);
+});
+
+describe('SQLite', () => {
+  testMigrations(startSqlite);
+});
