@@ -12,6 +12,7 @@ import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
 import { textOfBody } from './body.js';
 import { compareOffsets, type Offset } from './offsets.js';
+import { MAX_SEEN, Progress, type Found } from './progress.js';
 import { headersOf, requestOptions, Requests, urlProblem, withoutQuery } from './requests.js';
 import { unsupported } from './unsupported.js';
 
@@ -69,21 +70,24 @@ export const httpSource: SourceConnector = defineSource({
     const requests = new Requests(context);
     const valueOf = given['records.format'] === 'string' ? jsonText : (json: unknown) => json as Data;
     const partition = given['offset.pointer'] === null ? null : { url: withoutQuery(given['http.url']) };
-    let last = (partition === null ? null : (offsetOf(partition)?.['offset'] ?? null)) as Offset | null;
+    const progress = new Progress(partition === null ? null : offsetOf(partition), (offset) =>
+      logger.warn('too many records have the same offset, so later ones with that offset are missed', { offset, limit: MAX_SEEN }),
+    );
     let isPointerProven = false;
     while (!signal.aborted) {
-      const url = given['http.url'].replaceAll('${offset}', () => encodeURIComponent(last ?? given['offset.initial']));
+      const url = given['http.url'].replaceAll('${offset}', () => encodeURIComponent(progress.offset ?? given['offset.initial']));
       try {
         const items = itemsOf(textOfBody(await requests.send({ url, method: 'GET' })), given['records.pointer'], isPointerProven);
         if (items === null && !isPointerProven)
           logger.warn('the response has nothing at records.pointer', { pointer: given['records.pointer'] });
         isPointerProven ||= items !== null && items.length > 0;
-        const records = recordsOf(items ?? [], given, valueOf).filter(({ offset }) => isAfter(offset, last));
-        const batch = records.map(({ value, key, offset }, index): SourceRecord => {
-          // A restart continues after the offset, so it may only be stored with the last record that has it.
-          if (isAfter(records[index + 1]?.offset ?? null, offset)) last = offset;
-          return { topic: given.topic, key, value, sourcePartition: partition, sourceOffset: last === null ? null : { offset: last } };
-        });
+        const batch = progress.take(recordsOf(items ?? [], given, valueOf)).map(({ key, value, position }): SourceRecord => ({
+          topic: given.topic,
+          key,
+          value,
+          sourcePartition: partition,
+          sourceOffset: position,
+        }));
         if (batch.length > 0) yield batch;
       } catch (error) {
         if (!(error instanceof RetriableError)) throw error;
@@ -95,12 +99,6 @@ export const httpSource: SourceConnector = defineSource({
     }
   },
 });
-
-interface Found {
-  readonly value: Data;
-  readonly key: Data;
-  readonly offset: Offset | null;
-}
 
 interface Pointers {
   readonly 'offset.pointer': string | null;
@@ -156,10 +154,6 @@ function offsetOfRecord(value: unknown, { 'offset.pointer': pointer }: Pointers)
   // Without the sign of its exponent, the text could be a hexadecimal ID.
   if (typeof offset === 'bigint' || offset instanceof JsonNumber) return offset.toString().replace(/^(\d+e)(?=\d)/i, '$1+');
   throw new Error(`offset.pointer=${pointer}: expected a number or text in ${jsonText(value).slice(0, 200)}`);
-}
-
-function isAfter(offset: Offset | null, last: Offset | null): boolean {
-  return offset === null || last === null || compareOffsets(offset, last) > 0;
 }
 
 /** The value that a JSON pointer names. */

@@ -225,7 +225,7 @@ test('the source goes on after the last record, and waits for a target that is a
   };
   const page = (...ids: number[]): Reply => ({ body: JSON.stringify({ data: { items: ids.map((id) => ({ id })) } }) });
   const batches = await read(config, [page(2, 1), { status: 503 }, page(), page(10, 2)]);
-  expect(batches.map((batch) => batch.map(({ key, value, sourceOffset }) => [key, value, sourceOffset]))).toEqual([
+  expect(batches.map((batch) => batch.map(({ key, value, sourceOffset }) => [key, value, sourceOffset]))).toMatchObject([
     [
       [1, { id: 1 }, { offset: 1 }],
       [2, { id: 2 }, { offset: 2 }],
@@ -239,7 +239,20 @@ test('the source goes on after the last record, and waits for a target that is a
 
 test('an offset is stored only with the last record that has it', async () => {
   const [batch] = await read({ 'offset.pointer': '/at' }, [{ body: '[{"at":"b"},{"at":"a"},{"at":"b"}]' }], { offset: '' });
-  expect(batch!.map(({ sourceOffset }) => sourceOffset)).toEqual([{ offset: 'a' }, { offset: 'a' }, { offset: 'b' }]);
+  expect(batch!.map(({ sourceOffset }) => sourceOffset)).toMatchObject([{ offset: 'a' }, { offset: 'a' }, { offset: 'b' }]);
+});
+
+test('writes a later record with the last offset once, also after a restart', async () => {
+  const page = (...items: object[]): Reply => ({ body: JSON.stringify(items) });
+  const [a, b, c] = ['a', 'b', 'c'].map((name) => ({ at: 5, name }));
+  const config = { 'offset.pointer': '/at' };
+  const first = (await read(config, [page(a!), page(b!, a!), page(a!, b!)])).flat();
+  const second = (await read(config, [page(a!, b!, c!, c!), page(c!)], first.at(-1)!.sourceOffset)).flat();
+  expect([...first, ...second].map(({ value }) => value)).toEqual([a, b, c, c]);
+  // An offset that has no hashes covers the records of the first response.
+  expect((await read(config, [page(a!), page(a!, b!)], { offset: 5 })).flat().map(({ value }) => value)).toEqual([b]);
+  const changing = [1, 2].map((views) => page({ ...a, views }));
+  expect((await read({ ...config, 'key.pointer': '/name' }, changing)).flat()).toHaveLength(1);
 });
 
 test('without offsets, the source writes each response', async () => {
