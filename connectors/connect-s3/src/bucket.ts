@@ -27,6 +27,8 @@ const temporary = new Set([
   'KMS.ThrottlingException',
   'TokenRefreshRequired',
 ]);
+/** The SDK's credential chain fails now and then, with the same error as if there were no credentials. */
+const UNEXPLAINED_RETRY_MS = 300_000;
 const FINGERPRINT = 'millrace-records';
 
 /** What a key holds, compared with the file that is to be uploaded. */
@@ -37,13 +39,18 @@ export class Bucket {
   readonly #signal: AbortSignal;
   readonly #common: Omit<PutObjectCommand['input'], 'Key'>;
   readonly #protectsFiles: boolean;
+  readonly #context: Context;
   #hasConditions = true;
+  /** Since when uploads have failed without a response or a code. */
+  #unexplainedSinceMs: number | null = null;
 
   /** Does not connect yet. @throws ConfigError */
-  constructor({ options, signal }: Context) {
+  constructor(context: Context) {
+    const { options, signal } = context;
     const { 'aws.access.key.id': accessKeyId, 'aws.secret.access.key': secretAccessKey, 'store.url': endpoint } = options;
     this.#protectsFiles = options['enable.conditional.writes'];
     this.#signal = signal;
+    this.#context = context;
     this.#common = {
       Bucket: options['s3.bucket.name'],
       ACL: choiceOf(options, 's3.acl.canned', Object.values(ObjectCannedACL)),
@@ -76,12 +83,15 @@ export class Bucket {
       for (let round = 0; round < 2 && stored !== 'other records'; round++) {
         // The condition alone is not enough, because some stores ignore it.
         if (this.#protectsFiles) stored = await this.#compare(key, content, fingerprint);
-        if (stored !== 'other records' && (await this.#put(key, content, fingerprint, stored === 'same records'))) return;
+        if (stored !== 'other records' && (await this.#put(key, content, fingerprint, stored === 'same records'))) {
+          this.#unexplainedSinceMs = null;
+          return;
+        }
       }
     } catch (error) {
       const failure = error as Failure;
       const message = `${failed}: ${failure.code ?? failure.name}: ${failure.message}`;
-      throw isTemporary(failure) ? new RetriableError(message) : new Error(message, { cause: error });
+      throw isTemporary(failure) || this.#mayPass(failure) ? new RetriableError(message) : new Error(message, { cause: error });
     }
     const cause = stored === 'other records' ? 'has other records' : 'cannot be read for a comparison, which needs s3:GetObject';
     throw new Error(
@@ -94,6 +104,13 @@ export class Bucket {
     this.#client.destroy();
   }
 
+  #mayPass({ code, $metadata }: Failure): boolean {
+    if (code !== undefined || $metadata?.httpStatusCode !== undefined) return false;
+    const nowMs = this.#context.platform.clock.now();
+    this.#unexplainedSinceMs ??= nowMs;
+    return nowMs - this.#unexplainedSinceMs < UNEXPLAINED_RETRY_MS;
+  }
+
   async #compare(key: string, content: Uint8Array, fingerprint: Fingerprint): Promise<Stored> {
     try {
       const command = new GetObjectCommand({ Bucket: this.#common.Bucket, Key: key, Range: `bytes=0-${content.length}` });
@@ -102,7 +119,12 @@ export class Bucket {
       const text = metadata?.[FINGERPRINT];
       // Files of other programs have no fingerprint.
       const isContained = Buffer.compare(bytes, content.subarray(0, bytes.length)) === 0;
-      return isContained || (text !== undefined && fingerprint.repeats(text)) ? 'same records' : 'other records';
+      const repeats = isContained ? 'yes' : text === undefined ? 'no' : fingerprint.repeats(text);
+      if (repeats === 'likely')
+        this.#context.logger.warn('replacing a longer file that begins with the same records. Their last ones could not be compared', {
+          key,
+        });
+      return repeats === 'no' ? 'other records' : 'same records';
     } catch (error) {
       const status = (error as Failure).$metadata?.httpStatusCode;
       if (status === undefined || isTemporary(error as Failure)) throw error;

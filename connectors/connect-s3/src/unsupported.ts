@@ -30,7 +30,7 @@ export const unsupported: readonly UnsupportedOption[] = [
   {
     names: ['store.kafka.keys', 'store.kafka.headers'],
     accepted: ['false', ''],
-    refused: 'Files have only values. `millrace backup` saves whole records.',
+    refused: 'Files have only values. Let the producer repeat the key in the value, or save whole records with `millrace backup`.',
   },
   {
     names: ['report.null.values.to.dlq'],

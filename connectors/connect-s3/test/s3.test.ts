@@ -4,7 +4,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dateSchema, decimalSchema, schemaOf, structOf, timeSchema, timestampSchema, type Config } from '@millrace/connect';
 import { s3Sink } from '../src/index.js';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { openSink, readmeConfigs, recordsOf } from '@millrace/tests/connect/opened-sink.js';
 import { startS3, type S3Server } from '@millrace/tests/connect/s3-server.js';
 
@@ -252,7 +252,8 @@ test.each(['JsonFormat', 'ParquetFormat'])('replaces a file of %s only with the 
   };
   const stored = async () => Object.values(await s3.read(`${format}/`)).flatMap((rows) => rows.map(({ n }) => n));
   for (const repeated of [[1, 2], [1, 2], [1], [1, 2, 3]]) await write(repeated);
-  for (const others of [[7], [7, 2, 3], [1, 2, 7, 8]]) await expect(write(others)).rejects.toThrow(/has other records.*topics\.dir/);
+  for (const others of [[7], [1, 7], [7, 2, 3], [1, 2, 7, 8]])
+    await expect(write(others)).rejects.toThrow(/has other records.*topics\.dir/);
   expect(await stored()).toEqual([1, 2, 3]);
   await write([7], { 'enable.conditional.writes': 'false' });
   expect(await stored()).toEqual([7]);
@@ -264,6 +265,35 @@ test('compares the content of a file without a fingerprint', async () => {
   await expect(write([7, 8])).rejects.toThrow('has other records');
   await write([1, 2]);
   expect(Object.values(await s3.read('old/'))).toEqual([[1, 2]]);
+});
+
+test('compares a short file with a long one by samples and timestamps', async () => {
+  const write = async (count: number, changed = -1, timestamp = 1) => {
+    const sink = await open({ 'topics.dir': 'long', 'flush.size': String(count) });
+    const values = Array.from({ length: count }, (_, n) => (n === changed ? 'other' : n));
+    await sink.task.put(recordsOf('t', values, (offset) => ({ timestamp: offset === changed ? timestamp : 1 })));
+    return sink.warnings;
+  };
+  await write(1_000);
+  await expect(write(501, 490)).rejects.toThrow('has other records');
+  await expect(write(501, 500, 2)).rejects.toThrow('has other records');
+  expect(await write(800)).toEqual([]);
+  expect(await write(501)).toEqual([expect.stringContaining('replacing a longer file')]);
+});
+
+test('retries for five minutes while the SDK finds no credentials', async () => {
+  // Every source of the credential chain is off, so it sends no request.
+  for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) vi.stubEnv(name, undefined);
+  vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true');
+  for (const name of ['AWS_SHARED_CREDENTIALS_FILE', 'AWS_CONFIG_FILE']) vi.stubEnv(name, `${import.meta.dirname}/missing`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { task, time } = await open({ 'aws.access.key.id': '', 'aws.secret.access.key': '' });
+  await expect(task.put(recordsOf('t', [0, 1]))).rejects.toMatchObject({
+    name: 'RetriableError',
+    message: expect.stringContaining('credentials'),
+  });
+  time.nowMs += 300_000;
+  await expect(task.put([])).rejects.toMatchObject({ name: 'Error' });
 });
 
 test('relies on the condition if it cannot read, and leaves it out if the store has none', async () => {
