@@ -4,6 +4,7 @@ import { ConfigError, type Config, type RunningWorker } from '@millrace/connect'
 import { startWorkerWithInternalApi } from '@millrace/connect/internal';
 import type { Platform } from '@millrace/platform';
 import { mirrorCheckpoint } from './checkpoint.js';
+import { flowMetrics } from './flow-metrics.js';
 import { mirrorHeartbeat } from './heartbeat.js';
 import { mirrorSource } from './source.js';
 
@@ -36,6 +37,7 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
   const unknown = (options.targets ?? []).filter((target) => !clusters.includes(target));
   if (unknown.length > 0) throw new ConfigError(`--clusters ${unknown.join(' ')}: expected some of ${clusters.join(', ')}`);
   const targets = options.targets ?? clusters;
+  const { platform } = options;
   const workers: RunningWorker[] = [];
   const stop = async (): Promise<void> => void (await Promise.all(workers.map((worker) => worker.stop())));
   try {
@@ -49,7 +51,7 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
             connectors,
             start,
             ...(options.environment !== undefined && { environment: options.environment }),
-            ...(options.platform !== undefined && { platform: options.platform }),
+            ...(platform !== undefined && { platform: { ...platform, metrics: flowMetrics(platform.metrics, `${source}->${target}`) } }),
           }),
         );
       }
