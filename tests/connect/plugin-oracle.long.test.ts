@@ -21,8 +21,10 @@ import { caseCount } from '../settings/seeds.js';
 const SEEDS = caseCount({ short: 300, full: 3_000 });
 const { classPath, missing } = javaDebezium();
 const { transformations, predicates, converters } = new Plugins();
-// Debezium has dropped this older name of ExtractNewRecordState.
-const plugins = [...transformations.all, ...predicates.all, ...converters.all].filter(({ name }) => !name.endsWith('.UnwrapFromEnvelope'));
+// Debezium has dropped the first of these, and the others have tests of their own.
+const plugins = [...transformations.all, ...predicates.all, ...converters.all].filter(
+  ({ name }) => !/\.(?:UnwrapFromEnvelope|BinaryDataConverter|ExtractTopic\$\w+)$/.test(name),
+);
 const base64 = (bytes) => bytes && Buffer.from(bytes).toString('base64');
 
 function casesOf({ name: plugin }) {

@@ -12,10 +12,10 @@ import { workerProperties } from './worker-properties.js';
 
 const recorded = JSON.parse(gunzipSync(readFileSync(new URL('rest-session.json.gz', import.meta.url))).toString()) as Response[];
 
-/** Apache's worker was recorded without Debezium's transformations, so its lists of plugins lack them. */
+/** Apache's worker was recorded without the plugins of Debezium and Confluent, so its lists of plugins lack them. */
 const withoutDebezium = (responses: Response[]): Response[] =>
   JSON.parse(JSON.stringify(responses), (_name, json) =>
-    Array.isArray(json) ? json.filter((plugin) => !String(plugin?.class ?? plugin).startsWith('io.debezium.')) : json,
+    Array.isArray(json) ? json.filter((plugin) => !/^io\.(?:debezium|confluent)\./.test(String(plugin?.class ?? plugin))) : json,
   );
 
 test('the REST API responds as that of an Apache worker', async () => {

@@ -34,6 +34,8 @@ export type SinkRecord = ConnectRecord & {
   readonly offset: number;
   /** The topic that `partition` and `offset` refer to, if a transformation has changed `topic` (KIP-793). */
   readonly originalTopic?: string;
+  /** Only a worker sets it. */
+  readonly timestampType?: 'CreateTime' | 'LogAppendTime';
 };
 
 /** What a source reads from, such as a file or a table, and how far it has read. Any JSON object. */

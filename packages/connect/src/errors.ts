@@ -15,8 +15,8 @@ export interface TableProblem {
 }
 
 /** A failure of a table, not of one record. `errors.tolerance=all` skips its records only if a dead-letter topic keeps them. */
-export class TableError extends Error {
-  override readonly name = 'TableError';
+export class TableError extends DataError {
+  readonly isOfTable = true;
 
   constructor({ table, column, problem, remedy, isTopic = false }: TableProblem, options?: ErrorOptions) {
     const part = column === undefined ? '' : `, ${isTopic ? 'field' : 'column'} ${column}`;
@@ -63,5 +63,5 @@ export function isRetriable(error: unknown): boolean {
 
 /** A sink may wrap the error to add the place of the record. */
 export function isTableError(error: Error): boolean {
-  return error.name === 'TableError' || (error.cause as Error | null | undefined)?.name === 'TableError';
+  return [error, error.cause].some((one) => (one as Partial<TableError> | null | undefined)?.isOfTable === true);
 }

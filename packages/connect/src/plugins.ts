@@ -2,6 +2,7 @@
 import type { Connector } from './connector.js';
 import { fileStreamSink } from './connectors/file-stream-sink.js';
 import { fileStreamSource } from './connectors/file-stream-source.js';
+import { binaryDataConverter } from './converters/binary-data-converter.js';
 import type { ConverterPlugin } from './converters/converter.js';
 import { jsonConverter } from './converters/json-converter.js';
 import { simpleConverters } from './converters/simple-converters.js';
@@ -45,7 +46,8 @@ export class Plugins {
 
   /** @param own connectors and converters besides those of Kafka @throws ConfigError if a disabled class does not exist */
   constructor(own: readonly Connector[] = [], converters: readonly ConverterPlugin[] = [], disabled: readonly string[] = []) {
-    this.converters = new PluginTable([jsonConverter, ...simpleConverters, simpleHeaderConverter, ...converters], 'Converter');
+    const binary = binaryDataConverter((className) => this.converters.find(className));
+    this.converters = new PluginTable([jsonConverter, ...simpleConverters, simpleHeaderConverter, binary, ...converters], 'Converter');
     const installed = new PluginTable([fileStreamSink, fileStreamSource, ...own], 'Connector');
     const off = disabled.map((name) => {
       const found = installed.find(name);

@@ -18,8 +18,12 @@ const replacements: readonly (readonly [foreign: RegExp, own: RegExp, remark?: s
   [/datagen|voluble/i, /Datagen/],
 ];
 
+const CONTENT_FILTER =
+  'There is no filter by content. Use Filter with a predicate. To filter by a field, route with ExtractTopic first, and match with TopicNameMatches.';
+
 /** Returns sentences, or null if there is nothing to say. */
 export function classAdvice(className: string, installed: readonly { readonly name: string }[]): string | null {
+  if (/^io\.(?:confluent\.connect|debezium)\.transforms\.Filter\b/.test(className.trim())) return CONTENT_FILTER;
   const names = installed.map(({ name }) => name);
   const wanted = simpleName(className.trim());
   const namesakes = names.filter((name) => simpleName(name) === wanted || simpleName(name).startsWith(`${wanted}$`));

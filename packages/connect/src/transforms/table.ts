@@ -2,6 +2,7 @@ import { cast } from './cast.js';
 import { eventRouter } from './debezium/event-router.js';
 import { extractNewRecordState } from './debezium/extract-new-record-state.js';
 import { logicalTableRouters } from './debezium/logical-table-router.js';
+import { extractTopic } from './extract-topic.js';
 import { fieldTransformations } from './fields.js';
 import { headerTransformations } from './headers.js';
 import { maskField } from './mask-field.js';
@@ -19,4 +20,5 @@ export const transformations: readonly TransformationPlugin[] = [
   ...extractNewRecordState,
   eventRouter,
   ...logicalTableRouters,
+  ...extractTopic,
 ];

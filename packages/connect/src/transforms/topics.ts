@@ -17,7 +17,8 @@ export function validRegex(value: unknown): string | null {
     linearPattern(String(value));
     return null;
   } catch (error) {
-    return `Invalid regex: ${(error as Error).message}`;
+    const advice = /[*+?}]\+/.test(String(value)) ? '. Possessive quantifiers are not supported. Write + for ++, and * for *+' : '';
+    return `Invalid regex: ${(error as Error).message}${advice}`;
   }
 }
 

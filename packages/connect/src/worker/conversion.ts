@@ -86,7 +86,7 @@ export class Conversion {
     const headers = at(progress, 'HEADER_CONVERTER', this.#header, (converter) =>
       record.headers.map((header) => ({ key: header.key, ...converter.fromBytes(header.value, topic) })),
     );
-    return {
+    const decoded: SinkRecord = {
       topic,
       partition,
       keySchema: key.schema,
@@ -96,7 +96,9 @@ export class Conversion {
       timestamp: timestamp < 0 ? null : timestamp,
       headers,
       offset,
+      timestampType: record.timestampType,
     };
+    return decoded;
   }
 }
 

@@ -3,6 +3,32 @@ import { Schema } from '@millrace/connect';
 import { SchemaAndValue } from '@millrace/connect';
 import { SinkConnector } from '@millrace/connect';
 import { SourceConnector } from '@millrace/connect';
+type Capacity = {
+  readonly kind: 'exact';
+  readonly scale: number;
+  readonly bounds: readonly [
+    min: bigint,
+    max: bigint
+  ] | null;
+} | {
+  readonly kind: 'float';
+  readonly bits: 32 | 64;
+} | {
+  readonly kind: 'date' | 'time' | 'timestamp' | 'timestamptz';
+  readonly digits: number;
+} | {
+  readonly kind: 'text';
+  readonly length: number;
+  readonly isPadded: boolean;
+} | {
+  readonly kind: 'dynamic';
+  readonly hasIntegers: boolean;
+} | {
+  readonly kind: 'array';
+  readonly element: Capacity;
+} | {
+  readonly kind: 'boolean' | 'uuid' | 'json' | 'other';
+};
 type Cell = SchemaAndValue;
 interface Column {
   readonly name: string;
@@ -15,6 +41,14 @@ interface Column {
   read(value: NonNullable<Row[number]>): Data;
   lossOf?(value: NonNullable<Row[number]>): string | null;
   write(cell: Cell): unknown;
+}
+interface ColumnDefinition {
+  readonly name: string;
+  readonly type: string;
+  readonly capacity: Capacity;
+  readonly fallback?: string | null;
+  readonly isComputed: boolean;
+  readonly isAlwaysIdentity?: boolean;
 }
 interface Connection {
   readonly tableOptions?: string;
@@ -47,10 +81,24 @@ interface Dialect {
   readonly lateEffects?: string;
   columnType(cell: Cell, isKey: boolean): string;
   onConflict(keys: readonly string[], others: readonly string[]): string;
+  readonly evolution?: Evolution;
 }
 interface DriverParameters {
   readonly used: Readonly<Record<string, RegExp>>;
   readonly unused: readonly string[];
+}
+interface Evolution {
+  definitionsOf(connection: Connection, table: string): Promise<readonly ColumnDefinition[]>;
+  capacityOf(type: string): Capacity;
+  changeType(connection: Connection, table: string, column: ColumnDefinition, change: TypeChange): Promise<readonly string[] | null>;
+  allowNulls(connection: Connection, table: string, column: string): Promise<readonly string[]>;
+  lock(table: string): {
+    readonly take: readonly string[];
+    readonly release: string;
+    readonly abort: string;
+  };
+  requiredColumnOf(error: unknown): string | null;
+  isValueError(error: unknown): boolean;
 }
 declare const JSON_SCHEMA = "io.debezium.data.Json";
 interface Login {
@@ -84,11 +132,16 @@ interface TableName {
   readonly schema: string;
   readonly table: string;
 }
+interface TypeChange {
+  readonly type: string;
+  readonly isKey: boolean;
+}
 declare const UNAVAILABLE = "__debezium_unavailable_value";
 interface ValueType {
   readonly schema: Schema;
   read(text: string): Data;
 }
+declare function capacityOf(type: string): Capacity;
 declare function defineDebeziumJdbcSink(dialects: readonly Dialect[]): SinkConnector;
 declare function defineJdbcSink(dialects: readonly Dialect[]): SinkConnector;
 declare function defineJdbcSource(dialects: readonly Dialect[]): SourceConnector;
@@ -105,11 +158,14 @@ declare function standardType({ schema, value }: Cell): StandardType;
 declare function tableFilter(include: readonly string[], exclude: readonly string[]): TableFilter;
 declare function timeType(kind: 'date' | 'time' | 'timestamp' | 'timestamptz', precision: number, isOptional: boolean): ValueType;
 declare function wholeNumber(value: string | bigint): number | bigint;
+export type { Capacity };
 export type { Cell };
 export type { Column };
+export type { ColumnDefinition };
 export type { Connection };
 export type { Dialect };
 export type { DriverParameters };
+export type { Evolution };
 export { JSON_SCHEMA };
 export type { Login };
 export type { Result };
@@ -119,8 +175,10 @@ export type { ServerUrl };
 export type { StandardType };
 export type { TableFilter };
 export type { TableName };
+export type { TypeChange };
 export { UNAVAILABLE };
 export type { ValueType };
+export { capacityOf };
 export { defineDebeziumJdbcSink };
 export { defineJdbcSink };
 export { defineJdbcSource };

@@ -54,7 +54,7 @@ declare class Conversion {
   transform(record: ConnectRecord, progress: Progress): ConnectRecord | null;
   transformForSink(record: ConnectRecord, progress: Progress): SinkRecord | null;
   encode(record: ConnectRecord, progress: Progress): EncodedRecord;
-  decode(record: ConsumerRecord, progress: Progress): ConnectRecord;
+  decode(record: ConsumerRecord, progress: Progress): SinkRecord;
 }
 interface Converter {
   toBytes(schema: Schema | null, value: Data, topic: string): Uint8Array | null;
@@ -225,6 +225,7 @@ type SinkRecord = ConnectRecord & {
   readonly partition: number;
   readonly offset: number;
   readonly originalTopic?: string;
+  readonly timestampType?: 'CreateTime' | 'LogAppendTime';
 };
 interface SinkTask {
   put(records: readonly SinkRecord[]): void | Promise<void>;
