@@ -18,6 +18,14 @@ type Plugin = OptionRules & { readonly name: string };
 const directory = join(import.meta.dirname, '../../../docs/reference/connect');
 const plugins = new Plugins(builtInConnectors, builtInConverters);
 
+/** Connectors with the same options share a page. */
+const sharedPages = new Map([
+  ['SqlSinkConnector', /^millrace\.(?:postgres\.Postgres|mysql\.MySql|sqlite\.Sqlite)SinkConnector$/],
+  ['SqlSourceConnector', /^millrace\.(?:postgres\.Postgres|mysql\.MySql|sqlite\.Sqlite)SourceConnector$/],
+  ['MySqlConnector', /^io\.debezium\.connector\.(?:mysql|mariadb)\./],
+  ['ElasticsearchSinkConnector', /\.(?:Elasticsearch|Opensearch)SinkConnector$/],
+]);
+
 export function generatedFiles(): Map<string, string | null> {
   const pages: (readonly [string, string | null])[] = [
     ...(existsSync(directory) ? readdirSync(directory) : []).map((file) => [file, null] as const),
@@ -25,12 +33,29 @@ export function generatedFiles(): Map<string, string | null> {
     ['worker.md', page('Settings of a worker', workerTables())],
     ['transformations.md', page('Transformations and predicates', sections([...plugins.transformations.all, ...plugins.predicates.all]))],
     ['converters.md', page('Converters', sections(plugins.converters.all))],
-    ...plugins.connectors.all.map((connector) => {
-      const head = `\`connector.class=${connector.name}\`. It also takes the [options of every ${connector.kind}](README.md).`;
-      return [`${titleOf(connector)}.md`, page(titleOf(connector), [head, ...tables(connector)])] as const;
-    }),
+    ...[...new Set(plugins.connectors.all.map(titleOf))].map((title) => [`${title}.md`, connectorPage(title)] as const),
   ];
   return new Map(pages.map(([file, text]) => [join(directory, file), text]));
+}
+
+/** The rows that differ between the connectors of a page follow under the name of each. */
+function connectorPage(title: string): string {
+  const connectors = plugins.connectors.all.filter((connector) => titleOf(connector) === title);
+  const rowsOf = (connector: Plugin): string[] => tables(connector).flatMap((one) => one.split('\n').slice(2));
+  const common = new Set(connectors.map(rowsOf).reduce((all, rows) => all.filter((row) => rows.includes(row))));
+  const tablesWith = (connector: Plugin, isCommon: boolean): string[] =>
+    tables(connector).flatMap((one) => {
+      const [head, rule, ...rows] = one.split('\n');
+      const kept = rows.filter((row) => common.has(row) === isCommon);
+      return kept.length === 0 ? [] : [[head, rule, ...kept].join('\n')];
+    });
+  const classes = connectors.map(({ name }) => `\`connector.class=${name}\``).join(' or ');
+  const own = connectors.flatMap((connector) => {
+    const blocks = tablesWith(connector, false);
+    return blocks.length === 0 ? [] : [`## Only ${simpleName(connector.name)}`, ...blocks];
+  });
+  const head = `${classes}. It also takes the [options of every ${connectors[0]!.kind}](README.md).`;
+  return page(title, [head, ...tablesWith(connectors[0]!, true), ...own]);
 }
 
 function overview(): string {
@@ -78,13 +103,14 @@ function simpleName(name: string): string {
 
 /** The vendor tells classes with the same simple name apart. */
 function titleOf({ name }: Plugin): string {
+  for (const [title, pattern] of sharedPages) if (pattern.test(name)) return title;
   const isShared = plugins.connectors.all.some((other) => other.name !== name && simpleName(other.name) === simpleName(name));
   return isShared ? `${name.split('.')[1]}-${simpleName(name)}` : simpleName(name);
 }
 
 /** The classes for keys and for values share a section. */
 function sections(all: readonly Plugin[]): string[] {
-  const outer = ({ name }: Plugin): string => name.replace(/\$(?:Key|Value)$/, '');
+  const outer = ({ name }: Plugin): string => name.replace(/\$(?:Key|Value|Header)$/, '');
   return [...new Map(all.map((plugin) => [outer(plugin), plugin]))].flatMap(([name, plugin]) => [
     `## ${simpleName(name)}`,
     codes(all.filter((other) => outer(other) === name).map((other) => other.name)),
