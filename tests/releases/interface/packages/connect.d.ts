@@ -54,7 +54,7 @@ declare class Conversion {
   transform(record: ConnectRecord, progress: Progress): ConnectRecord | null;
   transformForSink(record: ConnectRecord, progress: Progress): SinkRecord | null;
   encode(record: ConnectRecord, progress: Progress): EncodedRecord;
-  decode(record: ConsumerRecord, progress: Progress): SinkRecord;
+  decode(record: ConsumerRecord, progress: Progress): ConnectRecord;
 }
 interface Converter {
   toBytes(schema: Schema | null, value: Data, topic: string): Uint8Array | null;
@@ -296,8 +296,8 @@ interface StartWorkerOptions {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly platform?: Platform;
 }
-declare class TableError extends Error {
-  readonly name = "TableError";
+declare class TableError extends DataError {
+  readonly isOfTable = true;
   constructor({ table, column, problem, remedy, isTopic }: TableProblem, options?: ErrorOptions);
 }
 interface TableProblem {
