@@ -42,7 +42,10 @@ const sections = [
     ],
   },
   { text: 'Migration', paths: ['docs/migrating-*'] },
-  { text: 'Operations', paths: ['docs/operations', 'docs/containers', 'docs/kubernetes', 'docs/security', 'docs/monitoring', 'docs/*'] },
+  {
+    text: 'Operations',
+    paths: ['docs/operations', 'docs/recovery', 'docs/containers', 'docs/kubernetes', 'docs/security', 'docs/monitoring', 'docs/*'],
+  },
   { text: 'Connect', paths: ['packages/connect/README', 'apps/*connect*', 'connectors/connect-*'] },
   { text: 'Examples', paths: ['examples/README', 'examples/*/README', 'examples/*'] },
   { text: 'Reference', paths: ['docs/configuration', 'docs/reference/*', 'docs/protocol'] },
