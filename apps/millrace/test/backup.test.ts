@@ -164,6 +164,9 @@ test('says so if the cluster deletes records before they are read', async () => 
   });
   onTestFinished(() => polled.mockRestore());
   expect(await run('backup', 'expiring')).toMatch(/^0 Topic expiring has gaps: the cluster deleted 2 of its offsets.* records: 1,/);
+  expect(await run('backup', 'expiring', ['--fail-if-incomplete'])).toMatch(
+    /^1 .*may be incomplete.*It lacks records that the cluster deleted/s,
+  );
 });
 
 test('says so if topics are from different runs, and keeps the last backup with --require-consistent', async () => {
@@ -174,6 +177,7 @@ test('says so if topics are from different runs, and keeps the last backup with 
     return `${await runTool(['backup', ...flags, ...more], io)} ${io.complaints.join()}${io.printed()}`;
   };
   const first = await save('left|right');
+  expect(await save('left', '--check', '--fail-if-incomplete')).toBe(first);
   await send('left', 'b');
   expect(await save('left', '--require-consistent')).toMatch(/^1 --require-consistent: Topic right is from an earlier run/);
   expect(await save('left', '--check', '--require-consistent')).toBe(first);

@@ -18,6 +18,7 @@ export interface BackupFlags extends SharedFlags {
   maxWaitMs: number;
   check?: true;
   requireConsistent?: true;
+  failIfIncomplete?: true;
 }
 
 export interface RestoreFlags extends SharedFlags {
@@ -51,6 +52,7 @@ function backupCommand(io: ToolIo): Command {
     .addOption(new Option('--compression <codec>', 'the compression codec of the backup files').choices(codecs).default('zstd'))
     .option('--max-wait-ms <number>', 'how long to wait for a consistent cut across transactions and offset commits', wholeNumber, 10_000)
     .option('--require-consistent', 'fail and keep the last backup, instead of saving one that may not be a consistent cut')
+    .option('--fail-if-incomplete', 'save the backup, but exit with 1 if it lacks records or may not be a consistent cut')
     .option('--check', 'only check the files of the backup; this needs no cluster');
 }
 

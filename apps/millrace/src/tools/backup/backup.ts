@@ -56,7 +56,10 @@ export async function backup(flags: BackupFlags, io: ToolIo, disk: Disk = nodeDi
   const [records, bytes] = [sum(partitions.map(({ saved }) => saved.records)), sum(partitions.map(({ saved }) => saved.bytes))];
   const groups = new Set(positions.map(({ group }) => group)).size;
   io.out(`The backup of ${completeAsOf} is intact. Topics: ${topics.length}, records: ${records}, groups: ${groups}, bytes: ${bytes}.`);
-  if (doubts.length > 0) io.out('It may not be a consistent cut.');
+  if (doubts.length === 0) return;
+  io.out('It may not be a consistent cut.');
+  if (topics.flatMap(lossDoubts).length > 0) io.out('It lacks records that the cluster deleted before they were saved.');
+  if (flags.failIfIncomplete === true) throw new ToolError(`--fail-if-incomplete: the backup of ${completeAsOf} may be incomplete.`);
 }
 
 async function saveLocked(transfer: Transfer, disk: Disk, flags: BackupFlags): Promise<void> {
