@@ -60,6 +60,9 @@ export interface TieringProgress {
 /** After this many copies the retention gets its turn. */
 const COPIES_PER_ROUND = 16;
 const DELETIONS_PER_ROUND = 64;
+/** A former leader has this long to end an upload that its successor has given up. */
+const LATE_UPLOAD_MS = 3_600_000;
+const MAX_ABANDONED_COPIES = 256;
 
 export class TieredLog {
   readonly log: Log;
@@ -71,6 +74,9 @@ export class TieredLog {
   #finishedId = '';
   /** When this replica first saw the current settings of the topic. Tiering may have been off at any offset before. */
   #settingsSince: TieringSwitch | null = null;
+
+  /** Unfinished copies that this replica has deleted, oldest first. Their writer may add objects, and crash before it removes them. */
+  readonly #abandoned: { readonly segment: RemoteSegment; readonly deletedMs: number }[] = [];
 
   /** @param isLeader whether this broker leads the partition with this log now */
   constructor(log: Log, context: TieringContext, isLeader: () => boolean) {
@@ -88,9 +94,11 @@ export class TieredLog {
     if (log.config.tiering === null) return this.#delete(segments.all(), (segment) => this.#deleteIfStillOff(segment, segments));
     await this.#fenceDeletions(segments);
     this.#countOnCopies(segments);
+    // A failure is no reason to stop the copies, and the next round tries again.
+    if (this.#abandoned.length > 0) await this.#deleteLateObjects().catch(() => {});
     if (!this.#isLeader() || log.config.tiering === null) return false;
     log.deleteRecordsBefore(Math.min(this.#retainedFrom(segments), log.highWatermark));
-    const deleting = this.#delete(this.#surplus(segments), (segment) => deleteSegment(this.#context, segment));
+    const deleting = this.#delete(this.#surplus(segments), (segment) => this.#deleteSurplus(segment));
     // A store that refuses deletions must not stop the copies, or the local disk fills. Its error is thrown when none is left.
     await deleting.catch(() => {});
     return (await this.#copyAll(segments)) || deleting;
@@ -154,6 +162,20 @@ export class TieredLog {
         ({ state, endOffset }) =>
           state === SegmentState.DELETE_STARTED || endOffset < (state === SegmentState.COPY_STARTED ? copiedOffset : logStartOffset),
       );
+  }
+
+  async #deleteSurplus(segment: RemoteSegment): Promise<void> {
+    await deleteSegment(this.#context, segment);
+    if (segment.state === SegmentState.COPY_FINISHED || this.#abandoned.length >= MAX_ABANDONED_COPIES) return;
+    this.#abandoned.push({ segment, deletedMs: this.#context.platform.clock.monotonic() });
+  }
+
+  async #deleteLateObjects(): Promise<void> {
+    const { platform, store } = this.#context;
+    const { segment, deletedMs } = this.#abandoned[0]!;
+    if (platform.clock.monotonic() - deletedMs < LATE_UPLOAD_MS) return;
+    await this.#context.run('delete', segment.topic, () => deleteObjects(store, segment));
+    this.#abandoned.shift();
   }
 
   /** Whether no deletion from a time when tiering was off can remove any of these copies. */

@@ -82,6 +82,22 @@ test('deletes the unfinished copy of another leader only when its records have a
   expect(segments.all().map(({ startOffset, state }) => `${startOffset}:${state}`)).toEqual(['0:1', '2:1']);
 });
 
+test('deletes the objects that a former leader has uploaded after its copy was given up', async () => {
+  const { platform, log, segments, context } = await leader();
+  let nowMs = 0;
+  const clock = { now: () => 2, monotonic: () => nowMs };
+  const tiered = new TieredLog(log, { ...context, platform: { ...platform, clock } }, () => true);
+  segments.replay({ kind: 'added', segment: ofAnotherLeader(0, 2, SegmentState.COPY_STARTED) });
+  await tiered.work();
+  await tiered.work();
+  const directory = `/data/t/${partition.topicId}/0`;
+  const kept = platform.files.list(directory);
+  platform.files.replace(`${directory}/00000000000000000000-other.log`, Uint8Array.of(1));
+  nowMs = 3_600_000;
+  await tiered.work();
+  expect(platform.files.list(directory)).toEqual(kept);
+});
+
 test('does not rely on a copy that another broker has deleted meanwhile, and removes its objects', async () => {
   const { platform, segments, work } = await leader();
   let deleted = '';
