@@ -7,6 +7,7 @@ import { fresh, startBrokerUnderTest, type BrokerUnderTest } from './broker-unde
 import { jsonLines, run, succeed, TalkingProcess, type Run } from './foreign-process.js';
 import { javaTools, quickJvm, titled } from './foreign-programs.js';
 import { groupOfThree, type Member, type MemberReport } from './group-of-three.js';
+import { LZ4_VALUE, produceUnusualLz4 } from './lz4-frames.js';
 import { withOurs } from './side-by-side.js';
 import {
   codecs,
@@ -118,6 +119,15 @@ describe.skipIf(missing !== null)(titled("Kafka's tools", missing), () => {
     await produce(topic, standardRecords(), codec);
     expectRecords(await read(topic, standardRecords().length, '--from-beginning'), standardRecords());
   });
+
+  // Apache Kafka refuses these frames.
+  if (process.env['MILLRACE_TEST_BOOTSTRAP'] === undefined)
+    test('reads LZ4 frames that the broker has compressed again', async () => {
+      const topic = await newTopic();
+      await expect.poll(() => produceUnusualLz4(broker.bootstrap, topic), { timeout: 60_000 }).toEqual([0, 0]);
+      const values = (await read(topic, 2, '--from-beginning')).map(({ value }) => value);
+      expect(values).toEqual([LZ4_VALUE, LZ4_VALUE]);
+    });
 
   test('rebalances a group of three when members leave, join and return', async () => {
     const topic = await newTopic(6);

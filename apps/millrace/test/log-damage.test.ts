@@ -2,7 +2,7 @@ import { Admin } from '@millrace/admin';
 import { startConsole } from '@millrace/console';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 import { startPatientCluster } from './test-cluster.js';
@@ -83,4 +83,23 @@ test('asks for the outcome of a transaction whose marker is lost', async () => {
   expect(await tool(...skip, '--commit', 'orders-0:0-0', '--abort', 'orders-0:0-0')).toMatch(/^1 .*in both/);
   expect(await tool(...skip, '--abort', 'orders-0:0-0')).toBe('0 orders-0:1-1 on broker 1: skipped');
   expect([log.lastStableOffset, log.collectAborted(0, 2)]).toMatchObject([2, [{ firstOffset: 0 }]]);
+});
+
+test('names the replicas that cannot append', async () => {
+  await using cluster = await startPatientCluster(1, {});
+  const [node] = cluster.nodes;
+  const bootstrapServers = `127.0.0.1:${node.port}`;
+  await using admin = new Admin({ bootstrapServers, logLevel: 'silent' });
+  await admin.createTopics([{ topic: 'orders', partitions: 1 }]);
+  await expect.poll(() => node.running.node.logs.get('orders', 0)).toBeDefined();
+  const { files, space } = node.running.node.logs.get('orders', 0);
+  const freeBytes = vi.spyOn(files, 'freeBytes').mockReturnValue({ total: 2 ** 30, usable: 2 ** 20 });
+  const tool = async () => {
+    const io = fakeIo();
+    return `${await runTool(['log-damage', '--bootstrap-server', bootstrapServers], io)} ${io.printed().trim()}`;
+  };
+  expect(space.take(2 ** 25, false)).toBe(false);
+  expect(await tool()).toBe('0 No running broker knows of damage.\norders-0 on broker 1: cannot append, the disk is full');
+  freeBytes.mockRestore();
+  await expect.poll(tool, { timeout: 60_000 }).toBe('0 No running broker knows of damage.');
 });
