@@ -63,7 +63,7 @@ describe('docs/log-format.md', () => {
     await producer.send({ topic: 'orders', value: 'hello' });
     await producer.close();
     await broker.stop();
-    const kindOf = (name: string): string => name.replace(/^(segment-)?\d{20}(\.[\d-]+)?/, '');
+    const kindOf = (name: string): string => name.replace(/^(segment-)?\d{20}(\.[\d-]+)?|^log-[\w-]{22}-from-\d+/, '');
     const names = [
       ...files.list('/data').filter((name) => !/^(orders|__consumer)/.test(name)),
       ...files.list('/data/orders-0').map(kindOf),

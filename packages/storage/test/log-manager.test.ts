@@ -204,6 +204,7 @@ describe('a log that is deleted while a flush is under way', () => {
       expect(node.platform.files.list(next.directory)).toEqual([
         '00000000000000000000.log',
         'leader-epoch-checkpoint',
+        `log-${next.topicId}-from-0.summary.deleted`,
         'partition.metadata',
       ]);
     }),

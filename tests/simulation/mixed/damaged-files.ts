@@ -81,11 +81,52 @@ export class DamagedFiles {
     const { disk } = target.host.node;
     const path = this.#takeSegment(target);
     if (path === null) return;
+    if (random.below(2) === 0) return this.#deleteByAge(target, path);
     const mishap = oneOf<Mishap>(random, 'emptied', 'cut', 'removed');
     const cutAt = oneOf(random, ...batchesIn(disk, path)).position;
     this.#spoil(target.host, path, 'lost segments', mishap, cutAt);
     if (mishap !== 'removed' || random.below(2) === 0) return;
     for (const suffix of ['.index', '.timeindex', '.txnindex']) remove(disk, path.replace('.log', suffix));
+  }
+
+  /** Deletes a segment with its summary, and often the older ones too, as `find -mtime +7 -delete` does. */
+  #deleteByAge(target: Target, path: string): void {
+    const { host, log } = target;
+    const { disk } = host.node;
+    const names = namesOn(disk, log.directory);
+    const segments = names.filter((name) => name.endsWith('.log')).map((name) => `${log.directory}/${name}`);
+    const older = segments.filter((one) => one < path);
+    const batches = older.flatMap((one) => batchesIn(disk, one));
+    const mayTakeOlder = batches.every((batch) => this.#mayDamage(target, batch, Infinity)) && this.#world.random.below(3) > 0;
+    if (mayTakeOlder) this.#noteDamaged(target, batches);
+    // A young file is not deleted.
+    const summaries = path === segments.at(-1) ? [] : names.filter((name) => name.startsWith('segment-'));
+    for (const one of [...(mayTakeOlder ? older : []), path]) {
+      const prefix = basename(one, 'log');
+      this.#spoil(host, one, 'lost segments', 'removed');
+      for (const name of names.filter((other) => other.startsWith(prefix))) remove(disk, `${log.directory}/${name}`);
+      for (const name of summaries.filter((other) => other.includes(prefix))) remove(disk, `${log.directory}/${name}`);
+    }
+  }
+
+  /** For a node that is down. */
+  damageTopicId({ host, log }: Target): void {
+    const path = `${log.directory}/partition.metadata`;
+    // The first flush of a record makes the ID durable.
+    if (checkpointed({ host, log, committedOffset: 0 }) > 0 && host.node.disk.tree.find('read', path) !== undefined)
+      this.#spoil(host, path, 'damaged IDs', this.#anyMishap());
+  }
+
+  /** For a node that is down. Returns a function that writes the file again. */
+  damageMetaProperties(host: BrokerHost, directory: string): () => void {
+    const { disk } = host.node;
+    const path = `${directory}/meta.properties`;
+    if (disk.tree.find('read', path) === undefined) return () => {};
+    const inode = fileAt(disk, path);
+    const original = Buffer.from(contentOf(inode));
+    const mishap = oneOf<Mishap>(this.#world.random, 'flipped a bit in', 'flipped a bit in', 'zeroed', 'emptied', 'cut');
+    this.#spoil(host, path, 'damaged IDs', mishap);
+    return () => inode.content.write(original, 0, original.length, 0);
   }
 
   /** Returns false if no segment may be damaged. */

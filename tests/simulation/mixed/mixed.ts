@@ -88,7 +88,12 @@ class MixedStory {
       const host: BrokerHost = new BrokerHost(simulation, {
         name: hostOf(id),
         properties: plan.propertiesOf(id),
-        observer: { onStarted },
+        observer: {
+          onStarted: (running) => {
+            this.#faults.onStarted(host, running);
+            onStarted(running);
+          },
+        },
         planRestart: () => this.#faults.planRestart(host),
         beforeStart: () => this.#faults.beforeStart(host),
         remoteFiles: (platform) => slowFiles(remote, platform),

@@ -21,6 +21,7 @@ export const features = [
   'lost segments',
   'damaged indexes',
   'damaged checkpoints',
+  'damaged IDs',
   'unreadable sectors',
   'kills after damage',
   'full disks',

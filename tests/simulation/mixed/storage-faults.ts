@@ -1,5 +1,7 @@
 /** Slow and full disks, damaged files, missing volumes, long outages and crashes of all nodes, on top of the faults of `ClusterChaos`. */
+import assert from 'node:assert/strict';
 import { basename, dirname } from 'node:path/posix';
+import type { RunningNode } from '@millrace/broker';
 import type { SimulatedDisk } from '@millrace/platform/simulated';
 import { type BrokerHost, DATA_DIRECTORY, type RestartPlan } from '../broker-host.js';
 import { ClusterChaos } from '../cluster-chaos.js';
@@ -18,6 +20,8 @@ export class StorageFaults {
   readonly #downUntilMs = new Map<BrokerHost, number>();
   /** What happens to the disk of a node before each of its next starts. */
   readonly #beforeStarts = new Map<BrokerHost, (() => void)[]>();
+  /** What must hold if the current start of a node succeeds. */
+  readonly #expectations = new Map<BrokerHost, (running: RunningNode) => void>();
 
   constructor(world: MixedWorld) {
     this.files = new DamagedFiles(world);
@@ -51,6 +55,10 @@ export class StorageFaults {
       repeat(6_000, (host) => this.#damageWhileDown(host, (target) => files.damageIndex(target)));
     }
     if (plan.has('damaged checkpoints')) repeat(6_000, (host) => this.#damageWhileDown(host, (target) => files.damageCheckpoint(target)));
+    if (plan.has('damaged IDs'))
+      repeat(6_000, (host) =>
+        random.below(3) === 0 ? this.#damageMetaProperties(host) : this.#damageWhileDown(host, (target) => files.damageTopicId(target)),
+      );
     if (plan.has('unreadable sectors')) repeat(3_000, (host) => this.#damageNow(host, (target) => files.breakSector(target)));
     if (plan.has('full disks')) repeat(8_000, (host) => this.#fill(host));
     if (plan.has('crashes of all') && hosts.length > 1) repeat(8_000, (host) => this.#crashAll(host));
@@ -62,7 +70,12 @@ export class StorageFaults {
     return { ...plan, delayMs: Math.max(plan.delayMs / 4, downMs), ...(!this.#world.plan.has('cluster faults') && { crashAtCall: 0 }) };
   }
 
+  onStarted(host: BrokerHost, running: RunningNode): void {
+    this.#expectations.get(host)?.(running);
+  }
+
   beforeStart(host: BrokerHost): void {
+    this.#expectations.delete(host);
     this.#beforeStarts.get(host)?.shift()?.();
   }
 
@@ -136,6 +149,26 @@ export class StorageFaults {
           .flatMap((name) => batchesIn(disk, `${directory}/${name}`))
           .filter(({ baseOffset }) => baseOffset < highWatermark);
         if (batches.length > 0) steps.push(this.files.flipBit(host, oneOf(this.#world.random, ...batches), 0));
+      },
+    ];
+    this.#beforeStarts.set(host, steps);
+    this.#chaos.end(host);
+  }
+
+  /** The node may refuse to start, and its operator then restores the file. If it starts, it must have the same IDs. */
+  #damageMetaProperties(host: BrokerHost): void {
+    if (this.#beforeStarts.get(host)?.length || !this.#world.isWhole()) return;
+    const idsOf = ({ clusterId, node }: RunningNode): string => [clusterId, ...node.logs.directories.map((one) => one.directoryId)].join();
+    const before = idsOf(host.running!);
+    const directory = oneOf(this.#world.random, this.#metadataVolume, SECOND_DIRECTORY);
+    const steps = [
+      (): void => {
+        const restore = this.files.damageMetaProperties(host, directory);
+        this.#expectations.set(host, (running) => {
+          const isOnline = running.node.logs.directories.every(({ error }) => error === null);
+          if (isOnline && idsOf(running) !== before) this.#world.finalChecks.push(() => assert.equal(idsOf(running), before));
+        });
+        steps.push(restore);
       },
     ];
     this.#beforeStarts.set(host, steps);

@@ -185,7 +185,9 @@ function* find(partition: Partition, timestamp: number, reader: ReaderKind, tier
       return { timestamp: -1, offset: end, leaderEpoch };
     case EARLIEST:
     case EARLIEST_LOCAL: {
-      const offset = timestamp === EARLIEST ? log.logStartOffset : log.localLogStartOffset;
+      // A repair asks whether any replica still has the oldest records.
+      const earliest = reader === 'debugging' ? log.damage.firstPresentOffset : log.logStartOffset;
+      const offset = timestamp === EARLIEST ? earliest : log.localLogStartOffset;
       return { timestamp: -1, offset, leaderEpoch: epochAt(partition, offset) };
     }
     case LATEST_TIERED:

@@ -9,7 +9,7 @@ import {
   type MetadataRecord,
 } from '@millrace/metadata';
 import { FileError, type Platform } from '@millrace/platform';
-import { bootstrapSnapshotId, snapshotFileName, type Voter, writeSnapshot } from '@millrace/raft';
+import { bootstrapSnapshotId, readSnapshot, snapshotFileName, snapshotIdFromFileName, type Voter, writeSnapshot } from '@millrace/raft';
 import { makeDurableDirectory, readMetaProperties, writeMetaProperties } from '@millrace/storage';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 import { StartError } from '../start-error.js';
@@ -58,11 +58,15 @@ export function format(platform: Platform, config: BrokerConfig, options: Format
   if (options.isAutomatic === true && paths.includes(config.metadataLogDir) && isOnlyVoter(config, options)) refuseNewQuorum(config, paths);
   // The metadata come first, so that an interrupted format does not look like the loss of their volume.
   for (const path of paths.toSorted((one, other) => Number(other === config.metadataLogDir) - Number(one === config.metadataLogDir))) {
-    const directoryId = (path === config.metadataLogDir ? voterDirectoryId(config, options) : undefined) ?? random.uuid();
     try {
       if (files.stat(path)?.isDirectory === false) throw new StartError('it is a file, not a directory');
       makeDurableDirectory(files, path);
-      if (path === config.metadataLogDir) writeBootstrapSnapshot(platform, config, options, directoryId);
+      const isOfMetadata = path === config.metadataLogDir;
+      const storedId = isOfMetadata ? storedVoterId(platform, config) : undefined;
+      const directoryId = storedId ?? (isOfMetadata ? voterDirectoryId(config, options) : undefined) ?? random.uuid();
+      if (files.list(path).some((name) => /-\d+$/.test(name) && files.exists(`${path}/${name}/leader-epoch-checkpoint`)))
+        platform.logger.warn(`${path} has partitions but no meta.properties; writing that file again`, { clusterId });
+      if (isOfMetadata && storedId === undefined) writeBootstrapSnapshot(platform, config, options, directoryId);
       if (mayBeUnmounted && config.logDirs.includes(path)) files.replace(`${path}/${UNCONFIRMED_FILE}`, new Uint8Array(0));
       // Write this file last, because it marks the directory as formatted.
       writeMetaProperties(files, path, { version: 1, clusterId, nodeId: config.nodeId, directoryId });
@@ -82,6 +86,15 @@ function isOnlyVoter(config: BrokerConfig, { initialVoters }: FormatOptions): bo
 /** The directory ID under which the voters know this node. With another ID it would not be a voter. */
 function voterDirectoryId(config: BrokerConfig, { initialVoters }: FormatOptions): string | undefined {
   return typeof initialVoters === 'string' ? undefined : initialVoters.find(({ id }) => id === config.nodeId)?.directoryId;
+}
+
+/** The same for a voter that has lost its meta.properties, but still has its log and its vote. */
+function storedVoterId({ files }: Platform, { metadataLogDir, nodeId }: BrokerConfig): string | undefined {
+  const path = `${metadataLogDir}/${CLUSTER_METADATA_TOPIC}-0`;
+  if (!files.exists(`${path}/quorum-state`)) return undefined;
+  const newest = files.list(path).findLast((name) => snapshotIdFromFileName(name) !== undefined);
+  const voters = newest === undefined ? null : readSnapshot(files.readAll(`${path}/${newest}`)).voters;
+  return voters?.find(({ id }) => id === nodeId)?.directoryId;
 }
 
 function writeBootstrapSnapshot({ files, clock }: Platform, config: BrokerConfig, options: FormatOptions, directoryId: string): void {

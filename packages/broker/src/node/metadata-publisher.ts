@@ -301,6 +301,11 @@ export class MetadataPublisher {
     const name = `${log.topic}-${log.partition}`;
     try {
       const path = logs.setAsideAsStray(log);
+      if (log.topicId === '' && log.recoveryPoint > 0) {
+        const remedy = "If no other replica has its records, write the ID from 'millrace topics --describe' into that file, and restart";
+        platform.logger.error(`${name} has no topic ID in its partition.metadata; moved to ${path}. ${remedy}`);
+        return;
+      }
       platform.logger.warn(`${name} (topic ID ${log.topicId}) is not assigned to this node; moved to ${path}`);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;

@@ -336,10 +336,11 @@ export class Partition {
     return this.lostOffsets.some((lost) => lost.firstOffset < endOffset && firstOffset < lost.endOffset);
   }
 
-  /** Whether this offset is damaged, and may still be copied from another replica. */
+  /** Whether this offset is damaged, and a repair may still copy it from another replica or move the start of the log past it. */
   mayRepair(offset: number): boolean {
     const range = this.log.damage.ranges.find(({ endOffset }) => offset < endOffset);
-    return range !== undefined && (this.#replicas?.all.length !== 1 || range.isOnlyEpoch === true) && !this.hasLost(range);
+    if (range === undefined || this.hasLost(range)) return false;
+    return this.#replicas?.all.length !== 1 || range.isOnlyEpoch === true || offset < this.log.damage.firstPresentOffset;
   }
 
   /** A repair reads with several requests, and must get the tombstone of each value that it has got. */

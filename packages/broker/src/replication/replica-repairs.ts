@@ -12,6 +12,7 @@ import { FileError, type Meter, type Platform, type Timer } from '@millrace/plat
 import { backoffMs } from '@millrace/platform/internal/waiting';
 import { ErrorCode } from '@millrace/protocol';
 import { fetchApi, type FetchRequest } from '@millrace/protocol/messages/fetch';
+import { listOffsetsApi, type ListOffsetsRequest } from '@millrace/protocol/messages/list-offsets';
 import {
   DAMAGE_FOUND_METRIC,
   JobAborted,
@@ -46,6 +47,8 @@ interface Repair {
 }
 
 const FETCH_BYTES = 1_048_576;
+/** The timestamp with which ListOffsets returns the first offset. */
+const EARLIEST = -2;
 const TICK_MS = 100;
 const MAX_BACKOFF_MS = 10_000;
 /** Until then, another replica may just be repairing itself or catching up. */
@@ -160,6 +163,7 @@ export class ReplicaRepairs {
       return result;
     };
     try {
+      await this.#giveUpMissingStart(partition);
       const result = await repairLog(partition.log, {
         sources: this.#otherReplicas(partition).map((id) => ({ id, read: (offset) => read(id, offset) })),
         maySkip: (range) => this.#maySkip(offsetsOf(partition, range)),
@@ -177,6 +181,41 @@ export class ReplicaRepairs {
     const restMs = Math.min(MAX_REST_MS, (clock.monotonic() - begunMs - waitedMs) * REST_FACTOR);
     const pauseMs = repair.failures === 0 ? 0 : Math.max(restMs, backoffMs(repair.failures, TICK_MS, MAX_BACKOFF_MS));
     repair.dueMs = Math.min(repair.dueMs, clock.monotonic() + pauseMs);
+  }
+
+  /**
+   * If every replica says that its oldest segments are gone, the log starts after them, as in Apache Kafka. Nothing is given up that way:
+   * a replica that is down, or has corrupt or unreadable bytes there, prevents it. So does remote storage, which may have a copy.
+   */
+  async #giveUpMissingStart(partition: Partition): Promise<void> {
+    const { log } = partition;
+    const { clock, logger } = this.#node.platform;
+    if (log.config.tiering !== null || log.damage.firstPresentOffset === log.logStartOffset) return;
+    const asked = this.#otherReplicas(partition);
+    const others = await Promise.all(asked.map((id) => this.#firstPresentOffsetOn(partition, id)));
+    if (log.removals.isRetired || log.failure !== null || this.#otherReplicas(partition).some((id) => !asked.includes(id))) return;
+    const lost = { firstOffset: log.logStartOffset, endOffset: Math.min(log.damage.firstPresentOffset, log.highWatermark, ...others) };
+    if (!log.deleteRecordsBefore(lost.endOffset)) return;
+    this.#skipped.mark(lost.endOffset - lost.firstOffset);
+    const message = 'the oldest segments are missing on all replicas; their records are lost, and the log now starts after them';
+    logger.error(message, { ...offsetsOf(partition, lost) });
+    try {
+      log.startRetention(clock.now());
+    } catch (error) {
+      throw log.fail(error);
+    }
+  }
+
+  /** -1 if the broker does not say. */
+  async #firstPresentOffsetOn({ topic, index }: Partition, id: number): Promise<number> {
+    if (this.#isClosed || this.#node.image.brokers.get(id)?.fenced !== false) return -1;
+    const request: ListOffsetsRequest = {
+      replicaId: DEBUGGING_REPLICA_ID,
+      topics: [{ name: topic, partitions: [{ partitionIndex: index, timestamp: EARLIEST }] }],
+    };
+    const response = await this.#node.peers.send(id, listOffsetsApi, request, 'repair').catch(() => null);
+    const found = response?.topics[0]?.partitions[0];
+    return found?.errorCode === ErrorCode.NONE ? found.offset : -1;
   }
 
   #report(partition: Partition, repair: Repair, { copied, skipped, lost, undecided, unreachableIds }: RepairResult): void {

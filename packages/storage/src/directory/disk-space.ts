@@ -71,6 +71,12 @@ export class DiskSpace {
     return true;
   }
 
+  /** For a job that writes a copy of segments. Unlike `take`, a refusal does not make the disk count as full. */
+  hasRoomFor(bytes: number, mayUseReserve: boolean): boolean {
+    const { freeBytes, reserveBytes } = this.#measure();
+    return bytes <= freeBytes - (mayUseReserve ? reserveBytes / 2 : reserveBytes);
+  }
+
   /** Refuses the records of clients until a check finds room. */
   noteFull(reason: string): void {
     if (this.isFull || this.isClosed) return;

@@ -10,7 +10,7 @@ import { futureName, logDirectoryName, METADATA_TOPIC, outgoingName, parseDirect
 import { DiskSpace } from './disk-space.js';
 import { checkOwner, readMetaProperties } from './meta-properties.js';
 import { OffsetCheckpoint } from './offset-checkpoint.js';
-import { readTopicId, syncTopicId, writeTopicId } from './partition-metadata.js';
+import { loadTopicId, syncTopicId, writeTopicId } from './partition-metadata.js';
 import { readStrayOffsets, type StoredOffsets, STRAY_OFFSETS_FILE, strayEnd, writeStrayOffsets } from './stray-logs.js';
 
 const LOCK_FILE = '.lock';
@@ -134,7 +134,7 @@ export class LogDirectory {
 
   /** Loads every log of the directory, in steps. */
   *load(configOf: (topic: string) => LogConfig): Generator<void, void, void> {
-    const { files, logger } = this.#environment;
+    const { logger } = this.#environment;
     const names = this.#listPartitions();
     const recoveryPoints = this.#recoveryPoints.read(logger);
     const logStartOffsets = this.#logStartOffsets.read(logger);
@@ -148,7 +148,7 @@ export class LogDirectory {
         highWatermark: highWatermarks.get(name) ?? 0,
         cleanedOffset: cleanedOffsets.get(name) ?? 0,
       };
-      const topicId = readTopicId(files, directory) ?? '';
+      const topicId = loadTopicId(this.#environment, directory);
       const options = { directory, topic, partition, topicId, config: configOf(topic), wasClosed: this.wasClosed, ...offsets };
       yield* this.#loadOne(isFuture ? this.futureLogs : this.logs, options);
       if (!isFuture) this.#unloaded!.delete(name);

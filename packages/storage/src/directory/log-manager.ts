@@ -173,6 +173,8 @@ export class LogManager {
    * copy, such as a backup, and lack records. A broker that lacks records must count as crashed, or it could lead and make the others truncate.
    */
   get cleanShutdownBrokerEpoch(): number | null {
+    // A log without a topic ID is set aside, and its partition begins empty.
+    if (this.logs().some(({ topicId, logEndOffset }) => topicId === '' && logEndOffset > 0)) return null;
     const [epoch = null, ...others] = new Set(
       this.directories.map(({ wasClosed, lacksRecords, previousBrokerEpoch }) => (wasClosed && !lacksRecords ? previousBrokerEpoch : null)),
     );
@@ -457,6 +459,13 @@ export class LogManager {
     return deleted;
   }
 
+  *#renewSummariesSteps(): Generator<void, void, void> {
+    for (const log of [...this.#logs.values()]) {
+      if (!this.#isStopped && !log.isClosed && log.failure === null) this.#guarded(log, () => log.summary.renew(), undefined);
+      yield;
+    }
+  }
+
   *producerExpirySteps(now: number): Generator<void, void, void> {
     for (const log of [...this.#logs.values()]) {
       log.producerState.expire(now);
@@ -511,6 +520,7 @@ export class LogManager {
     const settings = this.#settings;
     const { clock } = this.#environment;
     this.#every(settings.retentionCheckIntervalMs, () => this.#stepped(this.#startRetentionSteps([...this.#logs.values()])));
+    this.#every(settings.retentionCheckIntervalMs, () => this.#stepped(this.#renewSummariesSteps()));
     this.#every(settings.flushCheckIntervalMs, () => this.flushDue(clock.now()));
     this.#every(settings.recoveryPointCheckpointIntervalMs, () => void this.checkpointRecoveryPoints());
     this.#every(settings.logStartOffsetCheckpointIntervalMs, () => void this.checkpointLogStartOffsets());

@@ -74,6 +74,21 @@ export class LogDamage {
     return this.#log.segments.all.flatMap((segment) => segment.damage.map((bytes) => ({ ...bytes, path: segment.pathOf(LOG_SUFFIX) })));
   }
 
+  /** The log start offset, or the end of the missing segments with which the log begins. Corrupt and unreadable ones do not count. */
+  get firstPresentOffset(): number {
+    const { segments, logStartOffset, localLogStartOffset } = this.#log;
+    let offset = logStartOffset;
+    if (!this.needsRepair || localLogStartOffset > logStartOffset) return offset;
+    for (const { size, wasMissing, truncations, damage } of segments.all.slice(Math.max(0, segments.floorIndex(offset)))) {
+      if (size === 0) continue;
+      const [first] = damage;
+      if (!wasMissing || truncations > 0 || first?.position !== 0) break;
+      offset = Math.max(offset, first.endOffset);
+      if (first.endPosition < size) break;
+    }
+    return offset;
+  }
+
   /** Verifies the batch with this offset and about `bytes` after it, at once. Returns whether it has found new damage. */
   checkAt(offset: number, bytes: number = 0): boolean {
     const { segments } = this.#log;

@@ -201,6 +201,7 @@ export class LogFlusher {
     if (ready.length > 0) metrics?.timer(FLUSH_METRIC, 'calls').record(clock.monotonic() - begunMs);
     if (log.failure !== null) throw log.failure;
     log.syncCreation = null;
+    if (!log.isClosed) log.summary.update();
     if (hasNewEpochs && !log.isClosed) summarizeEpochsAtStart(log);
     for (const segment of ready) if (segment.isSealed && segment.isSynced && !segment.isClosed) summarize(log, segment);
     // Without its mark, recovery may not scan the segment. So the names of its indexes must be durable first.

@@ -101,6 +101,7 @@ export class LogRemovals extends RemovalQueue {
 
   override remove(segment: LogSegment, delayMs: number): void {
     this.revoke('a segment was removed');
+    this.#log.summary.release(segment.baseOffset);
     super.remove(segment, delayMs);
   }
 

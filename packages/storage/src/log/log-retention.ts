@@ -120,6 +120,7 @@ function deleteWhile({ log, makeStartDurable }: Pass, reason: string, maxSegment
   }
   if (start > log.logStartOffset && log.config.tiering === null) log[ownOffsets].deleteBefore(start);
   log.leaderEpochs.truncateFromStart(log.logStartOffset);
+  log.summary.update();
   return count;
 }
 

@@ -58,9 +58,9 @@ export class LogSegments {
     return this.#segments.splice(0, count);
   }
 
-  /** Puts one segment in the place of adjacent ones. */
-  replace(replaced: readonly LogSegment[], segment: LogSegment): void {
-    this.#segments.splice(this.#segments.indexOf(replaced[0]!), replaced.length, segment);
+  /** Puts segments in the place of adjacent ones. */
+  replace(replaced: readonly LogSegment[], ...segments: LogSegment[]): void {
+    this.#segments.splice(this.#segments.indexOf(replaced[0]!), replaced.length, ...segments);
   }
 
   remove(segment: LogSegment): void {

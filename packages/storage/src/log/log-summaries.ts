@@ -6,11 +6,19 @@ import type { Log } from './log.js';
 /** Call it when the records of a closed segment are synced. */
 export function summarize(log: Log, segment: LogSegment): void {
   // The metadata log has no gaps, and every start reads all of it.
-  if (segment.size === 0 || log.topic === METADATA_TOPIC) return;
+  if ((segment.size === 0 && segment === log.segments.active) || log.topic === METADATA_TOPIC) return;
   const { baseOffset, size, indexChecksum } = segment;
   const endOffset = log.segments.endOffsetAfter(segment, log.logEndOffset);
   const epochChecksum = log.leaderEpochs.checksum(baseOffset, endOffset);
   if (segment.setSummary({ baseOffset, endOffset, size, indexChecksum, epochChecksum })) log.hasNewNames = true;
+}
+
+/** Call it before a new segment begins. If a follower continues after a gap, that must not look like a missing segment. */
+export function extendLastSummary({ segments, leaderEpochs }: Log, endOffset: number): void {
+  const segment = segments.active.size > 0 ? segments.active : segments.all.at(-2);
+  const summary = segment?.summary ?? null;
+  if (summary === null || summary.size !== segment!.size || summary.endOffset >= endOffset) return;
+  segment!.setSummary({ ...summary, endOffset, epochChecksum: leaderEpochs.checksum(summary.baseOffset, endOffset) });
 }
 
 /** Call it when the file of the leader epochs was written. It has none before the start of the log. */

@@ -22,6 +22,8 @@ import { collectAborted, failedRead, readLog, type LogRead, type ReadOptions } f
 import { LogRemovals } from './log-removals.js';
 import { deleteOldSegments, startDeletingOldSegments } from './log-retention.js';
 import { LogSegments } from './log-segments.js';
+import { extendLastSummary } from './log-summaries.js';
+import { LogSummary } from './log-summary.js';
 import { endTiering } from './log-tiering.js';
 import { findMaxTimestamp, findTimestamp, type TimestampOffset } from './timestamp-lookup.js';
 import { cutNow, restartAt, removeUnwritten, truncateLog } from './log-truncation.js';
@@ -76,6 +78,7 @@ export class Log {
   readonly [ownOffsets]: LogOffsets;
   readonly environment: LogEnvironment;
   readonly segments: LogSegments;
+  readonly summary: LogSummary;
   readonly leaderEpochs: LeaderEpochs;
   readonly producerState: ProducerState;
   readonly recentBatches: RecentBatches = new RecentBatches();
@@ -114,6 +117,7 @@ export class Log {
     this[ownOffsets] = new LogOffsets(`${loaded.topic}-${loaded.partition}`, loaded);
     this.producerState.transactions.onHighWatermark(loaded.highWatermark);
     this.lastFlushMs = loaded.environment.clock.now();
+    this.summary = new LogSummary(this, loaded.names ?? []);
     this.removals = new LogRemovals(this, loaded.names ?? []);
     this.damage = new LogDamage(this, loaded.names ?? []);
     this.#flusher = new LogFlusher(this);
@@ -469,6 +473,7 @@ export class Log {
     this.producerState.endOffset = baseOffset;
     this.producerState.takeSnapshot();
     active.finish();
+    extendLastSummary(this, baseOffset);
     this.addSegment(baseOffset);
     const next = this.segments.active;
     next.predecessor = active.size === 0 ? active.predecessor : active;
@@ -577,6 +582,7 @@ export class Log {
       if (this.failure === null && !isNew) {
         this.producerState.takeSnapshot();
         this.segments.active.finish();
+        this.summary.renew();
         await this.flush();
       }
     } catch (error) {

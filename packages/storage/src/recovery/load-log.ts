@@ -6,6 +6,7 @@ import { checksumNameOf, LEADER_EPOCH_FILE, LeaderEpochs } from '../log/leader-e
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { JobAborted } from '../log/log-removals.js';
 import { summarize } from '../log/log-summaries.js';
+import { logSummariesIn } from '../log/log-summary.js';
 import { ProducerState } from '../producer-state/producer-state.js';
 import { SnapshotFiles } from '../producer-state/snapshot-files.js';
 import { rebuildProducers } from '../repair/rebuild-producers.js';
@@ -14,6 +15,7 @@ import { BatchScan } from '../segment/batch-scan.js';
 import { boundaryBefore, checkedBatches, headerAt } from '../segment/checked-batches.js';
 import { DELETED_SUFFIX, EPOCHS_SUFFIX, offsetOfFileName, PURGED_SUFFIX } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
+import { isUnknown } from '../segment/segment-summary.js';
 import { StorageError } from '../storage-error.js';
 import { hasPreallocatedIndex, openSegments } from './open-segments.js';
 import { hasValidCrc, recoverSegment } from './recover-segment.js';
@@ -152,6 +154,7 @@ class Loading {
       const isSynced = this.#wasClosed || (this.#segments[index + 1]?.baseOffset ?? Infinity) <= log.recoveryPoint;
       if (isSynced) summarize(log, segment);
     }
+    log.summary.update();
   }
 
   #loadEpochs(checksumName: string | null): LeaderEpochs {
@@ -178,6 +181,7 @@ class Loading {
 
   #fitsEpochs(segment: LogSegment, epochs: LeaderEpochs): boolean {
     const { summary, baseOffset, size } = segment;
+    if (isUnknown(summary)) return true;
     if (summary !== null) return summary.epochChecksum === epochs.checksum(baseOffset, summary.endOffset);
     // The file is written by the first flush. The batches of the oldest formats have no epoch.
     const wasFlushed = size > 0 && baseOffset < this.#options.recoveryPoint;
@@ -332,8 +336,9 @@ class Loading {
 
   #startEmptyAt(offset: number): void {
     const { files, clock } = this.#environment;
-    for (const segment of this.#segments) this.#remove(segment);
     const { directory } = this.#options;
+    for (const { name } of logSummariesIn(this.#names)) files.removeSync(`${directory}/${name}`);
+    for (const segment of this.#segments) this.#remove(segment);
     const segment = new LogSegment({ files, directory, baseOffset: offset, isNew: true, createdMs: clock.now(), rollJitterMs: 0 });
     // The checkpoint of log starts leaves out this log from now on. So the name of the empty segment is all that says where it continues.
     if (offset > 0) segment.makeNameDurable();

@@ -12,12 +12,12 @@ import {
 import { LogSegment } from '../segment/log-segment.js';
 import { lastOffsetOf, maxTimestampOf, NO_TIMESTAMP } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
-import { parseSummaryName, type SegmentSummary, summaryName } from '../segment/segment-summary.js';
 import { isUnreadable } from '../segment/unreadable.js';
 import { numberOfRaw } from '../raw-int64.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { OFFSET_ENTRY_BYTES } from '../index/offset-index.js';
 import { TIME_ENTRY_BYTES } from '../index/time-index.js';
+import { withMissingSegments } from './missing-segments.js';
 
 export interface OpenedSegments {
   segments: LogSegment[];
@@ -27,8 +27,7 @@ export interface OpenedSegments {
 
 export function openSegments(environment: LogEnvironment, directory: string, listed: readonly string[], config: LogConfig): OpenedSegments {
   const { files, clock, random } = environment;
-  const summaries = takeSummaries(files, directory, listed);
-  const names = withLostSegments(environment, directory, listed, summaries);
+  const { names, summaries } = withMissingSegments(environment, directory, listed);
   removeOrphans(environment, directory, names);
   const jitterLimit = Math.min(config.segmentJitterMs, config.segmentMs);
   const opened: OpenedSegments = { segments: [], unindexed: new Map() };
@@ -73,33 +72,6 @@ export function hasPreallocatedIndex(files: Files, directory: string, names: rea
   } finally {
     file.close();
   }
-}
-
-/** A copy that was restored on top of the log adds summaries. One that outlived its segment would report it as lost, so only the longest stays. */
-function takeSummaries(files: Files, directory: string, names: readonly string[]): Map<number, SegmentSummary> {
-  const summaries = new Map<number, SegmentSummary>();
-  const longestFirst = names.flatMap((name) => parseSummaryName(name) ?? []).sort((left, right) => right.endOffset - left.endOffset);
-  for (const summary of longestFirst) {
-    if (summaries.has(summary.baseOffset)) files.removeSync(`${directory}/${summaryName(summary)}`);
-    else summaries.set(summary.baseOffset, summary);
-  }
-  return summaries;
-}
-
-/** Creates an empty file for each summary without its segment, so that the offsets are damage and no gap. Returns all names. */
-function withLostSegments(
-  { files, logger }: LogEnvironment,
-  directory: string,
-  names: readonly string[],
-  summaries: ReadonlyMap<number, SegmentSummary>,
-): readonly string[] {
-  const present = new Set(names);
-  const lost = Array.from(summaries.keys(), (baseOffset) => offsetFileName(baseOffset, LOG_SUFFIX)).filter((name) => !present.has(name));
-  for (const name of lost) {
-    logger.error('a segment is missing', { segment: `${directory}/${name}` });
-    files.open(`${directory}/${name}`, 'create').close();
-  }
-  return lost.length === 0 ? names : [...names, ...lost].sort();
 }
 
 function removeOrphans(environment: LogEnvironment, directory: string, names: readonly string[]): void {

@@ -3,6 +3,7 @@
  * replica for a record that this one has intact. After a crash, the log has all of the patches or none.
  */
 import { Replacement, replaceSegments } from '../cleaner/replace-segments.js';
+import { topicsWithReserve } from '../directory/disk-space.js';
 import type { AbortedTransaction } from '../index/transaction-index.js';
 import { ownOffsets } from '../log/log-offsets.js';
 import { type Claim, JobAborted } from '../log/log-removals.js';
@@ -23,6 +24,8 @@ export interface Patch extends OffsetRange {
   readonly batches: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   /** The batches were compacted otherwise than those that they replace. Such a patch must cover all damage of the log. */
   readonly changesCompaction?: boolean;
+  /** Some offsets are given up. A copy of the log that has only a part of them would miss their markers, and could not append their batch. */
+  readonly skips?: boolean;
 }
 
 const WRITE_BYTES = 1_048_576;
@@ -68,7 +71,7 @@ export async function patchLog(log: Log, claim: Claim, patches: readonly Patch[]
       if (changesCompaction) log.removals.copies.notePurged(endOffset);
       const applyProducers = isComplete ? yield* whileClaimed(claim, rebuildProducers(log, replacing)) : null;
       // A copy may have begun during the last steps.
-      if (changesCompaction) log.removals.copies.notePurged(endOffset);
+      if (changesCompaction || patches.some(({ skips }) => skips === true)) log.removals.copies.notePurged(endOffset);
       replaced = replaceSegments(log, claim, replacements);
       replaced.catch(() => {});
       try {
@@ -103,11 +106,18 @@ async function rewrite(log: Log, claim: Claim, patches: readonly Patch[], replac
   })();
   let next = await incoming.next();
   claim.check();
-  for (const source of affectedSegments(log, patches)) {
+  const sources = affectedSegments(log, patches);
+  // An attempt that cannot end would take the room of the producers again and again.
+  if (sources.length > 0)
+    requireRoom(
+      log,
+      sources.reduce((sum, { size }) => sum + size, 0),
+    );
+  for (const source of sources) {
     const endOffset = log.segments.endOffsetAfter(source, log.logEndOffset);
     const replacement = new Replacement(log, [source]);
     replacements.push(replacement);
-    const writer = new OrderedWriter(replacement, endOffset);
+    const writer = new OrderedWriter(log, replacement, endOffset);
     const takeBefore = async (offset: number): Promise<void> => {
       for (; next.done !== true && firstOffsetOf(next.value, 0) < offset; next = await incoming.next()) await writer.add(next.value);
       claim.check();
@@ -133,6 +143,12 @@ async function rewrite(log: Log, claim: Claim, patches: readonly Patch[], replac
   }
 }
 
+/** Group commits and metadata changes need the reserve of the disk. */
+function requireRoom({ space, topic }: Log, bytes: number): void {
+  if (space?.hasRoomFor(bytes, topicsWithReserve.has(topic)) === false)
+    throw new Error(`the disk of ${space.path} has no room for the repaired segments. Delete topics or records, or enlarge the disk`);
+}
+
 function affectedSegments({ segments }: Log, patches: readonly Patch[]): LogSegment[] {
   const sealed = segments.all.slice(0, -1);
   const isAffected = ({ baseOffset, damage }: LogSegment, index: number): boolean =>
@@ -147,13 +163,15 @@ function affectedSegments({ segments }: Log, patches: readonly Patch[]): LogSegm
 }
 
 class OrderedWriter {
+  readonly #log: Log;
   readonly #replacement: Replacement;
   readonly #endOffset: number;
   #nextOffset: number;
   #batches: Uint8Array[] = [];
   #bytes = 0;
 
-  constructor(replacement: Replacement, endOffset: number) {
+  constructor(log: Log, replacement: Replacement, endOffset: number) {
+    this.#log = log;
     this.#replacement = replacement;
     this.#endOffset = endOffset;
     this.#nextOffset = replacement.segment.baseOffset;
@@ -176,13 +194,16 @@ class OrderedWriter {
     const position = segment.size;
     for (let from = damage.position; from < damage.endPosition; from += WRITE_BYTES) {
       claim.check();
-      await this.#replacement.appendUnindexed(bytesOf(source, { position: from, endPosition: damage.endPosition }, WRITE_BYTES));
+      const bytes = bytesOf(source, { position: from, endPosition: damage.endPosition }, WRITE_BYTES);
+      requireRoom(this.#log, bytes.length);
+      await this.#replacement.appendUnindexed(bytes);
     }
     segment.addDamage({ ...damage, position, endPosition: segment.size, isUnreadable: false });
   }
 
   async flush(): Promise<void> {
     if (this.#replacement.segment.size + this.#bytes > MAX_SEGMENT_BYTES) throw new Error('the repaired segment would exceed 2 GiB');
+    requireRoom(this.#log, this.#bytes);
     this.#bytes = 0;
     await this.#replacement.append(this.#batches.splice(0));
   }
@@ -199,11 +220,14 @@ export function bytesOf(
 }
 
 /** Keeps the damaged bytes for the operator, in the place of the oldest such file if there are too many. */
-async function setAside({ files, directory }: Log, segment: LogSegment, damage: DamagedBytes): Promise<void> {
+async function setAside(log: Log, segment: LogSegment, damage: DamagedBytes): Promise<void> {
+  const { files, directory } = log;
+  if (segment.wasMissing && damage.position === 0) return;
   const earlier = files.list(directory).flatMap((name) => (name.endsWith(ASIDE_SUFFIX) ? [`${directory}/${name}`] : []));
   const age = (path: string): number => files.stat(path)?.modifiedMs ?? 0;
   for (const path of earlier.sort((left, right) => age(right) - age(left)).slice(MAX_ASIDE_FILES - 1)) files.removeSync(path);
   const bytes = bytesOf(segment, damage);
+  requireRoom(log, bytes.length);
   const file = files.open(`${directory}/${offsetFileName(damage.firstOffset, ASIDE_SUFFIX)}`, 'truncate');
   try {
     for (let done = 0; done < bytes.length;) done += await file.write(bytes, done, bytes.length - done, done);

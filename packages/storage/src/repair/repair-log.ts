@@ -7,12 +7,14 @@ import { BATCH_HEADER_BYTES, batchDamage, batchRecordCount, batchSizeInBytes, se
 import { type Claim, JobAborted } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
 import { firstOffsetOf, isLegacy, lastOffsetOf, maxTimestampOf, showsCompaction } from '../segment/batch-fields.js';
-import type { DamagedBytes } from '../segment/log-segment.js';
+import { type DamagedBytes, type LogSegment, MAX_RELATIVE_OFFSET } from '../segment/log-segment.js';
+import { isUnknown } from '../segment/segment-summary.js';
 import { lostMarkers, type Outcome, type Skip } from './lost-markers.js';
 import { mergedBatches } from './merge-replicas.js';
 import { MissingBatch, OtherReplica, type RepairSource } from './other-replica.js';
 import { bytesOf, type OffsetRange, type Patch, patchLog } from './patch-log.js';
 import { placeholders } from './placeholders.js';
+import { splitMissing } from './split-missing.js';
 
 export interface RepairOptions {
   /** The other replicas, the preferred one first. */
@@ -97,6 +99,7 @@ class LogRepair {
     if (damaged.length === 0) await patchLog(log, this.#claim, []);
     // The last damage comes first, because a skip must know the next marker of each transaction.
     for (const segment of damaged.toReversed()) {
+      if (isUnknown(segment.summary) && (await this.#split(segment))) return this.#result;
       const patches: Patch[] = [];
       for (const damage of segment.damage.toReversed()) {
         this.#claim.check();
@@ -114,6 +117,39 @@ class LogRepair {
     this.#result.lost.sort((left, right) => left.firstOffset - right.firstOffset);
     this.#result.unreachableIds.push(...this.#replicas.flatMap(({ id, isUnreachable }) => (isUnreachable ? [id] : [])));
     return this.#result;
+  }
+
+  /** Returns false if one segment can hold what the other replicas have of these offsets. */
+  async #split(missing: LogSegment): Promise<boolean> {
+    const log = this.#log;
+    const { endOffset } = missing.damage[0]!;
+    const from = Math.max(missing.baseOffset, log.logStartOffset);
+    for (const replica of from < endOffset ? this.#replicas : []) {
+      const cuts: number[] = [];
+      let bytes = 0;
+      let isComplete = true;
+      try {
+        for await (const batch of replica.batches(from, endOffset)) {
+          const baseOffset = cuts.at(-1) ?? missing.baseOffset;
+          const isFull = bytes + batch.length > log.config.segmentBytes || lastOffsetOf(batch, 0) - baseOffset > MAX_RELATIVE_OFFSET;
+          if (isFull && firstOffsetOf(batch, 0) > baseOffset) {
+            cuts.push(firstOffsetOf(batch, 0));
+            bytes = 0;
+          }
+          bytes += batch.length;
+        }
+      } catch (error) {
+        if (!(error instanceof MissingBatch)) throw error;
+        isComplete = false;
+      }
+      if (cuts.length > 0) {
+        splitMissing(log, this.#claim, missing, cuts);
+        await log.flush();
+        return true;
+      }
+      if (isComplete) break;
+    }
+    return false;
   }
 
   /** Returns one patch or none. */
@@ -229,7 +265,7 @@ class LogRepair {
     this.#result.skipped.push(...skipped);
     for (const part of parts)
       this.#result.copied.push({ firstOffset: part.firstOffset, endOffset: part.endOffset, sourceId: part.replica.id });
-    return [{ firstOffset, endOffset, batches: batches() }];
+    return [{ firstOffset, endOffset, batches: batches(), skips: skipped.length > 0 }];
   }
 
   /** Returns false if no replica can supply the compacted part. */

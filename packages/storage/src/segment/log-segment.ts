@@ -70,7 +70,7 @@ export interface RollLimits {
   readonly segmentIndexBytes: number;
 }
 
-const MAX_RELATIVE_OFFSET = 0x7fff_ffff;
+export const MAX_RELATIVE_OFFSET = 0x7fff_ffff;
 
 export class LogSegment {
   readonly baseOffset: number;
@@ -82,6 +82,8 @@ export class LogSegment {
   readonly unreadable: UnreadableBytes = new UnreadableBytes();
   /** Whether the file was shorter than its summary says when it was opened. */
   readonly hasLostBytes: boolean;
+  /** Whether it had lost all its bytes then. */
+  readonly wasMissing: boolean;
   readonly createdMs: number;
   readonly rollJitterMs: number;
   /** Whether this process has created the segment. */
@@ -143,6 +145,7 @@ export class LogSegment {
     this.#summary = options.summary ?? null;
     this.size = Math.max(fileSize, this.#summary?.size ?? 0);
     this.hasLostBytes = fileSize < this.size;
+    this.wasMissing = this.hasLostBytes && fileSize === 0;
     this.writtenSize = this.size;
     this.isNew = isNew;
     this.isDirty = isNew;

@@ -18,6 +18,18 @@ export interface SegmentSummary {
   readonly epochChecksum: number;
 }
 
+/** No segment has this size. It gives a missing one a byte that can be damaged. */
+const UNKNOWN_SIZE = 1;
+
+/** For offsets that have lost their segments together with the summaries. */
+export function unknownSummary(baseOffset: number, endOffset: number): SegmentSummary {
+  return { baseOffset, endOffset, size: UNKNOWN_SIZE, indexChecksum: 0, epochChecksum: 0 };
+}
+
+export function isUnknown(summary: SegmentSummary | null): boolean {
+  return summary?.size === UNKNOWN_SIZE;
+}
+
 export function summaryName({ baseOffset, endOffset, size, indexChecksum, epochChecksum }: SegmentSummary): string {
   return `segment-${offsetFileName(baseOffset, `.${endOffset}-${size}-${indexChecksum}-${epochChecksum}${SUMMARY_SUFFIX}`)}`;
 }
