@@ -1,10 +1,12 @@
 /** Bugs that show only when the features of storage meet. */
 import { expect, test } from 'vitest';
 import { runMixed } from './mixed/mixed.js';
+import { features as allFeatures } from './mixed/plan.js';
 import { firstFailure } from './planted-bugs.js';
 import { inPartitions } from './planted-cluster-bugs.js';
 
-const features = { compaction: true, 'long outages': true, retention: false, DeleteRecords: false };
+/** Other faults would only make the outages rarer. */
+const features = { ...Object.fromEntries(allFeatures.map((name) => [name, false])), compaction: true, 'long outages': true };
 
 test('the simulation finds a follower that has missed purged tombstones and does not start over', { timeout: 600_000 }, async () => {
   const plant = () =>

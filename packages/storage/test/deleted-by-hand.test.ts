@@ -1,11 +1,12 @@
 /** An operator frees space on one broker. If its log then began later or had a gap, the other replicas and the consumers would follow it. */
 import { seededRandom } from '@millrace/platform/simulated';
+import { buildEndTransactionMarker } from '@millrace/protocol';
 import { openLog } from '@millrace/storage';
 import { repairLog } from '@millrace/storage/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { DiskSpace } from '../src/directory/disk-space.js';
-import { asClient, batchOf, logOptions, memoryEnvironment, newLog, recordsFrom } from './world.js';
+import { asClient, asCoordinator, batchOf, logOptions, memoryEnvironment, newLog, recordsFrom } from './world.js';
 
 const DIRECTORY = '/data/orders-0';
 const CONFIG = { segmentBytes: 200 };
@@ -102,6 +103,27 @@ test('a copy that ends within skipped offsets starts over', async () => {
   expect(skipped).toEqual([{ firstOffset: 2, endOffset: 4 }]);
   expect([copy.advance(3, false), copy.advance(4, false)]).toEqual([false, true]);
   log.abandon();
+});
+
+test('a skip and a crash keep a transaction aborted that began in remote storage', async () => {
+  const environment = memoryEnvironment();
+  const tiering = { localRetentionMs: -1, localRetentionBytes: 1, isCopyDisabled: false, copyLagMs: 0, copyLagBytes: 0 };
+  const config = { ...CONFIG, tiering };
+  const producer = { producerId: 7, producerEpoch: 0 };
+  const first = await newLog(environment, config);
+  first.append(batchOf(['a'], { ...producer, baseSequence: 0, transactional: true }), asClient);
+  first.roll();
+  first.append(buildEndTransactionMarker({ ...producer, type: 'ABORT', coordinatorEpoch: 0, timestamp: asClient.now }), asCoordinator);
+  first.append(batchOf(['b']), asClient);
+  await first.flush();
+  first.updateHighWatermark(3);
+  first.updateCopiedOffset(1);
+  expect(first.applyRetention(0)).toBe(1);
+  first.removals.copies.notePurged(3);
+  first.abandon();
+  const second = await openLog(environment, logOptions(config, { recoveryPoint: 3, highWatermark: 3 }));
+  expect(second.collectAborted(1, 3)).toEqual([{ producerId: 7, firstOffset: 0 }]);
+  second.abandon();
 });
 
 test('an older copy on top of a partition leaves no summary that outlives its segment', async () => {

@@ -326,7 +326,9 @@ class Loading {
     state.reload(start, offset, clock.now(), (error) => logger.warn('ignoring a damaged producer snapshot', { error }));
     // The marker of a transaction that an old snapshot has as open may have been purged since. That transaction would never end.
     const isOutdated = this.#names.some((name) => offsetOfFileName(name, PURGED_SUFFIX) > state.endOffset);
-    if (isOutdated && state.transactions.firstOpenOffset < Infinity) state.clear(start);
+    // No replay could find a transaction again that began in remote storage.
+    const hasRemoteRecords = this.#options.config.tiering !== null && start < (this.#segments[0]?.baseOffset ?? 0);
+    if (isOutdated && !hasRemoteRecords && state.transactions.firstOpenOffset < Infinity) state.clear(start);
   }
 
   *#rebuildProducers(start: number): Generator<void, void, void> {

@@ -20,8 +20,8 @@ export function* rebuildProducers(log: Log, replacing: ReadonlyMap<LogSegment, L
   const { segments, producerState, damage, environment } = log;
   const { snapshots, expirationMs } = producerState;
   const state = new ProducerState(snapshots, expirationMs);
-  // A snapshot can have a transaction as open whose marker was purged since. A tiered log is not compacted, and needs its first one.
-  const trustsSnapshots = log.config.tiering !== null || log.removals.copies.purgedOffset <= segments.at(0)!.baseOffset;
+  // A snapshot can have a transaction as open whose marker was purged since. But nothing else knows of those that began in remote storage.
+  const trustsSnapshots = log.localLogStartOffset > log.logStartOffset || log.removals.copies.purgedOffset <= segments.at(0)!.baseOffset;
   let index = trustsSnapshots ? Math.max(0, segments.floorIndex(Math.min(...damage.markedOffsets))) : 0;
   if (trustsSnapshots) while (!state.tryToLoad(segments.at(index)!.baseOffset) && index > 0) index--;
   const changes: (() => void)[] = [];
