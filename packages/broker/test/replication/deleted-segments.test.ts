@@ -75,3 +75,19 @@ test('corrupt bytes at the start of a log are given up only on command', () =>
     await story.until(() => story.replica(1, 't').lostOffsets.length > 0);
     expect(logOf(story, 1).logStartOffset).toBe(0);
   }));
+
+test('known damage in the active segment is no torn write, even if a crash also damages the checkpoint', () =>
+  tellCluster(1, settings, async (story) => {
+    await fill(story, [1]);
+    await story.produceTo(1, 't', batch(['e']));
+    const { files, segments, damage } = logOf(story, 1);
+    const file = files.open(segments.active.pathOf('.log'), 'readWrite');
+    file.writeSync(Uint8Array.of(0xff), 0, 1, 62);
+    file.close();
+    await damage.verify();
+    await story.wait(200);
+    files.replace('/data/recovery-point-offset-checkpoint', Buffer.from('0\n'));
+    story.crash(1, { powerLost: true });
+    await story.restart(1);
+    expect(valuesIn((await story.fetchFrom(1, 't', 4)).records)).toEqual(['4:e']);
+  }));

@@ -13,6 +13,7 @@ import { writeFully } from '../segment/held-file.js';
 import type { DamagedBytes, LogSegment } from '../segment/log-segment.js';
 import { isUnreadable } from '../segment/unreadable.js';
 import { isDiskFull } from '../storage-error.js';
+import { flushAndSummarize } from './log-summaries.js';
 import type { Log } from './log.js';
 
 export interface DamagedRange extends DamagedBytes {
@@ -232,7 +233,7 @@ export class LogDamage {
     const log = this.#log;
     if (this.checkpointRecoveryPoint === null) return;
     const move = async (): Promise<void> => {
-      if (!log.removals.isRetired) await log.flush();
+      if (!log.removals.isRetired) await flushAndSummarize(log);
       if (!log.removals.isRetired) await this.checkpointRecoveryPoint?.();
     };
     // The caller may be in the middle of a truncation. After an error the log has failed, and has reported that.

@@ -13,6 +13,23 @@ export function summarize(log: Log, segment: LogSegment): void {
   if (segment.setSummary({ baseOffset, endOffset, size, indexChecksum, epochChecksum })) log.hasNewNames = true;
 }
 
+/** For a damaged log. If its checkpoint were lost too, nothing else would tell the damage in its active segment from a torn write. */
+export async function flushAndSummarize(log: Log): Promise<void> {
+  const { truncations, logEndOffset: endOffset } = log;
+  const { active } = log.segments;
+  const { baseOffset, size } = active;
+  await log.flush();
+  const isUnchanged = log.truncations === truncations && !active.isSealed && !active.isClosed && !log.removals.isRetired;
+  if (!isUnchanged || active.damage.length === 0 || log.topic === METADATA_TOPIC) return;
+  const epochChecksum = log.leaderEpochs.checksum(baseOffset, endOffset);
+  try {
+    if (active.setSummary({ baseOffset, endOffset, size, indexChecksum: active.indexChecksum, epochChecksum })) log.hasNewNames = true;
+  } catch (error) {
+    throw log.fail(error);
+  }
+  await log.flush();
+}
+
 /** Call it before a new segment begins. If a follower continues after a gap, that must not look like a missing segment. */
 export function extendLastSummary({ segments, leaderEpochs }: Log, endOffset: number): void {
   const segment = segments.active.size > 0 ? segments.active : segments.all.at(-2);
