@@ -124,6 +124,7 @@ declare class DiskSpace {
   onChecked: (() => void) | null;
   constructor(environment: LogEnvironment, path: string, unwrittenBytes?: () => number);
   take(bytes: number, mayUseReserve: boolean): boolean;
+  hasRoomFor(bytes: number, mayUseReserve: boolean): boolean;
   noteFull(reason: string): void;
   retryLater(retry: () => void): void;
   [Symbol.dispose](): void;
@@ -233,6 +234,7 @@ declare class Log {
   readonly removals: LogRemovals;
   readonly environment: LogEnvironment;
   readonly segments: LogSegments;
+  readonly summary: LogSummary;
   readonly leaderEpochs: LeaderEpochs;
   readonly producerState: ProducerState;
   readonly recentBatches: RecentBatches;
@@ -384,6 +386,7 @@ declare class LogDamage {
   get markedOffsets(): number[];
   get unstableOffset(): number;
   get ranges(): DamagedRange[];
+  get firstPresentOffset(): number;
   checkAt(offset: number, bytes?: number): boolean;
   checkFailedRead(offset: number, bytes: number): void;
   retryUnreadable(segment: LogSegment): Promise<void>;
@@ -521,6 +524,7 @@ declare class LogSegment {
   readonly warm: WarmRange;
   readonly unreadable: UnreadableBytes;
   readonly hasLostBytes: boolean;
+  readonly wasMissing: boolean;
   readonly createdMs: number;
   readonly rollJitterMs: number;
   readonly isNew: boolean;
@@ -591,7 +595,7 @@ declare class LogSegments {
   endOffsetOf(index: number, logEndOffset: number): number;
   endOffsetAfter(segment: LogSegment, logEndOffset: number): number;
   removeFirst(count: number): LogSegment[];
-  replace(replaced: readonly LogSegment[], segment: LogSegment): void;
+  replace(replaced: readonly LogSegment[], ...segments: LogSegment[]): void;
   remove(segment: LogSegment): void;
   removeFrom(offset: number): LogSegment[];
 }
@@ -602,6 +606,12 @@ declare class LogSlice implements ExternalRecords {
   readInto(target: Uint8Array, targetOffset: number, from: number, length: number): number | Promise<number>;
   sendTo(connection: Connection, before: readonly Uint8Array[], from: number, length: number): number | null;
   release(): void;
+}
+declare class LogSummary {
+  constructor(log: Log, names: readonly string[]);
+  release(baseOffset: number): void;
+  update(): void;
+  renew(): void;
 }
 declare class LogWriter {
   constructor(environment: LogEnvironment, events: LogWriterEvents);
