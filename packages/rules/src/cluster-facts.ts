@@ -97,7 +97,9 @@ export function machineOf({ machines }: Pick<ClusterFacts, 'machines'>, brokerId
 export function isOnFailedDisk({ brokers }: ClusterFacts, { topic, partition, replicas }: PartitionFacts, brokerId: number): boolean {
   const directories = brokers.find(({ nodeId }) => nodeId === brokerId)?.directories ?? [];
   if (!replicas.includes(brokerId) || directories.every(({ error }) => error === null)) return false;
-  return !directories.some((directory) => directory.replicas.some((one) => one.topic === topic && one.partition === partition));
+  return !directories.some(
+    (directory) => directory.error === null && directory.replicas.some((one) => one.topic === topic && one.partition === partition),
+  );
 }
 
 export function valueOf(configs: readonly Setting[] | undefined, setting: string): string | null {

@@ -1,4 +1,5 @@
 /** The one list of rules. Causes come before their consequences, and those before risks. */
+import { reportedLoginProblems } from '@millrace/config/internal';
 import type { ClusterFacts } from './cluster-facts.js';
 import { damagedLogs, diskProblems } from './disk-checks.js';
 import type { Arguments, Finding, ReportedFinding } from './finding.js';
@@ -40,8 +41,11 @@ export const rules: readonly Rule[] = [
  * fail, so the findings then have none.
  */
 export function findingsOf(facts: ClusterFacts, commandLine: (words: Arguments) => string): ReportedFinding[] {
+  // A move needs new connections between brokers, and would wait for ever.
+  const canCopy = facts.brokers.every(({ configs }) => reportedLoginProblems(configs).length === 0);
+  const checked = canCopy ? facts : { ...facts, canReach: () => false };
   const findings: Finding[] = [];
-  for (const { find } of rules) findings.push(...find(facts, findings));
+  for (const { find } of rules) findings.push(...find(checked, findings));
   const runsCommands = !(facts.quorum instanceof Error) && facts.brokers.every(({ failure }) => failure === null);
   return [...findings, ...facts.gaps]
     .toSorted((left, right) => Number(left.severity === 'warning') - Number(right.severity === 'warning'))

@@ -2,7 +2,7 @@
 import type { Admin } from '@millrace/admin';
 import type { Diagnosis } from '@millrace/doctor';
 import type { Command } from 'commander';
-import { CONNECT_LIMIT_MS, withAdmin } from '../cli/cluster.js';
+import { withAdmin } from '../cli/cluster.js';
 import { type CommonOptions, numberFrom, parseFlags, toolCommand, withBootstrap, withJson } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { printJson, styled } from '../cli/output.js';
@@ -13,6 +13,8 @@ import type { Tool } from '../cli/tool.js';
 const DEFAULT_TIMEOUT_MS = 15_000;
 /** Two frozen brokers and a missing controller together must not take more than ten seconds. */
 const quickLimits = { 'request.timeout.ms': '2500', 'socket.connection.setup.timeout.ms': '2000' };
+/** It leaves time for a third address after two frozen brokers. */
+const BOOTSTRAP_LIMIT_MS = 6_000;
 
 export const doctorTool: Tool = {
   async run(args, io) {
@@ -29,7 +31,7 @@ export const doctorTool: Tool = {
     // The client would warn about each dead broker, which the findings name anyway.
     const diagnosis = await withAdmin(flags, { ...io, err: () => {} }, examine, {
       overrides: { 'default.api.timeout.ms': String(timeout), ...limits },
-      connectLimitMs: Math.min(timeout, CONNECT_LIMIT_MS),
+      connectLimitMs: Math.min(timeout, BOOTSTRAP_LIMIT_MS),
     }).catch((error: unknown) => {
       if (flags.json) printJson(io, { isHealthy: false, error: oneLine(error), findings: [] });
       throw error;

@@ -1,0 +1,133 @@
+/** Breaks a simulated cluster, and repairs it with nothing but what `millrace doctor` prints. */
+import { seeds } from '@millrace/tests/settings/seeds.js';
+import { warmUp } from '@millrace/tests/simulation/warm-up.js';
+import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
+import { beforeAll, expect, onTestFailed, test, vi } from 'vitest';
+import { chooseFaults, type Fault } from './doctor-advice/faults.js';
+import { SimulatedCluster, voters } from './doctor-advice/simulated-cluster.js';
+
+const terminal = vi.hoisted(() => ({ cluster: null }));
+
+vi.mock('@millrace/platform', async (importOriginal) => ({
+  ...(await importOriginal()),
+  nodePlatform: () => terminal.cluster.platform,
+  nodeTimers: () => terminal.cluster.platform.timers,
+}));
+
+const MAX_DOCTOR_MS = 10_000;
+const MAX_ROUNDS = 8;
+const SETTLE_MS = 20_000;
+const consequences = ['offline-partitions', 'min-insync-replicas', 'under-replicated', 'incomplete'];
+
+/** Simulated time would race ahead while a module loads, or while Web Crypto computes in another thread. */
+beforeAll(async () => {
+  await warmUp();
+  await import('../src/tools/doctor.js');
+  await import('../src/tools/configs/configs.js');
+  await import('../src/tools/topics/topics.js');
+  await import('../src/tools/cluster-tool.js');
+  await import('../src/tools/log-dirs.js');
+  await import('../src/tools/quorum/metadata-quorum.js');
+  await import('../src/tools/balance/run-goal.js');
+  await import('../src/cli/connect-admin.js');
+  await import('@millrace/doctor');
+  const salted = new Map();
+  vi.spyOn(crypto.subtle, 'importKey').mockImplementation((_, bytes) => Promise.resolve(Buffer.from(bytes)));
+  vi.spyOn(crypto.subtle, 'digest').mockImplementation((_, bytes) => Promise.resolve(createHash('sha256').update(bytes).digest()));
+  vi.spyOn(crypto.subtle, 'sign').mockImplementation((_, key, bytes) => Promise.resolve(createHmac('sha256', key).update(bytes).digest()));
+  vi.spyOn(crypto.subtle, 'deriveBits').mockImplementation(({ salt, iterations }, key, bits) => {
+    const name = Buffer.concat([key, salt]).toString('hex');
+    if (!salted.has(name)) salted.set(name, pbkdf2Sync(key, salt, iterations, bits / 8, 'sha256'));
+    return Promise.resolve(salted.get(name));
+  });
+});
+
+function checkFindings(findings, faults: readonly Fault[]): void {
+  const hasController = faults.filter(({ deadId }) => voters.includes(deadId)).length < 2;
+  const causes = findings.filter(({ check }) => !consequences.includes(check));
+  expect(findings[0], 'a cause comes first').toBe(causes[0]);
+  if (!hasController) expect(causes.shift()).toMatchObject({ title: 'No active controller' });
+  for (const { name, isNamedBy, needsController } of faults)
+    expect(causes.filter(isNamedBy), `findings that name the ${name}`).toHaveLength(needsController && !hasController ? 0 : 1);
+  expect(
+    causes.filter((finding) => !faults.some(({ isNamedBy }) => isNamedBy(finding))),
+    'findings without a cause',
+  ).toEqual([]);
+  for (const { title, detail } of findings) expect(`${title} ${detail}`).not.toMatch(/ECONN|ETIMEDOUT|Describe[A-Z]/);
+}
+
+test.each(seeds({ short: 24, full: 600 }))(
+  'doctor names each cause first and once, and its advice repairs the cluster: seed %i',
+  async (seed) => {
+    const cluster = new SimulatedCluster(seed);
+    terminal.cluster = cluster;
+    let faults = chooseFaults(cluster, seed);
+    const story = [`${cluster.ids.length} nodes: ${faults.map(({ name }) => name).join('; ')}`];
+    onTestFailed(() =>
+      console.log(
+        [
+          ...story,
+          ...cluster
+            .logLines()
+            .filter((line) => / WARN | ERROR /.test(line))
+            .slice(-6),
+        ].join('\n'),
+      ),
+    );
+    const doctor = async () => {
+      const { out, code, tookMs } = await cluster.run(`millrace doctor --json ${cluster.flags}`);
+      const { findings, error } = JSON.parse(out);
+      story.push(
+        `doctor took ${Math.round(tookMs)} ms`,
+        ...findings.map((one) => `  ${one.title}: ${one.detail} (${one.error}) ${one.advice}`),
+      );
+      expect(error).toBeUndefined();
+      expect(tookMs).toBeLessThan(MAX_DOCTOR_MS);
+      expect(code).toBe(Number(findings.some(({ severity }) => severity === 'error')));
+      return findings;
+    };
+
+    for (const id of cluster.ids) await cluster.start(id);
+    await cluster.wait(8_000);
+    await cluster.createWithRecords('orders', 3);
+    expect(await doctor()).toEqual([]);
+    for (const fault of faults) await fault.inject();
+    await cluster.wait(Math.max(SETTLE_MS, ...faults.map(({ noticeMs = 0 }) => noticeMs)));
+
+    const pasted = new Set<string>();
+    for (let round = 0; faults.length > 0; round++) {
+      expect(round, 'rounds of advice').toBeLessThan(MAX_ROUNDS);
+      const findings = await doctor();
+      checkFindings(findings, faults);
+      // The operator pastes every command, and turns to manual work only when there is no new one.
+      const commands = findings.flatMap((finding) => finding.commands).filter((command) => !pasted.has(command));
+      for (const command of commands) {
+        story.push(`$ ${command}`);
+        const removedId = /cluster (?:drain|unregister) --id (\d+)/.exec(command)?.[1];
+        if (removedId !== undefined)
+          expect(
+            faults.map(({ deadId }) => deadId),
+            'only a dead node is removed',
+          ).toContain(Number(removedId));
+        const { code, err } = await cluster.run(command);
+        expect(code, err).toBe(0);
+        pasted.add(command);
+        faults = faults.filter(({ cure }) => cure?.test(command) !== true);
+      }
+      if (commands.length === 0) {
+        const finding = findings.find((one) => faults.some(({ byHand, isNamedBy }) => byHand !== undefined && isNamedBy(one)));
+        expect(finding, 'advice for a person').toBeDefined();
+        const fault = faults.find(({ isNamedBy }) => isNamedBy(finding));
+        story.push(`by hand: ${fault.name}`);
+        expect(finding.advice).toMatch(fault.byHand.advice);
+        await fault.byHand.repair(finding);
+        faults = faults.filter((other) => other !== fault);
+      }
+      await cluster.wait(SETTLE_MS);
+    }
+
+    expect(await doctor()).toEqual([]);
+    const { read, acknowledged } = await cluster.records();
+    expect(read).toEqual(acknowledged);
+  },
+);

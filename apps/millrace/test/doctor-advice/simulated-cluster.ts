@@ -1,0 +1,170 @@
+/** A simulated cluster with SCRAM between its brokers, and a terminal from which the real tools reach it. */
+import { Admin } from '@millrace/admin';
+import { format, startNode } from '@millrace/broker';
+import { scramCredentialRecord } from '@millrace/broker/internal';
+import { loadBrokerConfig } from '@millrace/config';
+import { Consumer } from '@millrace/consumer';
+import { NetworkError, TLS_FAILED } from '@millrace/platform';
+import { seededRandom, Simulation } from '@millrace/platform/simulated';
+import { Producer } from '@millrace/producer';
+import { clusterProperties, hostOf } from '@millrace/tests/simulation/cluster-shape.js';
+import { over } from '@millrace/tests/simulation/lying-files.js';
+import { succeeded } from '../../src/cli/admin-results.js';
+import { runTool } from '../../src/run-tool.js';
+import { fakeIo } from '../fake-io.js';
+
+export const voters = [1, 2, 3];
+export const MECHANISM = 'SCRAM-SHA-256';
+const DISK_BYTES = 1e10;
+const PARTITIONS = 3;
+const jaas = (user) => `org.apache.kafka.common.security.scram.ScramLoginModule required username="${user}" password="${user}-secret";`;
+const files = { 'admin.properties': `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=${MECHANISM}\nsasl.jaas.config=${jaas('admin')}\n` };
+
+export class SimulatedCluster {
+  readonly simulation: Simulation;
+  readonly random;
+  readonly ids: number[];
+  /** The simulated network has no TLS, so a connection to these hosts fails as a handshake would. */
+  readonly badCertificates = new Set<string>();
+  readonly fullDisks = new Set<number>();
+  readonly #machines = new Map();
+  readonly #operator;
+  readonly #written = new Map<string, string[]>();
+
+  constructor(seed: number) {
+    this.simulation = new Simulation(seed);
+    this.random = seededRandom(this.simulation.random.uint32());
+    this.ids = this.random.below(2) === 0 ? voters : [...voters, 4];
+    for (const id of this.ids) this.#machines.set(id, this.simulation.node(hostOf(id)));
+    this.#operator = this.simulation.node('operator');
+  }
+
+  /** The platform of the tools. */
+  get platform() {
+    return this.#withCertificates(this.#operator.platform);
+  }
+
+  machine(id: number) {
+    return this.#machines.get(id);
+  }
+
+  logLines(): string[] {
+    return [...this.#machines.values()].flatMap(({ name, logger }) => logger.lines.map((line) => `${name} ${line}`));
+  }
+
+  /** Does not wait, because a node starts only together with a majority. */
+  async start(id: number): Promise<void> {
+    const machine = this.machine(id);
+    if (machine.crashed) machine.restart();
+    const freeBytes = () => ({ total: DISK_BYTES, usable: DISK_BYTES * (this.fullDisks.has(id) ? 0.1 : 0.7) });
+    const platform = { ...this.#withCertificates(machine.platform), files: over(machine.platform.files, { freeBytes }) };
+    const { config } = loadBrokerConfig({ properties: this.#properties(id) });
+    const credentials = await Promise.all(
+      ['broker', 'admin'].map((user) => scramCredentialRecord(MECHANISM, user, `${user}-secret`, platform.random)),
+    );
+    format(platform, config, {
+      clusterId: 'AAAAAAAAAAAAAAAAAAAAAA',
+      initialVoters: 'none',
+      features: new Map(),
+      credentials,
+      isAutomatic: true,
+    });
+    startNode(platform, config, { preloadHandlers: true }).catch((error) => machine.logger.error(`no start: ${String(error)}`));
+  }
+
+  async restart(id: number): Promise<void> {
+    this.machine(id).crash({ powerLost: false });
+    await this.start(id);
+  }
+
+  async wait(ms: number): Promise<void> {
+    await this.simulation.run({ maxTimeMs: ms });
+  }
+
+  /** Runs a command as a shell would, and measures it in simulated time. */
+  async run(command: string) {
+    const words = command.match(/'[^']*'|"[^"]*"|\S+/g).map((word) => word.replace(/^['"]|['"]$/g, ''));
+    const io = fakeIo({ files, nowMs: () => this.#operator.platform.clock.now() });
+    const startMs = this.simulation.timeMs;
+    const code = await this.simulation.complete(runTool(words.slice(1), io), { maxTimeMs: 180_000 });
+    return { code, out: io.printed(), err: io.complaints.join('\n'), tookMs: this.simulation.timeMs - startMs };
+  }
+
+  get flags(): string {
+    return `--bootstrap-server ${this.#client.bootstrapServers} --command-config admin.properties`;
+  }
+
+  async administer(work: (admin: Admin) => Promise<unknown>): Promise<void> {
+    const admin = new Admin(this.#client);
+    await this.simulation.complete(work(admin), { maxTimeMs: 120_000 });
+    await this.simulation.complete(admin.close());
+  }
+
+  /** Each record is synced, so that a power failure cannot excuse its loss. */
+  async createWithRecords(topic: string, replicationFactor: number): Promise<void> {
+    const configs = { 'flush.messages': '1' };
+    await this.administer((admin) => admin.createTopics([{ topic, partitions: PARTITIONS, replicationFactor, configs }]).then(succeeded));
+    this.#written.set(topic, []);
+    await this.write(topic);
+  }
+
+  async write(topic: string): Promise<void> {
+    const producer = new Producer(this.#client);
+    const written = this.#written.get(topic);
+    const values = Array.from({ length: 12 }, (_, index) => `${written.length + index}`.padEnd(500, '.'));
+    const sent = Promise.all(values.map((value, index) => producer.send({ topic, partition: index % PARTITIONS, value })));
+    await this.simulation.complete(sent, { maxTimeMs: 180_000 });
+    await this.simulation.complete(producer.close());
+    written.push(...values);
+  }
+
+  /** Writes to each topic once more, and returns what was acknowledged and what a consumer gets. */
+  async records() {
+    for (const topic of this.#written.keys()) await this.write(topic);
+    const acknowledged = [...this.#written].flatMap(([topic, values]) => values.map((value) => `${topic} ${Number.parseInt(value)}`));
+    const consumer = new Consumer({ ...this.#client, autoOffsetReset: 'earliest' });
+    consumer.assign(
+      [...this.#written.keys()].flatMap((topic) => Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition }))),
+    );
+    const read: string[] = [];
+    const reading = async () => {
+      for (let polls = 0; polls < 30 && read.length < acknowledged.length; polls++)
+        for (const { topic, value } of await consumer.poll({ timeoutMs: 500 }))
+          read.push(`${topic} ${Number.parseInt(Buffer.from(value).toString())}`);
+      await consumer.close();
+    };
+    await this.simulation.complete(reading(), { maxTimeMs: 120_000 });
+    return { acknowledged: acknowledged.toSorted(), read: read.toSorted() };
+  }
+
+  get #client() {
+    return {
+      bootstrapServers: this.ids.map((id) => `${hostOf(id)}:9092`).join(),
+      securityProtocol: 'SASL_PLAINTEXT',
+      sasl: { mechanism: MECHANISM, username: 'admin', password: 'admin-secret' },
+      platform: this.platform,
+    } as const;
+  }
+
+  #properties(id: number): Record<string, string> {
+    const nodes = this.ids.map((one) => ({ id: one, isBroker: true, isController: voters.includes(one) }));
+    const properties = clusterProperties({ name: '', nodes, firstVoters: null }, id, 0);
+    return {
+      ...properties,
+      'replica.high.watermark.checkpoint.interval.ms': '5000',
+      'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'inter.broker.listener.name': 'PLAINTEXT',
+      'sasl.enabled.mechanisms': MECHANISM,
+      'sasl.mechanism.inter.broker.protocol': MECHANISM,
+      'listener.name.plaintext.scram-sha-256.sasl.jaas.config': jaas('broker'),
+    };
+  }
+
+  #withCertificates(platform) {
+    const connect = (options) =>
+      options.port === 9092 && this.badCertificates.has(options.host)
+        ? Promise.reject(new NetworkError(TLS_FAILED, 'the certificate of the peer has expired'))
+        : platform.network.connect(options);
+    return { ...platform, network: { listen: (options, accept) => platform.network.listen(options, accept), connect } };
+  }
+}
