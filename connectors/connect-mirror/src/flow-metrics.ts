@@ -4,10 +4,13 @@ import type { Metrics } from '@millrace/platform';
 
 /** These have the labels `source` and `target`. */
 const MIRROR_DOMAIN = 'kafka.connect.mirror:';
+/** The default rules of the exporter drop an MBean with more than its type and three labels. */
+const MAX_PROPERTIES = 4;
 
 /** @param flow such as `primary->backup` */
 export function flowMetrics(metrics: Metrics, flow: string): Metrics {
-  const labelled = (name: string): string => (name.startsWith(MIRROR_DOMAIN) ? name : `${name},flow=${mbeanValue(flow)}`);
+  const labelled = (name: string): string =>
+    name.startsWith(MIRROR_DOMAIN) || name.split(',').length >= MAX_PROPERTIES ? name : `${name},flow=${mbeanValue(flow)}`;
   return {
     counter: (name) => metrics.counter(labelled(name)),
     meter: (name, eventType) => metrics.meter(labelled(name), eventType),
