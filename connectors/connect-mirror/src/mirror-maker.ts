@@ -39,20 +39,27 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
   const targets = options.targets ?? clusters;
   const { platform } = options;
   const workers: RunningWorker[] = [];
+  let hasPlainFlow = false;
   const stop = async (): Promise<void> => void (await Promise.all(workers.map((worker) => worker.stop())));
   try {
     for (const source of clusters)
       for (const target of targets) {
         const start = source === target ? [] : connectorsOf(config, source, target);
         if (start.length === 0) continue;
+        // Dashboards expect Kafka's names, so the first flow that copies topics keeps them.
+        const isPlain: boolean = !hasPlainFlow && start.some((connector) => connector['enabled'] === 'true');
+        hasPlainFlow ||= isPlain;
         workers.push(
-          await startWorkerWithInternalApi({
-            properties: workerProperties(config, source, target),
-            connectors,
-            start,
-            ...(options.environment !== undefined && { environment: options.environment }),
-            ...(platform !== undefined && { platform: { ...platform, metrics: flowMetrics(platform.metrics, `${source}->${target}`) } }),
-          }),
+          await startWorkerWithInternalApi(
+            {
+              properties: workerProperties(config, source, target),
+              connectors,
+              start,
+              ...(options.environment !== undefined && { environment: options.environment }),
+              ...(platform !== undefined && { platform }),
+            },
+            (metrics) => (isPlain ? metrics : flowMetrics(metrics, `${source}->${target}`)),
+          ),
         );
       }
   } catch (error) {

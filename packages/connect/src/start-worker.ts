@@ -5,7 +5,7 @@ import type { TlsOptions } from 'node:tls';
 import { Admin } from '@millrace/admin';
 import { problemText, settingTexts, type SettingsInput } from '@millrace/config';
 import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
-import { nodePlatform, type Platform } from '@millrace/platform';
+import { nodePlatform, type Metrics, type Platform } from '@millrace/platform';
 import type { FastifyInstance } from 'fastify';
 import type { Connector } from './connector.js';
 import type { ConverterPlugin } from './converters/converter.js';
@@ -73,8 +73,8 @@ export function startWorker(options: StartWorkerOptions): Promise<RunningWorker>
 }
 
 /** For MirrorMaker, whose connectors come from its file: the REST API takes only the signed requests of other workers. */
-export function startWorkerWithInternalApi(options: StartWorkerOptions): Promise<RunningWorker> {
-  return runWorker(options, 'internal');
+export function startWorkerWithInternalApi(options: StartWorkerOptions, label?: (metrics: Metrics) => Metrics): Promise<RunningWorker> {
+  return runWorker(options, 'internal', label);
 }
 
 /** For a simulated platform, which has no HTTP. Other workers cannot call this one, so only their leader can start new connectors. */
@@ -82,11 +82,15 @@ export function startWorkerWithoutApi(options: StartWorkerOptions): Promise<Omit
   return runWorker(options, 'none');
 }
 
-async function runWorker(options: StartWorkerOptions, api: 'all' | 'internal' | 'none'): Promise<RunningWorker> {
+async function runWorker(
+  options: StartWorkerOptions,
+  api: 'all' | 'internal' | 'none',
+  label = (metrics: Metrics): Metrics => metrics,
+): Promise<RunningWorker> {
   checkOptionNames('startWorker()', options, optionNames, '{ properties }');
   const machine = options.platform ?? nodePlatform({ log: { level: 'debug' } });
   const levels = new LogLevels(machine.logger, machine.clock, options.platform?.logger.level ?? 'info');
-  const platform = { ...machine, logger: levels.logger('org.apache.kafka.connect.runtime') };
+  const platform = { ...machine, metrics: label(machine.metrics), logger: levels.logger('org.apache.kafka.connect.runtime') };
   const surroundings = { files: platform.files, environment: options.environment ?? {} };
   const { text = '', file = 'worker.properties', start = [] } = options;
   const worker = readWorkerSettings(text, file, settingTexts(options.properties ?? {}), surroundings, start);
