@@ -1,5 +1,5 @@
 /** Loads the connectors and converters of `plugin.path`. */
-import { resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Platform } from '@millrace/platform';
 import type { Connector } from './connector.js';
@@ -14,7 +14,8 @@ export async function loadPlugins(
   for (const name of modules) {
     try {
       // A path, or the name of a package that is installed beside the program.
-      const module = (await import(/^[./]/.test(name) ? pathToFileURL(resolve(name)).href : name)) as Record<string, unknown>;
+      const isPath = name.startsWith('.') || isAbsolute(name);
+      const module = (await import(isPath ? pathToFileURL(resolve(name)).href : name)) as Record<string, unknown>;
       loaded.push(...Object.values(module).flat());
     } catch (error) {
       // Files for Apache's workers name directories with Java archives here.

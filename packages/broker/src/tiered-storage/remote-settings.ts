@@ -1,4 +1,6 @@
 /** Reads the settings of tiered storage that are not in Kafka's table: `rsm.config.*` of the store, and `rlmm.config.*` of the metadata. */
+import { isAbsolute } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { type BrokerConfig, brokerTable } from '@millrace/config';
 import type { Files, Logger } from '@millrace/platform';
 import { type CreateRemoteStore, fileSystemStore, type RemoteStore, StoreSettings } from '@millrace/remote-storage';
@@ -50,7 +52,9 @@ function metadataTopicSettings(config: BrokerConfig, settings: StoreSettings): M
 
 /** The broker does not depend on the package for S3, because its driver is larger than the whole broker. */
 async function loadStore(name: string): Promise<CreateRemoteStore> {
-  const specifier = name === 's3' ? S3_PACKAGE : name;
+  // `import` would take the drive of a path on Windows for the scheme of a URL.
+  const module = isAbsolute(name) ? pathToFileURL(name).href : name;
+  const specifier = name === 's3' ? S3_PACKAGE : module;
   const advice = name === 's3' ? `install ${S3_PACKAGE}` : 'expected file-system, s3, or a module. Java classes cannot be loaded';
   const loaded = (await import(specifier).catch((error: unknown) => {
     throw new Error(`${STORE}=${name}: ${advice} (${(error as Error).message})`);
