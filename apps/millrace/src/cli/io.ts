@@ -45,6 +45,6 @@ export interface ToolIo {
   onInterrupt(stop: () => void): () => void;
 }
 
-/** An environment variable of the nodes of a local cluster. They stop with their parent, and print nothing but their log and `NODE_SERVES`. */
+/** An environment variable of the nodes of a local cluster. They stop at the end of their input, and print nothing but their log and `NODE_SERVES`. */
 export const LOCAL_NODE = 'MILLRACE_LOCAL_NODE';
 export const NODE_SERVES = 'serving';

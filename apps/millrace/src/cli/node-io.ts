@@ -48,9 +48,9 @@ export function nodeIo(): ToolIo {
         }
       };
       process.on('SIGINT', onSignal).on('SIGTERM', onSignal).on('SIGHUP', onSignal);
-      const watch = whenParentIsGone(stop);
+      const stopWatching = process.env[LOCAL_NODE] === undefined ? whenParentIsGone(stop) : whenInputEnds(stop);
       return () => {
-        clearInterval(watch);
+        stopWatching();
         process.off('SIGINT', onSignal).off('SIGTERM', onSignal).off('SIGHUP', onSignal);
       };
     },
@@ -93,17 +93,23 @@ function watchedOutput(): Pick<ToolIo, 'writeBytes' | 'onOutputClosed'> {
   };
 }
 
-/**
- * npx starts a program through a shell, and a SIGTERM to npx ends only that shell. So the end of the parent counts as a signal. The nodes
- * of a local cluster must not outlive their parent either.
- */
-function whenParentIsGone(stop: () => void): NodeJS.Timeout | undefined {
-  if (process.env['npm_execpath'] === undefined && process.env[LOCAL_NODE] === undefined) return undefined;
+/** The input of a node of a local cluster ends when its parent wants it to stop, or dies. That works on every system. */
+function whenInputEnds(stop: () => void): () => void {
+  // Windows may report the end as an error.
+  process.stdin.on('error', () => {});
+  process.stdin.once('close', stop).resume().unref();
+  return () => process.stdin.off('close', stop);
+}
+
+/** npx starts a program through a shell, and a SIGTERM to npx ends only that shell. So the end of the parent counts as a signal. */
+function whenParentIsGone(stop: () => void): () => void {
+  if (process.env['npm_execpath'] === undefined) return () => {};
   const parent = process.ppid;
   const watch = setInterval(() => {
     if (process.ppid === parent) return;
     clearInterval(watch);
     stop();
   }, 250);
-  return watch.unref();
+  watch.unref();
+  return () => clearInterval(watch);
 }

@@ -9,6 +9,7 @@ import { DEFAULT_BOOTSTRAP_SERVERS } from '../cli/cluster.js';
 import { keyValues, parseFlags, repeated, toolCommand, wholeNumber } from '../cli/command.js';
 import { LOCAL_NODE, NODE_SERVES, type ToolIo } from '../cli/io.js';
 import { ownCommand } from '../cli/own-command.js';
+import { npmStart, registerCommands } from './start-commands.js';
 import { overridesOfEnvironment } from './start-variables.js';
 import { type Tool, ToolError } from '../cli/tool.js';
 import { startConsoleOf, streamsOption } from './web-console.js';
@@ -76,7 +77,7 @@ export const startTool: Tool = {
 /** The broker's own error cannot name the flag, because other programs start brokers too. */
 function withPortAdvice(error: unknown, port: number): unknown {
   if (!(error instanceof Error) || !error.message.endsWith(`:${port}: address already in use (EADDRINUSE)`)) return error;
-  return new ToolError(`${error.message}. Choose another port with --port, such as: npm start -- --port 9192`);
+  return new ToolError(`${error.message}. Choose another port with --port, such as: ${npmStart('--port 9192')}`);
 }
 
 /** Runs a process for each node, and the schema registry in this one. */
@@ -169,9 +170,7 @@ async function startSchemaRegistry(bootstrapServers: string, flags: StartFlags, 
       },
     });
     io.out(`A schema registry listens on ${registry.url}. Register a schema:`);
-    io.out(
-      `  curl -X POST -H 'Content-Type: application/json' --data '{"schema":"{\\"type\\":\\"string\\"}"}' ${registry.url}/subjects/greetings-value/versions`,
-    );
+    for (const command of registerCommands(registry.url)) io.out(`  ${command}`);
     return registry;
   } catch (error) {
     io.err(

@@ -56,7 +56,8 @@ export class NodeProcess {
       this.#options.report(`Node ${this.#options.id} has not stopped after ${STOP_LIMIT_MS / 1000} seconds and is killed.`);
       child.kill('SIGKILL');
     });
-    child.kill('SIGTERM');
+    // On Windows, every signal is a kill.
+    child.stdin?.destroy();
     await ended;
     limit.cancel();
   }
@@ -65,9 +66,10 @@ export class NodeProcess {
     const { id, args, now, report } = this.#options;
     const startedMs = now();
     const child = spawn(process.execPath, [process.argv[1]!, ...args], {
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: ['pipe', 'pipe', 'pipe'],
       // In a process group of its own, Ctrl-C reaches only the parent, which stops the nodes.
       detached: true,
+      windowsHide: true,
       // The port for metrics in KAFKA_OPTS is free for one process only.
       env: { ...process.env, KAFKA_OPTS: undefined, [LOCAL_NODE]: String(id) },
     });
