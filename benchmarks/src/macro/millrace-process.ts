@@ -116,13 +116,18 @@ function properties(port: number, controllerPort: number, tlsPort: number | null
       : [
           'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
           'ssl.keystore.type=PEM',
-          `ssl.keystore.location=${certificate}`,
+          `ssl.keystore.location=${propertyPath(certificate)}`,
         ]),
     'controller.listener.names=CONTROLLER',
     `controller.quorum.bootstrap.servers=${HOST}:${controllerPort}`,
-    `log.dirs=${logDirectory}`,
+    `log.dirs=${propertyPath(logDirectory)}`,
     'offsets.topic.replication.factor=1',
   ];
+}
+
+/** A backslash begins an escape in a properties file. */
+function propertyPath(path: string): string {
+  return path.replaceAll('\\', '\\\\');
 }
 
 async function untilAnswering(child: ChildProcess, address: Address, output: () => string): Promise<void> {

@@ -4,10 +4,19 @@ import { existsSync, readFileSync } from 'node:fs';
 
 /** Resident memory in bytes. @throws Error if the process does not exist */
 export function residentBytes(pid: number): number {
-  const text = execFileSync('ps', ['-o', 'rss=', '-p', String(pid)], { encoding: 'utf8' });
-  const kibibytes = Number(text.trim());
+  const kibibytes = process.platform === 'win32' ? kibibytesOnWindows(pid) : Number(outputOf('ps', ['-o', 'rss=', '-p', String(pid)]));
   if (!(kibibytes > 0)) throw new Error(`cannot read the memory of process ${pid}`);
   return kibibytes * 1024;
+}
+
+function kibibytesOnWindows(pid: number): number {
+  // The last column is such as "12,345 K", with the separator of the user's language.
+  const row = outputOf('tasklist', ['/fi', `PID eq ${pid}`, '/fo', 'csv', '/nh']);
+  return Number(/"([^"]*)"$/.exec(row)?.[1]?.replaceAll(/\D/g, ''));
+}
+
+function outputOf(program: string, args: readonly string[]): string {
+  return execFileSync(program, args, { encoding: 'utf8' }).trim();
 }
 
 /** Linux counts in ticks of a hundredth of a second. */
