@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { ensureCodec } from '@millrace/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { byForm } from '../settings/seeds.js';
 import { ourFeatures, startApacheKafka, type ApacheKafka } from './apache-kafka.js';
 import { accepted, type Accepted } from './differential/accepted.js';
 import { Peer } from './differential/peer.js';
@@ -88,7 +89,10 @@ describe.skipIf(missing !== null)(titled("Apache Kafka's answers and ours", miss
   });
 
   test.each(scenarios.map((scenario) => [`${scenario.api}: ${scenario.name}`, scenario] as const))('%s', async (_, scenario) => {
-    await expectSame(peers, scenario, versions.get(scenario.api)!, accepted, met);
+    const { min, max } = versions.get(scenario.api)!;
+    // The short form has the oldest version, the two newest, and every third of the others.
+    const isLeftOut = (version: number): boolean => byForm({ short: version < max - 1 && (version - min) % 3 !== 0, full: false });
+    await expectSame(peers, scenario, { min, max }, accepted, met, isLeftOut);
   });
 
   test('compares every API that we serve', () => {

@@ -40,9 +40,11 @@ export async function expectSame(
   { min, max }: Versions,
   accepted: readonly Accepted[],
   met: Set<Accepted>,
+  isLeftOut: (version: number) => boolean = () => false,
 ): Promise<void> {
   const differences = new Map<string, Difference>();
   for (let version = min; version <= max; version++) {
+    if (isLeftOut(version)) continue;
     const tag = `${scenario.name.replace(/[^a-z]+/g, '-')}-v${version}`;
     for (const peer of Object.values(peers)) peer.transcript = [];
     await Promise.all(Object.values(peers).map((peer) => scenario.run(peer, version, tag)));
