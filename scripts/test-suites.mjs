@@ -24,6 +24,7 @@ export const unitPackages = [
 /** A long test belongs to the first suite that matches its path. The last suite takes the rest, so that CI cannot miss a file. */
 const patternsOfSuites = {
   kubernetes: /^tests\/kubernetes\//,
+  windows: /^tests\/windows\//,
   connectors: /^connectors\/|^tests\/connect\//,
   crash: /^tests\/(crash|processes|soak)\/|crashes\./,
   compatibility: /^tests\/(compatibility|monitoring|releases|runtimes|serializers)\/|-apache\.|^packages\/kafkajs\/|random-programs/,

@@ -93,8 +93,9 @@ function printSlowest(files) {
 
 /** Prints failures, skipped tests with their reasons and the closing line, and sets the exit code. */
 function report({ passed, failures, skipped }) {
-  // CI installs every foreign program, so a test that misses one has failed there.
-  const isMissing = ({ name, reason }) => process.env['CI'] === 'true' && `${name} ${reason}`.includes('missing:');
+  // On Linux, CI installs every foreign program, so a test that misses one has failed there.
+  const hasAllPrograms = process.env['CI'] === 'true' && process.platform === 'linux';
+  const isMissing = ({ name, reason }) => hasAllPrograms && `${name} ${reason}`.includes('missing:');
   const missing = skipped.filter(isMissing).map(({ name }) => ({ name, message: 'a program is missing, and CI must have it' }));
   const failed = [...failures, ...missing];
   const others = skipped.filter((one) => !isMissing(one));
@@ -114,7 +115,8 @@ function run(nodeArguments, environment = {}) {
     const child = spawn(process.execPath, nodeArguments, {
       cwd: root,
       stdio: ['ignore', 'inherit', 'inherit'],
-      detached: true,
+      // Windows has no groups, and would give a detached process a window of its own.
+      detached: process.platform !== 'win32',
       env: { ...process.env, TURBO_TELEMETRY_DISABLED: '1', ...environment },
     });
     running = child;
@@ -137,6 +139,10 @@ function run(nodeArguments, environment = {}) {
 
 function stopRunning(signal) {
   if (running?.pid === undefined) return;
+  if (process.platform === 'win32') {
+    spawnSync('taskkill', ['/pid', String(running.pid), '/t', '/f'], { stdio: 'ignore' });
+    return;
+  }
   try {
     process.kill(-running.pid, signal);
   } catch {

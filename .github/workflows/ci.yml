@@ -61,12 +61,30 @@ jobs:
       - if: github.event_name == 'schedule' || inputs.full
         run: npm test -- --days-ahead 40 && npm test -- --days-ahead 1826
 
+  # The tests that need Linux or a third-party program skip themselves, with the reason.
+  laptops:
+    name: npm test, ${{ matrix.os }}
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm test
+
   long:
     name: ${{ matrix.suite }}, Node.js ${{ matrix.node }}
     strategy:
       fail-fast: false
       matrix:
-        suite: [kubernetes, connectors, crash, compatibility, simulation, end-to-end]
+        suite: [kubernetes, windows, connectors, crash, compatibility, simulation, end-to-end]
         node: [20, 22, 24]
     runs-on: ubuntu-latest
     # .ci/install installs Debian's packages. Some tests create network namespaces.

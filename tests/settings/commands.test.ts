@@ -70,6 +70,7 @@ test.skipIf(process.platform !== 'linux').each([
   ['missingKcat(', 'kcat'],
   ['missingPostgres', 'postgresql'],
   ['missingMongodb', 'conda:mongodb'],
+  ['missingForWine(', 'conda:windows-node'],
   ['missing: Deno', 'npm:deno'],
 ])('each job whose tests contain %s installs %s (needs Linux)', (text, program) => {
   const search = ['grep', '-lF', text, '--', '*.test.ts', ':!tests/settings'];
