@@ -37,7 +37,10 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  if (server.kill('SIGTERM')) await once(server, 'close');
+  // On Windows, a signal would end only npm.
+  if (process.platform === 'win32')
+    await Promise.all([once(server, 'close'), run(root, ['taskkill', ['/pid', String(server.pid), '/t', '/f']])]);
+  else if (server.kill('SIGTERM')) await once(server, 'close');
   rmSync(home, { recursive: true, force: true });
 });
 

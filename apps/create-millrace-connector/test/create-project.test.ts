@@ -15,7 +15,7 @@ test('creates a project whose tests pass', () => {
   expect(readFileSync(join(project, 'src/sink.ts'), 'utf8')).toContain("name: 'AcmeShopSinkConnector'");
   expect(readFileSync(join(project, 'package.json'), 'utf8')).toMatch(/"@millrace\/connect": "file:.*connect"/);
   // The bundle replaces `npm install` and a build of all packages.
-  symlinkSync(join(import.meta.dirname, '../../../node_modules'), join(project, 'node_modules'));
+  symlinkSync(join(import.meta.dirname, '../../../node_modules'), join(project, 'node_modules'), 'junction');
   const outfile = join(project, 'tests.js');
   buildSync({
     entryPoints: [join(project, 'src/connectors.test.ts')],

@@ -28,7 +28,7 @@ function propertiesFile(...more: string[]): { path: string; data: string; lines:
     'listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
     'controller.listener.names=CONTROLLER',
     'controller.quorum.bootstrap.servers=localhost:9093',
-    `log.dirs=${data}`,
+    `log.dirs=${data.replaceAll('\\', '\\\\')}`,
     'millrace.log.level=silent',
     ...more,
   ];

@@ -198,7 +198,7 @@ function openToOthers(directory: string): string[] {
   return paths.filter((path) => (statSync(join(directory, path)).mode & 0o077) !== 0);
 }
 
-test('lets only the owner read a backup', async () => {
+test.skipIf(process.platform === 'win32')('lets only the owner read a backup (needs file modes)', async () => {
   await send('private', 'password');
   await run('backup', 'private');
   expect(openToOthers(join(root, 'private'))).toEqual([]);
@@ -217,7 +217,7 @@ test('restores and continues a backup of the first format, which has no doubts',
   const manifest = join(directory, 'backup.json');
   writeFileSync(manifest, readFileSync(manifest, 'utf8').replace(/(?<="topicId": ")[^"]+/, described!.topicId));
   expect(await run('backup', 'released')).toMatch(/^0 The backup .* records: 3,/);
-  expect(openToOthers(directory)).toEqual([]);
+  if (process.platform !== 'win32') expect(openToOthers(directory)).toEqual([]);
   await run('restore', 'released');
   expect((await read('copy.released')).map(({ value }) => value)).toEqual(['a', 'b', 'c']);
 });

@@ -27,7 +27,7 @@ describe('millrace completion', () => {
     expect(all.filter(({ tool }) => tool === 'storage').map(({ action }) => action)).toContain('format');
   });
 
-  test.each([
+  test.skipIf(process.platform === 'win32').each([
     [
       ['millrace', 'consu'],
       ['consumer-groups', 'consumer-perf-test'],
@@ -43,7 +43,7 @@ describe('millrace completion', () => {
     [['millrace', 'console-consumer', '--value-format', 'a'], ['avro']],
     [['millrace', 'topics', '--topic', '--cr'], ['']],
     [['millrace', 'topics', '--command-config', '/etc/host'], expect.arrayContaining(['/etc/hosts'])],
-  ])('bash completes %j', async (words, offered) => expect(await complete(...words)).toEqual(offered));
+  ])('bash completes %j (needs bash)', async (words, offered) => expect(await complete(...words)).toEqual(offered));
 
   test('writes scripts for zsh and fish', async () => {
     const zsh = await scriptFor('zsh');

@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { nodeClock, nodeCompute } from '../src/index.js';
 import { memoryLogger } from '../src/memory/index.js';
@@ -33,7 +32,7 @@ test.each([
 });
 
 test('keeps the process alive while a task runs, and not longer', () => {
-  const source = (path: string): string => JSON.stringify(fileURLToPath(new URL(path, import.meta.url)));
+  const source = (path: string): string => JSON.stringify(new URL(path, import.meta.url));
   const script = `import { nodeCompute } from ${source('../src/node/node-compute.ts')};
     import { doubleTask } from ${source('./tasks.ts')};
     void nodeCompute().run(doubleTask, Uint8Array.of(3)).then(([six]) => {

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeClock, nodeFiles, nodeLogger, nodeNetwork, nodePlatform, nodeRandom, nodeTimers } from '../src/index.js';
 import { memoryFiles } from '../src/memory/index.js';
@@ -29,11 +29,13 @@ test('a lock keeps other processes out until it is released', () => {
 
 test('a failed open throws a FileError with path and operation', () => {
   expect(() => nodeFiles().lock(path.join(base, 'none', '.lock'))).toThrow(expect.objectContaining({ code: 'ENOENT', operation: 'lock' }));
-  expect(() => nodeFiles().open(path.join(base, 'none'), 'read')).toThrow(`open ${base}/none: no such file or directory (ENOENT)`);
+  expect(() => nodeFiles().open(path.join(base, 'none'), 'read')).toThrow(
+    `open ${path.join(base, 'none')}: no such file or directory (ENOENT)`,
+  );
   expect(() => nodeFiles().freeBytes(path.join(base, 'none'))).toThrow(expect.objectContaining({ code: 'ENOENT', operation: 'freeBytes' }));
 });
 
-test('creates no directory in a parent that takes none', () => {
+test.skipIf(process.platform !== 'linux')('creates no directory in a parent that takes none (needs Linux)', () => {
   expect(() => nodeFiles().makeDirectory('/proc/none/data')).toThrow('makeDirectory /proc/none/data: ');
   nodeFiles().makeDirectory(path.join(base, 'new', 'data'));
   nodeFiles().makeDirectory(path.join(base, 'new', 'data'));
@@ -44,7 +46,7 @@ test('the process ends if only timers without keepAlive are left', () => {
   const source = path.join(here, '../src/node/node-timers.ts');
   const run = (keepAlive: boolean): string => {
     // A short timer without keepAlive can fire while the loader of tsx still keeps the process alive.
-    const script = `import { nodeTimers } from ${JSON.stringify(source)};
+    const script = `import { nodeTimers } from ${JSON.stringify(pathToFileURL(source))};
       const timers = nodeTimers();
       timers.schedule(${keepAlive ? 20 : 500_000}, () => console.log('held'), { keepAlive: ${keepAlive} });
       timers.schedule(1e9, () => {}).cancel();
@@ -72,7 +74,7 @@ test('listeners on a free port get a port each in the workers of node:cluster', 
       process.stdout.write(String(new Set(ports.map(([port]) => port)).size));
       for (const worker of Object.values(cluster.workers)) worker.process.kill();
     } else {
-      const { nodeNetwork } = await import(${JSON.stringify(path.join(here, '../src/node/node-network.ts'))});
+      const { nodeNetwork } = await import(${JSON.stringify(pathToFileURL(path.join(here, '../src/node/node-network.ts')))});
       process.send((await nodeNetwork(null).listen({ host: '127.0.0.1', port: 0 }, () => {})).port);
     }`,
   );

@@ -42,7 +42,7 @@ test.each(['remove', 'removeDirectory'] as const)('%s takes one thread of the po
 
 test('removeDirectory removes a link to a directory, but not its files', async () => {
   const [directory] = directoriesWithFiles(1);
-  fs.symlinkSync(directory!, `${directory}.link`);
+  fs.symlinkSync(directory!, `${directory}.link`, 'junction');
   await nodeFiles().removeDirectory(`${directory}.link`);
   expect([fs.existsSync(`${directory}.link`), fs.readdirSync(directory!)]).toEqual([false, ['a', 'b']]);
 });
@@ -54,11 +54,11 @@ test('removals of invalid paths reject, and free their threads', async () => {
   expect(fs.readdirSync(directory!)).toEqual(['b']);
 });
 
-test.each([
+test.skipIf(process.platform === 'win32').each([
   ['a large removed file in the thread pool', 2 << 20, true, 1],
   ['a small removed file at once', 1, true, 0],
   ['a file that still has a name at once', 2 << 20, false, 0],
-])('closes %s', async (_name, size, isRemoved, pooled) => {
+])('closes %s (needs open files without a name)', async (_name, size, isRemoved, pooled) => {
   const path = join(directoriesWithFiles(1)[0]!, 'a');
   const file = nodeFiles().open(path, 'readWrite');
   file.truncate(size);
