@@ -58,7 +58,10 @@ async function directories(root: string): Promise<unknown> {
     const writer = kafka.producer({ lingerMs: 0, allowAutoCreateTopics: false });
     await admin.ensureTopics([{ topic, partitions: 2 }]);
     await writer.send({ topic, value: 'x' });
-    const writing = setInterval(() => writer.send({ topic, value: 'x' }).catch(() => {}), 1);
+    const writing = setInterval(() => {
+      // The topic may be gone.
+      writer.send({ topic, value: 'x' }).catch(() => {});
+    }, 1);
     await admin.deleteTopics([topic]);
     clearInterval(writing);
     await writer.close({ timeoutMs: 0 });

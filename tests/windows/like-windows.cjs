@@ -56,7 +56,7 @@ fs.closeSync = (descriptor) => {
 fs.renameSync = (from, to) => {
   const source = keyOf(from);
   if ([...openFiles.values()].some((file) => file.startsWith(source + path.sep)))
-    throw Object.assign(new Error(`EPERM: operation not permitted, rename '${from}'`), { code: 'EPERM' });
+    throw Object.assign(new Error(`EPERM: operation not permitted, rename '${source}'`), { code: 'EPERM' });
   renameSync(from, to);
   for (const [descriptor, file] of openFiles) if (file === source) openFiles.set(descriptor, keyOf(to));
 };
