@@ -105,7 +105,8 @@ test('a copy that ends within skipped offsets starts over', async () => {
   log.abandon();
 });
 
-test('a skip and a crash keep a transaction aborted that began in remote storage', async () => {
+/** Aborts a transaction whose record is only in remote storage, and returns the aborted transactions after a crash. */
+async function abortedAfterCrash(before) {
   const environment = memoryEnvironment();
   const tiering = { localRetentionMs: -1, localRetentionBytes: 1, isCopyDisabled: false, copyLagMs: 0, copyLagBytes: 0 };
   const config = { ...CONFIG, tiering };
@@ -119,11 +120,33 @@ test('a skip and a crash keep a transaction aborted that began in remote storage
   first.updateHighWatermark(3);
   first.updateCopiedOffset(1);
   expect(first.applyRetention(0)).toBe(1);
-  first.removals.copies.notePurged(3);
+  before(first);
   first.abandon();
   const second = await openLog(environment, logOptions(config, { recoveryPoint: 3, highWatermark: 3 }));
-  expect(second.collectAborted(1, 3)).toEqual([{ producerId: 7, firstOffset: 0 }]);
+  const aborted = second.collectAborted(1, 3);
   second.abandon();
+  return aborted;
+}
+
+test('a skip and a crash keep a transaction aborted that began in remote storage', async () => {
+  expect(await abortedAfterCrash((log) => log.removals.copies.notePurged(3))).toEqual([{ producerId: 7, firstOffset: 0 }]);
+});
+
+test.fails('a transaction that began in remote storage stays aborted without the local snapshot', async () => {
+  const removeSnapshot = ({ files }) => files.removeSync(`${DIRECTORY}/00000000000000000001.snapshot`);
+  expect(await abortedAfterCrash(removeSnapshot)).toEqual([{ producerId: 7, firstOffset: 0 }]);
+});
+
+test.fails('undetected damage in synced records is no torn write after the checkpoint is lost', async () => {
+  const environment = memoryEnvironment();
+  const first = await newLog(environment);
+  for (const value of 'ab') first.append(batchOf([value]), asClient);
+  await first.flush();
+  first.abandon();
+  environment.files.open(first.segments.active.pathOf('.log'), 'readWrite').writeSync(Uint8Array.of(0xff), 0, 1, 62);
+  const second = await openLog(environment, logOptions());
+  second.abandon();
+  expect(second.logEndOffset).toBe(2);
 });
 
 test('an older copy on top of a partition leaves no summary that outlives its segment', async () => {

@@ -76,7 +76,7 @@ test('corrupt bytes at the start of a log are given up only on command', () =>
     expect(logOf(story, 1).logStartOffset).toBe(0);
   }));
 
-test('known damage in the active segment is no torn write, even if a crash also damages the checkpoint', () =>
+test.each(['the scrubber', 'recovery'])('damage that %s has found is no torn write after the checkpoint is lost', (finder) =>
   tellCluster(1, settings, async (story) => {
     await fill(story, [1]);
     await story.produceTo(1, 't', batch(['e']));
@@ -84,10 +84,16 @@ test('known damage in the active segment is no torn write, even if a crash also 
     const file = files.open(segments.active.pathOf('.log'), 'readWrite');
     file.writeSync(Uint8Array.of(0xff), 0, 1, 62);
     file.close();
-    await damage.verify();
+    if (finder === 'recovery') {
+      await logOf(story, 1).flush();
+      await story.node(1).node.logs.checkpointRecoveryPoints();
+      story.crash(1, { powerLost: false });
+      await story.restart(1);
+    } else await damage.verify();
     await story.wait(200);
-    files.replace('/data/recovery-point-offset-checkpoint', Buffer.from('0\n'));
+    logOf(story, 1).files.replace('/data/recovery-point-offset-checkpoint', Buffer.from('0\n'));
     story.crash(1, { powerLost: true });
     await story.restart(1);
     expect(valuesIn((await story.fetchFrom(1, 't', 4)).records)).toEqual(['4:e']);
-  }));
+  }),
+);

@@ -30,6 +30,16 @@ export async function flushAndSummarize(log: Log): Promise<void> {
   await log.flush();
 }
 
+/** The same for damage that recovery has found, which it keeps only if it was synced. */
+export function summarizeRecoveredDamage({ segments: { active }, leaderEpochs, topic, files, directory }: Log): void {
+  const last = active.damage.at(-1);
+  if (last === undefined || last.endPosition <= (active.summary?.size ?? 0) || topic === METADATA_TOPIC) return;
+  const { baseOffset, indexChecksum } = active;
+  const { endOffset, endPosition: size } = last;
+  const epochChecksum = leaderEpochs.checksum(baseOffset, endOffset);
+  if (active.setSummary({ baseOffset, endOffset, size, indexChecksum, epochChecksum })) files.syncDirectory(directory);
+}
+
 /** Call it before a new segment begins. If a follower continues after a gap, that must not look like a missing segment. */
 export function extendLastSummary({ segments, leaderEpochs }: Log, endOffset: number): void {
   const segment = segments.active.size > 0 ? segments.active : segments.all.at(-2);

@@ -5,7 +5,7 @@ import { Log } from '../log/log.js';
 import { checksumNameOf, LEADER_EPOCH_FILE, LeaderEpochs } from '../log/leader-epochs.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
 import { JobAborted } from '../log/log-removals.js';
-import { summarize } from '../log/log-summaries.js';
+import { summarize, summarizeRecoveredDamage } from '../log/log-summaries.js';
 import { logSummariesIn } from '../log/log-summary.js';
 import { ProducerState } from '../producer-state/producer-state.js';
 import { SnapshotFiles } from '../producer-state/snapshot-files.js';
@@ -13,7 +13,7 @@ import { rebuildProducers } from '../repair/rebuild-producers.js';
 import { lastOffsetOf, leaderEpochOf } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
 import { boundaryBefore, checkedBatches, headerAt } from '../segment/checked-batches.js';
-import { DELETED_SUFFIX, EPOCHS_SUFFIX, offsetOfFileName, PURGED_SUFFIX } from '../segment/file-names.js';
+import { DELETED_SUFFIX, EPOCHS_SUFFIX, offsetFileName, offsetOfFileName, PURGED_SUFFIX, SNAPSHOT_SUFFIX } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
 import { isUnknown } from '../segment/segment-summary.js';
 import { StorageError } from '../storage-error.js';
@@ -131,9 +131,19 @@ class Loading {
       highWatermark: Math.max(localStart, Math.min(highWatermark, this.#logEndOffset)),
     });
     this.#summarize(log);
+    this.#warnOfLostSnapshot(log);
     this.#warnOfLostEnd();
     if (this.#gapEnd > 0) log.removals.copies.noteGap(this.#gapEnd);
     return log;
+  }
+
+  #warnOfLostSnapshot({ topic, partition, logStartOffset, localLogStartOffset }: Log): void {
+    if (localLogStartOffset === logStartOffset || localLogStartOffset !== this.#segments[0]!.baseOffset) return;
+    if (this.#names.includes(offsetFileName(localLogStartOffset, SNAPSHOT_SUFFIX))) return;
+    this.#environment.logger.warn(
+      'the first local segment has no producer snapshot; aborted records in remote storage may reach read_committed consumers',
+      { topic, partition, offset: localLogStartOffset },
+    );
   }
 
   /** The last segment has no summary after a crash, so only the checkpoint can show that it is gone. A truncation can explain that too. */
@@ -154,6 +164,7 @@ class Loading {
       const isSynced = this.#wasClosed || (this.#segments[index + 1]?.baseOffset ?? Infinity) <= log.recoveryPoint;
       if (isSynced) summarize(log, segment);
     }
+    summarizeRecoveredDamage(log);
     log.summary.update();
   }
 
