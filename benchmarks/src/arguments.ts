@@ -1,7 +1,19 @@
 /** The command line of the benchmarks. */
 import { remoteAddressOf } from '@millrace/text/internal/address';
 
-export const allParts = ['limits', 'applications', 'micro', 'produce', 'fetch', 'tls', 'latency', 'start', 'memory', 'librdkafka'] as const;
+export const allParts = [
+  'limits',
+  'applications',
+  'micro',
+  'produce',
+  'fetch',
+  'tls',
+  'latency',
+  'start',
+  'memory',
+  'librdkafka',
+  'counts',
+] as const;
 export type Part = (typeof allParts)[number];
 export const allLoads = [
   'plain',

@@ -13,6 +13,8 @@ const LIMITS = 30;
 const APPLICATION_FACTOR = 5;
 const LIBRDKAFKA_FACTOR = 4;
 const TLS_LOADS = 4;
+/** For all loads of the counts together. */
+const PER_COUNTED_MS = 5;
 
 export interface PlannedPart {
   part: Part;
@@ -41,6 +43,8 @@ function planned(part: Part, profile: Profile, targets: number, loads: number): 
         what: 'CPU time of the clients, if kcat is installed',
         estimatedMs: rounds * profile.codecs.length * LIBRDKAFKA_FACTOR * profile.applicationMs,
       };
+    case 'counts':
+      return { what: 'system calls, copies and requests of three nodes', estimatedMs: profile.countedRequests * PER_COUNTED_MS };
     case 'micro':
       return { what: 'codec and batches in one process', estimatedMs: MICRO_TASKS * profile.microMs * 2 };
     case 'produce': {

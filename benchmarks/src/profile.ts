@@ -53,6 +53,8 @@ export interface Profile {
   pastBytes: number;
   starts: number;
   memoryLoadMs: number;
+  /** The Produce requests of the first load of the counts. */
+  countedRequests: number;
   /** What a new follower copies. */
   catchUpBytes: number;
   /** Partitions that are replicated beside a busy one, but get no records. */
@@ -78,6 +80,7 @@ export const full: Profile = {
   pastBytes: 192 * MIB,
   starts: 5,
   memoryLoadMs: 5000,
+  countedRequests: 10_000,
   catchUpBytes: 1024 * MIB,
   idlePartitions: 1000,
   controllerPartitions: 10_000,
@@ -115,6 +118,7 @@ export const quick: Profile = {
   pastBytes: 64 * MIB,
   starts: 2,
   memoryLoadMs: 1500,
+  countedRequests: 1000,
   catchUpBytes: 128 * MIB,
   idlePartitions: 100,
   controllerPartitions: 1000,

@@ -1,5 +1,6 @@
 /** Formats the results as text and as JSON. */
 import type { ChartRow } from './chart.js';
+import type { CountedLoad } from './counts/measure-counts.js';
 import type { MachineLimits } from './limits/measure-limits.js';
 import type { Machine } from './machine.js';
 import type { MicroResult } from './micro/timing.js';
@@ -25,6 +26,8 @@ export interface Results {
   applications: Pick<Results, 'targets' | 'rows'> | null;
   /** Its targets are clients. Null if it did not run. */
   librdkafka: Pick<Results, 'targets' | 'rows'> | null;
+  /** Empty if they did not run. */
+  counts: readonly CountedLoad[];
   micro: readonly MicroResult[];
   rows: readonly Row[];
 }

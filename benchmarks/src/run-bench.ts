@@ -6,6 +6,7 @@ import { addressText } from '@millrace/text/internal/address';
 import { measureBesideLibrdkafka } from './applications/librdkafka.js';
 import { loadsOf, measureApplications } from './applications/measure-applications.js';
 import { type Address, ArgumentError, type BenchOptions } from './arguments.js';
+import { countsTable, measureCounts } from './counts/measure-counts.js';
 import { measureLimits } from './limits/measure-limits.js';
 import { LoadGenerator } from './load/load-generator.js';
 import { describeMachine, machineLine } from './machine.js';
@@ -17,6 +18,7 @@ import { measureMicro } from './micro/measure-micro.js';
 import { planOf } from './plan.js';
 import { compared, full, type Profile, quick } from './profile.js';
 import { brokersTable, failures, ratios, limitsTable, microTable, type Results } from './report.js';
+import { sizingTable } from './sizing.js';
 import { summaryTable } from './summary.js';
 
 const NOTE = `Medians of the rounds, lowest–highest in brackets. MB is 10^6 bytes of record batches. "of limit": the result over the
@@ -32,9 +34,9 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
   // These parts start brokers of their own, so they would not measure the one that the user has named.
   const leftOut =
     options.broker !== null
-      ? ['applications', 'librdkafka', 'start', 'tls']
+      ? ['applications', 'librdkafka', 'counts', 'start', 'tls']
       : options.compare !== null
-        ? ['applications', 'librdkafka']
+        ? ['applications', 'librdkafka', 'counts']
         : [];
   if (options.only.every((part) => leftOut.includes(part)))
     throw new ArgumentError(`--only ${options.only.join()} starts its own brokers: leave out --broker and --compare`);
@@ -62,8 +64,12 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
     if (rows.length > 0) print(`${brokersTable(targets, rows)}\n\n${NOTE}`);
     const librdkafka = parts.includes('librdkafka') ? await measureBesideLibrdkafka(run) : null;
     if (librdkafka !== null) print(`\n${brokersTable(librdkafka.targets, librdkafka.rows)}`);
+    const counts = parts.includes('counts') ? await measureCounts(run) : [];
+    if (counts.length > 0) print(`\n${countsTable(counts)}`);
     const summary = summaryTable(rows, limits);
     if (summary !== null) print(`\n${summary}`);
+    const sizing = sizingTable(counts, limits);
+    if (sizing !== null) print(`\n${sizing}`);
     const failed = [applications, { targets, rows }, librdkafka].flatMap((table) =>
       table === null ? [] : failures(table.targets, table.rows),
     );
@@ -79,6 +85,7 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
       limits,
       applications,
       librdkafka,
+      counts,
       micro,
       rows,
     };

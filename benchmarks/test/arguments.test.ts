@@ -46,11 +46,11 @@ describe('the command line', () => {
     [['--quick=yes'], '--quick takes no value'],
     [
       ['--only', 'produce,consume'],
-      '--only: "consume" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka',
+      '--only: "consume" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka, counts',
     ],
     [
       ['--only', 'produce,'],
-      '--only: "" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka',
+      '--only: "" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka, counts',
     ],
     [['--compare', 'kafka'], '--compare: "kafka" is not an address (host:port)'],
     [['--compare', 'kafka:0'], '--compare: "kafka:0" is not an address (host:port)'],

@@ -1,9 +1,9 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { buildSync } from 'esbuild';
 
 /** Compiles a script of this directory with our clients. tsx would name each closure at run time, which the published packages do not. */
 export function compiled(script: string, directory: string): string {
-  const outfile = join(directory, `${script}.mjs`);
+  const outfile = join(directory, `${basename(script)}.mjs`);
   const entryPoints = [join(import.meta.dirname, `${script}.ts`)];
   buildSync({ entryPoints, outfile, bundle: true, format: 'esm', platform: 'node', target: 'node20', conditions: ['@millrace/source'] });
   return outfile;
