@@ -158,7 +158,19 @@ function ownSynonym(
   return overrides[setting.name] === undefined ? [] : [{ name: setting.name, value: settings.text(setting.name), source }];
 }
 
+/** The settings of a resource without overrides. The controller needs those of a topic for each partition that it changes. */
+const inheritedSettings = new WeakMap<BrokerConfig, Map<SettingsTable, Settings>>();
+
 function effective(table: SettingsTable, overrides: Readonly<Record<string, string>>, broker: BrokerConfig): Settings {
+  if (Object.keys(overrides).length > 0) return readEffective(table, overrides, broker);
+  const byTable = inheritedSettings.get(broker) ?? new Map<SettingsTable, Settings>();
+  const settings = byTable.get(table) ?? readEffective(table, overrides, broker);
+  byTable.set(table, settings);
+  inheritedSettings.set(broker, byTable);
+  return settings;
+}
+
+function readEffective(table: SettingsTable, overrides: Readonly<Record<string, string>>, broker: BrokerConfig): Settings {
   const given = new Map<string, Given>();
   for (const setting of table.values()) {
     const own = overrides[setting.name];

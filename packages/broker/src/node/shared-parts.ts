@@ -78,12 +78,13 @@ export async function sharedParts(
   const metadataPath = `${config.metadataLogDir}/${CLUSTER_METADATA_TOPIC}-0`;
   const queues = [...config.logDirs, metadataPath].map((path) => platform.files.separateQueue?.(path, { isUrgent: path === metadataPath }));
   stops.set('fileQueues', () => queues.forEach((end) => end?.()));
+  const loadedConfig = loadedLogConfig(config);
   const logs = await LogManager.open({
     platform: remoteLogs === null ? platform : { ...platform, remoteReads: remoteLogs.reads },
     directories: config.logDirs,
     nodeId: config.nodeId,
     clusterId,
-    configOf: () => loadedLogConfig(config),
+    configOf: () => loadedConfig,
     settings: logManagerSettings(config),
   });
   // The marker also covers the metadata log, which may not have been recovered yet.
