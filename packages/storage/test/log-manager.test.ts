@@ -46,6 +46,34 @@ test('a partition can be created beside the unfinished copy of its lost log, whi
     expect(manager.futureLogs()).toEqual([]);
   }));
 
+test('a long recovery logs its progress, and stops with it', async () => {
+  const simulation = new Simulation(1);
+  const { platform } = simulation.node('node');
+  const info = vi.fn();
+  // Each step takes a second.
+  const runStepped = async (steps) => {
+    while (!steps.next().done) await new Promise<void>((resolve) => simulation.after(1001, resolve));
+  };
+  const timers = { runStepped, schedule: (...args) => platform.timers.schedule(...args), soon: (run) => platform.timers.soon(run) };
+  const options = { directories: ['/disk'], clusterId: 'cluster', nodeId: 1 };
+  const run = async (): Promise<void> => {
+    formatDirectory(platform.files, '/disk', { version: 1, clusterId: 'cluster', nodeId: 1, directoryId: 'AAAAAAAAAAAAAAAAAAAAAg' });
+    const first = await LogManager.open({ platform, ...options });
+    for (const topic of ['a', 'b', 'c', 'd', 'e'])
+      fill(first.create({ topic, partition: 0, topicId: TOPIC_ID, config: defaultLogConfig }), 1, 0);
+    await first.shutdown(1, false);
+    const logger = Object.assign(Object.create(platform.logger), { info });
+    const second = await LogManager.open({ platform: { ...platform, timers, logger }, ...options });
+    await new Promise<void>((resolve) => simulation.after(10_000, resolve));
+    await second.shutdown(1);
+  };
+  await simulation.complete(run());
+  expect(info.mock.calls).toEqual([
+    ['recovering logs after an unclean shutdown', { directory: '/disk', loaded: 1, left: 4 }],
+    ['recovering logs after an unclean shutdown', { directory: '/disk', loaded: 3, left: 2 }],
+  ]);
+});
+
 describe('retention', () => {
   test('is applied to all logs every log.retention.check.interval.ms', () =>
     withManager({ retentionCheckIntervalMs: 1000 }, async ({ create, node, wait }) => {

@@ -127,6 +127,11 @@ export class LogDirectory {
     return this.#lacksRecords;
   }
 
+  /** The number of partitions that `load` has found and not yet loaded. */
+  get unloadedCount(): number {
+    return this.#unloaded?.size ?? 0;
+  }
+
   /** Directories of deleted partitions that still have to be removed. */
   get outgoing(): readonly string[] {
     return this.#outgoing;

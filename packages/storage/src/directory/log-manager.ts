@@ -95,6 +95,7 @@ export interface DescribedLog {
 
 /** A longer interval means never. */
 const MAX_INTERVAL_MS = 2 ** 53;
+const PROGRESS_INTERVAL_MS = 2000;
 
 export class LogManager {
   readonly directories: readonly LogDirectory[];
@@ -154,10 +155,19 @@ export class LogManager {
 
   async #load(directory: LogDirectory, configOf: (topic: string) => LogConfig): Promise<void> {
     if (directory.error !== null) return;
+    const { timers, logger } = this.#environment;
+    const report = (): void => {
+      const fields = { directory: directory.path, loaded: directory.logs.size, left: directory.unloadedCount };
+      logger.info(directory.wasClosed ? 'loading logs' : 'recovering logs after an unclean shutdown', fields);
+      progress = timers.schedule(PROGRESS_INTERVAL_MS, report, { keepAlive: false });
+    };
+    let progress = timers.schedule(PROGRESS_INTERVAL_MS, report, { keepAlive: false });
     try {
-      await this.#environment.timers.runStepped(directory.load(configOf));
+      await timers.runStepped(directory.load(configOf));
     } catch (error) {
       directory.fail(asStorageError(error, directory.path));
+    } finally {
+      progress.cancel();
     }
     for (const [name, log] of directory.logs) this.#register(name, log);
     for (const outgoing of directory.outgoing.slice()) this.#removeLater(directory, outgoing);
