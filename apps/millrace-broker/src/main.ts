@@ -30,8 +30,6 @@ async function loadBroker(): Promise<{ broker: typeof Broker; saveCache?: () => 
 async function tuneV8(): Promise<void> {
   if (!isBareNode) return;
   const { setFlagsFromString } = await import('node:v8');
-  // A request passes through many small functions. With five times V8's budget for inlining, a small one needs a sixth fewer instructions.
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=4500');
   // The objects of many new partitions all survive. V8 would then create every object of those code lines in the old generation, also for
   // requests. There each one keeps its whole request until the next full collection.
   setFlagsFromString('--no-allocation-site-pretenuring');

@@ -126,9 +126,10 @@ function start(thread: Thread, job: Job): void {
   if (thread.idleTimer !== null) clearTimeout(thread.idleTimer);
   thread.job = job;
   thread.worker.ref();
-  const moved: ArrayBuffer[] = [];
-  const call: TaskCall = { name: job.task.name, input: withOwnBytes(job.input, moved) };
-  thread.worker.postMessage(call, moved);
+  const call: TaskCall = { name: job.task.name, input: withOwnBytes(job.input, []) };
+  // The bytes are copied. The first transfer of a buffer would make V8 discard all code of this thread that uses a typed array, and
+  // compile it again with more checks.
+  thread.worker.postMessage(call);
 }
 
 function runHere({ task, input, resolve, reject }: Job): void {

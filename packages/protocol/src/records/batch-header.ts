@@ -130,7 +130,10 @@ export function readInt32(buffer: Uint8Array, at: number): number {
 
 /** Big-endian, signed, rounded to the nearest double. */
 export function readInt64(buffer: Uint8Array, at: number): number {
-  return readInt32(buffer, at) * 0x1_0000_0000 + (readInt32(buffer, at + 4) >>> 0);
+  const high = readInt32(buffer, at);
+  const low = readInt32(buffer, at + 4);
+  // V8 keeps the result of the multiplication on the heap even if it is small, and then every field that has held it.
+  return high === low >> 31 ? low : high * 0x1_0000_0000 + (low >>> 0);
 }
 
 /** Compares two int64 in their buffers. Returns a negative number, 0 or a positive number. Exact, unlike a comparison of doubles. */
