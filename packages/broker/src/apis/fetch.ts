@@ -2,12 +2,20 @@
  * Fetch for consumers (KIP-74, KIP-98, KIP-227, KIP-516): returns the available records, or waits for `minBytes` up to `maxWaitMs`.
  * The response refers to ranges of the log, which are read when the socket can take them.
  */
+import type { Timer } from '@millrace/platform';
 import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
 import { fetchApi, type FetchRequest, type FetchResponse, type FetchResponsePartitionData } from '@millrace/protocol/messages/fetch';
 import { checkedByHandler, occurrences } from '../access/guard.js';
 import { endpointOf } from '../metadata/endpoints.js';
 import type { BrokerServices } from './services.js';
-import { type FetchContext, type FetchPartition, moveToEnd, type OpenContext, partitionsOf } from '../replication/fetch-session-cache.js';
+import {
+  type FetchContext,
+  type FetchMetadata,
+  type FetchPartition,
+  moveToEnd,
+  type OpenContext,
+  partitionsOf,
+} from '../replication/fetch-session-cache.js';
 import type { DataWaiter, Partition } from '../replication/partition.js';
 import type { QuietPartitions } from '../replication/quiet-partitions.js';
 import {
@@ -21,9 +29,20 @@ import {
 import { reportedHealth } from '../replication/replica-health.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
 
+/**
+ * A response that only tells a follower a new high watermark waits this long for records to take along. Under steady writes, followers would
+ * otherwise fetch twice for each batch.
+ */
+const OFFSETS_DELAY_MS = 50;
+const unreferenced = { keepAlive: false } as const;
+
 export const fetch: AnyHandler = handler(fetchApi, {
   permission: checkedByHandler,
   isOfBroker: ({ replicaId, replicaState }) => Math.max(replicaId, replicaState.replicaId) >= 0,
+  countErrors({ errorCode = ErrorCode.NONE, responses }, errors): void {
+    errors.error(errorCode);
+    for (const { partitions } of responses) for (const partition of partitions) errors.error(partition.errorCode);
+  },
   handle(node, request, context): FetchResponse | Promise<FetchResponse | null> {
     const replicaId = context.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId;
     const follower = replicaId >= 0 ? { id: replicaId, brokerEpoch: request.replicaState.replicaEpoch } : null;
@@ -48,7 +67,7 @@ export const fetch: AnyHandler = handler(fetchApi, {
     if (isRepair) return buildResponse(node, session, reads, context);
     const isEmpty = session.kind !== 'incremental' && reads.length === 0;
     const enough = Math.min(request.minBytes, limits.maxBytes);
-    if (request.maxWaitMs <= 0 || isEmpty || isEnough(reads, enough)) {
+    if (request.maxWaitMs <= 0 || isEmpty || isEnough(node, reads, enough)) {
       return respond(node, session, reads, context);
     }
     releaseReads(reads);
@@ -67,8 +86,8 @@ function readAndSettle(
   if (context.kind !== 'incremental') return reads;
   const { quiet } = context.session;
   for (const read of reads) {
-    if (read.source !== null && !hasNews(context, read) && isAtEnd(read, read.source)) quiet.settle(read.requested, read.source);
-    else quiet.wake(read.requested);
+    const isQuiet = read.source !== null && !hasNews(context, read) && isAtEnd(read, read.source);
+    quiet.noteRead(read.requested, read.source, isQuiet);
   }
   return reads;
 }
@@ -83,7 +102,7 @@ function isAtEnd({ requested, followerId }: PartitionRead, { log, replicas }: Pa
 function deniedTopics(node: BrokerServices, session: OpenContext, isFollower: boolean, context: RequestContext): Set<string> | null {
   const { access, apiVersion } = context;
   if (isFollower && access.allowsOnCluster(AclOperation.CLUSTER_ACTION)) return null;
-  const partitions = session.kind === 'incremental' ? [...session.session.partitions.values()] : session.partitions;
+  const partitions = session.kind === 'incremental' ? session.session.partitions.values() : session.partitions;
   const denied = new Set<string>();
   const checked = new Set<string>();
   const keyOf = ({ topic, topicId }: FetchPartition): string => (apiVersion >= 13 ? topicId : topic);
@@ -110,9 +129,11 @@ class DelayedFetch implements DataWaiter {
   readonly #enough: number;
   readonly #context: RequestContext;
   readonly #fetchRuleCount: number;
-  #resolve: (response: FetchResponse | null) => void = () => {};
-  #cancelTimer: () => void = () => {};
-  readonly #watched = new Set<Partition>();
+  #resolve: ((response: FetchResponse | null) => void) | null = null;
+  #deadline: Timer | null = null;
+  #offsetsDeadline: Timer | null = null;
+  /** Null if the session watches the partitions. */
+  readonly #watched: Set<Partition> | null;
   #readScheduled = false;
   #done = false;
 
@@ -120,6 +141,7 @@ class DelayedFetch implements DataWaiter {
     this.#node = node;
     this.#session = session;
     this.#quiet = session.kind === 'incremental' ? session.session.quiet : null;
+    this.#watched = this.#quiet === null ? new Set() : null;
     this.#limits = limits;
     this.#enough = enough;
     this.#context = context;
@@ -137,8 +159,7 @@ class DelayedFetch implements DataWaiter {
       this.#node.delayed.begin('Fetch');
       if (this.#quiet !== null) this.#quiet.waiter = this;
       this.#watch(reads);
-      const timer = this.#node.platform.timers.schedule(maxWaitMs, () => this.#readAgain(true), { keepAlive: false });
-      this.#cancelTimer = () => timer.cancel();
+      this.#deadline = this.#node.platform.timers.schedule(maxWaitMs, () => this.#readAgain('maxWait'), unreferenced);
     });
   }
 
@@ -147,32 +168,34 @@ class DelayedFetch implements DataWaiter {
     this.#readScheduled = true;
     this.#node.platform.timers.soon(() => {
       this.#readScheduled = false;
-      this.#readAgain(false);
+      this.#readAgain('data');
     });
   }
 
-  /** The session watches the quiet partitions. */
   #watch(reads: readonly PartitionRead[]): void {
-    for (const { requested, source } of reads) {
-      if (source === null || this.#quiet?.awake.has(requested) === false) continue;
+    if (this.#offsetsDeadline === null && reads.some(hasNewOffsets))
+      this.#offsetsDeadline = this.#node.platform.timers.schedule(OFFSETS_DELAY_MS, () => this.#readAgain('offsets'), unreferenced);
+    if (this.#watched === null) return;
+    for (const { source } of reads) {
+      if (source === null) continue;
       this.#watched.add(source);
       source.watchData(this);
     }
   }
 
-  #readAgain(timeIsOver: boolean): void {
+  #readAgain(cause: 'data' | 'offsets' | 'maxWait'): void {
     if (this.#done) return;
     // The session has ended, or has gone on with another request. That may have added topics which this client may not read.
     const isOutdated = (this.#quiet !== null && this.#quiet.waiter !== this) || this.#predatesFault();
-    const partitions = isOutdated ? [] : partitionsOf(this.#session, timeIsOver);
+    const partitions = isOutdated ? [] : partitionsOf(this.#session, cause === 'maxWait');
     const reads = readAndSettle(this.#node, this.#session, partitions, this.#limits);
-    if (!timeIsOver && !isOutdated && !isEnough(reads, this.#enough)) {
+    if (cause === 'data' && !isOutdated && !isEnough(this.#node, reads, this.#enough)) {
       releaseReads(reads);
       return this.#watch(reads);
     }
-    if (timeIsOver) this.#node.delayed.expired(this.#limits.follower === null ? 'consumer' : 'follower');
+    if (cause === 'maxWait') this.#node.delayed.expired(this.#limits.follower === null ? 'consumer' : 'follower');
     this.#finish();
-    this.#resolve(respond(this.#node, this.#session, reads, this.#context));
+    this.#resolve!(respond(this.#node, this.#session, reads, this.#context));
   }
 
   /** A test has injected a fault while this request waited. An empty response makes the client send one that meets the fault. */
@@ -184,33 +207,40 @@ class DelayedFetch implements DataWaiter {
     this.#done = true;
     this.#node.delayed.end('Fetch');
     this.#context.connection.whenClosed = null;
-    this.#cancelTimer();
+    this.#deadline?.cancel();
+    this.#offsetsDeadline?.cancel();
     if (this.#quiet?.waiter === this) this.#quiet.waiter = null;
-    for (const source of this.#watched) source.unwatchData(this);
+    if (this.#watched !== null) for (const source of this.#watched) source.unwatchData(this);
   }
 }
 
-function isEnough(reads: readonly PartitionRead[], enough: number): boolean {
+function isEnough({ replicaSelector }: BrokerServices, reads: readonly PartitionRead[], enough: number): boolean {
   let bytes = 0;
   for (const read of reads) {
     if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
-    // A follower that knows the new high watermark can serve what is committed at once.
-    if (read.followerId !== null && read.requested.lastHighWatermark >= 0 && read.highWatermark > read.requested.lastHighWatermark)
-      return true;
-    if (read.followerId !== null && read.requested.lastLogStartOffset >= 0 && read.logStartOffset > read.requested.lastLogStartOffset)
-      return true;
+    // With a selector, consumers wait at followers for the high watermark.
+    if (hasNewOffsets(read) && (replicaSelector !== null || read.source!.isHighWatermarkUrgent || hasNewStart(read))) return true;
     bytes += read.records?.byteLength ?? 0;
   }
   return bytes >= enough;
 }
 
+function hasNewOffsets(read: PartitionRead): boolean {
+  const { followerId, requested, highWatermark } = read;
+  return followerId !== null && ((requested.lastHighWatermark >= 0 && highWatermark > requested.lastHighWatermark) || hasNewStart(read));
+}
+
+/** DeleteRecords waits until the followers have the new start. */
+function hasNewStart({ requested, logStartOffset }: PartitionRead): boolean {
+  return requested.lastLogStartOffset >= 0 && logStartOffset > requested.lastLogStartOffset;
+}
+
 function openSession(node: BrokerServices, request: Decoded<FetchRequest>, context: RequestContext): FetchContext {
-  // If a partition is named twice, the last entry counts, in the place of the first, as in Kafka. Otherwise it would be sent twice.
-  const partitions = new Map<string, FetchPartition>();
+  const partitions: FetchPartition[] = [];
   const unfit = reportedHealth(request);
   for (const topic of request.topics) {
     for (const requested of topic.partitions) {
-      partitions.set(`${topic.topicId}/${topic.topic}/${requested.partition}`, {
+      partitions.push({
         topic: topic.topic,
         topicId: topic.topicId,
         partition: requested.partition,
@@ -227,13 +257,9 @@ function openSession(node: BrokerServices, request: Decoded<FetchRequest>, conte
       });
     }
   }
-  const forgotten = request.forgottenTopicsData.flatMap((topic) =>
-    topic.partitions.map((partition) => ({
-      topic: topic.topic,
-      topicId: topic.topicId,
-      partition,
-    })),
-  );
+  const forgotten: FetchMetadata['forgotten'] = [];
+  for (const { topic, topicId, partitions: indexes } of request.forgottenTopicsData)
+    for (const partition of indexes) forgotten.push({ topic, topicId, partition });
   const { sessionId, sessionEpoch } = request;
   const usesTopicIds = context.apiVersion >= 13;
   return node.fetchSessions.open(
@@ -241,7 +267,7 @@ function openSession(node: BrokerServices, request: Decoded<FetchRequest>, conte
       sessionId,
       sessionEpoch,
       usesTopicIds,
-      partitions: [...partitions.values()],
+      partitions,
       forgotten,
     },
     node.platform.clock.now(),
@@ -289,7 +315,7 @@ function buildResponse(
       node.trafficMetrics.fetched(read.source.topic, read.errorCode === ErrorCode.NONE ? (read.records?.byteLength ?? 0) : null);
     if (session.kind === 'incremental' && read.records !== null) moveToEnd(session.session, read.requested);
   }
-  const nodeEndpoints = context.apiVersion >= 16 ? leaderEndpoints(node, reads, context) : [];
+  const nodeEndpoints = context.apiVersion >= 16 && reads.some(namesLeader) ? leaderEndpoints(node, reads, context) : [];
   return {
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,
@@ -297,6 +323,10 @@ function buildResponse(
     responses: [...byTopic.values()],
     nodeEndpoints,
   };
+}
+
+function namesLeader({ currentLeader }: PartitionRead): boolean {
+  return currentLeader !== null;
 }
 
 /** Where the leaders are reached that the response names, so that clients need no metadata request (KIP-951). */

@@ -5,13 +5,14 @@
  */
 import type { Random } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
+import { PartitionMap } from './partition-map.js';
 import { QuietPartitions } from './quiet-partitions.js';
 import type { ReplicaHealth } from './replica-health.js';
 
 /** min.incremental.fetch.session.eviction.ms in Kafka. */
 export const MIN_EVICTION_MS = 120_000;
 /** Quiet partitions are read this often too: not every change is reported, and a follower must show that it still fetches them. */
-const READ_ALL_MS = 100;
+const READ_ALL_MS = 250;
 /** For all sessions together, because a client can add any names to its session. Without a session, fetches still work. */
 const MAX_BYTES = 128 * 1024 * 1024;
 const BYTES_PER_PARTITION = 400;
@@ -42,7 +43,7 @@ export interface FetchSession {
   epoch: number;
   /** Topics are identified by ID from version 13 on. A session cannot switch. */
   readonly usesTopicIds: boolean;
-  readonly partitions: Map<string, FetchPartition>;
+  readonly partitions: PartitionMap<FetchPartition>;
   readonly quiet: QuietPartitions;
   lastPlace: number;
   /** About how much memory the partitions take. */
@@ -66,6 +67,7 @@ export interface FetchMetadata {
   sessionId: number;
   sessionEpoch: number;
   usesTopicIds: boolean;
+  /** If a partition is named twice, the last entry counts, in the place of the first, as in Kafka. */
   partitions: FetchPartition[];
   forgotten: { topic: string; topicId: string; partition: number }[];
 }
@@ -98,8 +100,9 @@ export class FetchSessionCache {
   open(request: FetchMetadata, now: number): FetchContext {
     if (request.sessionEpoch === INITIAL_EPOCH || request.sessionEpoch === FINAL_EPOCH) {
       if (request.sessionId !== 0) this.#remove(request.sessionId);
-      if (request.sessionEpoch === FINAL_EPOCH) return { kind: 'sessionless', partitions: request.partitions };
-      return { kind: 'new', session: this.#create(request, now), partitions: request.partitions };
+      const partitions = withoutRepeats(request);
+      if (request.sessionEpoch === FINAL_EPOCH) return { kind: 'sessionless', partitions };
+      return { kind: 'new', session: this.#create({ ...request, partitions }, now), partitions };
     }
     const session = this.#sessions.get(request.sessionId);
     if (session === undefined) return { kind: 'error', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
@@ -137,20 +140,21 @@ export class FetchSessionCache {
     this.#bytes += bytes;
     let id = 0;
     while (id === 0 || this.#sessions.has(id)) id = 1 + this.#random.below(MAX_EPOCH - 1);
-    const partitions = new Map(request.partitions.map((partition) => [keyOf(partition), partition]));
+    const partitions = new PartitionMap<FetchPartition>();
+    for (const partition of request.partitions) partitions.set(topicOf(partition, request), partition.partition, partition);
     const session: FetchSession = {
       id,
       epoch: 1,
       usesTopicIds: request.usesTopicIds,
       partitions,
-      quiet: new QuietPartitions(partitions.values()),
+      quiet: new QuietPartitions(request.partitions),
       lastPlace: 0,
       bytes,
       readAllMs: now,
       createdMs: now,
       lastUsedMs: now,
     };
-    for (const partition of partitions.values()) moveToEnd(session, partition);
+    for (const partition of request.partitions) moveToEnd(session, partition);
     this.#sessions.set(id, session);
     return session;
   }
@@ -203,16 +207,33 @@ export function moveToEnd(session: FetchSession, partition: FetchPartition): voi
 export function partitionsOf(context: OpenContext, withQuiet: boolean): FetchPartition[] {
   if (context.kind !== 'incremental') return context.partitions;
   const { partitions, quiet } = context.session;
-  return Array.from(withQuiet ? partitions.values() : quiet.awake).toSorted((one, other) => one.place - other.place);
+  const listed = withQuiet ? partitions.values() : [...quiet.awake];
+  return listed.length > 1 ? listed.sort(byPlace) : listed;
+}
+
+function byPlace(one: FetchPartition, other: FetchPartition): number {
+  return one.place - other.place;
+}
+
+function withoutRepeats(request: FetchMetadata): FetchPartition[] {
+  const places = new PartitionMap<number>();
+  const partitions: FetchPartition[] = [];
+  for (const requested of request.partitions) {
+    const topic = topicOf(requested, request);
+    const place = places.get(topic, requested.partition) ?? partitions.length;
+    places.set(topic, requested.partition, place);
+    partitions[place] = requested;
+  }
+  return partitions;
 }
 
 function update(session: FetchSession, request: FetchMetadata): void {
   for (const requested of request.partitions) {
-    const key = keyOf(requested);
-    const known = session.partitions.get(key);
+    const topic = topicOf(requested, request);
+    const known = session.partitions.get(topic, requested.partition);
     session.quiet.wake(known ?? requested);
     if (known === undefined) {
-      session.partitions.set(key, requested);
+      session.partitions.set(topic, requested.partition, requested);
       session.bytes += bytesOf(requested);
       moveToEnd(session, requested);
     } else {
@@ -224,12 +245,13 @@ function update(session: FetchSession, request: FetchMetadata): void {
       known.health = requested.health;
     }
   }
-  for (const key of request.forgotten.map(keyOf)) {
-    const known = session.partitions.get(key);
+  for (const forgotten of request.forgotten) {
+    const topic = topicOf(forgotten, request);
+    const known = session.partitions.get(topic, forgotten.partition);
     if (known === undefined) continue;
     session.quiet.forget(known);
     session.bytes -= bytesOf(known);
-    session.partitions.delete(key);
+    session.partitions.delete(topic, forgotten.partition);
   }
 }
 
@@ -238,6 +260,6 @@ function bytesOf({ topic }: FetchPartition): number {
   return BYTES_PER_PARTITION + 2 * topic.length;
 }
 
-function keyOf(partition: { topic: string; topicId: string; partition: number }): string {
-  return `${partition.topicId}/${partition.topic}/${partition.partition}`;
+function topicOf({ topic, topicId }: { topic: string; topicId: string }, { usesTopicIds }: FetchMetadata): string {
+  return usesTopicIds ? topicId : topic;
 }

@@ -104,7 +104,7 @@ export class InSyncReplicas {
   highWatermark(ownOffset: number): number {
     let lowest = ownOffset;
     for (const id of this.#assignment.isr) lowest = Math.min(lowest, this.#offsetOf(id, ownOffset));
-    for (const id of this.#pending ?? []) lowest = Math.min(lowest, this.#offsetOf(id, ownOffset));
+    if (this.#pending !== null) for (const id of this.#pending) lowest = Math.min(lowest, this.#offsetOf(id, ownOffset));
     return lowest;
   }
 

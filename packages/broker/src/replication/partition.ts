@@ -16,7 +16,7 @@ import type { IsrChange } from './isr-changes.js';
 import { healthOf, type ReplicaHealth } from './replica-health.js';
 import { Resignation } from './resignation.js';
 
-/** Is called when a reader may find more than before, or when the role of the partition has changed. */
+/** Is called when a reader may find more than before, or when the role of the partition has changed. It must read later, not in the call. */
 export interface DataWaiter {
   moreData(): void;
 }
@@ -203,6 +203,12 @@ export class Partition {
     return this.#replicas !== null && this.#replicas.isr.length === this.#minIsr(this.#replicas);
   }
 
+  /** Whether followers need each high watermark at once: one is about to lead, or could commit nothing if this leader failed. */
+  get isHighWatermarkUrgent(): boolean {
+    const replicas = this.#replicas;
+    return replicas === null || replicas.isr.length <= this.#minIsr(replicas) || this.#gate.isClosed(replicas.hasPendingChange);
+  }
+
   /** Whether a reassignment adds a replica on this broker. */
   isAdding(brokerId: number): boolean {
     return this.#addingReplicas.includes(brokerId);
@@ -231,6 +237,7 @@ export class Partition {
       leaderEpoch: this.#leaderEpoch,
       origin,
       now,
+      isReplicated: this.#replicas !== null && this.#replicas.isr.length > 1,
       checked: more?.checked,
       onStored: more?.onStored,
     });
@@ -263,7 +270,9 @@ export class Partition {
   /** Makes acks=1 wait for the followers for `holdMs`. Returns whether every in-sync replica has all acknowledged records. */
   prepareHandover(holdMs: number): boolean {
     // A follower may get to lead while its broker shuts down.
+    const wasUrgent = this.isHighWatermarkUrgent;
     this.#gate.close(holdMs);
+    if (!wasUrgent) this.notifyData();
     if (this.#replicas === null || this.isOffline) return true;
     return Math.max(this.log.highWatermark, this.#replicas.highWatermark(Infinity)) >= this.#acknowledgedOffset();
   }
@@ -290,8 +299,7 @@ export class Partition {
   }
 
   notifyData(): void {
-    if (this.#dataWaiters.size === 0) return;
-    for (const waiter of [...this.#dataWaiters]) waiter.moreData();
+    for (const waiter of this.#dataWaiters) waiter.moreData();
   }
 
   /** Whether a fetch comes from before the restart of its broker. The records that it reports may have been lost since (KIP-903). */

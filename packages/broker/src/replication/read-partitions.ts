@@ -195,6 +195,7 @@ function readLog(
   const found = log.read(requested.fetchOffset, maxBytes, {
     upTo: limits.upTo,
     minOneBatch,
+    isFollower: limits.follower !== null,
   });
   // A follower of Apache Kafka takes the start of the log from this response.
   if (found.errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE)

@@ -25,6 +25,7 @@ import {
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { withoutLastAfterGap } from '@millrace/storage/internal';
 import type { FetcherMeters, ReplicationMetrics } from '../metrics/replication-metrics.js';
+import { PartitionMap } from './partition-map.js';
 import type { Partition } from './partition.js';
 import { type HealthReport, healthTag, type ReplicaHealth } from './replica-health.js';
 import { ResponseMemory } from './response-memory.js';
@@ -33,6 +34,7 @@ import type { ReplicationQuota } from '../quotas/replication-throttles.js';
 const EARLIEST = -2;
 const LATEST = -1;
 const FIRST_VERSION_WITH_TOPIC_IDS = 13;
+const noRecords = new Uint8Array(0);
 
 export interface ReplicaFetcherSettings {
   readonly nodeId: number;
@@ -71,7 +73,7 @@ export interface ReplicaFetcherCluster {
 const FIRST_BACKOFF_MS = 20;
 const THROTTLE_CHECK_MS = 100;
 /** For this long, a request looks only at the partitions of the last response. Other changes, such as a new start of a log, can wait. */
-const LIST_ALL_MS = 100;
+const LIST_ALL_MS = 250;
 /** More partitions may be added while the fetcher of the recent ones waits. */
 const RECENT_MAX_WAIT_MS = 20;
 
@@ -180,7 +182,7 @@ class ReplicaFetcher {
   readonly #leaderId: number;
   readonly #fetcherId: number;
   readonly #recent: ReplicaFetcher | null;
-  readonly #followed = new Map<string, Followed>();
+  readonly #followed = new PartitionMap<Followed>();
   /** The partitions that the leader is told to be unfit. */
   readonly #unfit = new Map<string, ReplicaHealth>();
   readonly #memory: ResponseMemory;
@@ -234,22 +236,22 @@ class ReplicaFetcher {
   }
 
   get partitions(): Partition[] {
-    return Array.from(this.#followed.values(), ({ partition }) => partition);
+    return this.#followed.values().map(({ partition }) => partition);
   }
 
   get failedCount(): number {
-    return Array.from(this.#followed.values()).filter(({ partition }) => partition.isOffline).length;
+    return this.#followed.values().filter(({ partition }) => partition.isOffline).length;
   }
 
   get maxLag(): number {
-    return Math.max(0, ...Array.from(this.#followed.values(), ({ lag }) => lag));
+    return Math.max(0, ...this.#followed.values().map(({ lag }) => lag));
   }
 
   add(partition: Partition): void {
     // A leader of Apache Kafka ignores the health of this replica. It must not let it join before it has the records that were refused here.
     const notBeforeMs = partition.log.space?.isFull === true ? this.#platform.clock.monotonic() + this.#settings.backoffMs : 0;
     const followed: Followed = { key: keyOf(partition.topicId, partition.index), partition, notBeforeMs, failures: 0, lag: -1 };
-    this.#followed.set(followed.key, followed);
+    this.#followed.set(partition.topicId, partition.index, followed);
     this.#listedMs = -Infinity;
     this.#cluster.metrics.follow(partition, this.#leaderId, () => Math.max(0, followed.lag));
     this.#storing.push(partition.whenStored().catch(() => {}));
@@ -257,9 +259,10 @@ class ReplicaFetcher {
   }
 
   remove(partition: Partition): void {
-    const key = keyOf(partition.topicId, partition.index);
-    if (!this.#followed.delete(key)) return;
-    if (this.#unfit.delete(key)) this.#startNewSession();
+    const followed = this.#followed.get(partition.topicId, partition.index);
+    if (followed === undefined) return;
+    this.#followed.delete(partition.topicId, partition.index);
+    if (this.#unfit.delete(followed.key)) this.#startNewSession();
     this.#listedMs = -Infinity;
     this.#cluster.metrics.unfollow(partition, this.#leaderId);
   }
@@ -302,7 +305,7 @@ class ReplicaFetcher {
   }
 
   #takeRecent(): void {
-    if (this.#recent === null) return;
+    if (this.#recent === null || this.#recent.#followed.size === 0) return;
     for (const { partition } of this.#recent.#followed.values()) {
       this.#recent.remove(partition);
       this.add(partition);
@@ -312,7 +315,7 @@ class ReplicaFetcher {
   // Wait until a partition is added, or one that failed may be fetched again.
   async #idle(): Promise<void> {
     const { clock, timers } = this.#platform;
-    const next = Math.min(...Array.from(this.#followed.values(), ({ notBeforeMs }) => notBeforeMs));
+    const next = Math.min(...this.#followed.values().map(({ notBeforeMs }) => notBeforeMs));
     await new Promise<void>((resolve) => {
       this.#wake = resolve;
       if (Number.isFinite(next)) timers.schedule(Math.max(1, next - clock.monotonic()), resolve, { keepAlive: false });
@@ -409,7 +412,7 @@ class ReplicaFetcher {
       })
       .finally(() => (this.#isWaiting = false));
     if (!this.#session.onResponse(response.errorCode, response.sessionId)) return;
-    const stored: Promise<void>[] = [];
+    const taken: Partition[] = [];
     for (const topic of response.responses) {
       for (const data of topic.partitions) {
         const followed = this.#find(topic, data.partitionIndex);
@@ -421,29 +424,27 @@ class ReplicaFetcher {
         if (data.errorCode === ErrorCode.NONE && (!isUsable || data.divergingEpoch.epoch >= 0)) this.#startNewSession();
         if (followed?.partition.log.isWaitingForRoom === true) this.#delay(followed);
         if (!isUsable) continue;
-        await this.#take(followed, data, connection);
-        // Handled at once: if the next partition fails, nobody waits for this one.
-        stored.push(followed.partition.whenStored().catch(() => {}));
+        if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) await this.#followFromLeaderRange(followed, connection);
+        else this.#take(followed, data);
+        taken.push(followed.partition);
       }
     }
-    // The offsets of the next request tell the leader what is safe here. A log that failed is left out of it.
-    await Promise.all(stored);
+    // The offsets of the next request tell the leader what is safe here. All logs write in the same turn, so usually only the first is waited for.
+    for (const partition of taken) if (isStoring(partition)) await partition.whenStored().catch(() => {});
   }
 
   #find({ topic, topicId }: { topic: string; topicId: string }, index: number): Followed | undefined {
-    if (topic === '') return this.#followed.get(keyOf(topicId, index));
-    return [...this.#followed.values()].find(({ partition }) => partition.topic === topic && partition.index === index);
+    if (topic === '') return this.#followed.get(topicId, index);
+    return this.#followed.values().find(({ partition }) => partition.topic === topic && partition.index === index);
   }
 
-  async #take(followed: Followed, data: Decoded<FetchResponsePartitionData>, connection: BrokerConnection): Promise<void> {
+  #take(followed: Followed, data: Decoded<FetchResponsePartitionData>): void {
     const { partition } = followed;
     switch (data.errorCode) {
       case ErrorCode.NONE:
         if (data.divergingEpoch.epoch >= 0) partition.truncateToEpoch(data.divergingEpoch.epoch, data.divergingEpoch.endOffset);
         else this.#append(followed, withoutLastAfterGap(asBytes(data.records)), data);
         return;
-      case ErrorCode.OFFSET_OUT_OF_RANGE:
-        return this.#followFromLeaderRange(followed, connection);
       case ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE:
         this.#cluster.skipTiered?.(partition);
         return this.#delay(followed);
@@ -525,7 +526,7 @@ class ReplicaFetcher {
         partitionMaxBytes: target.maxBytes,
       });
     }
-    return {
+    const message: FetchRequest = {
       maxWaitMs,
       minBytes,
       maxBytes: maxResponseBytes,
@@ -534,13 +535,20 @@ class ReplicaFetcher {
       topics: [...topics.values()],
       forgottenTopicsData: request.forgotten.map((target) => topicOf(target, [target.partition])),
       unknownTags: this.#unfit.size === 0 ? undefined : [healthTag(this.#healthReports(request.targets))],
-      ...(version >= 15 ? { replicaState: { replicaId: nodeId, replicaEpoch: this.#cluster.brokerEpoch } } : { replicaId: nodeId }),
     };
+    if (version >= 15) message.replicaState = { replicaId: nodeId, replicaEpoch: this.#cluster.brokerEpoch };
+    else message.replicaId = nodeId;
+    return message;
   }
 }
 
 function isCurrent({ isLeader, leaderEpoch, log }: Partition, target: FetchTarget): boolean {
   return !isLeader && leaderEpoch === target.leaderEpoch && log.logEndOffset === target.fetchOffset && !log.isWaitingForRoom;
+}
+
+/** A log that is closed, has failed or waits for room stores nothing soon, and the next request does not count on its unstored records. */
+function isStoring({ log, storedOffset }: Partition): boolean {
+  return storedOffset < log.logEndOffset && !log.isClosed && log.failure === null && !log.isWaitingForRoom;
 }
 
 /** A broker often leads every third partition of a topic, so the plain index would give all of them to one of three fetchers. */
@@ -554,5 +562,5 @@ function keyOf(topicId: string, index: number): string {
 
 // The records of a decoded response are always bytes.
 function asBytes(records: Records | null): Uint8Array {
-  return records instanceof Uint8Array ? records : new Uint8Array(0);
+  return records instanceof Uint8Array ? records : noRecords;
 }

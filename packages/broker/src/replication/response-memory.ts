@@ -12,6 +12,7 @@ interface Held {
   /** Appends whose batches are not in their files yet. */
   holders: number;
   neededMs: number;
+  readonly release: () => void;
 }
 
 export class ResponseMemory {
@@ -28,7 +29,7 @@ export class ResponseMemory {
     let held = this.#current;
     if (held !== null && size > held.bytes.length / 4) held.neededMs = nowMs;
     if (held === null || held.holders > 0 || size > held.bytes.length || nowMs - held.neededMs >= SHRINK_MS)
-      held = this.#current = { bytes: new Uint8Array(2 * size), holders: 0, neededMs: nowMs };
+      held = this.#current = newMemory(2 * size, nowMs);
     return held.bytes.subarray(0, size);
   };
 
@@ -36,11 +37,19 @@ export class ResponseMemory {
   hold(): () => void {
     const held = this.#current!;
     held.holders++;
-    return () => void held.holders--;
+    return held.release;
   }
 
   /** Call it while no responses are expected. */
   free(): void {
     this.#current = null;
   }
+}
+
+function newMemory(size: number, neededMs: number): Held {
+  const release = (): void => {
+    held.holders--;
+  };
+  const held: Held = { bytes: new Uint8Array(size), holders: 0, neededMs, release };
+  return held;
 }

@@ -283,14 +283,14 @@ describe('fetch sessions (KIP-227)', () => {
     return sessionId;
   }
 
-  test('read quiet partitions only when they have data, and every 100 ms', () =>
+  test('read quiet partitions only when they have data, and every 250 ms', () =>
     withBroker({}, async (story) => {
       const sessionId = await quietSession(story);
       const reads = [0, 1, 2].map((index) => vi.spyOn(story.partition('t', index)!.log, 'read'));
       for (const partition of [2, 0]) await story.produceTo('t', partition, batch(['a']));
       expect(partitionsOf(await story.request(fetch, request([], { sessionId, sessionEpoch: 2 }), 12))).toEqual(['t-0 0:a', 't-2 0:a']);
       expect(reads.map(({ mock }) => mock.calls.length)).toEqual([1, 0, 1]);
-      await story.wait(100);
+      await story.wait(250);
       await story.request(fetch, request([], { sessionId, sessionEpoch: 3 }), 12);
       expect(reads.map(({ mock }) => mock.calls.length)).toEqual([2, 1, 2]);
     }));

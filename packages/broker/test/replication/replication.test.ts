@@ -17,6 +17,33 @@ test('acks=all is acknowledged when all in-sync replicas have the record, and ev
     expect(valuesIn((await story.fetchFrom(leader, 't')).records)).toEqual(['0:a', '1:b']);
   }));
 
+test.each([
+  ['waits for the next records', {}, '2', 0],
+  [
+    'goes out at once with a replica selector',
+    { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' },
+    '2',
+    1,
+  ],
+  ['goes out at once if no successor could commit', {}, '3', 1],
+])('a new high watermark %s', (_, properties, minIsr, early) =>
+  tellCluster(3, properties, async (story) => {
+    await story.createTopic('t', 1, 3, { 'min.insync.replicas': minIsr });
+    const leader = await story.leaderOf('t');
+    const after = async (ms: number): Promise<number[]> => {
+      await new Promise<void>((resolve) => story.simulation.after(ms, resolve));
+      return story.members.filter(({ id }) => id !== leader).map(({ id }) => story.replica(id, 't').log.highWatermark);
+    };
+    await after(2000);
+    await story.produceTo(leader, 't', batch(['a']));
+    expect(await after(15)).toEqual([early, early]);
+    expect(await after(50)).toEqual([1, 1]);
+    await story.produceTo(leader, 't', batch(['b']));
+    story.replica(leader, 't').prepareHandover(1000);
+    expect(await after(15)).toEqual([2, 2]);
+  }),
+);
+
 test('a follower takes over after the crash of the leader, with every acknowledged record', () =>
   tellCluster(3, {}, async (story) => {
     await story.createTopic('t');

@@ -7,6 +7,8 @@ export interface AppendOptions {
   origin: 'client' | 'coordinator' | 'replication' | 'raft';
   /** Milliseconds since the epoch. */
   now: number;
+  /** Whether followers are about to fetch the batch. A small one then stays in memory until it is committed. */
+  isReplicated?: boolean;
   /** What `Log.checkAhead` returned for this batch. */
   checked?: CheckedBatch | undefined;
   /**

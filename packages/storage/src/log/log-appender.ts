@@ -37,6 +37,7 @@ export function appendAsLeader(log: Log, batch: Uint8Array, options: AppendOptio
   setBaseOffset(bytes, 0, baseOffset);
   setPartitionLeaderEpoch(bytes, 0, options.leaderEpoch);
   appendBatch(log, bytes, options.now, options.onStored);
+  if (options.isReplicated === true) log.uncommitted.add(bytes, baseOffset);
   return appended(baseOffset, log.logEndOffset - 1, log.config.messageTimestampType === 'LogAppendTime' ? options.now : -1, false);
 }
 

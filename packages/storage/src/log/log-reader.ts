@@ -13,6 +13,8 @@ export interface ReadOptions {
   upTo: 'logEnd' | 'highWatermark' | 'lastStable';
   /** Return the first batch even if it is larger than `maxBytes`. Otherwise a batch that does not fit is not returned at all. */
   minOneBatch: boolean;
+  /** With `upTo: 'logEnd'`, a follower gets uncommitted batches from memory if they are there. */
+  isFollower?: boolean;
 }
 
 /** Records in a segment file, or from remote storage in memory. */
@@ -62,7 +64,11 @@ function readWhole(log: Log, offset: number, maxBytes: number, options: ReadOpti
     return readResult(log, ErrorCode.OFFSET_OUT_OF_RANGE, null, -1);
   const bound = upperOffset(log, options.upTo);
   if (offset < log.localLogStartOffset) return { ...failedRead(log), ...readRemote(log, offset, bound, maxBytes, options) };
-  const place = offset >= bound ? null : locate(log, offset);
+  if (offset >= bound) return readResult(log, 0, null, offset);
+  const mayUseCopies = options.isFollower === true && options.upTo === 'logEnd';
+  const copies = mayUseCopies ? log.uncommitted.read(offset, maxBytes) : null;
+  if (copies !== null) return readResult(log, 0, copies, bound);
+  const place = locate(log, offset);
   if (place === null) return readResult(log, 0, null, offset);
   if (!options.minOneBatch && maxBytes < place.batchSize) return readResult(log, 0, null, offset);
   const { segment, position } = place;
@@ -89,7 +95,7 @@ export function failedRead(log: Log): LogRead {
   return readResult(log, ErrorCode.KAFKA_STORAGE_ERROR, null, -1);
 }
 
-function readResult(log: Log, errorCode: number, records: LogSlice | null, upperBoundOffset: number): LogRead {
+function readResult(log: Log, errorCode: number, records: RecordsSlice | null, upperBoundOffset: number): LogRead {
   return {
     errorCode,
     records,

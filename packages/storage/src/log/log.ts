@@ -30,6 +30,7 @@ import { cutNow, restartAt, removeUnwritten, truncateLog } from './log-truncatio
 import { ReadPace } from './read-pace.js';
 import { LogWriter } from './log-writer.js';
 import { OffsetWaiters } from './offset-waiters.js';
+import { UncommittedBatches } from './uncommitted-batches.js';
 import { WriteBarrier } from './write-barrier.js';
 
 /** What loading found in the directory of the log. */
@@ -82,6 +83,8 @@ export class Log {
   readonly leaderEpochs: LeaderEpochs;
   readonly producerState: ProducerState;
   readonly recentBatches: RecentBatches = new RecentBatches();
+  /** @internal */
+  readonly uncommitted: UncommittedBatches;
   readonly writer: LogWriter;
   readonly barrier: WriteBarrier = new WriteBarrier(this);
   readonly readPace: ReadPace;
@@ -89,8 +92,11 @@ export class Log {
   hasNewNames = false;
   /** Syncs what identifies a new log. The first flush calls it, because without that its records would be lost with it. Null afterwards. */
   syncCreation: (() => Promise<void>) | null = null;
-  /** How well the last large batch was compressed. It tells how large the next one is before it is decompressed. */
-  compressionRatio = 4;
+  /**
+   * How well the last large batch was compressed. It tells how large the next one is before it is decompressed.
+   * It begins as a fraction, because the first one in a field makes V8 discard all compiled code that uses a log.
+   */
+  compressionRatio = 4.5;
   /** When the next append starts a new segment. */
   rollLimits!: RollLimits;
   #directory: string;
@@ -121,6 +127,7 @@ export class Log {
     this.removals = new LogRemovals(this, loaded.names ?? []);
     this.damage = new LogDamage(this, loaded.names ?? []);
     this.#flusher = new LogFlusher(this);
+    this.uncommitted = new UncommittedBatches(this);
     this.readPace = ReadPace.of(loaded.environment);
     this.writer = new LogWriter(loaded.environment, {
       mustWait: () => this.barrier.isUp,
@@ -373,6 +380,7 @@ export class Log {
   /** For truncation. Fails those who wait for an offset after `keptOffset`: it may have other records later. */
   onTruncated(keptOffset: number): void {
     this.#truncations++;
+    this.uncommitted.clear();
     this.removals.revoke('the log was truncated');
     this.removals.copies.noteTruncated(Math.max(0, keptOffset));
     this.updateCopiedOffset(0);
@@ -395,6 +403,7 @@ export class Log {
     this.#stableBeforeFailure = this.lastStableOffset;
     this.#failure = error;
     this[ownOffsets].endChecks();
+    this.uncommitted.clear();
     this.environment.logger.error('log failed', { topic: this.topic, partition: this.partition, error });
     this.#writtenWaiters.fail(this.writtenOffset, error);
     this.#flushedWaiters.fail(this.flushedOffset, error);
@@ -409,6 +418,7 @@ export class Log {
     const moved = Math.min(Math.max(offset, this.logStartOffset), this.logEndOffset);
     if (moved <= this.highWatermark) return false;
     this[ownOffsets].raiseHighWatermark(moved);
+    this.uncommitted.dropBefore(moved);
     this.producerState.transactions.onHighWatermark(moved);
     return true;
   }
@@ -598,6 +608,7 @@ export class Log {
     this.removals.retire();
     this.removals.cancel();
     this.writer.clear();
+    this.uncommitted.clear();
     for (const segment of this.segments.all) segment.close();
     const closed = new StorageError('io', this.#directory, 'the log is closed');
     this.#writtenWaiters.fail(this.writtenOffset, closed);
