@@ -40,6 +40,17 @@ test('writes the next segment during the sync, and removes the mark after it', a
   expect(files.exists(`${FIRST}.unsynced.deleted`)).toBe(false);
 });
 
+test('a segment that rolls below 32 MiB has its mark in time', async () => {
+  const log = await openLog(environmentOver(memoryFiles()), logOptions({ segmentBytes: 8_388_608 }));
+  const first = log.segments.active;
+  const markedAt = [];
+  while (log.segments.active === first) {
+    markedAt.push(first.hasMark);
+    await log.whenWritten(log.append(batchOf(['x'.repeat(500_000)]), asClient).lastOffset + 1);
+  }
+  expect(markedAt).toEqual([false, false, false, false, false, true, true, true, true]);
+});
+
 test('keeps both segments after the process was killed', async () => {
   const { reopen } = await rolledLog();
   const log = await reopen();

@@ -13,7 +13,7 @@ export interface LogConfig {
   segmentMs: number;
   segmentJitterMs: number;
   segmentIndexBytes: number;
-  /** From this size on a segment gets a mark (`LogSegment.mark`). Not a setting of Kafka; the default is 32 MiB. */
+  /** From this size on a segment gets a mark (`LogSegment.mark`). Not a setting of Kafka; the default is half of `segmentBytes`, from 4 to 32 MiB. */
   markedSegmentBytes?: number;
   indexIntervalBytes: number;
   /** -1: no limit. */

@@ -7,7 +7,9 @@ import type { Log } from './log.js';
 
 const FLUSH_METRIC = 'kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs';
 /** A smaller segment is synced so quickly that the next one can wait for it. */
-const MARKED_SEGMENT_BYTES = 33_554_432;
+const MIN_MARKED_BYTES = 4_194_304;
+/** Up to this size a segment gets its mark when it is half full. So the mark is durable before the roll, and quiet partitions need none. */
+const MAX_MARKED_BYTES = 33_554_432;
 
 export class LogFlusher {
   readonly #log: Log;
@@ -71,8 +73,9 @@ export class LogFlusher {
   }
 
   #needsMark(segment: LogSegment): boolean {
-    const { markedSegmentBytes = MARKED_SEGMENT_BYTES } = this.#log.config;
-    return segment.writtenSize >= markedSegmentBytes && !segment.isCoveredByMark && !segment.isSealed && !segment.isClosed;
+    const { markedSegmentBytes, segmentBytes } = this.#log.config;
+    const leastBytes = markedSegmentBytes ?? Math.min(Math.max(segmentBytes / 2, MIN_MARKED_BYTES), MAX_MARKED_BYTES);
+    return segment.writtenSize >= leastBytes && !segment.isCoveredByMark && !segment.isSealed && !segment.isClosed;
   }
 
   /** `#running` stays set until the next round begins, so that no caller can start a round between the two. */
