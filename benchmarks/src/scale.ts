@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { addressText } from '@millrace/text/internal/address';
+import { growth } from './growth.js';
 import { LoadGenerator } from './load/load-generator.js';
 import { describeMachine, machineLine } from './machine.js';
 import { ratesOf } from './macro/bench.js';
@@ -181,11 +182,12 @@ async function withNode(work: (node: Node) => Promise<void>): Promise<void> {
   }
 }
 
-const parts = new Map(Object.entries({ partitions, consumer: reading, batches, members, nodes }));
+const onOneNode = Object.entries({ partitions, consumer: reading, batches, members, nodes });
+const parts = new Map(onOneNode.map(([name, work]) => [name, () => withNode(work)])).set('growth', growth);
 const chosen = process.argv.length > 2 ? process.argv.slice(2) : [...parts.keys()];
 if (chosen.every((name) => parts.has(name))) {
   console.log(`Machine: ${machineLine(describeMachine())}`);
-  for (const name of chosen) await withNode(parts.get(name)!);
+  for (const name of chosen) await parts.get(name)!();
 } else {
   console.error(`usage: npm run bench:scale -- [${[...parts.keys()].join('] [')}]`);
   process.exitCode = 1;
