@@ -27,6 +27,7 @@ interface AppendOptions {
   leaderEpoch: number;
   origin: 'client' | 'coordinator' | 'replication' | 'raft';
   now: number;
+  isReplicated?: boolean;
   checked?: CheckedBatch | undefined;
   onStored?: (() => void) | undefined;
 }
@@ -412,6 +413,7 @@ declare class LogDirectory {
   private constructor();
   static open(environment: LogEnvironment, path: string, clusterId: string, nodeId: number): LogDirectory;
   get lacksRecords(): boolean;
+  get unloadedCount(): number;
   get outgoing(): readonly string[];
   load(configOf: (topic: string) => LogConfig): Generator<void, void, void>;
   straysOf(partition: number, topicId: string): {
@@ -741,6 +743,7 @@ interface RawInt64 {
 interface ReadOptions {
   upTo: 'logEnd' | 'highWatermark' | 'lastStable';
   minOneBatch: boolean;
+  isFollower?: boolean;
 }
 declare class ReadPace {
   readers: number;
