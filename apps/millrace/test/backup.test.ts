@@ -357,7 +357,8 @@ test('saves the ACLs, and says what a user without the permission for them misse
   await expect.poll(() => tool('acls', '--list')).toContain('name=reports');
   expect(await tool('restore', ...directory, '--prefix', 'copy.')).toMatch(/^1 .*group reports.*Allow this user Read for the group/s);
 
-  await tool('acls', '--add', '--cluster', '--operation', 'describe', '--deny-principal', 'User:*');
+  // The first ACL on the cluster also takes ClusterAction from the broker, which has no user here.
+  await tool('acls', '--add', '--cluster', '--operation', 'describe', '--deny-principal', 'User:*', '--allow-lockout');
   await expect.poll(() => tool('backup', ...directory)).toMatch(/^0 .*This user may not describe the cluster/s);
 });
 
