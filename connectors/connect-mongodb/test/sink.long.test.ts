@@ -31,6 +31,13 @@ describe.skipIf(missingMongodb !== null)(titled('the sink', missingMongodb), () 
       .db('admin')
       .command({ configureFailPoint: 'failCommand', mode: { times: 1 }, data: { failCommands: ['insert', 'update'], ...data } });
 
+  test('names the time of a record after its type', async () => {
+    const { task } = await open({ 'post.processor.chain': 'KafkaMetaAdder' });
+    const [record] = recordsOf('items', ['{_id: 1}']);
+    await task.put([{ ...record, timestamp: 5, timestampType: 'LogAppendTime' }]);
+    expect(await stored()).toEqual([{ _id: 1, 'topic-partition-offset': 'items-0-0', LOG_APPEND_TIME: 5 }]);
+  });
+
   test('keeps the order of records with a second unique index', async () => {
     await database.collection('items').createIndex({ login: 1 }, { unique: true });
     const { task, skipped } = await open();

@@ -74,6 +74,36 @@ describe.skipIf(missingMongodb !== null)(titled('the source', missingMongodb), (
     expect(warnings).toEqual(expected);
   });
 
+  test('warns if the server lacks the last event that was read, as after a restore', async () => {
+    const start = await server.fromNow();
+    await insert(1);
+    const source = await open(start);
+    await source.take(1);
+    await source.stop();
+    const [{ offset: sourceOffset }] = source.offsets;
+    await insert(2);
+    const warningsAt = async (offset) => {
+      const config = { 'connection.uri': server.uri, database: items.dbName, collection: 'items' };
+      const warnings: string[] = [];
+      const batches = mongoSource.read({
+        options: readOptions(mongoSource.options, config),
+        config,
+        signal: new AbortController().signal,
+        platform: silentPlatform,
+        logger: { info() {}, warn: (message) => warnings.push(message) },
+        offsetOf: () => offset,
+      });
+      await batches.next();
+      await batches.return();
+      return warnings;
+    };
+    expect(await warningsAt(sourceOffset)).toEqual([]);
+    // The oplog has only a note at this time.
+    const { t, i } = JSON.parse(start['startup.mode.timestamp.start.at.operation.time']).$timestamp;
+    const lost = [t, i].map((part) => part.toString(16).toUpperCase().padStart(8, '0')).join('');
+    expect(await warningsAt({ ...sourceOffset, event_time: lost })).toEqual([expect.stringContaining('restored from a backup')]);
+  });
+
   test('copies a collection again after its cursor is lost, and applies the pipeline', async () => {
     await insert(1, 2, 3, 4);
     const source = await open({

@@ -72,7 +72,8 @@ function projector(part: Part, projectionOf: (list: string) => Projection): Step
 
 function addPlace({ value, record }: RecordDocuments): void {
   value?.set('topic-partition-offset', `${record.topic}-${record.partition}-${record.offset}`);
-  if (record.timestamp !== null) value?.set('CREATE_TIME', BigInt(record.timestamp));
+  const timeName = record.timestampType === 'LogAppendTime' ? 'LOG_APPEND_TIME' : 'CREATE_TIME';
+  if (record.timestamp !== null) value?.set(timeName, BigInt(record.timestamp));
 }
 
 function renamer(rename: Rename): Processor {

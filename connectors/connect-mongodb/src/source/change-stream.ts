@@ -2,7 +2,7 @@
 import { Timestamp } from 'bson';
 import type { ChangeStream, ChangeStreamOptions, Document, MongoClient } from 'mongodb';
 import { codeOf } from '../connection.js';
-import type { ResumeToken } from './position.js';
+import { timeOf, type ResumeToken } from './position.js';
 import type { Selection } from './selection.js';
 
 export interface Change {
@@ -17,6 +17,7 @@ export interface Changes {
 }
 
 const CANNOT_RESUME = 280;
+const HISTORY_LOST = 286;
 
 /** The driver must read `_id`, and can leave only the documents inside an array as bytes. */
 const wrapEvent = { $project: { event: ['$$ROOT'] } };
@@ -59,6 +60,26 @@ export async function* readChanges(
     }
 }
 
+/** Whether the oplog covers this time and has no event then. A server that was restored from a backup lacks the later events. */
+export async function lacksEventAt(client: MongoClient, selection: Selection, time: string): Promise<boolean> {
+  const { fullDocument: _after, fullDocumentBeforeChange: _before, ...options } = selection.stream;
+  const start = { startAtOperationTime: new Timestamp(BigInt(`0x${time}`)), batchSize: 1, maxAwaitTimeMS: 1 };
+  const stream = watch(client, selection, [{ $project: { _id: 1 } }], { ...options, ...start });
+  try {
+    for (;;) {
+      const change = await stream.tryNext();
+      if (change !== null) return timeOf(change._id) !== time;
+      if (stream.closed) return false;
+      if (stream.resumeToken !== null && timeOf(stream.resumeToken as ResumeToken) > time) return true;
+    }
+  } catch (error) {
+    if (codeOf(error) === HISTORY_LOST) return false;
+    throw error;
+  } finally {
+    await stream.close();
+  }
+}
+
 /** Returns a time from which no event after `token` is missed. @throws MongoServerError if the oplog really lacks the event of the token */
 async function timeAfter(client: MongoClient, selection: Selection, token: ResumeToken): Promise<Timestamp> {
   const { fullDocument: _after, fullDocumentBeforeChange: _before, ...options } = selection.stream;
@@ -66,8 +87,7 @@ async function timeAfter(client: MongoClient, selection: Selection, token: Resum
   try {
     do await stream.tryNext();
     while (!stream.closed && (stream.resumeToken as ResumeToken)._data <= token._data);
-    // A token starts with one byte for its type and the eight bytes of its time.
-    return new Timestamp(BigInt(`0x${(stream.resumeToken as ResumeToken)._data.slice(2, 18)}`));
+    return new Timestamp(BigInt(`0x${timeOf(stream.resumeToken as ResumeToken)}`));
   } finally {
     await stream.close();
   }

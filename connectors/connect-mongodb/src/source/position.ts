@@ -17,6 +17,8 @@ export interface Position {
   isCopying: boolean;
   /** The ID of the replica set or sharded cluster, if it is known. */
   deployment: string | null;
+  /** The time of the last event that became a record, as `timeOf` gives it. */
+  eventTime: string | null;
 }
 
 export const RESTART_ADVICE =
@@ -36,15 +38,27 @@ export function positionOf(offset: SourcePosition): Position {
   const isToken = typeof token['_data'] === 'string' && /^[\da-f]{18,}$/i.test(token['_data']);
   // During a copy, the Java connector stores the ID of a document instead.
   if (!isToken && !isCopying) throw new Error('The offset must have a resume token as JSON text in _id, such as {"_data": "8266…"}');
-  return { token: isToken ? (token as unknown as ResumeToken) : null, isCopying, deployment: offset['deployment']?.toString() ?? null };
+  const eventTime = String(offset['event_time']);
+  return {
+    token: isToken ? (token as unknown as ResumeToken) : null,
+    isCopying,
+    deployment: offset['deployment']?.toString() ?? null,
+    eventTime: /^[\da-f]{16}$/i.test(eventTime) ? eventTime : null,
+  };
 }
 
-export function offsetOf({ token, isCopying, deployment }: Position): SourcePosition {
+/** A token starts with one byte for its type and the eight bytes of its time, in hexadecimal digits. */
+export function timeOf({ _data }: ResumeToken): string {
+  return _data.slice(2, 18);
+}
+
+export function offsetOf({ token, isCopying, deployment, eventTime }: Position): SourcePosition {
   // This runs for each event, and hexadecimal digits need no escapes.
   const text = token!._typeBits === undefined ? `{"_data": "${token!._data}"}` : jsonOf(documentOf(token!), 'ExtendedJson');
   const offset: Record<string, string> = { _id: text };
   if (isCopying) offset['copy'] = 'true';
   if (deployment !== null) offset['deployment'] = deployment;
+  if (eventTime !== null) offset['event_time'] = eventTime;
   return offset;
 }
 

@@ -4,11 +4,11 @@ import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import type { MongoClient } from 'mongodb';
 import { checkConnection } from '../connection-options.js';
 import { codeOf, createClient, isTemporary } from '../connection.js';
-import { currentToken, readChanges, type Changes } from './change-stream.js';
+import { currentToken, lacksEventAt, readChanges, type Changes } from './change-stream.js';
 import { copyExisting } from './copy-existing.js';
 import { EventRecords } from './event-records.js';
 import { sourceOptions, unsupported } from './options.js';
-import { checkDeployment, offsetOf, positionOf, RESTART_ADVICE, type Position } from './position.js';
+import { checkDeployment, offsetOf, positionOf, RESTART_ADVICE, timeOf, type Position } from './position.js';
 import { selectionOf, type Selection } from './selection.js';
 
 type Batches = AsyncGenerator<readonly SourceRecord[]>;
@@ -63,7 +63,7 @@ class Capture {
     this.#selection = selectionOf(options);
     this.#records = new EventRecords(options, config, (error) => logger.warn('skipping an event', { error }));
     const stored = context.offsetOf(this.#records.partition);
-    this.#position = stored === null ? { token: null, isCopying: true, deployment: null } : positionOf(stored);
+    this.#position = stored === null ? { token: null, isCopying: true, deployment: null, eventTime: null } : positionOf(stored);
     this.#position.isCopying &&= this.#selection.copy !== null;
     if (stored === null) logger.info('no offset is stored, so startup.mode applies', this.#records.partition);
   }
@@ -97,12 +97,23 @@ class Capture {
       this.#context.logger.warn('cannot read the ID of the deployment, so another server may go unnoticed: grant the role clusterMonitor');
     position.deployment ??= deployment;
     await this.#warnIfMissing(client);
+    await this.#checkRestore(client);
     if (position.token === null && this.#selection.startTime === null) {
       position.token = await currentToken(client, this.#selection);
       yield [this.#milestone()];
     }
     if (position.isCopying) yield* this.#copy(client);
     yield* this.#follow(client);
+  }
+
+  /** A restored server keeps its ID, and accepts the token of an idle stream. */
+  async #checkRestore(client: MongoClient): Promise<void> {
+    const { eventTime } = this.#position;
+    if (eventTime === null || !(await lacksEventAt(client, this.#selection, eventTime))) return;
+    this.#context.logger.warn(
+      `The server lacks the last event that was read, so it may have been restored from a backup. The topics then have changes that it has lost. ${RESTART_ADVICE}`,
+    );
+    this.#position.eventTime = null;
   }
 
   /** MongoDB watches any name, so a misspelt one would look like a quiet collection. A user who may not list collections gets no warning. */
@@ -140,6 +151,7 @@ class Capture {
         if (!isChecked) {
           isChecked = true;
           await checkDeployment(client, this.#position);
+          await this.#checkRestore(client);
         }
         if (signal.aborted) return;
         const records = this.#recordsOf(batch);
@@ -164,6 +176,7 @@ class Capture {
     const position = this.#position;
     const records = changes.map((change) => {
       position.token = change._id;
+      position.eventTime = timeOf(change._id);
       return this.#records.recordOf(change.event[0], offsetOf(position));
     });
     if (token === null || token._data === position.token?._data) return records;
