@@ -44,6 +44,8 @@ export function testJdbcClasses(database: () => Database): void {
       [logicalNames.timestamp, true],
       [logicalNames.date, true],
     ]);
+    const [optional] = await driveSource(confluent(), { ...config, 'column.optional': 'true' }).poll();
+    expect(optional!.valueSchema!.fields.map(({ schema }) => schema.isOptional)).toEqual([true, true, true]);
     for (const stored of [{ protocol: '1', table }, { table: 'sales' }]) {
       const source = driveSource(confluent(), config, (partition) =>
         JSON.stringify(partition) === JSON.stringify(stored) ? offset : null,

@@ -70,12 +70,14 @@ withEachServer('capture from', (stack) => {
     void capture.start();
     await stack.settle(capture);
     expect(comparable(capture.values[1].after)).toEqual(comparable(capture.values[0].after));
-    expect(capture.warnings.filter((warning) => !warning.includes('not in the calendar'))).toEqual([]);
+    expect(capture.warnings.filter((warning) => !warning.includes('not in the calendar'))).toEqual([
+      expect.stringContaining('shop.u was dropped'),
+    ]);
   });
 
   test.each(seeds({ short: 1, full: 24, first: 0 }))('follows random changes of definitions across restarts, seed %i', async (seed) => {
     const { definitions, transaction, alteration } = randomTables(seed, flavor, (_type, value) => value !== 'ADD NOT NULL');
-    const capture = await stack.capture(definitions, exactly);
+    const capture = await stack.capture(definitions, { ...exactly, 'snapshot.altered.tables': 'false' });
     for (let round = 0; round < 4; round++) {
       const { offset } = capture;
       await stack.settle(capture, Array.from({ length: 10 }, () => `${alteration()}; ${transaction()}`).join(';'));
@@ -104,7 +106,9 @@ withEachServer('capture from', (stack) => {
   });
 
   test('follows statements in other modes and character sets, and keeps names as text', async () => {
-    const capture = await stack.capture('CREATE TABLE t (id int PRIMARY KEY, a int, b varchar(5)) CHARSET latin1');
+    const capture = await stack.capture('CREATE TABLE t (id int PRIMARY KEY, a int, b varchar(5)) CHARSET latin1', {
+      'snapshot.altered.tables': 'false',
+    });
     await stack.settle(
       capture,
       `ALTER TABLE t CHANGE a b int unsigned, CHANGE b a varchar(5); INSERT INTO t VALUES (1, 4000000000, 'é');

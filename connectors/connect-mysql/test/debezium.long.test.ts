@@ -67,7 +67,10 @@ withEachServer(
     afterAll(() => debezium?.kill());
 
     async function compare(definitions: string, options: Record<string, string>, steps: string[], topics = /./): Promise<string[]> {
-      const ours = await stack.capture(`${definitions}; CREATE TABLE zmarks (id int PRIMARY KEY); INSERT INTO zmarks VALUES (0)`, options);
+      const ours = await stack.capture(`${definitions}; CREATE TABLE zmarks (id int PRIMARY KEY); INSERT INTO zmarks VALUES (0)`, {
+        ...options,
+        'snapshot.altered.tables': 'false',
+      });
       const marks = ({ records }: Debezium | RunningCapture) => records.filter(({ topic }) => topic.endsWith('zmarks')).length;
       debezium.start({
         ...ours.config,
@@ -162,7 +165,7 @@ withEachServer(
       await debezium.stop();
       await sql("ALTER TABLE t ADD c enum('x','y'); INSERT INTO t VALUES (7, 7, 'y')");
       const all = [{ id: 0 }, { id: 1 }, { id: 2 }, { id: 3 }, { id: 4 }, { id: 5, a: 4e9 }, { id: 6, b: 6 }, { id: 7, b: 7, c: 'y' }];
-      const ours = new RunningCapture(connector, config);
+      const ours = new RunningCapture(connector, { ...config, 'snapshot.altered.tables': 'false' });
       let done = 0;
       for (const { topic, offset } of debezium.records.slice(first)) {
         if (topic !== 'db') done++;

@@ -2,10 +2,11 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
+import { RunningCapture } from '@millrace/tests/connect/debezium/running-capture.js';
 import { checkNoMarker, MARKER } from '@millrace/tests/connect/generator/checks.js';
-import type { Stack } from './servers.js';
+import { connectors, type Stack } from './servers.js';
 
 const USERS = `CREATE TABLE users (id int PRIMARY KEY, name varchar(20), password varchar(20), card varchar(20));
   INSERT INTO users VALUES (1, 'a', '${MARKER}', '${MARKER}')`;
@@ -15,6 +16,60 @@ const unlogged = (text: string) => `SET sql_log_bin = 0; ${text}; SET sql_log_bi
 
 export function migrations(stack: Stack): void {
   const { flavor, sql } = stack;
+
+  test('names exactly the DDL that changes values or leaves rows behind', async () => {
+    const capture = await stack.capture("CREATE TABLE t (id int PRIMARY KEY, n int, s varchar(5), e enum('a'))", {
+      'snapshot.altered.tables': 'false',
+    });
+    const swap = (clause: string) =>
+      `CREATE TABLE _t_gho LIKE t; ALTER TABLE _t_gho ${clause}; RENAME TABLE t TO _t_del, _t_gho TO t; DROP TABLE _t_del`;
+    const cases = [
+      ["ALTER TABLE t ADD m int DEFAULT NULL, MODIFY n bigint, MODIFY s text, MODIFY e enum('a', 'b'), ADD INDEX (n)", null],
+      [swap('ADD o int'), null],
+      [swap('ADD p int DEFAULT 1'), 'the column p was added with values'],
+      ['ALTER TABLE t DROP m', null],
+      ['ALTER TABLE t ADD m int', 'the column m was added in place of another one'],
+      ['ALTER TABLE t DROP o, ADD o int', 'the column o was added in place of another one'],
+      ['ALTER TABLE t ADD twice int AS (2 * id) STORED', 'the column twice was added with values'],
+      ['ALTER TABLE t MODIFY n decimal(6, 2)', 'the values of the column n were converted'],
+      ['ALTER TABLE t CHANGE s u text', 'the column s was renamed to u'],
+      ['RENAME TABLE t TO v', 'the table was renamed from shop.t'],
+      ['DROP TABLE v', 'shop.v was dropped'],
+      [
+        'CREATE TABLE c (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES c (id) ON DELETE CASCADE)',
+        flavor === 'mariadb' ? 'shop.c has a foreign key with ON DELETE CASCADE' : null,
+      ],
+    ];
+    for (const [statements, cause] of cases) {
+      await stack.settle(capture, statements);
+      expect(capture.warnings.splice(0), statements).toEqual(cause === null ? [] : [expect.stringContaining(cause)]);
+    }
+  });
+
+  if (flavor === 'mysql')
+    test('lets a snapshot without a lock and without GTIDs wait for a running write', async () => {
+      const config = await stack.database('CREATE TABLE t (id int PRIMARY KEY)');
+      const setModes = (...modes: string[]) => sql(modes.map((mode) => `SET GLOBAL gtid_mode = ${mode}`).join(';'));
+      await setModes('ON_PERMISSIVE', 'OFF_PERMISSIVE', 'OFF');
+      onTestFinished(() => setModes('OFF_PERMISSIVE', 'ON_PERMISSIVE', 'ON'));
+      // The lock keeps the writer inside a statement, as a slow commit does.
+      await sql("DO GET_LOCK('commit', 0)");
+      const writer = await stack.server.connect();
+      onTestFinished(() => writer.end());
+      const writing = writer.query("INSERT INTO shop.t VALUES (1), (1 + GET_LOCK('commit', 600))");
+      await expect.poll(() => sql("SELECT 1 FROM information_schema.processlist WHERE state = 'User lock'")).toHaveLength(1);
+      const login = { 'database.user': 'app', 'database.password': 'secret' };
+      const capture = new RunningCapture(connectors.mysql, { ...config, ...login, 'snapshot.locking.mode': 'none' });
+      void capture.start();
+      const lists = "SHOW GLOBAL STATUS LIKE 'Com_select'";
+      const first = Number((await sql(lists))[0].Value);
+      await capture.until(async () => capture.offset !== null || Number((await sql(lists))[0].Value) > first + 30);
+      expect(capture.offset).toBeNull();
+      await sql("DO RELEASE_LOCK('commit')");
+      await writing;
+      await capture.until(() => capture.events.length >= 2);
+      expect(capture.warnings).toEqual([]);
+    });
 
   test('takes a definition from the server after DDL that is not logged', async () => {
     const capture = await stack.capture(USERS, rules);
@@ -47,6 +102,7 @@ export function migrations(stack: Stack): void {
     const capture = await stack.capture(`${USERS}; CREATE TABLE vault AS SELECT * FROM users`, {
       ...rules,
       'table.exclude.list': 'shop.vault',
+      'snapshot.altered.tables': 'false',
     });
     await stack.settle(
       capture,
@@ -69,9 +125,10 @@ export function migrations(stack: Stack): void {
       const alter = 'ADD n int FIRST, CHANGE password word varchar(30)';
       await run('pt-online-schema-change', '--execute', '--no-check-alter', `--alter=${alter}`, `${login},D=shop,t=users`);
       await run('pt-table-checksum', '--databases=shop', '--replicate=shop.checksums', login);
+      await capture.until(() => capture.events.length === 3);
       await stack.settle(capture, 'UPDATE users SET n = 2');
-      expect(capture.events).toEqual(['users r1', '_users_new c1', 'users u1']);
-      expect(capture.values[2].after).toEqual({ n: 2, id: 1, name: 'a', card: '**' });
+      expect(capture.events).toEqual(['users r1', '_users_new c1', 'users r1', 'users u1']);
+      expect(capture.values[3].after).toEqual({ n: 2, id: 1, name: 'a', card: '**' });
       expect(capture.warnings).toContainEqual(expect.stringContaining('shop.checksums as a statement'));
       checkNoMarker(capture.records);
     });

@@ -14,6 +14,7 @@ export * from './capture/names.js';
 export * from './capture/options.js';
 export * from './capture/other-options.js';
 export * from './capture/placeholders.js';
+export * from './capture/refresh.js';
 export * from './capture/reselect.js';
 export * from './capture/sessions.js';
 export * from './capture/setup.js';

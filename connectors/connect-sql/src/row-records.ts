@@ -74,7 +74,7 @@ function converted(found: Column, settings: SourceSettings): Column {
   const mapping = settings['numeric.mapping'];
   if (!settings.isJdbc) return withKafkaTimes(mapped(found, mapping), settings);
   const column = mapped({ ...found, ...found.jdbc }, found.jdbc?.isDecimal === true ? 'none' : mapping);
-  return jdbcColumn(withKafkaTimes(column, settings), found.isRequired === true);
+  return jdbcColumn(withKafkaTimes(column, settings), found.isRequired === true && !settings['column.optional']);
 }
 
 function mapped(column: Column, mapping: string): Column {

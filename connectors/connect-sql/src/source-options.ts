@@ -99,6 +99,11 @@ export const sourceOptions = {
     default: true,
     doc: 'Whether a task fails at startup if a row has no ID or no timestamp. Such rows are never read.',
   },
+  'column.optional': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: "Makes `NOT NULL` columns optional under Confluent's class name too, so that schemas stay compatible when columns are added.",
+  },
   'numeric.mapping': {
     type: 'STRING',
     default: 'none',

@@ -2,13 +2,18 @@
 import { crc32 } from 'node:zlib';
 import { isEnd, type Client } from '../wire/client.js';
 import { uintBytes } from '../wire/cursor.js';
-import { eventOf, eventTypes, type Event } from './events.js';
+import { eventOf, eventTypes, rewound, rotationOf, type Event } from './events.js';
 import type { GtidSet } from './gtids.js';
+
+interface Position {
+  readonly file: string;
+  readonly pos: number;
+}
 
 export interface LogRequest {
   readonly isMariadb: boolean;
   readonly serverId: number;
-  readonly from: GtidSet | { readonly file: string; readonly pos: number };
+  readonly from: GtidSet | Position;
   readonly heartbeatMs: number;
   /** Whether MariaDB sends the statement in front of its rows. */
   readonly hasStatements: boolean;
@@ -17,10 +22,16 @@ export interface LogRequest {
 const DUMP = 0x12;
 const DUMP_GTID = 0x1e;
 export const FIRST_POSITION = 4;
+/** Events and requests have positions of 32 bits, but a file grows beyond that to hold a large transaction. */
+const POSITION_RANGE = 2 ** 32;
 
 export class LogStream {
   readonly #client: Client;
   #checksumBytes: number;
+  /** The end of the last event, in full. */
+  #position = 0;
+  /** The start that the request could not name. The file is read from its beginning, and the events up to here are dropped. */
+  #distantStart: Position | null;
 
   static async open(client: Client, request: LogRequest): Promise<LogStream> {
     const { isMariadb, from, heartbeatMs } = request;
@@ -31,12 +42,15 @@ export class LogStream {
     if (isMariadb) settings.push('@mariadb_slave_capability = 4');
     if (isMariadb && !('file' in from)) settings.push(`@slave_connect_state = '${from.toString()}'`, '@slave_gtid_strict_mode = 1');
     await client.query(`SET ${settings.join(', ')}`);
-    client.packets.send(commandOf(request), true);
-    return new LogStream(client, checksum === 'NONE' ? 0 : 4);
+    const distantStart = 'file' in from && from.pos >= POSITION_RANGE ? from : null;
+    const reachable = distantStart === null ? from : { file: distantStart.file, pos: FIRST_POSITION };
+    client.packets.send(commandOf({ ...request, from: reachable }), true);
+    return new LogStream(client, checksum === 'NONE' ? 0 : 4, distantStart);
   }
 
-  private constructor(client: Client, checksumBytes: number) {
+  private constructor(client: Client, checksumBytes: number, distantStart: Position | null) {
     this.#client = client;
+    this.#distantStart = distantStart;
     this.#checksumBytes = checksumBytes;
   }
 
@@ -67,7 +81,26 @@ export class LogStream {
       throw new Error(
         `the event at position ${event.start} of the binary log has a wrong checksum. Take a new snapshot if the file is damaged.`,
       );
-    return event;
+    return this.#placed(event);
+  }
+
+  /** Restores the bits that the position of the event has lost. */
+  #placed(event: Event): Event {
+    const { type, start, end } = event;
+    if (type === eventTypes.rotate) {
+      const { file, pos } = rotationOf(event);
+      // Its reader starts at the same place.
+      rewound(event);
+      this.#position = pos;
+      if (file !== this.#distantStart?.file) this.#distantStart = null;
+      return event;
+    }
+    if (end === 0 || type === eventTypes.format || type === eventTypes.heartbeat || type === eventTypes.longHeartbeat) return event;
+    const lost = POSITION_RANGE * Math.max(0, Math.round((this.#position - start) / POSITION_RANGE));
+    this.#position = end + lost;
+    // Readers drop heartbeats.
+    if (this.#distantStart !== null && this.#position <= this.#distantStart.pos) return { ...event, type: eventTypes.heartbeat };
+    return lost === 0 ? event : { ...event, start: start + lost, end: end + lost };
   }
 }
 

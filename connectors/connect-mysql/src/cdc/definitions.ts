@@ -10,10 +10,10 @@ import { ServerError } from '../wire/packets.js';
 import type { Moment } from './envelope.js';
 import { NO_DDL, writeHistory, type Entry } from './history.js';
 import { withStoredLabels } from './labels.js';
+import { warnOfCascades } from './migrations.js';
 import { formerNamesOf, formerTablesOf, originChanges } from './origins.js';
 import { positionOf } from './progress.js';
 import type { Session } from './session.js';
-import type { Setup } from './setup.js';
 import { capturedColumn } from './types.js';
 
 export interface Described {
@@ -58,11 +58,20 @@ export function describe({ setup, envelope, catalog }: Session, name: TableName,
     ? formerTablesOf(catalog, name)
     : [];
   const key = [name, ...keyed].map((one) => filters.keyOf(one, names)).find(Boolean) ?? definition.primaryKeyColumnNames;
-  const rules = { options, filters, masks, envelope, hasKeylessTombstones: true, warn: (message: string) => setup.warn(message) };
+  const rules = {
+    options,
+    filters,
+    masks,
+    envelope,
+    hasKeylessTombstones: true,
+    warn: (message: string) => setup.warn(message),
+    noteSchema: setup.noteSchema,
+  };
   return { name, definition, key, table: new CapturedTable({ name, aliases: [], formerNames, columns, key }, rules) };
 }
 
-export async function readDefinitions({ setup }: Session, client: Client): Promise<Definitions> {
+export async function readDefinitions(session: Session, client: Client): Promise<Definitions> {
+  const { setup } = session;
   const databases = new Map<string, string>();
   const tables = new Map<string, { name: TableName; ddl: string }>();
   const query = 'SELECT schema_name, default_character_set_name, default_collation_name FROM information_schema.schemata ORDER BY 1';
@@ -71,7 +80,7 @@ export async function readDefinitions({ setup }: Session, client: Client): Promi
   for (const { name, isSequence } of await listTables(client)) {
     if (!setup.stores(name)) continue;
     const id = quoted(name.schema, name.table);
-    const ddl = isSequence ? `CREATE SEQUENCE ${id}` : await showCreate(setup, client, name, setup.captures(name));
+    const ddl = isSequence ? `CREATE SEQUENCE ${id}` : await showCreate(session, client, name, setup.captures(name));
     if (ddl !== null) tables.set(id, { name, ddl });
   }
   return { databases, tables };
@@ -114,7 +123,7 @@ export function baselineOf(session: Session, { databases, tables }: Definitions,
 
 /** The definition of today, which is the very object in the catalog if both say the same. Null if the table does not exist. */
 export async function lookUp(session: Session, name: TableName, isNeeded: boolean): Promise<Found | null> {
-  const ddl = await showCreate(session.setup, session.client, name, isNeeded);
+  const ddl = await showCreate(session, session.client, name, isNeeded);
   return ddl === null ? null : parsed(session, name, ddl);
 }
 
@@ -170,9 +179,11 @@ function entryOf({ server, setup }: Session, databaseName: string, ddl: string, 
   return { ...effect, databaseName, ddl };
 }
 
-async function showCreate(setup: Setup, client: Client, name: TableName, isNeeded: boolean): Promise<string | null> {
+async function showCreate(session: Session, client: Client, name: TableName, isNeeded: boolean): Promise<string | null> {
+  const { setup } = session;
   try {
     const ddl = (await client.query(`SHOW CREATE TABLE ${quoted(name.schema, name.table)}`))[0]![1]!;
+    if (setup.captures(name)) warnOfCascades(session, name, ddl);
     return await withStoredLabels(client, name, ddl, (column) => {
       if (isNeeded)
         setup.warn(

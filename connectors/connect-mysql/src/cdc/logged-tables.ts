@@ -10,6 +10,7 @@ import type { Effect } from '../ddl/statements.js';
 import { RECOVER } from '../ddl/table.js';
 import { describe, type Described } from './definitions.js';
 import { NO_DDL, writeHistory, type Entry } from './history.js';
+import { trackMigration } from './migrations.js';
 import { originalsOf, originChanges } from './origins.js';
 import type { Position } from './progress.js';
 import type { Session } from './session.js';
@@ -97,6 +98,7 @@ export class LoggedTables {
       if (effect.movesRows === true)
         setup.warn(`a statement has added or removed rows of ${fullName(name)} without logging them, so no record shows that.`);
     }
+    trackMigration(this.#session, effect, ddl);
     const tables = effect.tables.flatMap((change) => {
       if (setup.stores(change.name)) return [change];
       return change.previous !== undefined && setup.stores(change.previous)

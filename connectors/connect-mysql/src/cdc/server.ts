@@ -13,11 +13,13 @@ export interface Server {
   readonly charset: string;
   readonly collation: string;
   readonly foldsNames: boolean;
+  /** Whether the log has the rows that foreign keys change, as from MySQL 9.6. */
+  readonly logsCascades: boolean;
 }
 
 const SYNTAX_ERROR = 1064;
 const names =
-  'version log_bin binlog_format binlog_row_image gtid_mode server_id server_uuid character_set_server collation_server lower_case_table_names';
+  'version log_bin binlog_format binlog_row_image gtid_mode server_id server_uuid character_set_server collation_server lower_case_table_names innodb_native_foreign_keys';
 
 /** @throws Error if its log cannot be captured */
 export async function describeServer(client: Client, ownId: number): Promise<Server> {
@@ -40,6 +42,7 @@ export async function describeServer(client: Client, ownId: number): Promise<Ser
     charset: variables.get('character_set_server')!,
     collation: variables.get('collation_server')!,
     foldsNames: variables.get('lower_case_table_names') !== '0',
+    logsCascades: variables.get('innodb_native_foreign_keys') === 'OFF',
   };
 }
 

@@ -11,7 +11,7 @@ import type { Place } from './progress.js';
 import { readRows } from './rows.js';
 import { endOfLog, visiblePlace } from './server.js';
 import type { Session } from './session.js';
-import { awaitXaCommits } from './visibility.js';
+import { awaitRunningWrites, awaitXaCommits } from './visibility.js';
 
 export interface Snapshot {
   readonly client: Client;
@@ -23,7 +23,6 @@ const BEGIN = 'START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY';
 const denied = [1045, 1227];
 const DATABASE_DENIED = 1044;
 const NO_SUCH_TABLE = 1146;
-const COMMIT_MS = 1_000;
 
 /** The definitions are read before and after the place is noted. If they are the same, they belong to it, and no lock had to cover them. */
 export async function beginSnapshot(session: Session): Promise<Snapshot> {
@@ -73,12 +72,7 @@ async function beginInMysql(session: Session, client: Client, tables: readonly s
       if (tables.length > 0) await lockTables(locker, tables);
     });
   const place = await endOfLog(client, server);
-  if (!isLocking && !server.hasGtids) {
-    setup.warn(
-      'Without a lock and without GTIDs, a snapshot misses a commit that needs more than a second at its start. Set gtid_mode=ON.',
-    );
-    await session.context.sleep(COMMIT_MS);
-  }
+  if (!isLocking && !server.hasGtids) await awaitRunningWrites(session);
   await client.query(BEGIN);
   await locker.query('UNLOCK TABLES');
   return isExact || !server.hasGtids ? place : { ...place, server: null };

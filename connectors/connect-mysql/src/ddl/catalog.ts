@@ -10,8 +10,17 @@ export interface TableChange {
   /** The table after LIKE. */
   readonly like?: TableName;
   readonly renamed?: Origin['columns'];
+  /** Where each column of `table` has its values from, if the statement has edited the columns. */
+  readonly sources?: readonly ColumnSource[];
   /** Null if the table is gone, or its definition is unknown from now on. */
   readonly table: Table | null;
+}
+
+export interface ColumnSource {
+  /** Null for a new column. */
+  readonly oldName: string | null;
+  /** Whether the statement fills the column in existing rows, with a default or an expression. */
+  readonly isComputed: boolean;
 }
 
 export interface DatabaseChange {
@@ -35,6 +44,8 @@ interface Database {
   charset: string | null;
   readonly tables: Map<string, Table>;
   readonly origins: Map<string, Origin>;
+  /** The columns that each table has lost. A copy may still have their values. */
+  readonly lostColumns: Map<string, string[]>;
 }
 
 export interface SchemaChange {
@@ -42,6 +53,8 @@ export interface SchemaChange {
   readonly database?: DatabaseChange;
   readonly tables: readonly TableChange[];
 }
+
+const MAX_LOST_COLUMNS = 1_000;
 
 export class Catalog {
   readonly #foldsNames: boolean;
@@ -68,6 +81,11 @@ export class Catalog {
     return this.#databases.get(this.folded(schema))?.origins.get(this.folded(table)) ?? null;
   }
 
+  hasHadColumn(name: TableName, column: string): boolean {
+    const lost = this.#databases.get(this.folded(name.schema))?.lostColumns.get(this.folded(name.table)) ?? [];
+    return lost.includes(column) || this.tableOf(name)?.columns.some((one) => one.name === column) === true;
+  }
+
   charsetOf(database: string): string | null {
     return this.#databases.get(this.folded(database))?.charset ?? null;
   }
@@ -79,14 +97,26 @@ export class Catalog {
       if (origin === null) this.#open(name.schema).origins.delete(this.folded(name.table));
       else this.#open(name.schema).origins.set(this.folded(name.table), origin);
     for (const { name, previous, table } of tables) {
+      this.#noteLostColumns(name, table);
       for (const gone of [previous ?? name, name]) this.#databases.get(this.folded(gone.schema))?.tables.delete(this.folded(gone.table));
       if (table !== null) this.#open(name.schema).tables.set(this.folded(name.table), table);
     }
   }
 
+  #noteLostColumns(name: TableName, table: Table | null): void {
+    const lostColumns = this.#databases.get(this.folded(name.schema))?.lostColumns;
+    const key = this.folded(name.table);
+    if (table === null) lostColumns?.delete(key);
+    if (table === null || lostColumns === undefined) return;
+    const kept = new Set(table.columns.map((column) => column.name));
+    const lost = this.tableOf(name)?.columns.flatMap((column) => (kept.has(column.name) ? [] : column.name)) ?? [];
+    if (lost.length > 0) lostColumns.set(key, [...(lostColumns.get(key) ?? []), ...lost].slice(-MAX_LOST_COLUMNS));
+  }
+
   #open(database: string): Database {
     const name = this.folded(database);
-    if (!this.#databases.has(name)) this.#databases.set(name, { charset: null, tables: new Map(), origins: new Map() });
+    if (!this.#databases.has(name))
+      this.#databases.set(name, { charset: null, tables: new Map(), origins: new Map(), lostColumns: new Map() });
     return this.#databases.get(name)!;
   }
 }

@@ -8,6 +8,9 @@ export interface ColumnDefinition {
   /** The column that it follows. Null: it is the first. Undefined: the statement does not say. */
   readonly after: string | null | undefined;
   readonly isVersioned: boolean;
+  /** Whether it has a default other than NULL, and whether it is computed from other columns. */
+  readonly hasDefault: boolean;
+  readonly hasExpression: boolean;
 }
 
 type Draft = { -readonly [Name in keyof Column]: Column[Name] };
@@ -22,6 +25,8 @@ export function readColumn(tokens: Tokens): ColumnDefinition {
   let index: ColumnDefinition['index'] = null;
   let after: ColumnDefinition['after'];
   let isVersioned = false;
+  let hasDefault = false;
+  let hasExpression = false;
   const makeSerial = (): void => {
     [column.optional, column.autoIncremented, column.generated] = [false, true, true];
     index ??= 'unique';
@@ -34,7 +39,10 @@ export function readColumn(tokens: Tokens): ColumnDefinition {
     else if (tokens.takes('SERIAL DEFAULT VALUE')) makeSerial();
     else if (tokens.takes('ON DELETE SET', 'ON UPDATE SET', 'COLUMN_FORMAT', 'STORAGE')) tokens.skip();
     else if (tokens.takes('REFERENCES')) tokens.path();
-    else if (tokens.takes('DEFAULT')) column.defaultValueExpression = readDefault(tokens, kind);
+    else if (tokens.takes('DEFAULT')) {
+      hasDefault = !tokens.sees('NULL');
+      column.defaultValueExpression = readDefault(tokens, kind);
+    } else if (tokens.takes('AS')) hasExpression = true;
     else if (tokens.takes('AUTO_INCREMENT')) [column.optional, column.autoIncremented, column.generated] = [false, true, true];
     else if (['datetime', 'timestamp'].includes(kind) && tokens.takes('ON UPDATE')) column.autoIncremented = column.generated = true;
     else if (tokens.takes('UNIQUE KEY', 'UNIQUE')) index ??= 'unique';
@@ -49,7 +57,7 @@ export function readColumn(tokens: Tokens): ColumnDefinition {
     else tokens.skip();
   }
   column.hasDefaultValue = column.optional || column.defaultValueExpression !== undefined;
-  return { column, index, after, isVersioned };
+  return { column, index, after, isVersioned, hasDefault, hasExpression };
 }
 
 /** Reads a character set or a collation. Undefined if none follows, and null if it does not name a character set. */

@@ -169,7 +169,8 @@ class Reader {
     try {
       const editor = new TableEditor(old, this.#catalog.charsetOf(name.schema) ?? this.#statement.serverCharset);
       edit(editor);
-      return { kind: 'schema', tables: [{ type, name, table: editor.build(this.#statement.isMariadb) }] };
+      const table = editor.build(this.#statement.isMariadb);
+      return { kind: 'schema', tables: [{ type, name, table, sources: editor.sources }] };
     } catch (error) {
       return { kind: 'schema', tables: [{ type, name, table: null }], problem: (error as Error).message };
     }

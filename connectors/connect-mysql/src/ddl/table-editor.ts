@@ -2,6 +2,7 @@
  * Applies the clauses of one CREATE TABLE or ALTER TABLE. As in the server, DROP, CHANGE and RENAME refer to the columns from before the
  * statement, so two columns can swap their names. So do IF EXISTS and IF NOT EXISTS. AFTER and indexes refer to the new names.
  */
+import type { ColumnSource } from './catalog.js';
 import { readCharset, readColumn, readDefault, type ColumnDefinition } from './column-definition.js';
 import { canBeKey, indexesOf, PRIMARY, readParts, sortedIndexes, withName, type Index } from './indexes.js';
 import { attributeOf, isSameName as isSame, kindOf, type Column, type Table } from './table.js';
@@ -11,6 +12,7 @@ interface Slot {
   /** Null for a new column. */
   readonly oldName: string | null;
   column: Column;
+  isComputed?: boolean;
 }
 
 const otherDefinitions = [
@@ -66,8 +68,9 @@ export class TableEditor {
     }
     if (tokens.sees(...otherDefinitions)) return;
     const taken = isOptional ? [...this.#old.columns.map((column) => column.name), ...this.#defined] : [];
-    const { column, after } = this.#read(tokens, isOptional);
-    if (!taken.some((one) => isSame(one, column.name))) this.#moves.push({ slot: { oldName: null, column }, after });
+    const { column, after, hasDefault, hasExpression } = this.#read(tokens, isOptional);
+    const slot = { oldName: null, column, isComputed: hasDefault || hasExpression };
+    if (!taken.some((one) => isSame(one, column.name))) this.#moves.push({ slot, after });
   }
 
   /** @param name empty if the server chooses it */
@@ -143,6 +146,11 @@ export class TableEditor {
     return { defaultCharsetName: this.#charset, primaryKeyColumnNames: key?.parts.map(([name]) => name) ?? [], columns, attributes };
   }
 
+  /** One for each column that `build` has returned. */
+  get sources(): ColumnSource[] {
+    return this.#slots.map(({ oldName, isComputed = false }) => ({ oldName, isComputed }));
+  }
+
   /** MariaDB sorts indexes only if a statement adds one or breaks the key. */
   #sortsInMariadb(): boolean {
     const keyIndex = attributeOf(this.#old, 'keyIndex');
@@ -204,8 +212,9 @@ export class TableEditor {
   #change(tokens: Tokens, hasOldName: boolean): void {
     const slot = this.#find(tokens.takes('IF EXISTS'), (hasOldName ? tokens : tokens.copy()).path().at(-1)!);
     if (slot === undefined) return void this.#defined.push(tokens.path().at(-1)!);
-    const { column, after } = this.#read(tokens, false);
+    const { column, after, hasDefault, hasExpression } = this.#read(tokens, false);
     slot.column = column;
+    slot.isComputed = hasExpression || (hasDefault && slot.oldName === null);
     // MariaDB removes a column that the same statement has added, and adds it again.
     if (after !== undefined || slot.oldName === null) this.#moves.push({ slot, after });
   }

@@ -7,6 +7,7 @@ import { reconnecting } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { follow } from './follow.js';
 import { trackProtectedColumns } from './former-names.js';
+import { trackMigrations } from './migrations.js';
 import type { Format } from './options.js';
 import { positionOf, Progress } from './progress.js';
 import { adoptTables, planSnapshot, publishTables, trackTables } from './publication.js';
@@ -43,7 +44,7 @@ export class Capture {
     const { progress, context } = session;
     // A slot cannot decode changes that are older than its publication.
     let skipsBacklog = progress.isNew && session.selection.publication === null;
-    await this.#prepareTables(session, isStreaming);
+    await this.#prepareTables(session, isStreaming, slot !== null);
     for (let hasSlot = slot !== null || !isStreaming; ; [hasSlot, skipsBacklog] = [true, false]) {
       const planned = [...session.selection.captured].filter(({ oid }) => progress.tables.of(oid) === 'pending');
       if (planned.length > 0) await context.sleep(options['snapshot.delay.ms']);
@@ -98,7 +99,7 @@ export class Capture {
     return slot;
   }
 
-  async #prepareTables(session: Session, isStreaming: boolean): Promise<void> {
+  async #prepareTables(session: Session, isStreaming: boolean, hasSlot: boolean): Promise<void> {
     const { setup, progress } = session;
     const isStart = this.#offset === null;
     if (session.selection.captured.size === 0 && isStart) {
@@ -111,10 +112,12 @@ export class Capture {
     await trackProtectedColumns(session, isStart || progress.isNew);
     if (isStreaming) {
       trackTables(session);
-      await publishTables(session, isStart || progress.isNew);
+      await publishTables(session, isStart || progress.isNew, hasSlot);
     }
     if (progress.isNew || (isStart && setup.options['snapshot.mode'] === 'always')) planSnapshot(session);
-    if (isStreaming) trackTables(session);
+    if (!isStreaming) return;
+    trackTables(session);
+    await trackMigrations(session);
   }
 
   /** 0 while the stored offset is one of Debezium, or one from before a gap, whose place means nothing in this log. */

@@ -12,6 +12,7 @@ export interface Table extends TableName {
   /** The index of the replica identity. */
   readonly identityIndex: string | null;
   readonly isOwned: boolean;
+  readonly hasDeferrableKey: boolean;
   /** The generated columns of the replica identity. Empty before PostgreSQL 18, which requires that they are published. */
   readonly generatedIdentity: readonly string[];
 }
@@ -54,6 +55,7 @@ export async function findTables(client: Client, oid: number | null): Promise<Ma
     client,
     `SELECT c.oid::int8, n.nspname AS schema, c.relname AS "table", c.relkind = 'p' AS "isPartitioned", h.inhparent::int8 AS parent,
        c.relreplident AS identity, x.relname AS "identityIndex", pg_has_role(c.relowner, 'USAGE') AS "isOwned",
+      EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT indimmediate) AS "hasDeferrableKey",
       array(SELECT attname FROM pg_attribute WHERE current_setting('server_version_num')::int >= 180000 AND attrelid = c.oid
         AND attgenerated <> '' AND (c.relreplident = 'f' OR attnum = ANY (i.indkey[0:i.indnkeyatts - 1]))) AS "generatedIdentity"
      FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -117,7 +119,8 @@ export async function findTypes(client: Client, columns: readonly Pick<Attribute
   const resolve = (oid: number, mod: number): Type => {
     const row = rows.find((one) => one.oid === oid);
     // The type was dropped after the change was logged. Its text is all that is left.
-    if (row === undefined) return { oid, mod, name: 'text', declared: 'text', isDomain: false, labels: null, element: null };
+    if (row === undefined)
+      return { oid, mod, name: 'text', declared: 'text', isDropped: true, isDomain: false, labels: null, element: null };
     const { name, kind, labels, element } = row;
     if (kind === 'd') return { ...resolve(row.base, row.mod), declared: name, isDomain: true };
     return {

@@ -21,6 +21,14 @@ export interface Described {
 
 type Target = TableName & { readonly oid: number };
 
+/** What is known about a logged table besides its description. */
+export interface Hints {
+  /** The names that its types had then, by OID. */
+  readonly typeNames: ReadonlyMap<number, string>;
+  /** The tables of which it may have been a partition. */
+  readonly parents: readonly TableName[];
+}
+
 export async function describeTable(
   session: Session,
   client: Client,
@@ -39,13 +47,16 @@ export async function describeTable(
 }
 
 /** The catalog may be newer than the change, so it only adds what the log does not say. */
-export async function describeRelation(session: Session, relation: Relation, target: Target): Promise<Described> {
+export async function describeRelation(session: Session, given: Relation, target: Target, hints: Hints): Promise<Described> {
   const { client } = session;
   const [today, indexes] = [await findAttributes(client, target.oid), await findKeys(client, target.oid)];
   const sighted = sightedColumns(
-    relation.columns.map(({ name }) => name),
+    given.columns.map(({ name }) => name),
     today.filter(({ isGenerated }) => !isGenerated),
   );
+  const successors = sighted.map(({ names }) => today.find(({ name }) => name === names.at(-1)));
+  const relation = await withReplacedEnums(client, given, successors, hints.typeNames);
+  warnOfGeneratedColumns(session, relation, target, today);
   if (sighted.every(({ least, most }) => least === most))
     session.progress.protectedColumns.keepColumns(target.oid, [...sighted.map(({ least }) => least), ...today.map(({ number }) => number)]);
   const asLogged = (index: readonly string[]): string[] =>
@@ -84,7 +95,47 @@ export async function describeRelation(session: Session, relation: Relation, tar
       identity: relation.identity === 'i' ? inOrderOf(keys.identity) : [],
     },
     sighted,
+    hints.parents,
   );
+}
+
+/** ORMs change an enum by replacing its type. An older change must keep the schema of the column, which the type of today still gives. */
+async function withReplacedEnums(
+  client: Client,
+  relation: Relation,
+  successors: readonly (Attribute | undefined)[],
+  typeNames: Hints['typeNames'],
+): Promise<Relation> {
+  const pairs = relation.columns.flatMap((column, index) => {
+    const successor = successors[index];
+    return successor === undefined || successor.typeOid === column.typeOid ? [] : { column, successor };
+  });
+  if (pairs.length === 0) return relation;
+  const types = await findTypes(
+    client,
+    pairs.flatMap(({ column, successor }) => [column, successor]),
+  );
+  const replaced = new Map<string, number>();
+  for (const [index, { column, successor }] of pairs.entries()) {
+    const current = types[2 * index + 1]!;
+    // PostgreSQL names the array of a type with a leading underscore.
+    const wasArray = typeNames.get(column.typeOid)?.startsWith('_') === true;
+    const labels = wasArray ? current.element?.labels : current.labels;
+    if (types[2 * index]!.isDropped === true && labels) replaced.set(column.name, successor.typeOid);
+  }
+  return { ...relation, columns: relation.columns.map((column) => ({ ...column, typeOid: replaced.get(column.name) ?? column.typeOid })) };
+}
+
+function warnOfGeneratedColumns({ setup }: Session, relation: Relation, target: Target, today: readonly Attribute[]): void {
+  for (const { name, isGenerated } of today) {
+    const column = `${fullName(target)}.${name}`;
+    if (!isGenerated || !setup.filters.columns.has(column)) continue;
+    const isLogged = relation.columns.some((one) => one.name === name);
+    if (isLogged === setup.isDebezium || (!setup.takesSnapshots && setup.signalTable === null && setup.signalConsumer === null)) continue;
+    setup.warn(
+      `Only ${isLogged ? 'changes' : 'snapshots'} have the generated column ${column}, so a copy of it is incomplete. Put it in column.exclude.list, and compute it in the copy.`,
+    );
+  }
 }
 
 async function describe(
@@ -94,6 +145,7 @@ async function describe(
   attributes: readonly Attribute[],
   keys: Keys,
   sighted: readonly SightedColumn[],
+  parents: readonly TableName[] = [],
 ): Promise<Described> {
   const {
     setup,
@@ -106,10 +158,11 @@ async function describe(
   const names = attributes.map((attribute) => attribute.name);
   const indexes = format === 1 ? [keys.identity, keys.primary] : [keys.primary, keys.identity, isDebezium ? keys.unique : []];
   const index = indexes.find((columns) => columns.length > 0 && columns.every((column) => names.includes(column))) ?? [];
-  const formerNames = await formerNamesOf(session, name, sighted);
+  const recorded = await formerNamesOf(session, name, sighted);
+  const formerNames = (column: string): string[] => [...recorded(column), ...parents.map((parent) => `${fullName(parent)}.${column}`)];
   const key =
     filters.keyOf(name, names) ??
-    inheritedKey(session, name, names, index.flatMap(formerNames)) ??
+    inheritedKey(session, name, names, index.flatMap(recorded)) ??
     (isDebezium ? index : names.filter((column) => index.includes(column)));
   const types = await findTypes(client, attributes);
   const columns = attributes.flatMap((attribute, place) => {
@@ -126,7 +179,15 @@ async function describe(
       );
     return column ?? [];
   });
-  const rules = { options, filters, masks, envelope, hasKeylessTombstones: isDebezium, warn: (message: string) => setup.warn(message) };
+  const rules = {
+    options,
+    filters,
+    masks,
+    envelope,
+    hasKeylessTombstones: isDebezium,
+    warn: (message: string) => setup.warn(message),
+    noteSchema: setup.noteSchema,
+  };
   return {
     table: new CapturedTable({ name, aliases: selection.ancestorsOf(name.oid), formerNames, columns, key }, rules),
     keys,

@@ -2,6 +2,7 @@
 import type { SourceRecord } from '@millrace/connect';
 import { heartbeat, maxBytesOf, SignalTopic } from '@millrace/connect-sql/internal';
 import { trackProtectedColumns } from './former-names.js';
+import { trackMigrations } from './migrations.js';
 import { later } from './progress.js';
 import { publishTables, trackTables } from './publication.js';
 import { ReplicationStream, type Received } from './replication-stream.js';
@@ -32,6 +33,7 @@ export async function* follow(session: Session, until: bigint | null, stored: ()
     options,
     platform,
     slot: setup.slot,
+    publications: session.selection.publicationNames,
     from: progress.position.lsn,
     hasMessages: setup.messages !== null && server.version >= 140_000,
     flushed: () => (options['lsn.flush.mode'] === 'manual' ? 0n : later(slot.confirmed, stored())),
@@ -104,8 +106,9 @@ class Chores {
       session.selection = await Selection.read(client, setup);
       await trackProtectedColumns(session, false);
       trackTables(session);
-      await publishTables(session, false);
+      await publishTables(session, false, true);
       trackTables(session);
+      await trackMigrations(session);
       this.#catalogAt = after(options['status.update.interval.ms']);
     }
     if (clock.monotonic() < this.#heartbeatAt) return this.checkpoint();

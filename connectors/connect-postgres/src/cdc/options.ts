@@ -33,7 +33,7 @@ const postgresOptions = {
     type: 'STRING',
     default: 'pgoutput',
     check: '[pgoutput, decoderbufs, wal2json, wal2json_rds, wal2json_streaming, wal2json_rds_streaming]',
-    doc: 'Changes are always read with `pgoutput`. With the other plugins, which know no publications, only the captured tables are published.',
+    doc: 'Changes are always read with `pgoutput`. With the other plugins, which know no publications, only the captured tables are published, by default as `millrace_<slot>`.',
   },
   'publication.name': { type: 'STRING', default: 'millrace', check: 'non-empty string', doc: 'The publication, created if it is missing.' },
   'publication.autocreate.mode': {

@@ -29,7 +29,8 @@ export type Message =
   | { readonly tag: 'TRUNCATE'; readonly oids: readonly number[] }
   | { readonly tag: 'MESSAGE'; readonly prefix: string; readonly content: Buffer }
   | { readonly tag: 'origin'; readonly lsn: bigint; readonly name: string }
-  | { readonly tag: 'COMMIT' | 'type' | 'keepalive' };
+  | { readonly tag: 'type'; readonly oid: number; readonly schema: string; readonly name: string }
+  | { readonly tag: 'COMMIT' | 'keepalive' };
 
 export const MS_FROM_1970_TO_2000 = 946_684_800_000;
 
@@ -47,7 +48,7 @@ export function parseMessage(bytes: Buffer): Message {
     case 'C':
       return { tag: 'COMMIT' };
     case 'Y':
-      return { tag: 'type' };
+      return { tag: 'type', oid: reader.unsigned(4), schema: reader.name(), name: reader.name() };
     case 'O':
       return { tag: 'origin', lsn: reader.long(), name: reader.name() };
     case 'R':

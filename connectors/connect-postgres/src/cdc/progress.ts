@@ -6,6 +6,7 @@ import type { SourcePosition } from '@millrace/connect';
 import { IncrementalSnapshot } from '@millrace/connect-sql/internal';
 import type { Format } from './options.js';
 import { ProtectedColumns } from './protected-columns.js';
+import { TableShapes } from './table-shapes.js';
 import { TableStates } from './table-states.js';
 
 /** Everything that commits before `lsn` is captured. Of a transaction that commits there, `event` changed rows and `extra` other messages are. */
@@ -39,6 +40,7 @@ export interface SnapshotState {
 export class Progress {
   readonly format: Format;
   readonly tables: TableStates;
+  readonly shapes: TableShapes;
   readonly incremental: IncrementalSnapshot;
   /** Whether the first snapshot is still to be planned. */
   readonly isNew: boolean;
@@ -70,6 +72,7 @@ export class Progress {
     const isFirstFormat = offset['format'] === 1 || (this.identity === null && stored !== null && (lsn === undefined || isLsnText(lsn)));
     this.format = format ?? (isFirstFormat ? 1 : 2);
     this.tables = new TableStates(offset);
+    this.shapes = new TableShapes(offset['table_shapes']?.toString() ?? null);
     this.knowsTables = 'tables_followed' in offset;
     this.incremental = new IncrementalSnapshot(typeof incremental === 'string' ? incremental : null);
     this.snapshot = typeof snapshot === 'string' ? (JSON.parse(snapshot) as SnapshotState) : {};
@@ -114,6 +117,7 @@ export class Progress {
     if (incremental.stored !== null) offset['incremental'] = incremental.stored;
     if (this.signals !== null) offset['signals'] = this.signals;
     if (this.protectedColumns.stored !== null) offset['protected_columns'] = this.protectedColumns.stored;
+    offset['table_shapes'] = this.shapes.stored;
     // The store of offsets also keeps bigint, which places beyond 8 PiB need.
     return Object.assign(offset, this.identity, tables.stored);
   }

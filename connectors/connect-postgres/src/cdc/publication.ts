@@ -3,6 +3,7 @@ import { quoted, type TableName } from '@millrace/connect-sql';
 import { fullName } from '@millrace/connect-sql/internal';
 import type { Table } from './catalog.js';
 import { trackProtectedColumns } from './former-names.js';
+import { forgetShapes, noteCreation } from './migrations.js';
 import { Selection } from './selection.js';
 import type { Session } from './session.js';
 
@@ -17,6 +18,8 @@ export function adoptTables({ selection, progress }: Session): void {
 
 export function planSnapshot({ selection, progress, setup }: Session): void {
   progress.snapshot = {};
+  // The snapshot has the results of all earlier migrations.
+  for (const oid of progress.shapes.oids) progress.shapes.delete(oid);
   for (const table of selection.captured)
     progress.tables.set(table.oid, setup.takesSnapshots && setup.isInSnapshots(fullName(table)) ? 'pending' : 'followed');
 }
@@ -36,6 +39,7 @@ export function trackTables(session: Session): void {
       if (state === 'followed') tables.set(table.oid, 'ignored');
     } else if (state === undefined || state === 'ignored') {
       const wasBornPublished = selection.publication?.hasAllTables === true || tables.of(table.parent ?? 0) === 'followed';
+      if (state === undefined && wasBornPublished) noteCreation(session, table);
       const lacksRows = state === undefined ? !wasBornPublished : setup.takesSnapshots;
       tables.set(
         table.oid,
@@ -44,6 +48,7 @@ export function trackTables(session: Session): void {
     }
     trackName(session, table);
   }
+  forgetShapes(session);
 }
 
 /** A renamed table has a new topic, which lacks its rows. */
@@ -58,9 +63,9 @@ export function trackName({ selection, progress, setup }: Session, table: TableN
  * Creates the publication, or adds tables. It never removes one, because other connectors may use it too.
  * @param isStart false while the task runs. Then a table that cannot be added does not stop the others.
  */
-export async function publishTables(session: Session, isStart: boolean): Promise<void> {
+export async function publishTables(session: Session, isStart: boolean, hasSlot: boolean): Promise<void> {
   const { client, setup } = session;
-  const name = setup.options['publication.name'];
+  const name = setup.publication;
   await setIdentities(session, isStart);
   if (statementOf(session, isStart) !== null) {
     await client.query('BEGIN');
@@ -75,17 +80,63 @@ export async function publishTables(session: Session, isStart: boolean): Promise
     session.selection = await Selection.read(client, setup);
     await trackProtectedColumns(session, false);
   }
+  if (!hasSlot) await publishInserts(session);
   const { selection } = session;
-  for (const table of selection.missing)
-    setup.warn(
-      `The publication ${name} lacks ${fullName(table)}, so its changes are not captured. Give it a primary key and add it, or exclude it.`,
-    );
+  reportMissing(session);
   for (const table of selection.captured)
-    if (selection.isPublished(table) && !hasIdentity(selection, table))
+    if (selection.isFullyPublished(table) && !selection.hasIdentity(table))
       setup.warn(
         `PostgreSQL refuses to update and delete rows of ${fullName(table)} while it is published. Give it a primary key or a replica identity.`,
       );
-  for (const table of selection.captured) warnOfGeneratedIdentity(session, table);
+  for (const table of selection.captured) {
+    warnOfGeneratedIdentity(session, table);
+    if (table.hasDeferrableKey && !setup.filters.choosesKey(table))
+      setup.warn(
+        `The primary key of ${fullName(table)} is deferrable. A statement that shifts or swaps keys then deletes rows in copies. Make it NOT DEFERRABLE, or choose another key with message.key.columns.`,
+      );
+  }
+}
+
+/** Shows the tables that the publication lacks in the status of the task. */
+function reportMissing({ selection, setup, context }: Session): void {
+  const { missing } = selection;
+  const names = new Set(missing.map(fullName));
+  for (const name of setup.undelivered) if (!names.has(name)) context.reportUndelivered?.(name, null);
+  setup.undelivered = [...names];
+  for (const table of missing) {
+    const addition = `ALTER PUBLICATION ${quoted(setup.publication)} ADD TABLE ${quoted(table.schema, table.table)}`;
+    const remedy = selection.hasIdentity(table)
+      ? `Run ${addition}, or exclude it.`
+      : `Give it a primary key or REPLICA IDENTITY FULL, or exclude it. If it only gets inserts, run ${addition}.`;
+    const lost = selection.isPublished(table) ? 'updates and deletes' : 'changes';
+    const reason = `The publication ${setup.publication} lacks ${fullName(table)}, so its ${lost} are not captured. ${remedy}`;
+    if (context.reportUndelivered === undefined) setup.warn(reason);
+    else context.reportUndelivered(fullName(table), reason);
+  }
+}
+
+/**
+ * Captures the inserts of tables without a key, which leaves their updates and deletes working. Call it only before the slot is created,
+ * because a slot cannot decode changes that are older than one of its publications.
+ */
+async function publishInserts(session: Session): Promise<void> {
+  const { client, setup, selection } = session;
+  const tables = selection.missing.filter((table) => !selection.isPublished(table) && !selection.hasIdentity(table));
+  if (setup.autocreateMode !== 'filtered' || tables.length === 0) return;
+  const name = quoted(setup.insertPublication);
+  const isViaRoot = selection.publication!.isViaRoot;
+  const statement = selection.publicationNames.includes(setup.insertPublication)
+    ? `ALTER PUBLICATION ${name} ADD TABLE ${listOf(tables)}`
+    : `CREATE PUBLICATION ${name} FOR TABLE ${listOf(tables)} WITH (publish = 'insert, truncate', publish_via_partition_root = ${isViaRoot})`;
+  await client.query(statement).catch((error: Error & { readonly code?: string }) => {
+    if (error.code !== NOT_ALLOWED) throw error;
+    setup.warn(`Cannot add tables to the publication ${setup.insertPublication}: ${error.message}`);
+  });
+  session.selection = await Selection.read(client, setup);
+}
+
+function listOf(tables: readonly Table[]): string {
+  return tables.map(({ schema, table }) => `ONLY ${quoted(schema, table)}`).join(', ');
 }
 
 function warnOfGeneratedIdentity({ selection, setup }: Session, table: Table): void {
@@ -97,15 +148,18 @@ function warnOfGeneratedIdentity({ selection, setup }: Session, table: Table): v
         );
 }
 
-function statementOf({ selection, setup: { options } }: Session, isStart: boolean): string | null {
-  const { 'publication.name': name, 'publication.autocreate.mode': given } = options;
-  const mode = given === 'all_tables' && options['plugin.name'] !== 'pgoutput' ? 'filtered' : given;
+function statementOf({ selection, setup }: Session, isStart: boolean): string | null {
+  const { options, publication: name, autocreateMode: mode } = setup;
   const { publication } = selection;
-  // A migration may still be filling a new table without a key, and its updates would fail once the table is published.
+  // Publishing a table without a key makes its updates and deletes fail. That needs a request by name, and waits for a start because a
+  // migration may still be filling the table.
+  const isRequested = (table: Table): boolean =>
+    isStart && (setup.namedTables.has(fullName(table).toLowerCase()) || fullName(table) === setup.signalTable);
   const added = selection.missing.filter(
-    (table) => !publication?.named.includes(table.oid) && (isStart || (table.isOwned && hasIdentity(selection, table))),
+    (table) =>
+      !publication?.named.includes(table.oid) && (isStart || table.isOwned) && (selection.hasIdentity(table) || isRequested(table)),
   );
-  const list = mode === 'filtered' ? added.map(({ schema, table }) => `ONLY ${quoted(schema, table)}`).join(', ') : '';
+  const list = mode === 'filtered' ? listOf(added) : '';
   if (publication !== null) return list === '' || publication.hasAllTables ? null : `ALTER PUBLICATION ${quoted(name)} ADD TABLE ${list}`;
   if (mode === 'disabled' || !isStart)
     throw new Error(
@@ -113,11 +167,6 @@ function statementOf({ selection, setup: { options } }: Session, isStart: boolea
     );
   const tables = mode === 'all_tables' ? 'FOR ALL TABLES' : list && `FOR TABLE ${list}`;
   return `CREATE PUBLICATION ${quoted(name)} ${tables} WITH (publish_via_partition_root = ${options['publish.via.partition.root']})`;
-}
-
-function hasIdentity(selection: Selection, table: Table): boolean {
-  const leaves = selection.leavesOf(table);
-  return (leaves.length > 0 ? leaves : [table]).every(({ identity, identityIndex }) => identity === 'f' || identityIndex !== null);
 }
 
 async function setIdentities(session: Session, isStart: boolean): Promise<void> {

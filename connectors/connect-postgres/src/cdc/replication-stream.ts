@@ -27,6 +27,7 @@ interface StreamOptions {
   readonly options: CdcOptions;
   readonly platform: Platform;
   readonly slot: string;
+  readonly publications: readonly string[];
   readonly from: bigint;
   readonly hasMessages: boolean;
   /** Returns up to where all changes are stored: the server forgets them. */
@@ -51,7 +52,7 @@ export class ReplicationStream {
       this.#isStarted = true;
       this.#tick();
     });
-    const parameters = ["proto_version '1'", `publication_names ${literal(quoted(options['publication.name']))}`];
+    const parameters = ["proto_version '1'", `publication_names ${literal(given.publications.map((name) => quoted(name)).join())}`];
     if (hasMessages) parameters.push("messages 'true'");
     if (options['slot.stream.params'] === 'origin=none') parameters.push("origin 'none'");
     client.query(`START_REPLICATION SLOT ${quoted(slot)} LOGICAL ${lsnText(from)} (${parameters.join(', ')})`).then(

@@ -28,11 +28,13 @@ export class Selection {
   readonly #setup: Setup;
   readonly #named: ReadonlySet<number>;
   readonly #published: ReadonlyMap<number, Published>;
+  /** The tables of the publication for inserts, if that exists. */
+  readonly #inserts: readonly number[] | null;
   readonly #leaves = new Map<number, Table[]>();
 
   /** @param oid limits the selection to one table, its partitions and its partitioned tables */
   static async read(client: Client, setup: Setup, oid: number | null = null): Promise<Selection> {
-    const name = [setup.options['publication.name']];
+    const name = [setup.publication];
     const tables = await findTables(client, oid);
     const [publication = null] = await select<Publication>(
       client,
@@ -46,11 +48,23 @@ export class Selection {
        JOIN pg_class c ON relnamespace = n.oid AND relname = tablename WHERE pubname = $1 AND ($2::name[] IS NULL OR tablename = ANY ($2))`,
       [...name, oid && Array.from(tables.values(), ({ table }) => table)],
     );
-    return new Selection(setup, tables, publication, published);
+    const [inserts] = await select<{ oids: number[] }>(
+      client,
+      'SELECT array(SELECT prrelid::int8 FROM pg_publication_rel WHERE prpubid = p.oid) AS oids FROM pg_publication p WHERE pubname = $1',
+      [setup.insertPublication],
+    );
+    return new Selection(setup, tables, publication, published, inserts?.oids ?? null);
   }
 
-  private constructor(setup: Setup, tables: ReadonlyMap<number, Table>, publication: Publication | null, published: readonly Published[]) {
+  private constructor(
+    setup: Setup,
+    tables: ReadonlyMap<number, Table>,
+    publication: Publication | null,
+    published: readonly Published[],
+    inserts: readonly number[] | null,
+  ) {
     this.#setup = setup;
+    this.#inserts = inserts;
     this.tables = tables;
     this.publication = publication;
     this.#named = new Set(publication?.named);
@@ -88,8 +102,24 @@ export class Selection {
     return filters.excludesTable(table) ? null : (line.find((one) => filters.hasTable(one)) ?? null);
   }
 
-  /** Whether the server sends the changes of a table, under its name or under those of all its partitions. */
+  get publicationNames(): string[] {
+    const { publication, insertPublication } = this.#setup;
+    return this.#inserts === null ? [publication] : [publication, insertPublication];
+  }
+
+  /** Whether the log can identify the rows of a table. Otherwise PostgreSQL refuses to change them while their changes are published. */
+  hasIdentity(table: Table): boolean {
+    const leaves = this.leavesOf(table);
+    return (leaves.length > 0 ? leaves : [table]).every(({ identity, identityIndex }) => identity === 'f' || identityIndex !== null);
+  }
+
+  /** Whether the server sends at least the inserts of a table. One that has got a key counts only when it is fully published. */
   isPublished(table: Table): boolean {
+    return this.isFullyPublished(table) || (this.#inserts?.includes(table.oid) === true && !this.hasIdentity(table));
+  }
+
+  /** Whether the server sends all changes of a table, under its name or under those of all its partitions. */
+  isFullyPublished(table: Table): boolean {
     if (this.#published.has(table.oid)) return true;
     if (!table.isPartitioned) return false;
     if (this.publication?.hasAllTables === true || [table, ...this.ancestorsOf(table.oid)].some(({ oid }) => this.#named.has(oid)))
@@ -102,7 +132,7 @@ export class Selection {
   get missing(): Table[] {
     const signals = this.#setup.signalTable;
     return [...this.tables.values()].filter(
-      (table) => (this.captured.has(table) || fullName(table) === signals) && !this.isPublished(table),
+      (table) => (this.captured.has(table) || fullName(table) === signals) && !this.isFullyPublished(table),
     );
   }
 

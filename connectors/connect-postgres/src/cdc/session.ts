@@ -28,6 +28,8 @@ export class Session {
   server!: { readonly version: number; readonly moneyScale: number; readonly isStandby: boolean };
   selection!: Selection;
   progress!: Progress;
+  /** What the catalog last said about the age of each table's definition, by OID. It saves reading the columns again. */
+  readonly stamps: Map<number, string> = new Map();
   readonly #clients = new Set<Client>();
   #isClosed = false;
 
@@ -46,6 +48,7 @@ export class Session {
     const query = `SELECT current_setting('server_version_num')::int AS version, scale(0::money::numeric) AS "moneyScale", pg_is_in_recovery() AS "isStandby"`;
     this.server = (await select<Session['server']>(this.client, query))[0]!;
     if (this.server.version >= 140_000) await this.client.query('SET idle_session_timeout = 0');
+    await this.setup.choosePublication(this.client);
     this.selection = await Selection.read(this.client, this.setup);
   }
 

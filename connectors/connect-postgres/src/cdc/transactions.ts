@@ -4,7 +4,9 @@ import { completed, emptyRow, fullName, TransactionCounts, type Change, type Row
 import { describeRelation, type Described } from './describe.js';
 import { transactionId, type Moment } from './envelope.js';
 import { trackProtectedColumns } from './former-names.js';
+import { possibleParentsOf, targetOf } from './former-partitions.js';
 import { columnsToRead, withValues } from './large-values.js';
+import { trackLoggedColumns } from './migrations.js';
 import type { Relation, RowMessage, Tuple } from './pgoutput.js';
 import { isAfter, type Place, type Position } from './progress.js';
 import { trackName, trackTables } from './publication.js';
@@ -37,6 +39,8 @@ export class Transactions {
   readonly #session: Session;
   readonly #snapshots: SignalledSnapshots;
   readonly #relations = new Map<number, Known>();
+  /** The server sends the names of a table's types in front of its description. */
+  readonly #typeNames = new Map<number, string>();
   #open: Open | null = null;
 
   constructor(session: Session, snapshots: SignalledSnapshots) {
@@ -90,6 +94,9 @@ export class Transactions {
       }
       case 'relation':
         await this.#learn(message);
+        return [];
+      case 'type':
+        this.#typeNames.set(message.oid, message.name);
         return [];
       case 'origin':
         this.#open!.origin = message;
@@ -205,9 +212,14 @@ export class Transactions {
       trackTables(session);
     }
     trackName(session, relation);
-    const target = session.selection.targetOf(relation);
-    if (target !== null) progress.incremental.discard(fullName(target));
-    const described = target && (await describeRelation(session, relation, target));
+    const parents = await possibleParentsOf(session, relation);
+    const target = targetOf(session, relation, parents);
+    if (target !== null) {
+      progress.incremental.discard(fullName(target));
+      await trackLoggedColumns(session, relation, target.oid);
+    }
+    const described = target && (await describeRelation(session, relation, target, { typeNames: this.#typeNames, parents }));
+    this.#typeNames.clear();
     this.#relations.set(relation.oid, { relation, described, hasSignals: fullName(relation) === setup.signalTable });
   }
 }

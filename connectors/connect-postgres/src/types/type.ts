@@ -14,6 +14,7 @@ export interface Type {
   /** -1 if the type has no parameters. */
   readonly mod: number;
   readonly isDomain: boolean;
+  readonly isDropped?: boolean;
   readonly labels: readonly string[] | null;
   readonly element: Type | null;
 }

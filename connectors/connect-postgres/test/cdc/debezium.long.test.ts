@@ -93,6 +93,7 @@ describe.skipIf(missing !== null)(titled('Debezium', missing), () => {
       `${definitions}; CREATE TABLE zmarks (id serial PRIMARY KEY); INSERT INTO zmarks VALUES (0)`,
     );
     const ours = new RunningCapture(debeziumPostgresSource, {
+      'snapshot.altered.tables': 'false',
       ...config,
       ...options,
       'slot.name': `${name}_ours`,

@@ -219,7 +219,8 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
     await capture.stop();
     await sql(`ALTER TABLE t RENAME password TO phrase; CREATE TABLE t_new AS TABLE t; CREATE TABLE _t_gho AS SELECT id, card::int FROM t;
       CREATE SCHEMA repack; CREATE TABLE repack.table_1 AS TABLE t; ALTER TABLE t DETACH PARTITION part; ALTER TABLE t RENAME TO u;
-      CREATE TABLE other PARTITION OF u DEFAULT; INSERT INTO u TABLE part`);
+      CREATE TABLE other PARTITION OF u DEFAULT; INSERT INTO u TABLE part;
+      ALTER TABLE t_new REPLICA IDENTITY FULL; ALTER TABLE _t_gho REPLICA IDENTITY FULL; ALTER TABLE repack.table_1 REPLICA IDENTITY FULL`);
     void capture.start();
     await capture.until(() => capture.events.includes('u r1') && capture.offset!['tables_pending'] === '');
     const masked = { id: 1, card: '**' };

@@ -39,6 +39,8 @@ export interface TableRules<Moment> {
   /** Whether a table without a key gets tombstones too. */
   readonly hasKeylessTombstones: boolean;
   warn(message: string): void;
+  /** Gets the schema of rows before the first record that has it. */
+  noteSchema(table: string, row: Schema): void;
 }
 
 export interface TableShape {
@@ -81,7 +83,7 @@ export class CapturedTable<Moment> {
       placeholder: column.forNull ?? placeholderOf(column.schema, options['unavailable.value.placeholder']),
     });
     const isHidden = (column: string): boolean => hides(rules, [...namesOf(column), ...formerNames(column)]);
-    this.members = columns.flatMap((column) => {
+    this.members = (options['column.optional'] ? columns.map(asOptional) : columns).flatMap((column) => {
       const [own, others] = [namesOf(column.name), formerNames(column.name)];
       if (!filters.columns.has(...own)) return [];
       const origin = others.find(filters.columns.excludes) ?? (masks.hides(own) ? undefined : others.find((one) => masks.hides([one])));
@@ -160,7 +162,11 @@ export class CapturedTable<Moment> {
     const after = newRow && this.#read(newRow, this.#row, 'placeholder');
     const row = this.#row.schemaFor(before, after);
     let valueSchema = this.#envelopes.get(row);
-    if (valueSchema === undefined) this.#envelopes.set(row, (valueSchema = envelope.schemaOf(this.#named('Envelope'), row)));
+    if (valueSchema === undefined) {
+      valueSchema = envelope.schemaOf(this.#named('Envelope'), row);
+      this.#envelopes.set(row, valueSchema);
+      this.#rules.noteSchema(fullName(this.name), row);
+    }
     const { keySchema, key } = this.#keyOf(newRow ?? oldRow);
     const headers = header === null ? envelope.headers : [header, ...envelope.headers];
     return { topic: this.#topic, keySchema, key, valueSchema, value: envelope.valueOf(this.name, op, before, after, moment), headers };
@@ -214,6 +220,11 @@ export class CapturedTable<Moment> {
 /** Whether an exclusion or a mask matches one of the full names of a column. */
 export function hides({ filters, masks }: Pick<TableRules<never>, 'filters' | 'masks'>, names: readonly string[]): boolean {
   return masks.hides(names) || names.some(filters.columns.excludes);
+}
+
+/** A registry accepts a new field only if it has a default, which an optional one always has: null. */
+function asOptional(column: CapturedColumn): CapturedColumn {
+  return { ...column, schema: { ...column.schema, isOptional: true, defaultValue: null }, forUnlogged: null };
 }
 
 class Struct {

@@ -67,6 +67,16 @@ export class IncrementalSnapshot {
     this.#set({ jobs });
   }
 
+  /** Reads all rows of a table from its start, in place of an earlier job that does so. Returns false if too many wait. */
+  restart(table: string): boolean {
+    const others = this.#state.jobs.filter((job) => job.table !== table || job.filter !== null || job.surrogateKey !== null);
+    const jobs = [...others, { table, filter: null, surrogateKey: null, after: null, upTo: null }];
+    if (Buffer.byteLength(JSON.stringify(jobs)) > MAX_STATE_BYTES) return false;
+    this.discard(table);
+    this.#set({ jobs });
+    return true;
+  }
+
   stop(matches: (job: SnapshotJob) => boolean): void {
     this.discard();
     this.#set({ jobs: this.#state.jobs.filter((job) => !matches(job)) });

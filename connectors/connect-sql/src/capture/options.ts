@@ -43,6 +43,11 @@ export const captureOptions = {
     doc: 'Patterns for the columns in values, as `schema.table.column`. Default: all columns.',
   },
   'column.exclude.list': { type: 'LIST', default: '', doc: 'Patterns for columns to leave out of values. Keys keep their columns.' },
+  'column.optional': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Makes all columns in values optional and without a default, so that schemas stay compatible when columns are added, renamed or dropped.',
+  },
   'column.propagate.source.type': { type: 'LIST', default: '', doc: 'Patterns for columns whose schemas name their type in the database.' },
   'datatype.propagate.source.type': { type: 'LIST', default: '', doc: 'The same by type, as `schema.table.type`.' },
   'message.key.columns': { type: 'STRING', default: '', doc: 'Other keys than the primary keys, as patterns: `public.a:x,y;public.b:z`.' },
@@ -120,6 +125,12 @@ export const captureOptions = {
     type: 'BOOLEAN',
     default: true,
     doc: 'Reads the rows of tables that join the capture later. Debezium needs a signal for that.',
+  },
+  'snapshot.altered.tables': {
+    type: 'BOOLEAN',
+    default: true,
+    fallback: (config: Config): Text => config['snapshot.added.tables'],
+    doc: 'Takes an incremental snapshot of a table after DDL has changed its values. Otherwise the task warns. Debezium needs a signal for that.',
   },
   'snapshot.include.collection.list': {
     type: 'LIST',

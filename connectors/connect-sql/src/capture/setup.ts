@@ -1,5 +1,6 @@
 /** The settings of a task in the form in which it uses them. Validation builds them too, so that a wrong one is refused at once. */
-import { ConfigError, type Config } from '@millrace/connect';
+import { ConfigError, type Config, type Schema } from '@millrace/connect';
+import { describeChange, fieldChanges } from '@millrace/connect/internal';
 import type { ConsumerOptions } from '@millrace/consumer';
 import type { Logger } from '@millrace/platform';
 import { Filters, matcherOf, type Matcher } from './filters.js';
@@ -8,6 +9,7 @@ import { choiceIn, type CaptureOptions } from './options.js';
 import { signalConsumerOptions } from './signal-topic.js';
 
 const MAX_REMEMBERED_WARNINGS = 10_000;
+const MAX_REMEMBERED_SCHEMAS = 10_000;
 /** Options of Debezium 1 that are translated, and their values. */
 const olderChoices: readonly (readonly [string, ...string[]])[] = [
   ['sanitize.field.names', 'true', 'false'],
@@ -27,13 +29,14 @@ export class CaptureSetup<Options extends CaptureOptions> {
   /** Each is null if its channel is off. */
   readonly signalTable: string | null;
   readonly signalConsumer: Partial<ConsumerOptions> | null;
-  readonly #logger: Logger | null;
+  readonly logger: Logger | null;
   readonly #warnings = new Set<string>();
+  readonly #schemas = new Map<string, Schema>();
 
   /** @throws ConfigError */
   constructor(options: Options, config: Config, level: 'schema' | 'database', logger: Logger | null) {
     this.options = options;
-    this.#logger = logger;
+    this.logger = logger;
     this.filters = new Filters(config, level);
     this.masks = new Masks(config);
     this.takesSnapshots = !['no_data', 'never', 'schema_only'].includes(options['snapshot.mode']);
@@ -67,12 +70,20 @@ export class CaptureSetup<Options extends CaptureOptions> {
       this.warn('signal.kafka.topic has no effect until you add kafka to signal.enabled.channels.');
   }
 
+  /** Logs how the schema of a table's rows differs from its previous one. */
+  readonly noteSchema = (table: string, row: Schema): void => {
+    const changes = fieldChanges(this.#schemas.get(table) ?? row, row).map((change) => `${change.name} ${describeChange(change)}`);
+    if (changes.length > 0) this.logger?.info(`The records of ${table} have a new schema: ${changes.join(', ')}.`);
+    if (this.#schemas.size === MAX_REMEMBERED_SCHEMAS) this.#schemas.clear();
+    this.#schemas.set(table, row);
+  };
+
   /** Logs each message once. */
   warn(message: string): void {
     if (this.#warnings.has(message)) return;
     if (this.#warnings.size === MAX_REMEMBERED_WARNINGS) this.#warnings.clear();
     this.#warnings.add(message);
-    this.#logger?.warn(message);
+    this.logger?.warn(message);
   }
 }
 

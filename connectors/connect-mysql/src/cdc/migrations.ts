@@ -1,0 +1,97 @@
+/** Finds the DDL after which a topic no longer gives its table, because the log has no rows for what the statement did. */
+import type { TableName } from '@millrace/connect-sql';
+import { fullName, refreshTable } from '@millrace/connect-sql/internal';
+import type { Catalog, ColumnSource, SchemaChange, TableChange } from '../ddl/catalog.js';
+import { isSameCharset, isUnsigned, kindOf, labelsOf, type Column, type Table } from '../ddl/table.js';
+import { originalsOf } from './origins.js';
+import type { Session } from './session.js';
+
+/** Each holds all values of those before it. */
+const widening = [
+  ['boolean', 'tinyint', 'smallint', 'mediumint', 'int', 'bigint'],
+  ['VARCHAR', 'TEXT', 'MEDIUMTEXT', 'LONGTEXT'],
+] as const;
+const cascade = /\bON\s+(?:DELETE|UPDATE)\s+(?:CASCADE|SET\s+NULL)\b/i;
+
+/** Call it before the catalog has the change. */
+export function trackMigration(session: Session, { database, tables }: SchemaChange, ddl: string): void {
+  const { setup, catalog, progress } = session;
+  const dropped = database?.charset === null ? catalog.names.filter(({ schema }) => schema === catalog.folded(database.name)) : [];
+  for (const change of tables) {
+    const { type, name, table } = change;
+    if (type === 'DROP' && catalog.tableOf(name) !== null) dropped.push(name);
+    if (type === 'DROP' || !isFollowed(session, name)) continue;
+    warnOfCascades(session, name, ddl);
+    if (type === 'CREATE') continue;
+    const hasKey = table === null || table.primaryKeyColumnNames.length > 0 || setup.filters.choosesKey(name);
+    refreshTable(setup, progress.incremental, { table: fullName(name), causes: unloggedChanges(session, change), hasKey });
+  }
+  for (const name of dropped)
+    if (isFollowed(session, name)) setup.warn(`${fullName(name)} was dropped, and no record removes its rows from its topic.`);
+}
+
+export function warnOfCascades({ setup, server }: Session, name: TableName, ddl: string): void {
+  const action = server.logsCascades ? undefined : cascade.exec(ddl)?.[0].toUpperCase();
+  if (action !== undefined)
+    setup.warn(
+      `${fullName(name)} has a foreign key with ${action}. The server does not log the rows that this changes, so no record shows them. Let the application change these rows itself.`,
+    );
+}
+
+/** Nobody copies the shadow table of an online schema change. */
+function isFollowed({ setup }: Session, name: TableName): boolean {
+  return setup.captures(name) && originalsOf(name).length === 0;
+}
+
+function unloggedChanges({ setup, catalog }: Session, { name, previous = name, table, sources }: TableChange): string[] {
+  const earlier = catalog.tableOf(name);
+  const isRenamed = fullName(previous) !== fullName(name);
+  const isSwap = originalsOf(previous).some((original) => fullName(original) === fullName(name));
+  // The rows of an excluded table are published only on request.
+  if (isRenamed && !isSwap) return setup.captures(previous) ? [`the table was renamed from ${fullName(previous)}`] : [];
+  if (earlier === null || table === null) return ['its definition has changed in an unknown way'];
+  const origins = isSwap ? sourcesByName(earlier, table) : (sources ?? []);
+  return origins.flatMap((source, index) => {
+    const column = table.columns[index]!;
+    if (!setup.filters.columns.has(`${fullName(name)}.${column.name}`)) return [];
+    return causeOf(catalog, name, column, source) ?? [];
+  });
+}
+
+/** A shadow table does not say where its values are from, so any new column may have those of one that is gone. */
+function sourcesByName(earlier: Table, table: Table): ColumnSource[] {
+  const has = ({ columns }: Table, { name }: Column): boolean => columns.some((column) => column.name === name);
+  const hasLost = earlier.columns.some((column) => !has(table, column));
+  return table.columns.map((column) =>
+    has(earlier, column)
+      ? { oldName: column.name, isComputed: false }
+      : { oldName: null, isComputed: hasLost || column.defaultValueExpression !== undefined },
+  );
+}
+
+function causeOf(catalog: Catalog, table: TableName, column: Column, { oldName, isComputed }: ColumnSource): string | null {
+  const { name } = column;
+  if (oldName === null) {
+    if (isComputed || !column.optional) return `the column ${name} was added with values`;
+    return catalog.hasHadColumn(table, name) ? `the column ${name} was added in place of another one` : null;
+  }
+  if (oldName !== name) return `the column ${oldName} was renamed to ${name}`;
+  const old = catalog.tableOf(table)!.columns.find((one) => one.name === name)!;
+  return isComputed || !keepsValues(old, column) ? `the values of the column ${name} were converted` : null;
+}
+
+/** Whether each old value stays as it is, whatever the SQL mode. */
+function keepsValues(old: Column, column: Column): boolean {
+  if (old.optional && !column.optional) return false;
+  if (isUnsigned(old) !== isUnsigned(column) || !isSameCharset(old.charsetName, column.charsetName)) return false;
+  const kind = kindOf(column);
+  const [integers, texts]: readonly (readonly string[])[] = widening;
+  if (integers!.includes(kindOf(old))) return integers!.indexOf(kind) >= integers!.indexOf(kindOf(old));
+  if (kind !== kindOf(old)) return false;
+  if (kind === 'enum') return labelsOf(old).every((label) => labelsOf(column).includes(label));
+  if (kind === 'set') return labelsOf(old).every((label, index) => labelsOf(column)[index] === label);
+  if (kind === 'text' && old.typeName !== column.typeName)
+    return texts!.includes(old.typeName) && texts!.indexOf(column.typeName) > texts!.indexOf(old.typeName);
+  if (kind === 'bytes') return old.typeName === column.typeName && old.length === column.length;
+  return (old.scale ?? 0) === (column.scale ?? 0) && (old.length ?? 0) <= (column.length ?? 0);
+}

@@ -1,0 +1,108 @@
+/**
+ * PostgreSQL logs no DDL, so a migration shows only as a difference between two looks at the catalog. Offsets keep the last look, which
+ * also reveals the migrations that ran while the connector was stopped.
+ */
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+
+export interface ColumnShape {
+  /** Null for a column that was dropped before anybody saw it. */
+  readonly name: string | null;
+  /** Null for a dropped column. */
+  readonly type: string | null;
+  readonly labels?: readonly string[];
+  readonly isGenerated?: boolean;
+  /** Whether older rows got a default without being rewritten. */
+  readonly isFilled?: boolean;
+}
+
+export interface Shape {
+  readonly name: string;
+  /** Changes when the rows are rewritten. VACUUM FULL does that too, but it changes no column. */
+  readonly files: string;
+  /** Changes with the definition of any column. */
+  readonly version: string;
+  /** In the order of their numbers, which PostgreSQL never reuses. */
+  readonly columns: readonly ColumnShape[];
+  /** The names under which a copy may still have the values of another column. */
+  readonly former: readonly string[];
+}
+
+/** An offset must fit into a record. */
+const MAX_STORED_BYTES = 192 << 10;
+const MAX_FORMER_NAMES = 1_600;
+
+export class TableShapes {
+  readonly #byOid: Map<number, Shape>;
+  #stored: string | null;
+
+  constructor(stored: string | null) {
+    this.#byOid = new Map(stored ? JSON.parse(inflateRawSync(Buffer.from(stored, 'base64')).toString()) : []);
+    this.#stored = stored;
+  }
+
+  /** Empty if there are too many columns for an offset. */
+  get stored(): string {
+    if (this.#stored !== null) return this.#stored;
+    const text = deflateRawSync(JSON.stringify([...this.#byOid])).toString('base64');
+    this.#stored = text.length > MAX_STORED_BYTES ? '' : text;
+    return this.#stored;
+  }
+
+  get oids(): number[] {
+    return [...this.#byOid.keys()];
+  }
+
+  of(oid: number): Shape | undefined {
+    return this.#byOid.get(oid);
+  }
+
+  set(oid: number, shape: Shape): void {
+    if (JSON.stringify(shape) === JSON.stringify(this.of(oid))) return;
+    this.#byOid.set(oid, shape);
+    this.#stored = null;
+  }
+
+  delete(oid: number): void {
+    if (this.#byOid.delete(oid)) this.#stored = null;
+  }
+}
+
+/** The shape of today with the names that only the earlier one knows. */
+export function successorOf(earlier: Shape, today: Shape): Shape {
+  const columns = today.columns.map((column, index) => ({ ...column, name: column.name ?? earlier.columns[index]?.name ?? null }));
+  const lost = earlier.columns.flatMap(({ name }, index) => (name === null || name === today.columns[index]?.name ? [] : name));
+  return withFormerNames({ ...today, columns, former: earlier.former }, lost);
+}
+
+export function withFormerNames(shape: Shape, names: readonly string[]): Shape {
+  return { ...shape, former: [...new Set([...shape.former, ...names])].slice(-MAX_FORMER_NAMES) };
+}
+
+/** Says which values may differ from those that the log has shown. @param today a result of `successorOf` */
+export function unloggedChanges(earlier: Shape, today: Shape, isCaptured: (column: string) => boolean): string[] {
+  const isRewritten = today.files !== earlier.files && today.version !== earlier.version;
+  const causes: string[] = [];
+  let hasUnknownName = false;
+  for (const [index, { name, type, labels = [], isFilled }] of today.columns.entries()) {
+    const old = earlier.columns[index];
+    hasUnknownName ||= old === undefined && name === null;
+    if (name === null || type === null || !isCaptured(name)) continue;
+    if (old === undefined) {
+      if (isFilled === true || isRewritten) causes.push(`the column ${name} was added with values`);
+      else if (today.former.includes(name) || hasUnknownName) causes.push(`the column ${name} was added in place of another one`);
+    } else if (old.name !== name) causes.push(`the column ${old.name} was renamed to ${name}`);
+    else if (isRewritten && old.type !== type) causes.push(`the column ${name} was converted from ${old.type} to ${type}`);
+    else if (old.labels?.some((label) => !labels.includes(label)) === true) causes.push(`a label of the column ${name} was renamed`);
+  }
+  return isRewritten && causes.length === 0 ? ['ALTER TABLE has rewritten its rows'] : causes;
+}
+
+/** Returns a logged name that the column in its place does not have today. Its values have then gone to a name that is out of date. */
+export function misnamedColumn({ columns }: Shape, logged: readonly string[], isPublished: (column: string) => boolean): string | null {
+  let found = 0;
+  for (const { name, type, isGenerated } of columns) {
+    if (name === logged[found]) found++;
+    else if (type !== null && isGenerated !== true && isPublished(name!)) break;
+  }
+  return logged[found] ?? null;
+}

@@ -1,0 +1,122 @@
+/** Which DDL starts a snapshot and which does not, and what a migration may do to publications, types and partitions. */
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
+import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
+import { debeziumPostgresSource } from '../../src/index.js';
+import { newDatabase, RunningCapture } from './running-capture.js';
+
+const TABLE = `CREATE TYPE role AS ENUM ('a'); CREATE TABLE t (id int PRIMARY KEY, n int, s varchar(5), roles role[]);
+  INSERT INTO t VALUES (1, 1, 'x', '{a}')`;
+
+describe.skipIf(missingPostgres !== null)(titled('migrations under change data capture', missingPostgres), () => {
+  let server: PostgresServer;
+  beforeAll(async () => void (server = await PostgresServer.start()));
+  afterAll(() => server?.remove());
+
+  async function started(definitions: string, options: Record<string, string> = {}) {
+    const { sql, config } = await newDatabase(server, `${definitions}; CREATE TABLE marks (id serial PRIMARY KEY)`);
+    const capture = new RunningCapture(debeziumPostgresSource, { ...config, ...options });
+    void capture.start();
+    await capture.until(() => capture.offset?.['tables_pending'] === '');
+    /** Runs the statements while the connector is stopped, and waits until it has caught up. Returns the new warnings. */
+    const migrate = async (...statements: string[]) => {
+      await capture.stop();
+      const known = capture.warnings.length;
+      for (const statement of statements) await sql(statement);
+      const [{ id }] = await sql('INSERT INTO marks DEFAULT VALUES RETURNING id');
+      void capture.start();
+      await capture.untilEvent(`marks c${id}`);
+      return capture.warnings.slice(known);
+    };
+    return { sql, config, capture, migrate };
+  }
+
+  test('names exactly the DDL that changes values', async () => {
+    const { migrate } = await started(TABLE, { 'snapshot.altered.tables': 'false' });
+    const alter = (clause: string) => `ALTER TABLE t ${clause}`;
+    const cases = [
+      [[alter('ADD m int'), alter('ALTER s TYPE text'), alter('ALTER n SET NOT NULL'), "ALTER TYPE role ADD VALUE 'b'"], null],
+      [['VACUUM FULL t'], null],
+      [['UPDATE t SET m = 1', alter('DROP m')], null],
+      [[alter('ADD m int')], 'the column m was added in place of another one'],
+      [[alter('ALTER n TYPE int USING n * 100')], 'ALTER TABLE has rewritten its rows'],
+      [[alter('ALTER n TYPE bigint')], 'the column n was converted from integer to bigint'],
+      [[alter('ADD vip bool DEFAULT false')], 'the column vip was added with values'],
+      [["ALTER TYPE role RENAME VALUE 'a' TO 'c'"], 'a label of the column roles was renamed'],
+      [[alter('RENAME s TO u')], 'the column s was renamed to u'],
+      [[alter('RENAME u TO v'), "UPDATE t SET v = 'y'", alter('RENAME v TO u')], 'the column v was renamed or dropped'],
+      [
+        ['CREATE TABLE b (id int PRIMARY KEY); INSERT INTO b VALUES (1); ALTER TABLE b ADD k int DEFAULT 1'],
+        'the column k was added with values',
+      ],
+      [['DROP TABLE b'], 'public.b was dropped'],
+    ];
+    for (const [statements, cause] of cases)
+      expect(await migrate(...statements), statements.join()).toEqual(cause === null ? [] : [expect.stringContaining(cause)]);
+  });
+
+  test('continues an offset without shapes, and reads a table again after the next migration', async () => {
+    const { capture, migrate } = await started(TABLE);
+    await capture.stop();
+    delete capture.offset['table_shapes'];
+    await migrate();
+    expect(capture.offset).not.toHaveProperty('incremental');
+    await migrate('ALTER TABLE t RENAME s TO u');
+    await capture.until(() => capture.values.some(({ after }) => after.u === 'x'));
+    expect(capture.events.filter((event) => event.startsWith('t '))).toEqual(['t r1', 't r1']);
+  });
+
+  test('keeps an array of enums an array if its type is replaced before the change is read', async () => {
+    const { capture, migrate } = await started(TABLE, { 'snapshot.altered.tables': 'false' });
+    await migrate(
+      "INSERT INTO t (id, roles) VALUES (2, '{a}')",
+      "CREATE TYPE next AS ENUM ('a', 'b'); ALTER TABLE t ALTER roles TYPE next[] USING roles::text::next[]; DROP TYPE role",
+    );
+    expect(capture.values[1].after).toMatchObject({ id: 2, roles: ['a'] });
+  });
+
+  test('warns of a deferrable key, and of a column that only snapshots have', async () => {
+    const { migrate } = await started(
+      'CREATE TABLE t (id int PRIMARY KEY DEFERRABLE, twice int GENERATED ALWAYS AS (2 * id) STORED); ALTER TABLE t REPLICA IDENTITY FULL',
+    );
+    const warnings = (await migrate('INSERT INTO t VALUES (1)')).join();
+    expect(warnings).toContain('The primary key of public.t is deferrable');
+    expect(warnings).toContain('Only snapshots have the generated column public.t.twice');
+  });
+
+  test('never makes the deletes of a table without a key fail, unless it is named', async () => {
+    const definitions = 'CREATE TABLE links (id int); CREATE TABLE old (id int); CREATE PUBLICATION p FOR TABLE old';
+    const { sql, capture, migrate } = await started(definitions, {
+      'publication.name': 'p',
+      'publication.autocreate.mode': 'filtered',
+      'table.include.list': 'public\\.events,public\\.(links|old|later|marks)',
+    });
+    await migrate('CREATE TABLE events (id int); CREATE TABLE later (id int)');
+    await capture.until(() => capture.offset['tables_pending'] === '');
+    const inserts = ['links', 'later', 'events', 'old'].map((name) => `INSERT INTO ${name} VALUES (1)`);
+    const warnings = await migrate(...inserts, 'DELETE FROM later; UPDATE links SET id = 2');
+    expect(capture.events).toEqual(['marks c1', 'links c1', 'events c1', 'old c1', 'marks c2']);
+    expect(warnings.join()).toContain('The publication p lacks public.later, so its changes are not captured');
+    expect(warnings.join()).toContain('The publication p lacks public.links, so its updates and deletes are not captured');
+    await sql('ALTER TABLE links ADD PRIMARY KEY (id)');
+    await capture.untilEvent('links r2');
+  });
+
+  test('leaves the default publication to others if its plugin knows none, unless that exists', async () => {
+    const names = 'SELECT pubname FROM pg_publication';
+    const own = await started(TABLE, { 'plugin.name': 'wal2json' });
+    await own.migrate();
+    expect(await own.sql(names)).toEqual([{ pubname: `millrace_${own.config['slot.name']}` }]);
+    const shared = await started(`${TABLE}; CREATE PUBLICATION dbz_publication FOR TABLE t`, { 'plugin.name': 'wal2json' });
+    await shared.migrate();
+    expect(await shared.sql(names)).toEqual([{ pubname: 'dbz_publication' }]);
+  });
+
+  test('masks a partition that is created and dropped before its changes are read', async () => {
+    const { capture, migrate } = await started('CREATE TABLE t (id int PRIMARY KEY, card text) PARTITION BY LIST (id)', {
+      'column.mask.with.2.chars': 'public.t.card',
+    });
+    await migrate('CREATE TABLE t1 PARTITION OF t DEFAULT', "INSERT INTO t VALUES (1, 'secret')", 'DROP TABLE t1');
+    expect(capture.values[0].after).toEqual({ id: 1, card: '**' });
+  });
+});
