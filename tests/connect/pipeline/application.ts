@@ -1,0 +1,306 @@
+/** A seeded application: its writes, and its migrations in the statements that Django, Rails and Prisma generate. Nothing here runs them. */
+import { seededRandom } from '@millrace/platform/simulated';
+
+export type Dialect = 'postgres' | 'mysql';
+
+export interface Column {
+  name: string;
+  type: keyof typeof types;
+  isRequired: boolean;
+  /** Only an enum has these two. */
+  typeName?: string;
+  labels?: string[];
+}
+
+export interface Table {
+  name: string;
+  columns: Column[];
+}
+
+export type Step =
+  | { readonly sql: string }
+  | { readonly action: 'stop source' | 'resume source' | 'restart sink' }
+  /** The copy must become equal to these tables. */
+  | { readonly tables: readonly Table[] };
+
+export interface Story {
+  readonly setup: readonly string[];
+  readonly steps: readonly Step[];
+  /** Every name that a table with a key ever has. */
+  readonly tableNames: readonly string[];
+  readonly columnNames: readonly string[];
+  /** Whether a column gets a type that Avro cannot read its older values with. */
+  readonly breaksAvro: boolean;
+}
+
+const digits = (random, length) => Array.from({ length }, () => 1 + random.below(9)).join('');
+/** PostgreSQL stores it out of line, and does not log it with updates of other columns. */
+const largeText = (random) => Buffer.from(random.bytes(3_000)).toString('base64');
+
+const types = {
+  int: { postgres: 'integer', mysql: 'integer', draw: (random) => digits(random, 3) },
+  bigint: { postgres: 'bigint', mysql: 'bigint', draw: (random) => `9${digits(random, 16)}` },
+  price: { postgres: 'numeric(6, 2)', mysql: 'numeric(6, 2)', draw: (random) => `${digits(random, 3)}.${digits(random, 2)}` },
+  rate: { postgres: 'numeric(10, 4)', mysql: 'numeric(10, 4)', draw: (random) => `${digits(random, 3)}.${digits(random, 4)}` },
+  real: { postgres: 'real', mysql: 'float', draw: (random) => `${digits(random, 3)}.${digits(random, 1)}` },
+  double: { postgres: 'double precision', mysql: 'double precision', draw: (random) => `${digits(random, 7)}.${digits(random, 5)}` },
+  date: { postgres: 'date', mysql: 'date', draw: (random) => `'2024-03-1${digits(random, 1)}'` },
+  time: { postgres: 'timestamp(6)', mysql: 'datetime(6)', draw: (random) => `'2024-03-01 12:30:00.${digits(random, 6)}'` },
+  flag: { postgres: 'boolean', mysql: 'bool', draw: (random) => (random.below(2) === 0 ? 'true' : 'false') },
+  name: { postgres: 'varchar(20)', mysql: 'varchar(20)', draw: (random) => `'é${digits(random, 5)}'` },
+  text: { postgres: 'text', mysql: 'longtext', draw: (random) => `'${random.below(3) === 0 ? digits(random, 40) : largeText(random)}'` },
+  enum: { postgres: '', mysql: '', draw: (random, { labels }) => `'${labels[random.below(labels.length)]}'` },
+};
+const successors = { int: ['bigint', 'rate', 'name'], price: ['rate'], rate: ['price'], real: ['double'], date: ['time'], name: ['text'] };
+const avroPromotions = ['int bigint', 'real double', 'name text'];
+
+export function storyOf(seed: number, dialect: Dialect): Story {
+  return new Application(seed, dialect).story();
+}
+
+class Application {
+  readonly #random;
+  readonly #dialect: Dialect;
+  readonly #steps: Step[] = [];
+  readonly #tables: Table[] = [];
+  readonly #tableNames: string[] = [];
+  readonly #columnNames = ['id'];
+  /** The columns whose names a table has given up. */
+  readonly #former = new Map<Table, Column[]>();
+  #count = 0;
+  #isStopped = false;
+  #breaksAvro = false;
+
+  constructor(seed: number, dialect: Dialect) {
+    this.#random = seededRandom(seed);
+    this.#dialect = dialect;
+  }
+
+  story(): Story {
+    this.#createTable();
+    const setup = this.#steps.splice(0).map(({ sql }) => sql);
+    this.#compare();
+    for (let round = 0; round < 6; round++) {
+      this.#disturb();
+      this.#pick(this.#migrations)(this.#pick(this.#tables));
+      for (let writes = this.#random.below(4); writes > 0; writes--) this.#write(this.#pick(this.#tables));
+    }
+    this.#compare();
+    return { setup, steps: this.#steps, tableNames: this.#tableNames, columnNames: this.#columnNames, breaksAvro: this.#breaksAvro };
+  }
+
+  readonly #migrations = [
+    (table) => this.#addField(table, 'django'),
+    (table) => this.#addField(table, this.#pick(['django', 'rails', 'prisma'])),
+    (table) => this.#addField(table, 'nullable'),
+    (table) => this.#renameField(table),
+    (table) => this.#renameField(table),
+    (table) => this.#removeField(table),
+    (table) => this.#changeType(table),
+    (table) => this.#changeType(table),
+    (table) => this.#changeNull(table),
+    (table) => this.#changeEnum(table),
+    (table) => this.#widenKey(table),
+    (table) => this.#renameTable(table),
+    (table) => this.#run(`CREATE INDEX ${this.#newName('index')} ON ${table.name} (id)`),
+    () => this.#createTable(),
+    () => this.#createJoinTable(),
+  ];
+
+  #disturb(): void {
+    const choice = this.#random.below(6);
+    if (choice === 0) this.#steps.push({ action: 'restart sink' });
+    if (choice === 1) this.#compare();
+    if (choice === 2 || choice === 3) this.#setStopped(!this.#isStopped);
+  }
+
+  #setStopped(isStopped: boolean): void {
+    if (isStopped !== this.#isStopped) this.#steps.push({ action: isStopped ? 'stop source' : 'resume source' });
+    this.#isStopped = isStopped;
+  }
+
+  /** The new rows show that the pipeline has come this far. */
+  #compare(): void {
+    this.#setStopped(false);
+    for (const table of this.#tables) this.#insert(table);
+    this.#steps.push({ tables: structuredClone(this.#tables) });
+  }
+
+  #write(table: Table): void {
+    const column = this.#pick(table.columns.slice(1));
+    const some = `WHERE id % 3 = ${this.#random.below(3)}`;
+    const choice = this.#random.below(5);
+    if (choice === 0) this.#insert(table);
+    else if (choice === 1) this.#run(`DELETE FROM ${table.name} WHERE id % 5 = ${this.#random.below(5)}`);
+    else this.#run(`UPDATE ${table.name} SET ${column.name} = ${this.#value(column)} ${some}`);
+  }
+
+  #insert({ name, columns }: Table): void {
+    const values = [++this.#count, ...columns.slice(1).map((column) => this.#value(column))];
+    this.#run(`INSERT INTO ${name} (${columns.map((column) => column.name).join(', ')}) VALUES (${values.join(', ')})`);
+  }
+
+  #createTable(): void {
+    const kinds = ['text', ...Array.from({ length: 4 }, () => this.#pick(Object.keys(types)))];
+    const fields = kinds.map((type) => this.#newColumn(type, this.#random.below(2) === 0));
+    const table = { name: this.#newTableName(), columns: [{ name: 'id', type: 'int', isRequired: true }, ...fields] };
+    this.#run(`CREATE TABLE ${table.name} (${table.columns.map((column) => this.#definition(column)).join(', ')}, PRIMARY KEY (id))`);
+    this.#tables.push(table);
+    this.#former.set(table, []);
+    for (let row = 0; row < 5; row++) this.#insert(table);
+  }
+
+  /** Rails' `create_join_table` has no key. A restart follows, as one will some day. */
+  #createJoinTable(): void {
+    const name = this.#newName('links');
+    this.#run(`CREATE TABLE ${name} (left_id bigint NOT NULL, right_id bigint NOT NULL)`);
+    this.#run(`INSERT INTO ${name} VALUES (1, 1), (1, 2)`);
+    this.#run(`DELETE FROM ${name} WHERE right_id = 1`);
+    this.#setStopped(true);
+    this.#compare();
+    this.#run(`DELETE FROM ${name}`);
+  }
+
+  #addField(table: Table, style: 'django' | 'rails' | 'prisma' | 'nullable'): void {
+    const former = style === 'nullable' ? this.#former.get(table).pop() : undefined;
+    const type = this.#pick(Object.keys(types).filter((one) => one !== 'text'));
+    const column = former === undefined ? this.#newColumn(type, style === 'django' || style === 'rails') : { ...former, isRequired: false };
+    const initial = column.isRequired ? ` DEFAULT ${this.#value(column)}` : '';
+    this.#alter(table, `ADD COLUMN ${this.#definition(column)}${initial}`);
+    table.columns.push(column);
+    if (style === 'django') this.#alter(table, `ALTER COLUMN ${column.name} DROP DEFAULT`);
+    if (style === 'prisma') this.#setRequired(table, column, true);
+  }
+
+  #renameField(table: Table): void {
+    const column = this.#pick(table.columns.slice(1));
+    this.#former.get(table).push({ ...column });
+    const name = this.#newColumnName();
+    this.#alter(table, `RENAME COLUMN ${column.name} TO ${name}`);
+    column.name = name;
+    this.#reuseName(table);
+  }
+
+  #removeField(table: Table): void {
+    if (table.columns.length <= 2) return;
+    const [column] = table.columns.splice(1 + this.#random.below(table.columns.length - 1), 1);
+    this.#alter(table, `DROP COLUMN ${column.name}`);
+    this.#former.get(table).push(column);
+    this.#reuseName(table);
+  }
+
+  /** The copy still has the values of the old column under that name. */
+  #reuseName(table: Table): void {
+    if (this.#random.below(3) === 0) this.#addField(table, 'nullable');
+  }
+
+  #changeType(table: Table): void {
+    const column = this.#pick(table.columns.slice(1).filter(({ type }) => type in successors));
+    if (column === undefined) return;
+    const type = this.#pick(successors[column.type]);
+    this.#breaksAvro ||= !avroPromotions.includes(`${column.type} ${type}`);
+    column.type = type;
+    this.#retype(table, column);
+  }
+
+  /** Django's move to `BigAutoField`. */
+  #widenKey(table: Table): void {
+    table.columns[0].type = 'bigint';
+    this.#retype(table, table.columns[0]);
+  }
+
+  #retype(table: Table, column: Column): void {
+    if (this.#dialect === 'mysql') return this.#alter(table, `MODIFY ${this.#definition(column)}`);
+    const type = this.#typeOf(column);
+    this.#alter(table, `ALTER COLUMN ${column.name} DROP DEFAULT`);
+    this.#alter(table, `ALTER COLUMN ${column.name} TYPE ${type} USING ${column.name}${column.type === 'enum' ? '::text' : ''}::${type}`);
+  }
+
+  #changeNull(table: Table): void {
+    const column = this.#pick(table.columns.slice(1));
+    this.#setRequired(table, column, !column.isRequired);
+  }
+
+  #setRequired(table: Table, column: Column, isRequired: boolean): void {
+    column.isRequired = isRequired;
+    if (isRequired) this.#run(`UPDATE ${table.name} SET ${column.name} = ${this.#value(column)} WHERE ${column.name} IS NULL`);
+    if (this.#dialect === 'mysql') this.#alter(table, `MODIFY ${this.#definition(column)}`);
+    else this.#alter(table, `ALTER COLUMN ${column.name} ${isRequired ? 'SET' : 'DROP'} NOT NULL`);
+  }
+
+  /** In PostgreSQL, Rails renames a label, and Prisma replaces the whole type. */
+  #changeEnum(table: Table): void {
+    const column = table.columns.find(({ type }) => type === 'enum');
+    if (column === undefined) return this.#addField(table, 'rails');
+    const label = this.#newName('label');
+    if (this.#dialect === 'postgres' && this.#random.below(2) === 0) {
+      this.#run(`ALTER TYPE ${column.typeName} RENAME VALUE '${column.labels[0]}' TO '${label}'`);
+      column.labels[0] = label;
+      return;
+    }
+    const replaced = column.typeName;
+    const isShared = [...table.columns, ...this.#former.get(table)].some((other) => other !== column && other.typeName === replaced);
+    column.labels = [...column.labels, label];
+    this.#createEnum(column);
+    this.#retype(table, column);
+    if (this.#dialect === 'postgres' && !isShared) this.#run(`DROP TYPE ${replaced}`);
+  }
+
+  #renameTable(table: Table): void {
+    const name = this.#newTableName();
+    this.#run(this.#dialect === 'mysql' ? `RENAME TABLE ${table.name} TO ${name}` : `ALTER TABLE ${table.name} RENAME TO ${name}`);
+    table.name = name;
+  }
+
+  #newColumn(type: Column['type'], isRequired: boolean): Column {
+    const column: Column = { name: this.#newColumnName(), type, isRequired };
+    if (type !== 'enum') return column;
+    column.labels = ['draft', 'paid'];
+    this.#createEnum(column);
+    return column;
+  }
+
+  #createEnum(column: Column): void {
+    column.typeName = this.#newName('kind');
+    if (this.#dialect === 'postgres') this.#run(`CREATE TYPE ${column.typeName} AS ENUM ('${column.labels.join("', '")}')`);
+  }
+
+  #definition(column: Column): string {
+    return `${column.name} ${this.#typeOf(column)} ${column.isRequired ? 'NOT NULL' : 'NULL'}`;
+  }
+
+  #typeOf({ type, typeName, labels }: Column): string {
+    if (type !== 'enum') return types[type][this.#dialect];
+    return this.#dialect === 'postgres' ? typeName : `enum('${labels.join("', '")}')`;
+  }
+
+  #value(column: Column): string {
+    return !column.isRequired && this.#random.below(5) === 0 ? 'NULL' : types[column.type].draw(this.#random, column);
+  }
+
+  #newTableName(): string {
+    this.#tableNames.push(this.#newName('table'));
+    return this.#tableNames.at(-1);
+  }
+
+  #newColumnName(): string {
+    this.#columnNames.push(this.#newName('field'));
+    return this.#columnNames.at(-1);
+  }
+
+  #newName(kind: string): string {
+    return `${kind}_${++this.#count}`;
+  }
+
+  #alter({ name }: Table, clause: string): void {
+    this.#run(`ALTER TABLE ${name} ${clause}`);
+  }
+
+  #run(sql: string): void {
+    this.#steps.push({ sql });
+  }
+
+  #pick(choices) {
+    return choices.length === 0 ? undefined : choices[this.#random.below(choices.length)];
+  }
+}

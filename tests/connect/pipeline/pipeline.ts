@@ -1,0 +1,198 @@
+/** Runs the story of a seed through a source, Avro and the SQL sink, and acts as the operator who follows the advice of errors. */
+import { setTimeout as wait } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { Admin } from '@millrace/admin';
+import { startBroker } from '@millrace/broker';
+import { startWorker } from '@millrace/connect';
+import { debeziumMariadbSource, debeziumMysqlSource, mysqlSink } from '@millrace/connect-mysql';
+import { debeziumPostgresSource, postgresCdcSource, postgresSink } from '@millrace/connect-postgres';
+import { avroConverter } from '@millrace/connect-schema-registry';
+import { startRegistry } from '@millrace/schema-registry';
+import { expect, onTestFinished } from 'vitest';
+import { request } from '../requests.js';
+import { storyOf, type Story, type Table } from './application.js';
+import { comparable, type Database, type Server } from './databases.js';
+
+const POLL_MS = 60;
+/** Only a failing seed waits this long. */
+const PATIENCE_MS = 90_000;
+
+/** The broker, registry and worker that all seeds share. */
+export async function startServices(offsetsFile: string) {
+  const broker = await startBroker({ properties: { 'group.initial.rebalance.delay.ms': '0' } });
+  const { bootstrapServers } = broker;
+  const registry = await startRegistry({
+    properties: {
+      'kafkastore.bootstrap.servers': bootstrapServers,
+      'kafkastore.timeout.ms': '60000',
+      'kafkastore.topic.replication.factor': '1',
+      listeners: 'http://127.0.0.1:0',
+    },
+  });
+  const worker = await startWorker({
+    properties: {
+      'bootstrap.servers': bootstrapServers,
+      'offset.storage.file.filename': offsetsFile,
+      'key.converter': 'JsonConverter',
+      'value.converter': 'JsonConverter',
+      listeners: 'http://127.0.0.1:0',
+    },
+    connectors: [postgresCdcSource, debeziumPostgresSource, debeziumMysqlSource, debeziumMariadbSource, postgresSink, mysqlSink],
+    converters: [avroConverter],
+  });
+  const admin = new Admin({ bootstrapServers });
+  const stop = async () => {
+    await Promise.all([admin.close(), worker.stop()]);
+    await registry.stop();
+    await broker.stop();
+  };
+  return { bootstrapServers, registry, worker, admin, stop };
+}
+
+export class Pipeline {
+  readonly #services;
+  readonly #name: string;
+  readonly #seed: number;
+  readonly #configs = new Map<string, Record<string, string>>();
+  /** The errors whose remedies were applied. */
+  readonly #repaired = new Set<string>();
+  #story: Story;
+  #source: Database;
+  #target: Database;
+
+  constructor(services, name: string, seed: number) {
+    this.#services = services;
+    this.#name = `${name}_${seed}`;
+    this.#seed = seed;
+  }
+
+  async run(from: Server, to: Server): Promise<void> {
+    const name = this.#name;
+    this.#source = await from.open();
+    this.#target = await to.open();
+    this.#story = storyOf(this.#seed, this.#source.dialect);
+    await this.#source.use(name);
+    await this.#target.use(`${name}_copy`);
+    onTestFinished(() => this.#remove());
+    for (const sql of this.#story.setup) await this.#source.query(sql);
+    await this.#createConnectors(from, to);
+    for (const step of this.#story.steps) {
+      if ('sql' in step) await this.#source.query(step.sql);
+      else if ('tables' in step) await this.#untilEqual(step.tables);
+      else if (step.action === 'restart sink') await this.#restart(`${name}-sink`);
+      else if (step.action === 'stop source') await this.#stop(`${name}-source`);
+      else await this.#call('PUT', `/${name}-source/resume`);
+    }
+  }
+
+  async #createConnectors(from: Server, to: Server): Promise<void> {
+    const { admin, registry, bootstrapServers } = this.#services;
+    const name = this.#name;
+    const topics = this.#story.tableNames.map((table) => `db.${name}.${table}`);
+    await admin.createTopics(topics.map((topic) => ({ topic, partitions: 1 })));
+    const avro = (side: string) => ({
+      [`${side}.converter`]: 'io.confluent.connect.avro.AvroConverter',
+      [`${side}.converter.schema.registry.url`]: registry.url,
+      [`${side}.converter.ignore.default.for.nullables`]: 'true',
+    });
+    const converters = { ...avro('key'), ...avro('value') };
+    await this.#configure(`${name}-source`, {
+      ...from.source(name, this.#seed, bootstrapServers),
+      ...converters,
+      'topic.prefix': 'db',
+      ...(this.#seed % 2 === 0 && { 'column.optional': 'true' }),
+    });
+    await this.#configure(`${name}-sink`, {
+      ...to.sink(`${name}_copy`),
+      ...converters,
+      topics: topics.join(),
+      transforms: 'table',
+      'transforms.table.type': 'org.apache.kafka.connect.transforms.RegexRouter',
+      'transforms.table.regex': '.*\\.(.*)',
+      'transforms.table.replacement': '$1',
+    });
+  }
+
+  async #untilEqual(tables: readonly Table[]): Promise<void> {
+    const expected = await rowsOf(this.#source, tables);
+    const deadline = performance.now() + PATIENCE_MS;
+    for (let pauseMs = POLL_MS; ; pauseMs *= 1.2) {
+      await wait(pauseMs);
+      const found = await rowsOf(this.#target, tables);
+      if (isDeepStrictEqual(found, expected)) return;
+      for (const connector of this.#configs.keys()) await this.#repair(connector);
+      if (performance.now() < deadline) continue;
+      expect(shortened(found)).toEqual(shortened(expected));
+      expect(found).toEqual(expected);
+    }
+  }
+
+  async #repair(connector: string): Promise<void> {
+    const { tasks } = JSON.parse(await this.#call('GET', `/${connector}/status`));
+    if (tasks?.[0]?.state !== 'FAILED') return;
+    const error = tasks[0].trace.split('\n    at ')[0];
+    const config = this.#configs.get(connector);
+    const words = error.split('oldSchema')[0].match(/\w+/g);
+    const names = (list) => list.some((name) => words.includes(name));
+    expect(names(this.#story.tableNames) && names(this.#story.columnNames), `no table or no column in: ${error}`).toBe(true);
+    expect(config['column.optional'] === 'true' && !this.#story.breaksAvro, `an ordinary migration gave: ${error}`).toBe(false);
+    const attempt = `${error} ${config['column.optional']}`;
+    expect(this.#repaired.has(attempt), `the remedy did not work: ${error}`).toBe(false);
+    this.#repaired.add(attempt);
+
+    const option = /Remedy: set (\S+)=([^\s,]+)/.exec(error);
+    const statement = /Remedy: run `(.+)` in the target database/s.exec(error);
+    const registryCall = /Remedy: send `PUT (\S+) (\{.*?\})` to the registry/.exec(error);
+    if (option !== null) return this.#configure(connector, { ...config, [option[1]]: option[2] });
+    if (statement !== null) await this.#target.query(statement[1]);
+    else if (registryCall !== null) await request(this.#services.registry, 'PUT', registryCall[1], JSON.parse(registryCall[2]));
+    else expect.fail(`no remedy in: ${error}`);
+    await this.#restart(connector);
+  }
+
+  async #configure(connector: string, config: Record<string, string>): Promise<void> {
+    this.#configs.set(connector, config);
+    expect(JSON.parse(await this.#call('PUT', `/${connector}/config`, config)).message).toBeUndefined();
+  }
+
+  async #stop(connector: string): Promise<void> {
+    await this.#call('PUT', `/${connector}/stop`);
+    await expect.poll(() => this.#call('GET', `/${connector}/status`), { interval: 20 }).toContain('"tasks":[]');
+  }
+
+  async #restart(connector: string): Promise<void> {
+    await this.#call('POST', `/${connector}/tasks/0/restart`);
+  }
+
+  async #remove(): Promise<void> {
+    const name = this.#name;
+    for (const connector of this.#configs.keys()) await this.#call('DELETE', `/${connector}`);
+    await this.#source.drop(name);
+    await this.#target.drop(`${name}_copy`);
+    await Promise.all([this.#source.close(), this.#target.close()]);
+  }
+
+  #call(method: string, path: string, body?: unknown): Promise<string> {
+    return request(this.#services.worker, method, `/connectors${path}`, body);
+  }
+}
+
+/** A table that does not exist yet has no rows, and a column that does not exist yet is null. */
+async function rowsOf(database: Database, tables: readonly Table[]) {
+  const found = {};
+  for (const { name, columns } of tables) {
+    const rows = await database.query(`SELECT * FROM ${name} ORDER BY id`).catch((error) => {
+      if (error.code !== '42P01' && error.code !== 'ER_NO_SUCH_TABLE') throw error;
+      return [];
+    });
+    found[name] = rows.map((row) => Object.fromEntries(columns.map((column) => [column.name, comparable(row[column.name], column)])));
+  }
+  return found;
+}
+
+/** A large value is replaced by its start and its length, so that the difference stays readable. */
+function shortened(rows) {
+  return JSON.parse(JSON.stringify(rows), (_name, value) =>
+    value?.length > 60 && !Array.isArray(value) ? `${value.slice(0, 20)}… ${value.length}` : value,
+  );
+}
