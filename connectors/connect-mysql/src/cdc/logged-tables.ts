@@ -10,7 +10,7 @@ import type { Effect } from '../ddl/statements.js';
 import { RECOVER } from '../ddl/table.js';
 import { describe, type Described } from './definitions.js';
 import { NO_DDL, writeHistory, type Entry } from './history.js';
-import { trackMigration } from './migrations.js';
+import { trackMigration, withStableBooleans } from './migrations.js';
 import { originalsOf, originChanges } from './origins.js';
 import type { Position } from './progress.js';
 import type { Session } from './session.js';
@@ -76,12 +76,14 @@ export class LoggedTables {
 
   /** Stores a change before it counts. Returns what was stored, or null if the history leaves it out. */
   async change(
-    effect: Effect & { readonly kind: 'schema' },
+    parsed: Effect & { readonly kind: 'schema' },
     databaseName: string,
     ddl: string,
     position: SourcePosition,
   ): Promise<Entry | null> {
     const { setup, catalog, progress, undescribed } = this.#session;
+    const isStable = setup.options['column.optional'];
+    const effect = isStable ? { ...parsed, tables: parsed.tables.map((change) => withStableBooleans(catalog, change)) } : parsed;
     for (const { type, name, previous = name, table } of effect.tables) {
       progress.incremental.discard(fullName(name));
       progress.incremental.discard(fullName(previous));

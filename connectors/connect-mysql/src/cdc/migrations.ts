@@ -2,7 +2,7 @@
 import type { TableName } from '@millrace/connect-sql';
 import { fullName, refreshTable } from '@millrace/connect-sql/internal';
 import type { Catalog, ColumnSource, SchemaChange, TableChange } from '../ddl/catalog.js';
-import { isSameCharset, isUnsigned, kindOf, labelsOf, type Column, type Table } from '../ddl/table.js';
+import { isSameCharset, isUnsigned, kindOf, labelsOf, typesByName, type Column, type Table } from '../ddl/table.js';
 import { originalsOf } from './origins.js';
 import type { Session } from './session.js';
 
@@ -28,6 +28,22 @@ export function trackMigration(session: Session, { database, tables }: SchemaCha
   }
   for (const name of dropped)
     if (isFollowed(session, name)) setup.warn(`${fullName(name)} was dropped, and no record removes its rows from its topic.`);
+}
+
+/**
+ * The server reports a BOOLEAN as a number, so its schema would change with the first DDL that repeats its definition. Here a column is a
+ * boolean only if it has been one already.
+ */
+export function withStableBooleans(catalog: Catalog, change: TableChange): TableChange {
+  const { name, previous = name, table, sources } = change;
+  if (table === null || sources === undefined) return change;
+  const earlier = catalog.tableOf(previous)?.columns ?? [];
+  const columns = table.columns.map((column, index) => {
+    const old = earlier.find((one) => one.name === (sources[index]!.oldName ?? column.name));
+    if (kindOf(column) !== 'boolean' || (old !== undefined && kindOf(old) === 'boolean')) return column;
+    return { ...column, typeName: 'TINYINT', jdbcType: typesByName.get('TINYINT')!.jdbcType, length: 1 };
+  });
+  return { ...change, table: { ...table, columns } };
 }
 
 export function warnOfCascades({ setup, server }: Session, name: TableName, ddl: string): void {

@@ -26,8 +26,7 @@ const EPOCH = '1970-01-01 00:00:00';
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 export function capturedColumn(column: Column, options: CdcOptions): CapturedColumn {
-  // The server reports a BOOLEAN as a number, so its type would change with the first DDL that repeats its definition.
-  const kind = options['column.optional'] && kindOf(column) === 'boolean' ? 'tinyint' : kindOf(column);
+  const kind = kindOf(column);
   const type = valueTypeOf(column, kind, options);
   return {
     name: column.name,
