@@ -89,7 +89,7 @@ export function checkSupported(caller: string, options: unknown): void {
   }
 }
 
-/** The options as a Markdown table, for a README. `withKafkaNames` adds the column of Kafka's names. */
+/** The options as a Markdown table. `withKafkaNames` adds the column of Kafka's names. */
 export function optionsMarkdown<Options>(table: OptionTable<Options>, withKafkaNames: boolean = true): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const head = ['Option', 'Type', 'Default', ...(withKafkaNames ? ['In Kafka'] : []), 'Meaning'];
@@ -101,6 +101,17 @@ export function optionsMarkdown<Options>(table: OptionTable<Options>, withKafkaN
     about,
   ]);
   return [head, head.map(() => '---'), ...rows].map(line).join('\n');
+}
+
+/** The options as a Markdown list, which reads better than a table in plain text. Each is written as a TypeScript parameter. */
+export function optionsList<Options>(table: OptionTable<Options>, withKafkaNames: boolean = true): string {
+  const lines = Object.entries<OptionRow>(table).map(([name, { type, default: fallback, kafka = dotted(name), about }]) => {
+    const annotation = typeof fallback === type ? '' : `: ${type}`;
+    const value = fallback === undefined ? '' : ` = ${JSON.stringify(fallback)}`;
+    const kafkaName = withKafkaNames && kafka !== '–' ? ` (\`${kafka}\`)` : '';
+    return `- \`${name}${annotation}${value}\`${kafkaName}: ${about}`;
+  });
+  return lines.join('\n');
 }
 
 function checkIsObject(caller: string, options: unknown, example: string): asserts options is object {

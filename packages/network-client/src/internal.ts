@@ -1,4 +1,5 @@
 /** What only the packages of Millrace use. It can change with every release. */
+export { optionsList } from '@millrace/config/internal/options';
 export { ownOptions } from './client-options.js';
 export { checkSharedOptions, optionNames } from './shared-options.js';
 export { checkHealth } from './health.js';
