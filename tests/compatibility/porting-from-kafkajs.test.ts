@@ -12,9 +12,11 @@ import { expect, test, vi } from 'vitest';
 const root = join(import.meta.dirname, '../..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const page = read('docs/porting-from-kafkajs.md');
-const rows = [...page.slice(page.indexOf('\n## Kafka\n')).matchAll(/^\| (.*?) +\| (.*?) +\| (.*?) +\|$/gm)]
-  .map((match) => ({ theirs: match[1]!, ours: match[2]! }))
-  .filter(({ theirs }) => theirs !== 'kafkajs' && !/^-+$/.test(theirs));
+/** Each entry has the form "- theirs → ours. Notes". */
+const rows = [...page.matchAll(/^- (`.*?) → (.*?)\.(?: |$)/gm)].map(([, theirs = '', ours = '']) => ({
+  theirs,
+  ours: ours === 'the same' ? theirs.replace(/new |\(\)/g, '') : ours,
+}));
 const codeIn = (cell: string): string[] => [...cell.matchAll(/`([^`]+)`/g)].map((match) => match[1]!);
 
 const theirClients = new kafkajs.Kafka({ brokers: ['localhost:1'], logLevel: kafkajs.logLevel.NOTHING });
