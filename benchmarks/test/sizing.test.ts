@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { sizingTable } from '../src/sizing.js';
 
 const limits = { syncedWrite: { 1048576: 500e6 } };
-const load = (replicas, batches, allThreadsMicros) => ({ replicas, batches, batchBytes: 65_536, perBatch: { allThreadsMicros } });
+const load = (replicas, batches, mainThreadMicros) => ({ replicas, batches, batchBytes: 65_536, perBatch: { mainThreadMicros } });
 
 test('counts each replica against the disk and the link, and rounds processes up', () => {
-  const table = sizingTable([load(3, 1, 1), load(3, 8, 1310.72), load(1, 8, 327.68)], limits);
+  const table = sizingTable([{ ...load(3, 1, 1), batchBytes: 1024 }, load(3, 8, 1310.72), load(1, 8, 327.68)], limits);
   expect(table).toMatch(/^Sizing estimate\. Model: /);
   expect(
     table
