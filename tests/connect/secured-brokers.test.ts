@@ -80,7 +80,7 @@ test.skipIf(!hasOpenssl)('a worker and its connectors log in over TLS', async ()
 
 test.skipIf(!hasOpenssl)('a worker with a wrong password fails with the reason of the broker, and does not try again', async () => {
   const error = await startWorker({ properties: { ...secured(), 'sasl.jaas.config': LOGIN.replace('secret', 'wrong') } }).catch(String);
-  expect(error).toMatch(/login to 127\.0\.0\.1:\d+: /);
+  expect(error).toMatch(/authentication to 127\.0\.0\.1:\d+: /);
   // The message of a timeout.
   expect(error).not.toContain('not done within');
 });

@@ -118,7 +118,7 @@ test("does not give the worker's password to other brokers", async () => {
     'consumer.override.security.protocol': 'SASL_PLAINTEXT',
   };
   await using worker = await standalone(login, { start: [{ ...sink, ...elsewhere }] });
-  await expect.poll(() => request(worker, 'GET', '/connectors/a/status')).toContain('do not get the login of the worker');
+  await expect.poll(() => request(worker, 'GET', '/connectors/a/status')).toContain('do not get the credentials of the worker');
 });
 
 test("workers with Apache's login forward requests, and sign their own with keys that they replace", async () => {

@@ -81,7 +81,7 @@ test.each<[string, Partial<KafkaOptions>, string]>([
     { securityProtocol: 'SSL', ssl: { truststoreCertificates: ssl.truststoreCertificates } },
     'the peer needs a certificate',
   ],
-  ['without trust', { securityProtocol: 'SSL' }, 'the authority that issued the certificate of the peer is not trusted'],
+  ['without trust', { securityProtocol: 'SSL' }, 'the CA that issued the certificate of the peer is not trusted'],
   ['with a wrong store', { securityProtocol: 'SSL', ssl: { truststoreLocation: '/none.jks' } }, 'ssl.truststore.location=/none.jks: '],
 ])('refuses a client %s at once, with the reason', async (_, options, reason) => {
   const admin = kafka(options).admin();

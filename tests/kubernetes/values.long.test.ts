@@ -47,7 +47,7 @@ describe.skipIf(missing)(titled('the values of the chart', missing), () => {
     ['sasl: { usersSecret: users }', 'set both, or neither'],
     ['sasl: { nodeSecret: users, usersSecret: users }', 'are the same Secret'],
     ['sasl: { mechanism: PLAIN }', 'sasl.mechanism needs sasl.nodeSecret'],
-    ['acls: { enabled: true }', 'acls.enabled needs logins'],
+    ['acls: { enabled: true }', 'acls.enabled needs authentication'],
     [`${SASL}\nacls: { superUsers: [admin] }`, 'acls.superUsers needs acls.enabled=true'],
     ['external: { host: kafka.example }', 'external.host needs external.type'],
     ['external: { type: LoadBalancer, host: kafka.example }', 'expected a name with {id}'],

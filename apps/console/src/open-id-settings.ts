@@ -47,7 +47,7 @@ export function openIdSettings(text: string): OpenIdSettings {
   const [issuerText, clientId] = [given.get('issuer'), given.get('client.id')];
   if (issuerText === undefined || clientId === undefined) throw wrong('issuer and client.id are required');
   const issuer = serviceUrl('the OpenID provider', issuerText);
-  if (issuer.username + issuer.password !== '') throw wrong('issuer has a login, which belongs into client.id and client.secret');
+  if (issuer.username + issuer.password !== '') throw wrong('issuer has credentials, which belong in client.id and client.secret');
   if (issuer.protocol !== 'https:' && !isThisMachine(issuer.hostname))
     throw wrong(`issuer=${issuer.href}: expected https, except for a provider on this machine`);
   const consoleText = given.get('console.url');

@@ -75,7 +75,7 @@ function bytesOf(name: string, given: unknown): Uint8Array | null {
     if (given === null) return null;
     if (typeof given === 'string') return codecs.text.write(given);
     if (typeof given === 'object' && 'base64' in given) return base64Bytes(given.base64);
-    throw new TypeError('expected a text, null or { "base64": … }');
+    throw new TypeError('expected a string, null or { "base64": … }');
   } catch (error) {
     throw new TypeError(`${name}: ${(error as Error).message}`, { cause: error });
   }

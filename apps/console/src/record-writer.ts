@@ -88,7 +88,7 @@ export class RecordWriter {
       if (typeof given?.text === 'string' && given.encoding !== 'schema' && Object.hasOwn(codecs, given.encoding))
         return codecs[given.encoding].write(given.text);
       if (hasSchema(given) && (name === 'key' || name === 'value')) return await this.#withSchema(topic, name, given);
-      throw new TypeError(`expected a text, null, { base64 }, or { encoding, text } with one of ${Object.keys(codecs).join(', ')}`);
+      throw new TypeError(`expected a string, null, { base64 }, or { encoding, text } with one of ${Object.keys(codecs).join(', ')}`);
     } catch (error) {
       if (error instanceof RegistryError && !error.isNotFound) throw error;
       throw new ConsoleError(400, 'WRONG_RECORD', `The ${name} cannot be written: ${(error as Error).message}`);

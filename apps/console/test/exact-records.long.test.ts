@@ -117,7 +117,7 @@ test('the text for editing gives the same bytes, whatever the decoder is', () =>
 test.each([
   ['{"value":"a"}\n\n{"value":', 'Line 3: '],
   ['{"value":{"base64":"?"}}', 'Line 1: value: expected base64'],
-  ['{"value":{"id":1}}', 'Line 1: value: expected a text'],
+  ['{"value":{"id":1}}', 'Line 1: value: expected a string'],
   ['{"value":"a","partition":1}', 'refusing has no partition 1'],
   ['{"value":"a","header":[]}', "the member 'header' is unknown"],
   ['{"value":"••••••","isMasked":true}', 'masked fields'],

@@ -6,11 +6,11 @@ const verdict = (expression: string) =>
   expressionFilter(expression)({ partition: 0, offset: 0, timestamp: 0, size: 0, key: value, value, headers: [['h', '1']] })();
 
 test.each([
-  ['value.id in ["7", "8"]', 'a number is compared with a text'],
-  ['7 in value.tags', 'a number is compared with a text'],
-  ['value.tags.exists(tag, tag in[1])', 'a text is compared with a number'],
-  ['value.tags == "a"', 'a text is compared with a list'],
-  ['"Oslo" == value.city', 'a text is compared with an object'],
+  ['value.id in ["7", "8"]', 'a number is compared with a string'],
+  ['7 in value.tags', 'a number is compared with a string'],
+  ['value.tags.exists(tag, tag in[1])', 'a string is compared with a number'],
+  ['value.tags == "a"', 'a string is compared with a list'],
+  ['"Oslo" == value.city', 'a string is compared with an object'],
 ])('says that %s does not fit', (expression, message) => {
   expect(verdict(expression)).toEqual({ isMissing: false, message });
 });

@@ -152,7 +152,7 @@ describe('a search', () => {
 
   test.each([
     ['value.id > 5', 1, 'there is no operation string > int (partition 0, offset 2)'],
-    ['value.id == "7"', 2, 'a text is compared with a number (partition 0, offset 0)'],
+    ['value.id == "7"', 2, 'a string is compared with a number (partition 0, offset 0)'],
     ['value.id', 3, 'the result is neither true nor false (partition 0, offset 0)'],
   ])('says where %s does not fit', async (expression, count, first) => {
     expect((await fixture.search('plain', { expression })).progress?.misfits).toEqual({

@@ -98,7 +98,7 @@ function requireNodePasswords(given: GivenSettings, config: BrokerConfig, machin
   if (config.isBroker && lacksPassword(config.interBrokerListenerName, 'sasl.mechanism.inter.broker.protocol'))
     missing.push('KAFKA_INTER_BROKER_PASSWORD');
   if (missing.length > 0)
-    throw new Error(`Set ${missing.join(' and ')}: the nodes log in to each other with SASL, and there is no default password`);
+    throw new Error(`Set ${missing.join(' and ')}: the nodes authenticate to each other with SASL, and there is no default password`);
 }
 
 /** The users that a new cluster has for a mechanism of SCRAM. */

@@ -97,7 +97,7 @@ describe('the watch over first connections', () => {
   });
 
   test('fails at the start if the listener needs a login, but not later', async () => {
-    const warning = 'a:1 closes each connection at the first request. If its listener needs a login, use SASL_SSL';
+    const warning = 'a:1 closes each connection at the first request. If its listener requires authentication, use SASL_SSL';
     const [early, late] = [world(() => null), world(() => null)];
     await late.connect();
     late.passLimit();

@@ -174,7 +174,7 @@ test.each([
   [[], 'Name the pages that may connect'],
   [['--allowed-origin', '*'], '--allowed-origin *: expected scheme, host and port'],
   [['--allowed-origin', `${ORIGIN}/cart`], 'without a path or wildcard'],
-  [['--allowed-origin', ORIGIN, '--host', '0.0.0.0'], 'could use the cluster without a login'],
+  [['--allowed-origin', ORIGIN, '--host', '0.0.0.0'], 'could use the cluster without authentication'],
   [['--allowed-origin', ORIGIN, '--max-connections', '0'], 'Expected at least 1'],
   [['--allowed-origin', ORIGIN, '--tls-certificate', 'key.pem'], '--tls-certificate: expected a private key and its certificates in PEM'],
   [['--allowed-origin', ORIGIN, '--bootstrap-server', '127.0.0.1:1'], 'The gateway did not start: no broker responds at 127.0.0.1:1'],

@@ -16,7 +16,11 @@ export const unsupported: readonly UnsupportedOption[] = [
     accepted: [''],
     refused: 'Set connection.url to a node or a reverse proxy that the worker can reach.',
   },
-  { names: ['kerberos.*', 'aws.*'], accepted: [''], refused: 'Log in with connection.username, connection.api.key or a certificate.' },
+  {
+    names: ['kerberos.*', 'aws.*'],
+    accepted: [''],
+    refused: 'Authenticate with connection.username, connection.api.key or a certificate.',
+  },
   {
     names: ['connection.ssl.*', 'connection.trust.all.certificates'],
     accepted: ['', 'false'],

@@ -9,7 +9,7 @@ import { readBody, textOfBody, type Body } from './body.js';
 export function urlProblem(value: unknown): string | null {
   if (typeof value !== 'string' || !/^https?:\/\//.test(value) || !URL.canParse(value)) return 'expected a URL with http or https';
   const { username, password } = new URL(value);
-  return username + password === '' ? null : 'expected a URL without a login, which belongs into http.headers.authorization';
+  return username + password === '' ? null : 'expected a URL without credentials, which belong in http.headers.authorization';
 }
 
 /** How a URL appears in logs, states and offsets: the query often has the key of an API. */
@@ -200,7 +200,7 @@ export function headersOf(options: Context['options']): Readonly<Record<string, 
   for (const name of needs[type] as (keyof typeof options)[])
     if (options[name] === null) throw new ConfigError(`${name} is not set, but http.authorization.type=${type} needs it`);
   if (type === 'none' && (options['http.headers.authorization'] || options['oauth2.access.token.url']))
-    throw new ConfigError('A login is set, but http.authorization.type=none would not send it: expected static or oauth2');
+    throw new ConfigError('Credentials are set, but http.authorization.type=none would not send them: expected static or oauth2');
   const additional = options['http.headers.additional'].map((header) => /^([^:\s]+):\s*(.*)$/.exec(header) ?? [header]);
   const wrong = additional.findIndex(([, name]) => name === undefined);
   // The item is not quoted, because it is usually the rest of a secret that has a comma.

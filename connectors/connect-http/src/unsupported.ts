@@ -21,7 +21,7 @@ export const unsupported: readonly UnsupportedOption[] = [
   {
     names: ['oauth2.token.renew.on.status.codes'],
     accepted: ['401', '403', '401,403'],
-    refused: 'Remove it: a token is renewed when it expires or its login is refused.',
+    refused: 'Remove it: a token is renewed when it expires or is rejected.',
   },
   {
     names: ['max.retries', 'kafka.retry.backoff.ms'],

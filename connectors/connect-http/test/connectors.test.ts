@@ -187,9 +187,9 @@ test('the README names options that exist', () => {
 
 test.each([
   [{ 'http.ssl.trust.all.certs': 'true' }, 'http.ssl.trust.all.certs is not supported'],
-  [{ 'http.headers.authorization': 'a' }, 'would not send it'],
+  [{ 'http.headers.authorization': 'a' }, 'would not send them'],
   [{ 'http.url': 'shop' }, 'http.url'],
-  [{ 'http.url': 'https://me:secret@shop' }, 'expected a URL without a login'],
+  [{ 'http.url': 'https://me:secret@shop' }, 'expected a URL without credentials'],
   [{ 'oauth2.access.token.url': 'shop/token' }, 'oauth2.access.token.url'],
   [{ 'http.authorization.type': 'static' }, 'http.headers.authorization is not set'],
   [{ 'http.headers.additional': 'x-key:a,b' }, 'http.headers.additional: item 2 is not name:value. A value cannot contain a comma'],

@@ -22,7 +22,7 @@ export const connectionOptions = {
 
 export type ConnectionOptions = OptionsOf<typeof connectionOptions>;
 
-const LOGIN_ADVICE = 'Log in with SCRAM, PLAIN or MONGODB-X509.';
+const LOGIN_ADVICE = 'Authenticate with SCRAM, PLAIN or MONGODB-X509.';
 
 export const unsupportedForConnection: readonly UnsupportedOption[] = [
   { names: ['mongo.custom.auth.*', 'mongodbaws.*'], refused: LOGIN_ADVICE, accepted: ['false'] },

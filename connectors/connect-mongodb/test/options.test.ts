@@ -10,7 +10,7 @@ const base = { 'connection.uri': 'mongodb://127.0.0.1:1', database: 'shop' };
 
 test.each([
   [{ 'connection.uri': 'mongodb://app:se/cret@127.0.0.1' }, 'Percent-encode'],
-  [{ 'connection.uri': 'mongodb://127.0.0.1/?authMechanism=MONGODB-AWS' }, 'Log in with SCRAM'],
+  [{ 'connection.uri': 'mongodb://127.0.0.1/?authMechanism=MONGODB-AWS' }, 'Authenticate with SCRAM'],
   [{ 'connection.uri': 'mongodb://127.0.0.1/?raw=true' }, 'parameter raw is not supported'],
   [{ 'connection.ssl.truststore': 'ca.jks' }, 'needs tls=true'],
   [{ database: '', collection: 'a' }, 'needs the option database'],

@@ -210,7 +210,7 @@ withEachServer('capture from', (stack) => {
     void capture.start();
     await stack.settle(capture, `${signal({ 'data-collections': ['shop.t'], type: 'blocking' })}; INSERT INTO t VALUES (2)`);
     expect(capture.events).toEqual(['t r1', 't c2']);
-    expect(capture.warnings).toEqual([expect.stringMatching(/^cannot obey a signal .*at most 256 KiB/)]);
+    expect(capture.warnings).toEqual([expect.stringMatching(/^cannot process a signal .*at most 256 KiB/)]);
     const statements = "XA START 'a'; INSERT INTO t VALUES (3); XA END 'a'; XA PREPARE 'a'; XA COMMIT 'a'";
     await stack.settle(capture, statements);
     expect(capture.events.at(-1)).toBe('t c3');
@@ -257,7 +257,7 @@ withEachServer('capture from', (stack) => {
     expect(new Map([...copy].filter(([, n]) => n !== undefined))).toEqual(
       new Map((await sql('SELECT id, n FROM t')).map(({ id, n }) => [id, n])),
     );
-    expect(capture.warnings).toEqual([expect.stringContaining('cannot obey a signal')]);
+    expect(capture.warnings).toEqual([expect.stringContaining('cannot process a signal')]);
   });
 
   if (flavor === 'mysql')

@@ -31,7 +31,7 @@ export function failureOf(error: Error): Error {
   if (error instanceof ConfigError) return error;
   if (error.message.includes('certificate')) return new ConfigError(`${error.message}. Check redis.cacert and redis.key.cert`);
   // An error for several addresses has no message.
-  return new RetriableError(error.message || `Redis is away: ${(error as NodeJS.ErrnoException).code}`);
+  return new RetriableError(error.message || `Redis is unavailable: ${(error as NodeJS.ErrnoException).code}`);
 }
 
 /** The reply, if the server refuses this command and may accept others. Null for other failures. */

@@ -58,7 +58,7 @@ export async function findOrigins(
       fullNames,
     }));
   const missing = wanted.filter((one) => !all.some((name) => isListed(name, [one])));
-  const advice = 'Check the names, table.types and the rights of the user';
+  const advice = 'Check the names, table.types and the permissions of the user';
   if (missing.length > 0) return { origins, problem: `table.whitelist: the database has no table ${missing.join(', ')}. ${advice}` };
   return { origins, problem: origins.length === 0 ? `The database has no table to read. ${advice}` : null };
 }

@@ -70,11 +70,11 @@ scaling:
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. It turns on TLS for all listeners.
   secret: ''
-  # required: clients need a certificate of an authority in ca.crt.
+  # required: clients need a certificate from a CA in ca.crt.
   clientAuth: none
 
 sasl:
-  # A Secret with the key `password`, with which the nodes log in to each other. It turns on logins for all listeners.
+  # A Secret with the key `password`, with which the nodes authenticate to each other. It turns on authentication for all listeners.
   nodeSecret: ''
   # A Secret whose keys are the names of users, and whose values are their passwords.
   usersSecret: ''

@@ -214,7 +214,7 @@ function checkBounds(config: BrokerConfig, collect: ProblemCollector): void {
   if (idle >= 0 && config.int('connection.failed.authentication.delay.ms') >= idle) {
     collect.add(
       'connections.max.idle.ms',
-      'expected more than connection.failed.authentication.delay.ms, so that clients get the response to a failed login',
+      'expected more than connection.failed.authentication.delay.ms, so that clients get the response to a failed authentication',
     );
   }
 }

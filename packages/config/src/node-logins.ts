@@ -51,7 +51,7 @@ export function loginProblemText({ kind, listener, reason, peer, user }: LoginPr
   if (kind === 'authorization') return `the node is User:${user} on listener ${listener}, and ${reason}`;
   const target = `listener ${listener}${peer === undefined ? '' : ` of node ${peer.nodeId}`}`;
   if (kind === 'tls') return `a new TLS connection to ${target} fails: ${reason}`;
-  return `a new login${user === undefined ? '' : ` as ${user}`} to ${target} fails: ${reason}`;
+  return `authentication${user === undefined ? '' : ` as ${user}`} to ${target} fails: ${reason}`;
 }
 
 function listIn(entries: Entries, entryName: string): unknown[] {

@@ -141,8 +141,7 @@ export function tokenLogin(text: SettingText, options: Options): OAuthLogin | Un
   if (endpoint === undefined && given(text, 'sasl.login.callback.handler.class') === undefined) return unsecuredLogin(options);
   const tokenEndpointUrl = url(TOKEN_URL, endpoint ?? '');
   const tls = [...options.keys()].find((name) => name.startsWith('ssl.') && name !== 'ssl.protocol');
-  if (tls !== undefined)
-    throw new Error(`${tls} is not supported here. Name further authorities in the environment variable NODE_EXTRA_CA_CERTS`);
+  if (tls !== undefined) throw new Error(`${tls} is not supported here. Name further CAs in the environment variable NODE_EXTRA_CA_CERTS`);
   const isJwtBearer = text('sasl.oauthbearer.jwt.retriever.class')?.endsWith('.JwtBearerJwtRetriever') === true;
   const clientId = given(text, 'sasl.oauthbearer.client.credentials.client.id') ?? options.get('clientId');
   const clientSecret = given(text, 'sasl.oauthbearer.client.credentials.client.secret') ?? options.get('clientSecret');

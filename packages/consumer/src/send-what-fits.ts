@@ -47,7 +47,7 @@ export async function sendWhatFits(
   ];
   const attempts = [
     () => whole('', added({ ...origin, ...reason })),
-    () => whole('long texts of the error', [...added(origin), ...added(reason, SHORT_TEXT_LENGTH)]),
+    () => whole('long error messages', [...added(origin), ...added(reason, SHORT_TEXT_LENGTH)]),
     () => whole('the error', added(origin)),
     ...(essential === undefined ? [] : [() => whole('the error and most of the origin', added(essential))]),
     () => whole('the error and the origin', []),

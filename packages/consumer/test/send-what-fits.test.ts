@@ -24,7 +24,7 @@ async function written(maxBytes: number, needsValue = false) {
 
 test.each([
   [2_201, ['', 100, 1_000, 'own e.offset e.message']],
-  [2_200, ['long texts of the error', 100, 1_000, 'own e.offset e.message']],
+  [2_200, ['long error messages', 100, 1_000, 'own e.offset e.message']],
   [1_201, ['the error', 100, 1_000, 'own e.offset']],
   [1_200, ['the error and the origin', 100, 1_000, 'own']],
   [1_199, ['value', 100, 0, 'own e.offset e.message e.omitted']],

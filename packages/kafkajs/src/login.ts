@@ -28,7 +28,7 @@ export function authenticatorFor(config: KafkaConfig, platform: Platform, logger
     }
   };
   const authenticate: Authenticator['authenticate'] = (exchange, connection) => {
-    const late = `login to ${connection.where}: not done within authenticationTimeout=${timeoutMs}`;
+    const late = `authentication to ${connection.where}: not done within authenticationTimeout=${timeoutMs}`;
     return withTimeout(platform.timers, timeoutMs, steps(exchange, connection), () => Promise.reject(new NetworkError('ETIMEDOUT', late)));
   };
   return { mechanism, thresholdMs, authenticate };

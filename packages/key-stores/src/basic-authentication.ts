@@ -12,7 +12,7 @@ const SCRYPT_BYTES = 32;
 
 export class TooManyLoginsError extends Error {
   constructor() {
-    super('Too many logins are waiting. Send the request again later');
+    super('Too many requests are waiting for authentication. Send the request again later');
   }
 }
 

@@ -76,7 +76,7 @@ export function readTls(setting: SettingText, readFile: ReadFile, nowMs: number)
 const refusals: Readonly<Partial<Record<string, string>>> = {
   ERR_SSL_CA_MD_TOO_WEAK: 'a certificate is signed with SHA-1 or MD5. Have it signed with SHA-256',
   ERR_SSL_EE_KEY_TOO_SMALL: 'the key is too short. Use RSA with 2048 bits or more, or an EC key',
-  ERR_SSL_CA_KEY_TOO_SMALL: 'the key of an authority in the chain is too short. Use RSA with 2048 bits or more, or an EC key',
+  ERR_SSL_CA_KEY_TOO_SMALL: 'the key of a CA in the chain is too short. Use RSA with 2048 bits or more, or an EC key',
 };
 
 /** OpenSSL refuses some stores that are well formed. Without this trial, that would first show when a connection needs them. */

@@ -233,7 +233,7 @@ export class BrokerConnection {
     try {
       return await logIn();
     } catch (error) {
-      this.close(new NetworkError('ECONNRESET', `the login could not be renewed: ${(error as Error).message}`, error));
+      this.close(new NetworkError('ECONNRESET', `re-authentication failed: ${(error as Error).message}`, error));
       throw error;
     } finally {
       this.#held = null;

@@ -205,7 +205,7 @@ export class ConnectionPool {
   #warnOfMissingLogin(entry: Entry, { isServed, where }: BrokerConnection, error: Error): void {
     entry.unserved = !isServed && error instanceof NetworkError && error.code === 'ECONNRESET' ? entry.unserved + 1 : 0;
     if (entry.unserved !== UNSERVED_UNTIL_WARNING) return;
-    const advice = 'If its listener needs a login, use the security protocol SASL_PLAINTEXT or SASL_SSL';
+    const advice = 'If its listener requires authentication, use the security protocol SASL_PLAINTEXT or SASL_SSL';
     this.#settings.platform.logger.warn(`${where} closes each connection at the first request. ${advice}`);
   }
 

@@ -127,7 +127,8 @@ async function logIn(connection: BrokerConnection, sasl: Authenticator, { clock 
     if (lifetimeMs === undefined) await shakeHands(connection, sasl.mechanism);
     const sentMs = clock.monotonic();
     const response = await connection.send(saslAuthenticateApi, { authBytes }, { isLogin: true });
-    if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, `login to ${where}: ${response.errorMessage}`);
+    if (response.errorCode !== ErrorCode.NONE)
+      throw new KafkaError(response.errorCode, `authentication to ${where}: ${response.errorMessage}`);
     lifetimeMs = remainingMs(response.sessionLifetimeMs, clock.monotonic() - sentMs);
     return response.authBytes;
   };
@@ -136,7 +137,7 @@ async function logIn(connection: BrokerConnection, sasl: Authenticator, { clock 
     return lifetimeMs ?? 0;
   } catch (error) {
     if (!(error instanceof SaslError)) throw error;
-    throw new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, `login to ${where}: ${error.message}`, { cause: error });
+    throw new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, `authentication to ${where}: ${error.message}`, { cause: error });
   }
 }
 
@@ -147,7 +148,7 @@ async function shakeHands(connection: BrokerConnection, mechanism: string): Prom
     throw new KafkaError(errorCode, `${where} does not support the SASL mechanism ${mechanism}, only ${mechanisms.join(', ')}`);
   }
   if (errorCode === ErrorCode.ILLEGAL_SASL_STATE) {
-    throw new KafkaError(errorCode, `${where} has no logins. Use the address of a SASL listener, or remove the option 'sasl'`);
+    throw new KafkaError(errorCode, `${where} does not use SASL. Use the address of a SASL listener, or remove the option 'sasl'`);
   }
   if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, `SaslHandshake to ${where}`);
 }

@@ -7,7 +7,10 @@ import { TestServer } from './test-server.js';
 test('refuses a login while 200 wait', async () => {
   const users = Users.parse('ada: secret, admin');
   const results = await Promise.allSettled(Array.from({ length: 201 }, (_, index) => users.login(`Basic ${btoa(`ada:${index}`)}`)));
-  expect(results.slice(199)).toMatchObject([{ value: null }, { reason: { message: expect.stringContaining('Too many logins') } }]);
+  expect(results.slice(199)).toMatchObject([
+    { value: null },
+    { reason: { message: expect.stringContaining('waiting for authentication') } },
+  ]);
   expect(await users.login(`Basic ${btoa('ada:secret')}`)).toContain('admin');
 });
 

@@ -19,7 +19,7 @@ interface Node {
 const TIMESTAMP = 'google.protobuf.Timestamp';
 const MAX_MESSAGE_CHARS = 200;
 const typeNames = {
-  string: 'a text',
+  string: 'a string',
   bool: 'true or false',
   [TIMESTAMP]: 'a timestamp',
   int: 'a number',

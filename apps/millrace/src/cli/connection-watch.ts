@@ -45,7 +45,7 @@ const CLOSED_WITH_TLS =
   'the connection was closed without a response: the listener does not use TLS, or does not trust the certificate of this client';
 
 /** A part of the client's warning. The broker responds to ApiVersions without a login, so it counts as reached. */
-const MISSING_LOGIN = 'If its listener needs a login';
+const MISSING_LOGIN = 'If its listener requires authentication';
 /** The start of the admin client's warning. Importing it would load that client for every tool. */
 const NOT_CREATED = 'a topic was not created';
 

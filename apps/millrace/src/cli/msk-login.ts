@@ -29,7 +29,7 @@ export function mskLogin(
   if (!settings.string('security.protocol').toUpperCase().startsWith('SASL_')) return undefined;
   const servers = settings.list('bootstrap.servers').join(',');
   const region = regionInHost.exec(servers)?.[1] ?? (environment['AWS_REGION'] || environment['AWS_DEFAULT_REGION']);
-  if (!region) throw new ToolError(`The login with IAM needs a region, and ${servers} names none. Set the variable AWS_REGION.`);
+  if (!region) throw new ToolError(`IAM authentication needs a region, and ${servers} names none. Set the variable AWS_REGION.`);
   const identity = identityOf(settings, region);
   const source = 'awsRoleArn' in identity ? 'FromRole' : 'awsProfileName' in identity ? 'FromProfile' : '';
   return {
@@ -37,11 +37,11 @@ export function mskLogin(
     async oauthBearerProvider() {
       const signer = await load(SIGNER_PACKAGE).catch((error: Error) => {
         throw new ToolError(
-          `The login with IAM needs a package of AWS. Run \`npm install ${SIGNER_PACKAGE}\` where millrace is installed. (${error.message})`,
+          `IAM authentication needs a package of AWS. Run \`npm install ${SIGNER_PACKAGE}\` where millrace is installed. (${error.message})`,
         );
       });
       const { token } = await signer[`generateAuthToken${source}`]({ region, ...identity }).catch((error: Error) => {
-        throw new ToolError(`The login with IAM got no credentials of AWS: ${error.message}`);
+        throw new ToolError(`IAM authentication got no credentials of AWS: ${error.message}`);
       });
       return { value: token };
     },
@@ -61,7 +61,7 @@ function identityOf(settings: ClientSettings, region: string): Record<string, st
     else if (alwaysSo.get(name) !== value) {
       const problem = alwaysSo.has(name) ? `can only be "${alwaysSo.get(name)}"` : 'is not supported';
       throw new ToolError(
-        `${JAAS}: ${name} ${problem}. Remove it, or describe the login in a profile of AWS and name that with awsProfileName.`,
+        `${JAAS}: ${name} ${problem}. Remove it, or put the credentials into an AWS profile and name that with awsProfileName.`,
       );
     }
   }

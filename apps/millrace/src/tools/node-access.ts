@@ -21,7 +21,7 @@ export function lockoutRefusal(reason: string): string {
 /** Setting the same password again would change nothing, so leaving it is right in both cases. */
 export function uncomparedPassword(user: string, mechanism: string): string {
   return (
-    `The password of ${user} stays as it is: the brokers log in with it, and this listener does not offer ${mechanism} to compare it. ` +
+    `The password of ${user} stays as it is: the brokers authenticate with it, and this listener does not support ${mechanism} to compare it. ` +
     'To set it anyway, add --allow-lockout.'
   );
 }

@@ -121,7 +121,7 @@ export class Reader {
     const bytes = this.#bytes;
     const start = this.#skip(length);
     const end = this.at - 1;
-    if (length === 0 || bytes[end] !== 0) throw new Error('a text has no end');
+    if (length === 0 || bytes[end] !== 0) throw new Error('a string has no terminator');
     for (let at = start; at < end; at++) if (bytes[at]! > 0x7f) return bytes.toString('utf8', start, end);
     return this.#latin1.slice(start, end);
   }

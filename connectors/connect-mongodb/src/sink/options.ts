@@ -127,7 +127,7 @@ export const topicOptions = {
   'timeseries.timefield.auto.convert': {
     type: 'BOOLEAN',
     default: false,
-    doc: 'Whether milliseconds and texts in ISO 8601 in the time field become dates.',
+    doc: 'Whether milliseconds and ISO 8601 strings in the time field become dates.',
   },
   'timeseries.timefield.auto.convert.date.format': {
     type: 'STRING',

@@ -38,7 +38,7 @@ export class SignalledSnapshots {
       const signal = parseSignal(type ?? '', data ?? '');
       if (signal !== null) this.#obey(signal);
     } catch (error) {
-      this.#session.context.logger.error('cannot obey a signal', { id, error: (error as Error).message });
+      this.#session.context.logger.error('cannot process a signal', { id, error: (error as Error).message });
     }
   }
 

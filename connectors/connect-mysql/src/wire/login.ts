@@ -22,7 +22,7 @@ const NONCE_BYTES = 20;
 export async function logIn(packets: Packets, { user, password, tls, needsTls }: Login): Promise<void> {
   const greeting = readGreeting(await packets.next());
   const isSecure = tls !== null && greeting.hasTls;
-  if (needsTls && !isSecure) throw new Error('the server does not offer TLS, which database.ssl.mode demands');
+  if (needsTls && !isSecure) throw new Error('the server does not support TLS, which database.ssl.mode requires');
   const wanted = Object.values(flags).reduce((sum, flag) => sum | flag) & ~(isSecure ? 0 : flags.ssl);
   const head = Buffer.concat([uintBytes(wanted, 4), uintBytes(MAX_PAYLOAD_BYTES, 4), Buffer.of(UTF8MB4), Buffer.alloc(23)]);
   if (isSecure) {
@@ -72,7 +72,7 @@ function scramble(method: string, password: string, nonce: Buffer): Buffer {
   const isNative = method === 'mysql_native_password';
   if (!isNative && method !== 'caching_sha2_password')
     throw new Error(
-      `the login method ${method} is not supported: give the user caching_sha2_password or mysql_native_password. mysql_clear_password needs a database.ssl.mode that verifies the server.`,
+      `the authentication plugin ${method} is not supported: give the user caching_sha2_password or mysql_native_password. mysql_clear_password needs a database.ssl.mode that verifies the server.`,
     );
   if (password === '') return Buffer.alloc(0);
   const hash = (...parts: Buffer[]): Buffer =>

@@ -40,7 +40,7 @@ export class SignalledSnapshots {
       if (signal !== null) this.#obey(signal);
     } catch (error) {
       if (isOutage(error)) throw error;
-      session.context.logger.error('cannot obey a signal', { id, error: (error as Error).message });
+      session.context.logger.error('cannot process a signal', { id, error: (error as Error).message });
     }
   }
 

@@ -176,8 +176,8 @@ describe.skipIf(missingPostgres !== null)(titled('positions of change data captu
     await capture.untilEvent('t c2');
     expect(capture.values.map(({ source }) => source.snapshot)).toEqual(['true', 'incremental', 'true', 'false']);
     expect(capture.warnings).toEqual([
-      'cannot obey a signal shop-signal-1@1 expected a JSON object with type and data',
-      'cannot obey a signal shop-signal-1@3 the type unknown is unknown',
+      'cannot process a signal shop-signal-1@1 expected a JSON object with type and data',
+      'cannot process a signal shop-signal-1@3 the type unknown is unknown',
     ]);
   });
 

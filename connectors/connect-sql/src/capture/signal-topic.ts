@@ -127,7 +127,7 @@ export class SignalTopic {
       if (typeof type !== 'string') throw new Error('expected a JSON object with type and data');
       return [typeof id === 'string' ? id : place, type, typeof data === 'string' ? data : JSON.stringify(data ?? {})];
     } catch (error) {
-      logger.error('cannot obey a signal', { id: place, error: (error as Error).message });
+      logger.error('cannot process a signal', { id: place, error: (error as Error).message });
       return null;
     }
   }

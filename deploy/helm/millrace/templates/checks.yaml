@@ -48,7 +48,7 @@
 {{- fail "sasl.mechanism needs sasl.nodeSecret and sasl.usersSecret" }}
 {{- end }}
 {{- if and .acls.enabled (not .sasl.nodeSecret) }}
-{{- fail "acls.enabled needs logins: set sasl.nodeSecret and sasl.usersSecret" }}
+{{- fail "acls.enabled needs authentication: set sasl.nodeSecret and sasl.usersSecret" }}
 {{- end }}
 {{- if and .acls.superUsers (not .acls.enabled) }}
 {{- fail "acls.superUsers needs acls.enabled=true. Without it every user may do everything" }}

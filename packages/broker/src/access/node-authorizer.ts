@@ -190,7 +190,7 @@ export function nodeAuthorizer(config: BrokerConfig, logger: Logger): NodeAuthor
     throw new StartError(`super.users=${text}: ${(error as Error).message}`);
   }
   for (const listener of superUsers.has(`User:${ANONYMOUS}`) ? [] : anonymousListeners(config)) {
-    const advice = `Require a login with SASL or certificates there (ssl.client.auth=required), or add User:${ANONYMOUS} to super.users`;
+    const advice = `Require authentication with SASL or certificates there (ssl.client.auth=required), or add User:${ANONYMOUS} to super.users`;
     logger.warn(`on listener ${listener} the other nodes are User:${ANONYMOUS}, and the ACLs may deny their requests. ${advice}`);
   }
   return new NodeAuthorizer({ superUsers, allowEveryoneIfNoAclFound }, logger);

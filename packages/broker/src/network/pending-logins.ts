@@ -26,7 +26,7 @@ export class PendingLogins {
     if (this.#sinceMs.size >= MAX_PENDING && oldest !== undefined) {
       const [longest, sinceMs] = oldest;
       const hasWaited = now - sinceMs >= LONG_MS;
-      (hasWaited ? longest : connection).close(`${MAX_PENDING} connections have not logged in yet`);
+      (hasWaited ? longest : connection).close(`${MAX_PENDING} connections have not authenticated yet`);
       if (!hasWaited) return;
     }
     this.#sinceMs.set(connection, now);
@@ -50,7 +50,7 @@ export class PendingLogins {
       const latestMs = this.#platform.clock.monotonic() - TIMEOUT_MS;
       for (const [connection, sinceMs] of [...this.#sinceMs]) {
         if (sinceMs > latestMs) break;
-        connection.close(`the client has not logged in for ${TIMEOUT_MS / 1000} seconds`);
+        connection.close(`the client has not authenticated for ${TIMEOUT_MS / 1000} seconds`);
       }
       if (this.#sinceMs.size > 0) this.#watch();
     };

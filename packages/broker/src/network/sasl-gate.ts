@@ -42,7 +42,7 @@ const SASL_AUTHENTICATE = 36;
 const NONCE_BYTES = 24;
 /** A client may log in again at most once in this time. */
 const MIN_RENEWAL_MS = 1000;
-/** How long a client may take to close the connection after a failed login. */
+/** How long a client may take to close the connection after a failed authentication. */
 const LINGER_MS = 1000;
 /** A reason can contain a name that the client chose, of half a megabyte. */
 const MAX_REASON_LENGTH = 500;
@@ -132,7 +132,7 @@ export class SaslGate implements RequestRunner {
       if (isRenewal) return this.#handshake(connection, frame, respond, state);
       if (now > state.endsMs) {
         connection.traffic.sessionExpired();
-        throw new CloseConnection('the session has ended, and the client has not logged in again');
+        throw new CloseConnection('the session has ended, and the client has not re-authenticated');
       }
       return this.#next.run(connection, frame, respond, memory);
     }
@@ -143,7 +143,7 @@ export class SaslGate implements RequestRunner {
     if (state.server !== null) return this.#message(connection, frame, respond, state, state.server);
     const apiKey = apiKeyOf(frame);
     if (apiKey === API_VERSIONS) return this.#next.run(connection, frame, respond, memory);
-    if (apiKey !== SASL_HANDSHAKE) throw new CloseConnection(`expected a login, but got a request with API key ${apiKey}`);
+    if (apiKey !== SASL_HANDSHAKE) throw new CloseConnection(`expected SASL authentication, but got a request with API key ${apiKey}`);
     return this.#handshake(connection, frame, respond, null);
   }
 
@@ -256,7 +256,7 @@ export class SaslGate implements RequestRunner {
 
   #logFailure({ socket }: ClientConnection, reason: string): void {
     const shown = reason.length > MAX_REASON_LENGTH ? `${reason.slice(0, MAX_REASON_LENGTH)}…` : reason;
-    this.#node.platform.logger.info(`login from ${socket.remoteHost} failed: ${shown}`, { listener: this.#options.listenerName });
+    this.#node.platform.logger.info(`authentication from ${socket.remoteHost} failed: ${shown}`, { listener: this.#options.listenerName });
     this.#node.changes.refused('login', { address: socket.remoteHost, listener: this.#options.listenerName, reason: shown });
   }
 

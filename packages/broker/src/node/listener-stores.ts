@@ -53,7 +53,7 @@ export class ListenerStores {
     if (isBound && tls.key === undefined)
       throw new TypeError(`Listener ${name} needs a private key and its certificate: set ssl.keystore.location`);
     if (isBound && tls.clientCertificates !== 'none' && tls.ca === undefined)
-      platform.logger.warn(`listener ${name} accepts client certificates of all public authorities. Set ssl.truststore.location`);
+      platform.logger.warn(`listener ${name} accepts client certificates of all public CAs. Set ssl.truststore.location`);
     this.#expiry = tls.cert === undefined ? null : new CertificateExpiry(platform, name, () => this.#inUse.chain);
   }
 

@@ -140,7 +140,7 @@ export class LoginCheck {
       const problems = [...(this.#security?.problems ?? []), ...ofRoutes.flat()];
       if (this.#isRunning) this.#report(problems.map((problem) => ({ ...problem, reason: problem.reason.slice(0, MAX_REASON_LENGTH) })));
     } catch (error) {
-      logger.error('cannot check the logins of this node', { error: String(error) });
+      logger.error('cannot check whether this node can authenticate', { error: String(error) });
     }
     this.#lastEndMs = clock.monotonic();
     if (this.#next === null) this.#checkAfter(this.#problems.length > 0 ? SHORT_INTERVAL_MS : INTERVAL_MS);
@@ -151,7 +151,7 @@ export class LoginCheck {
     const known = new Set(this.#problems.map(loginProblemText));
     for (const text of problems.map(loginProblemText))
       if (!known.has(text)) logger.warn(`this node could not connect again after a restart: ${text}`);
-    if (problems.length === 0 && known.size > 0) logger.info('new logins of this node succeed again');
+    if (problems.length === 0 && known.size > 0) logger.info('this node can authenticate again');
     this.#problems = problems;
   }
 

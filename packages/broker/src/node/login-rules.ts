@@ -49,15 +49,15 @@ function checkOwnLogin(fixed: BrokerConfig, listenerName: string, first: Listene
     listenerName === fixed.controllerListenerNames[0] || (fixed.isBroker && listenerName === fixed.interBrokerListenerName);
   const login = isBetweenNodes ? interNodeLogin(fixed, listenerName) : null;
   if (login === null) return;
-  if (!next.mechanisms.includes(login.mechanism)) throw new Error(`nodes log in with ${login.mechanism}, which would not be enabled`);
+  if (!next.mechanisms.includes(login.mechanism)) throw new Error(`nodes authenticate with ${login.mechanism}, which would not be enabled`);
   if (login.mechanism === 'PLAIN' && next.passwords.get(login.username) !== first.passwords.get(login.username))
-    throw new Error(`nodes log in as ${login.username}, whose password would change. Change it in server.properties`);
+    throw new Error(`nodes authenticate as ${login.username}, whose password would change. Change it in server.properties`);
 }
 
 async function validatorOf(platform: Platform, listenerName: string, rules: TokenRules): Promise<TokenValidator> {
   if (rules.kind === 'unsecured') {
     const advice = 'Set sasl.oauthbearer.jwks.endpoint.url, except for tests';
-    platform.logger.warn(`listener ${listenerName} accepts tokens without a signature, so clients can log in as anybody. ${advice}`);
+    platform.logger.warn(`listener ${listenerName} accepts tokens without a signature, so clients can authenticate as any user. ${advice}`);
   }
   // Loaded only if it is needed.
   const { tokenValidator } = await import('@millrace/network-client/internal/token-validator');

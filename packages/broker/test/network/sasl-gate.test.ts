@@ -54,7 +54,7 @@ test('tells a client with a wrong password why it is refused, and closes the con
     expect(response).toMatchObject({ errorCode: 58, errorMessage: 'Authentication failed: Invalid username or password' });
     await new Promise<unknown>((resolve) => connection.onClose(resolve));
     const refused = story.logIn({ ...admin, password: 'wrong' } as SaslOptions);
-    await expect(refused).rejects.toThrow('login to broker:9092: Authentication failed: Invalid username or password');
+    await expect(refused).rejects.toThrow('authentication to broker:9092: Authentication failed: Invalid username or password');
   }));
 
 test('names the mechanisms to a client that wants another', () =>

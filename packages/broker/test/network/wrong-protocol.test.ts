@@ -16,7 +16,7 @@ test('a client without a login warns once that it may need one', () =>
     const client = new NetworkClient(clientSettings({ bootstrapServers: 'broker:9092', platform }, 'test'));
     for (let attempt = 0; attempt < 5; attempt++) await expect(client.metadata.refresh()).rejects.toThrow();
     client.close();
-    expect(logger.lines.filter((line) => line.includes('If its listener needs a login'))).toHaveLength(1);
+    expect(logger.lines.filter((line) => line.includes('If its listener requires authentication'))).toHaveLength(1);
   }));
 
 test('the broker logs that a client uses TLS on a listener without it', () =>

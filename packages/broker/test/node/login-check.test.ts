@@ -31,7 +31,7 @@ test('finds within a minute that a peer refuses new logins, and takes a dead pee
     // Node 3 has never accepted its own password, and the others accept it.
     expect([1, 2, 3].map((id) => problemCount(story, id))).toEqual([1, 1, 0]);
     expect((await page('/can-stop')).text).toMatch(
-      /^do not stop: the node could not connect again: a new login as node to listener PLAINTEXT of node 3 fails: .*Invalid username or password$/,
+      /^do not stop: the node could not connect again: authentication as node to listener PLAINTEXT of node 3 fails: .*Invalid username or password$/,
     );
     expect((await page('/can-stop/skip-unavoidable')).passes).toBe(true);
 

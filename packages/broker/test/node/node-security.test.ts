@@ -160,7 +160,7 @@ test('warns if client certificates need not be of an authority in a trust store'
   const { platform, config } = world({ 'ssl.truststore.location': '' });
   const warnings: string[] = [];
   new NodeSecurity({ ...platform, logger: { ...platform.logger, warn: (text) => void warnings.push(text) } }, () => config).close();
-  expect(warnings).toEqual(['listener SSL accepts client certificates of all public authorities. Set ssl.truststore.location']);
+  expect(warnings).toEqual(['listener SSL accepts client certificates of all public CAs. Set ssl.truststore.location']);
 });
 
 function derOf(pem: string): Uint8Array {

@@ -58,6 +58,6 @@ export async function forward(
   });
   const { text, location } = response;
   if (response.status === 401)
-    throw new RequestError(401, `The worker ${target.host} has refused the login. All workers need the same users.`);
+    throw new RequestError(401, `The worker ${target.host} has rejected the credentials. All workers need the same users.`);
   return { status: response.status, ...(text !== '' && { body: parseJson(text) }), ...(location !== null && { location }) };
 }

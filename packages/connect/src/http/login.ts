@@ -41,7 +41,8 @@ export function readLogin(settings: WorkerConfig, surroundings: Surroundings): L
 
 function fileOfJaas({ files, environment }: Surroundings): string {
   const path = systemProperty(environment, JAAS_PROPERTY)?.replace(/^=?(?:file:(?:\/\/)?)?/, '');
-  if (path === undefined) throw new Error(`the login needs users. Set rest.basic.auth.file, or KAFKA_OPTS=-D${JAAS_PROPERTY}=<JAAS file>`);
+  if (path === undefined)
+    throw new Error(`authentication needs users. Set rest.basic.auth.file, or KAFKA_OPTS=-D${JAAS_PROPERTY}=<JAAS file>`);
   const [module, ...others] = parseJaasFile(decodeText(files.readAll(path), path)).get('KafkaConnect') ?? [];
   const file = module?.options.get('file');
   if (file === undefined || others.length > 0 || module?.loginModule !== `${PACKAGE}PropertyFileLoginModule`)

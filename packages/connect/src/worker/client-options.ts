@@ -35,7 +35,7 @@ export function connectorClientOptions<Options extends ClientOptions>(
   const own = { ...login, ...configWithPrefix(config, `${kind}.`), ...configWithPrefix(connector, `${kind}.override.`) };
   if (isElsewhere && /^\s*sasl/i.test(own['security.protocol'] ?? '') && own['sasl.jaas.config'] === undefined)
     throw new ConfigError(
-      `${kind}.override.bootstrap.servers names other brokers, which do not get the login of the worker. Set ${kind}.override.sasl.jaas.config`,
+      `${kind}.override.bootstrap.servers names other brokers, which do not get the credentials of the worker. Set ${kind}.override.sasl.jaas.config`,
     );
   const { securityProtocol: _protocol, ssl: _ssl, sasl: _sasl, ...rest } = client;
   return { ...rest, ...clientOptionsOf<Options>(table, own) } as Partial<Options> & TaskServices['client'];

@@ -144,7 +144,7 @@ function listOf(value: unknown, place: string): readonly unknown[] {
 function textOf(value: unknown, place: string): string {
   if (typeof value === 'string') return value;
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  throw new ExporterConfigError(`${place}: expected a text`);
+  throw new ExporterConfigError(`${place}: expected a string`);
 }
 
 function flagOf(map: YamlMap, key: string, place = ''): boolean {

@@ -41,7 +41,7 @@ export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft,
   const { vendor, jsonSchema } = schema['~standard'] as { readonly vendor: string; readonly jsonSchema?: Converter };
   if (typeof jsonSchema?.input !== 'function')
     throw new TypeError(
-      `schema: this ${vendor} schema offers no JSON Schema to register; use a converter, ${CONVERTERS}, or set useLatestVersion`,
+      `schema: this ${vendor} schema has no JSON Schema to register; use a converter, ${CONVERTERS}, or set useLatestVersion`,
     );
   const tried = draft === undefined ? [targets['2020-12'], targets['7']] : [targets[draft]];
   const convert = (libraryOptions?: object): { json: unknown; describesInput: boolean } => {

@@ -58,7 +58,7 @@ export class LocalStore<Store> implements ViewedStore<Store> {
     }
     if (readable.size < count && this.#isOtherwisePartitioned(partitions))
       throw new KeyElsewhere(
-        `store ${this.name}: the key is not on this instance, but can be on another one, because the input was written with another partitioner than Kafka's. Ask all instances, as serveQueries does, or repartition() the stream`,
+        `store ${this.name}: the key is not on this instance, but can be on another one, because the input was written with another partitioner than Kafka's. Query all instances, as serveQueries does, or repartition() the stream`,
       );
     return found as Found;
   }

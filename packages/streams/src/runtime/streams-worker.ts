@@ -318,7 +318,7 @@ export class StreamsWorker {
     if (settings.isExactlyOnce && this.#output.transactionAgeMs > transactionTimeoutMs - (transactionTimeoutMs - commitIntervalMs) / 5) {
       this.#turns.maxTaken = Math.max(1, Math.floor(this.#turns.taken / 8));
       const fields = { operators, transactionTimeoutMs, records: this.#turns.maxTaken };
-      platform.logger.warn('a transaction cannot end within producer.transactionTimeoutMs, and is repeated with fewer records', fields);
+      platform.logger.warn('a transaction cannot end within producer.transactionTimeoutMs, and is retried with fewer records', fields);
       await this.#abandon(running, []);
     } else if (waitedMs >= SLOW_COMMIT_MS && !this.#hasWarned) {
       this.#hasWarned = true;

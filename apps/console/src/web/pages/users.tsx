@@ -74,7 +74,7 @@ export function Users() {
   const [removed, setRemoved] = useState<Credential | null>(null);
   const remove = useChange(
     ({ user, mechanism }: Credential) => call('DELETE', `/api${path('users', user, mechanism)}`),
-    ({ user, mechanism }) => `${user} can no longer log in with ${mechanism}.`,
+    ({ user, mechanism }) => `${user} can no longer authenticate with ${mechanism}.`,
   );
   return (
     <Loaded query={query}>
@@ -127,7 +127,7 @@ function PasswordDialog({ initial, onClose }: { initial: Credential | null; onCl
   const [password, setPasswordText] = useState('');
   const change = useChange(
     () => call('PUT', `/api${path('users', user, mechanism)}`, { password, ...(initial !== null && { iterations: initial.iterations }) }),
-    () => `${user} can log in with ${mechanism}.`,
+    () => `${user} can authenticate with ${mechanism}.`,
   );
   return (
     <Dialog title={initial === null ? 'Add a user' : `New password for ${user}`} onClose={onClose}>

@@ -31,7 +31,7 @@ export const usersSection: Section<WantedUser> = {
       throw password.expected('{ env: VARIABLE } or { file: path }. A password itself does not belong in this file');
     // A user without a password is only listed, and an exported file can have any name.
     if (secret !== undefined && /\P{ASCII}/u.test(name.text()))
-      throw name.expected('a name in ASCII, because no other can log in with SCRAM');
+      throw name.expected('a name in ASCII, because no other can authenticate with SCRAM');
     const credential: Credential = {
       user: name.text(),
       mechanism: mechanism?.choice(['SCRAM-SHA-256', 'SCRAM-SHA-512']) ?? 'SCRAM-SHA-512',
@@ -101,7 +101,7 @@ async function planUser(wanted: WantedUser, found: Credential | undefined, targe
     changes.push({ action: 'update', resource, detail: `iterations ${found.iterations} -> ${iterations}` });
   else if (isSame === true) return;
   else if (isSame === false) changes.push({ action: 'update', resource, detail: 'password' });
-  else plan.notes.push(`This listener does not offer ${mechanism}, so passwords cannot be compared. Applying the file sets them again.`);
+  else plan.notes.push(`This listener does not support ${mechanism}, so passwords cannot be compared. Applying the file sets them again.`);
   const run = (): Promise<unknown> => target.admin.alterUserScramCredentials([{ user, mechanism, password, iterations }]).then(succeeded);
   plan.steps.push({ phase: user === target.ownUser ? 'login' : 'write', changes, run });
 }

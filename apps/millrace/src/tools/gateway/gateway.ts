@@ -34,7 +34,7 @@ export const gatewayTool: Tool = {
     const isOpen = !['127.0.0.1', '::1', 'localhost'].includes(host);
     if (isOpen && client.sasl === undefined && flags.allowAnonymous !== true)
       throw new ToolError(
-        `--host ${host}: everybody who reaches this address could use the cluster without a login. Use a SASL listener and --command-config, or add --allow-anonymous.`,
+        `--host ${host}: everybody who reaches this address could use the cluster without authentication. Use a SASL listener and --command-config, or add --allow-anonymous.`,
       );
     const interrupted = new Promise<void>((resolve) => void io.onInterrupt(resolve));
     const certificate = tlsCertificate === undefined ? null : io.readText(tlsCertificate, 'properties');
@@ -46,7 +46,7 @@ export const gatewayTool: Tool = {
     );
     io.out(`The gateway to ${servers} is on ${gateway.url}. Ctrl-C stops it.`);
     if (isOpen && certificate === null)
-      io.err('Logins and records reach the gateway unencrypted. Add --tls-certificate, or let only a proxy with HTTPS reach it.');
+      io.err('Credentials and records reach the gateway unencrypted. Add --tls-certificate, or let only a proxy with HTTPS reach it.');
     await interrupted;
     await gateway.stop();
     return 0;

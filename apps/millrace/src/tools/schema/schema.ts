@@ -194,7 +194,7 @@ function withRegistry(command: Command): Command {
     .option('--url <url,…>', 'the schema registry (default: SCHEMA_REGISTRY_URL or http://localhost:8081)')
     .option('--user <name:password>', 'the credentials for basic authentication')
     .option('--token <token>', 'a bearer token')
-    .option('--ca <file>', "the registry's certificate authority, as PEM (default: SCHEMA_REGISTRY_CA)")
+    .option('--ca <file>', "the registry's CA certificate, as PEM (default: SCHEMA_REGISTRY_CA)")
     .option('--cert <file>', 'a client certificate, as PEM (default: SCHEMA_REGISTRY_CERT)')
     .option('--key <file>', 'its private key (default: SCHEMA_REGISTRY_KEY, or the file of the certificate)');
 }
