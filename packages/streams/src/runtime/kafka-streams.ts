@@ -27,7 +27,8 @@ import { isTopologyRefused, replaceTopology } from './replace-topology.js';
 import { keyValueView, sessionView, storeKind, versionedView, windowView, type StoreKind, type ViewedStore } from './store-views.js';
 import { StreamsMetrics, type WorkerMetrics } from './streams-metrics.js';
 import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings, type StreamsState } from './streams-options.js';
-import { StreamsWorker, type WorkerOptions } from './streams-worker.js';
+import { StreamsWorker } from './streams-worker.js';
+import type { WorkerOptions } from './worker-options.js';
 import type { InstanceMetadata } from './task-assignor.js';
 import {
   warnOfDeadLetterInput,

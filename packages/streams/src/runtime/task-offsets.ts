@@ -1,0 +1,92 @@
+/** The offsets that a worker's tasks have committed, and what follows from a commit. */
+import type { Admin } from '@millrace/admin';
+import type { Consumer, TopicPartition } from '@millrace/consumer';
+import { partitionKey, type OffsetToCommit } from '@millrace/network-client';
+import { changelogName, topicName } from '../task/stream-task.js';
+import { encodeOffsetMetadata } from './offset-metadata.js';
+import type { TaskInstance } from './task-instance.js';
+import type { WorkerOptions } from './worker-options.js';
+
+export class TaskOffsets {
+  readonly #options: WorkerOptions;
+  readonly #consumer: Consumer;
+  readonly #committed = new Map<string, number>();
+  /** Where the tasks began, for those that must begin again before their first commit. */
+  readonly #firstOffsets = new Map<string, number>();
+
+  constructor(options: WorkerOptions, consumer: Consumer) {
+    this.#options = options;
+    this.#consumer = consumer;
+  }
+
+  onPolled({ topic, partition }: TopicPartition, offset: number): void {
+    const key = partitionKey(topic, partition);
+    if (!this.#firstOffsets.has(key)) this.#firstOffsets.set(key, offset);
+  }
+
+  async onCommitted(tasks: readonly TaskInstance[], offsets: readonly OffsetToCommit[]): Promise<void> {
+    for (const { topic, partition, offset } of offsets) this.#committed.set(partitionKey(topic, partition), offset);
+    for (const task of tasks) await this.#advanceState(task);
+  }
+
+  /** Lets the consumer read again what the task has not committed. */
+  rewind({ partitions }: TaskInstance): void {
+    for (const place of partitions) {
+      const key = partitionKey(place.topic, place.partition);
+      const offset = this.#committed.get(key) ?? this.#firstOffsets.get(key);
+      if (offset !== undefined) this.#consumer.seek(place, offset);
+    }
+  }
+
+  forget({ partitions }: TaskInstance): void {
+    for (const { topic, partition } of partitions) {
+      this.#committed.delete(partitionKey(topic, partition));
+      this.#firstOffsets.delete(partitionKey(topic, partition));
+    }
+  }
+
+  /** After a commit: the state has all changes up to the ends of its changelogs. */
+  async #advanceState({ task, state, partitions }: TaskInstance): Promise<void> {
+    if (state === null) return;
+    const { topology, settings } = this.#options;
+    state.advance(await task.changelogOffsets());
+    for (const store of task.stores.keys()) {
+      if (!topology.sourceChangelogs.has(store)) continue;
+      const offset = this.#committed.get(partitionKey(changelogName(topology, settings.applicationId, store), partitions[0]!.partition));
+      if (offset !== undefined) state.advance([[store, offset]]);
+    }
+    // A timer of a processor can have changed a store during the commit, and that change belongs to the next transaction.
+    if (state.isWriteDue && (task.isSettled || !settings.isExactlyOnce)) await state.write();
+  }
+
+  /** The offsets after the processed records that are not committed yet. */
+  uncommitted(tasks: readonly TaskInstance[]): OffsetToCommit[] {
+    const positions = new Map(
+      this.#consumer.consumedOffsets().map((position) => [partitionKey(position.topic, position.partition), position]),
+    );
+    return tasks.flatMap(({ task, partitions, marks }) => {
+      return partitions.flatMap(({ topic, partition }): OffsetToCommit[] => {
+        const key = partitionKey(topic, partition);
+        const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), task.closedMs, marks.current());
+        const next = task.queues.nextOffset(topic);
+        const offset = next === null ? positions.get(key) : { topic, partition, offset: next };
+        // Final results can come after the last record, and must not be repeated.
+        const isSame = offset?.offset === this.#committed.get(key) && task.closedMs.size === 0 && marks.isEmpty;
+        return offset === undefined || isSame ? [] : [{ ...offset, metadata }];
+      });
+    });
+  }
+
+  /** Deletes the records of repartition topics that were processed: nobody else reads them. */
+  async purge(running: readonly TaskInstance[], admin: Admin): Promise<void> {
+    const { topology, settings } = this.#options;
+    const internal = new Set([...topology.internalTopics.keys()].map((topic) => topicName(topology, settings.applicationId, topic)));
+    const processed = running.flatMap(({ partitions }) =>
+      partitions.flatMap((place) => {
+        const beforeOffset = this.#committed.get(partitionKey(place.topic, place.partition));
+        return internal.has(place.topic) && beforeOffset !== undefined ? [{ ...place, beforeOffset }] : [];
+      }),
+    );
+    if (processed.length > 0) await admin.deleteRecords(processed);
+  }
+}

@@ -1,0 +1,31 @@
+/** What a worker gets from its application. */
+import type { ClientOptions } from '@millrace/network-client';
+import type { Platform } from '@millrace/platform';
+import type { StateDirectory } from '../state/disk-state.js';
+import type { StateStore } from '../state/state-store.js';
+import type { Topology } from '../topology/topology.js';
+import type { WorkerMetrics } from './streams-metrics.js';
+import type { RestoreProgress, StreamsSettings } from './streams-options.js';
+
+export interface WorkerOptions {
+  readonly topology: Topology;
+  readonly settings: StreamsSettings;
+  readonly client: ClientOptions;
+  readonly platform: Platform;
+  readonly processId: string;
+  /** The number of partitions of each input topic and internal topic. */
+  readonly partitionCounts: ReadonlyMap<string, number>;
+  readonly globalStores: ReadonlyMap<string, StateStore>;
+  /** Null: all state is in memory. */
+  readonly stateDirectory: StateDirectory | null;
+  readonly metrics: WorkerMetrics;
+  readonly onRestore: (progress: RestoreProgress) => void;
+  readonly isPaused: () => boolean;
+  /** The subtopologies with a record that is not in the partition that Kafka gives its key. The worker adds those that it notices. */
+  readonly otherwisePartitioned: Set<number>;
+  readonly onState: (state: 'REBALANCING' | 'RUNNING') => void;
+  /** Called after each assignment: why the instance begins no tasks, or null. */
+  readonly onWait: (reason: string | null) => void;
+  /** Called when the group has given its tasks to this topology, so that no other one runs. */
+  readonly onTakeover: () => void;
+}
