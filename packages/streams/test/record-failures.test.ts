@@ -2,7 +2,7 @@
 import { nodePlatform } from '@millrace/platform';
 import { expect, test } from 'vitest';
 import { StreamsBuilder, type FailedAttempt } from '../src/index.js';
-import { RecordFailures } from '../src/runtime/record-failures.js';
+import { deadLetterOf, RecordFailures } from '../src/runtime/record-failures.js';
 import { warnOfDeadLetterInput } from '../src/runtime/topic-warnings.js';
 
 function instance() {
@@ -73,4 +73,11 @@ test('a dead-letter topic that is an input gets a warning', () => {
   const logger = { warn: (_message: string, fields: unknown) => warnings.push(fields) };
   for (const topic of ['in', 'out']) warnOfDeadLetterInput({ topology: builder.build(), applicationId: 'app', logger } as never, topic);
   expect(warnings).toEqual([{ topic: 'in' }]);
+});
+
+test('the dead letter of a replayed record has only the headers of its last failure', () => {
+  const own = { key: 'trace', value: Buffer.from('1') };
+  const first = deadLetterOf({ ...failed(1, { headers: [own] }), isReplayable: true });
+  const again = { ...failed(1, { offset: 9 }), isReplayable: false };
+  expect(deadLetterOf({ ...again, headers: first.headers })).toEqual(deadLetterOf({ ...again, headers: [own] }));
 });

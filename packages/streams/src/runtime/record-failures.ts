@@ -140,8 +140,8 @@ export function decisionOf(handler: FailedAttemptHandler | null | undefined): Fa
 }
 
 export function deadLetterOf(failed: SkippedRecord): Pick<OutputRecord, 'key' | 'value' | 'headers'> {
-  // A replayed record can fail again, and the header of its last dead letter would contradict the new one.
-  const headers = failed.headers.filter(({ key }) => key !== `${HEADER_PREFIX}replayable`);
+  // A replayed record can fail again, and the headers of its last dead letter would contradict the new ones.
+  const headers = failed.headers.filter(({ key }) => !key.startsWith(HEADER_PREFIX));
   return { key: failed.key, value: failed.value, headers: [...headers, ...errorHeaders(failed, MAX_ERROR_CHARACTERS)] };
 }
 
