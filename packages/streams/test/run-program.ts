@@ -28,6 +28,8 @@ import {
   type Topology,
   type Windowed,
 } from '../src/index.js';
+import { JoinedPairs } from '../src/operators/joined-pairs.js';
+import { MissedDeletions } from '../src/operators/missed-deletions.js';
 import { groupTopology } from '../src/runtime/group-topology.js';
 import { RecordCache } from '../src/state/record-cache.js';
 import type { Options, Program, ProgramResult, Step, WrittenRecord } from './programs.js';
@@ -49,17 +51,26 @@ export function topologyOf({ steps, optimization }: Program): Topology {
 }
 
 /**
- * Java's joins of tables always read the latest rows, so they count a row twice or lose its deletion if both caches have a change of it.
- * Here they read the same rows, so that all else can be compared exactly. table-joins.test.ts checks the right results.
+ * Java's joins of tables do not notice that they read a change early, so they can count a row twice or lose its deletion. Here they do not
+ * notice it either, so that all else can be compared exactly. table-joins.test.ts checks the right results.
  */
 export function runWithJoinsOfJava(program: Program): ProgramResult {
-  const original = Object.getOwnPropertyDescriptor(RecordCache.prototype, 'asFlushed')!;
-  RecordCache.prototype.asFlushed = (read) => read();
+  const replaced = [
+    replace(RecordCache.prototype, 'lookUp', (_lookup: unknown, read: () => unknown) => read()),
+    replace(JoinedPairs.prototype, 'set', () => {}),
+    replace(MissedDeletions.prototype, 'onOutdated', () => {}),
+  ];
   try {
     return runProgram(program);
   } finally {
-    Object.defineProperty(RecordCache.prototype, 'asFlushed', original);
+    for (const restore of replaced) restore();
   }
+}
+
+function replace(prototype: object, name: string, value: unknown): () => void {
+  const original = Object.getOwnPropertyDescriptor(prototype, name)!;
+  Object.defineProperty(prototype, name, { ...original, value });
+  return () => void Object.defineProperty(prototype, name, original);
 }
 
 export function runProgram(program: Program): ProgramResult {

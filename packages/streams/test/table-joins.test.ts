@@ -3,27 +3,21 @@ import { seededRandom } from '@millrace/platform/simulated';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { bytes, StreamsBuilder, TimeWindows, TopologyTestDriver, type KTable } from '../src/index.js';
+import { keys, pick, randomTables } from './random-tables.js';
 
 type Numbers = KTable<string, number>;
-type Kind = 'join' | 'leftJoin' | 'outerJoin';
+
+/** Two joins in a row have read a row that is then deleted in its cache. */
+const NESTED_JOIN_SEED = 313;
 
 const combine = (left: number | null, right: number | null) => 10 * (left ?? 0) + (right ?? 0);
 
-function expected(kind: Kind, left: number | null, right: number | null): number | null {
-  const isPresent = { join: left !== null && right !== null, leftJoin: left !== null, outerJoin: left !== null || right !== null };
-  return isPresent[kind] ? combine(left, right) : null;
-}
-
-function withoutRemainder(value: number | null, remainder: number | null): number | null {
-  return value !== null && value % 3 === remainder ? null : value;
-}
-
-function writeSum<K>(table: KTable<K, number>): void {
+function writeSum<K>(table: KTable<K, number>, topic = 'sum'): void {
   table
     .groupBy((_key, value) => ['all', value])
     .sum((value) => value)
     .toStream()
-    .to('sum');
+    .to(topic);
 }
 
 function lastValues(driver: TopologyTestDriver, topic: string, earlier = {}) {
@@ -31,82 +25,44 @@ function lastValues(driver: TopologyTestDriver, topic: string, earlier = {}) {
   return Object.fromEntries([...rows].filter(([, value]) => value !== null));
 }
 
-test('joined rows and their sum do not depend on the cache', () => {
-  for (const seed of seeds({ short: 300, full: 5_000 })) {
+test('joined rows and their sums do not depend on caches and commits', () => {
+  for (const seed of [...seeds({ short: 200, full: 20_000 }), NESTED_JOIN_SEED]) {
     const random = seededRandom(seed);
-    const pick = <T>(choices: T[]) => choices[random.below(choices.length)]!;
-    const builder = new StreamsBuilder();
-    const mapped = (table: Numbers) => pick([table, table, table.mapValues((value) => value)]);
-    const cachings = pick([[true], [true, false]]);
-    const tableOf = (topic: string) => mapped(builder.table<string, number>(topic, { store: topic, caching: pick(cachings) }));
-    const topics = pick([
-      ['a', 'b'],
-      ['a', 'b', 'c'],
-    ]);
-    const kinds = topics.slice(1).map(() => pick<Kind>(['join', 'join', 'leftJoin', 'outerJoin']));
-    const remainders = kinds.map(() => pick([null, 0, 1, 2]));
-    let joined = tableOf('a');
-    for (const [at, kind] of kinds.entries()) {
-      const options = pick([{}, {}, { store: `joined${at}`, caching: pick(cachings) }]);
-      joined = mapped(joined[kind as 'outerJoin'](tableOf(topics[at + 1]!), combine, options));
-      const remainder = remainders[at]!;
-      if (remainder === null) continue;
-      const kept = (value: number | null) => withoutRemainder(value, remainder);
-      const store = pick([{}, {}, { store: `kept${at}`, caching: pick(cachings) }]);
-      const isFilter = pick([true, true, false]);
-      joined = isFilter ? joined.filter((_key, value) => kept(value) !== null, store) : joined.mapValues(kept, store);
-    }
-    const hasForeignKey = pick([false, false, true]);
-    if (hasForeignKey)
-      joined = joined.join(
-        builder.table('foreign'),
-        (value) => `${value % 2}`,
-        (value) => value,
-      );
-    joined.toStream().to('rows');
-    const hasSum = pick([true, false]);
-    if (hasSum) writeSum(joined);
-    const cacheMaxBytes = pick([0, 200, 500, 1_000_000]);
-    using driver = new TopologyTestDriver(builder.build(), { cacheMaxBytes, commitsEachRecord: false });
-    const flushesEarly = cacheMaxBytes > 0 && (cacheMaxBytes < 1_000_000 || cachings.includes(false));
-    if (hasForeignKey) for (const key of ['0', '1']) driver.createInputTopic('foreign').pipeInput(key, 0);
-    const keys = ['x', 'y', 'z'];
-    const values = new Map<string, number | null>();
-    /** The row of a key after each join and each filter. */
-    const stagesOf = (key: string) => {
-      const stages = [values.get(`a${key}`) ?? null];
-      for (const [at, kind] of kinds.entries()) {
-        const row = expected(kind, stages.at(-1)!, values.get(topics[at + 1] + key) ?? null);
-        stages.push(row, withoutRemainder(row, remainders[at]!));
-      }
-      return stages;
-    };
-    const written = { rows: {}, sum: { all: 0 } };
+    const { builder, tables, topics, steps } = randomTables(random);
+    const outputs = tables.filter((_table, at) => at === tables.length - 1 || random.below(4) === 0);
+    const summed = outputs.filter(() => random.below(2) === 0);
+    for (const { table, name } of outputs) table.toStream().to(`rows-${name}`);
+    for (const { table, name } of summed) writeSum(table, `sum-${name}`);
+    const cacheMaxBytes = pick(random, [0, 200, 500, 1_000_000, 1_000_000]);
+    const skipping = pick(random, [{}, {}, { deadLetterTopic: 'dead' }]);
+    using driver = new TopologyTestDriver(builder.build(), { cacheMaxBytes, commitsEachRecord: false, ...skipping });
+    const context = `seed ${seed}, ${JSON.stringify({ cacheMaxBytes, ...skipping })}: ${steps.join('; ')}`;
+    const input = new Map<string, number | null>();
+    const written: Record<string, object> = {};
     for (let round = 0; round < 6; round++) {
       for (let left = 1 + random.below(16); left > 0; left--) {
-        const topic = pick(topics);
-        const key = pick(keys);
-        const value = pick([null, 1, 2, 3]);
-        const before = stagesOf(key);
-        values.set(topic + key, value);
-        const deletes = value === null || stagesOf(key).some((row, at) => row === null && before[at] !== null);
-        // A row that is deleted before its cache has passed it on is a known bug, which has a test below.
-        if (flushesEarly && deletes) driver.commit();
+        const topic = pick(random, topics);
+        const key = pick(random, keys);
+        const value = pick(random, [null, 1, 2, 3]);
+        input.set(topic + key, value);
         driver.createInputTopic(topic).pipeInput(key, value);
+        if (random.below(10) === 0) driver.commit();
+        // A query can fill a cache, which then passes on changes.
+        const { queryableStoreName } = pick(random, tables).table;
+        if (queryableStoreName !== null) driver.getKeyValueStore(queryableStoreName).get(pick(random, keys));
       }
       // A commit can end with a write to an internal topic, whose reader has a cache too.
-      for (let commits = 0; commits < 3; commits++) driver.commit();
-      const rows: Record<string, number> = {};
-      for (const key of keys) {
-        const row = stagesOf(key).at(-1)!;
-        if (row !== null) rows[key] = row;
+      for (let commits = 0; commits < 2 * tables.length; commits++) driver.commit();
+      for (const output of outputs) {
+        const rows = keys.map((key) => [key, output.rowOf(key, input)] as const).filter(([, row]) => row !== null);
+        const rowsTopic = `rows-${output.name}`;
+        written[rowsTopic] = lastValues(driver, rowsTopic, written[rowsTopic]);
+        expect(written[rowsTopic], `${rowsTopic}, ${context}`).toEqual(Object.fromEntries(rows));
+        if (!summed.includes(output)) continue;
+        const sumTopic = `sum-${output.name}`;
+        written[sumTopic] = lastValues(driver, sumTopic, written[sumTopic] ?? { all: 0 });
+        expect(written[sumTopic], `${sumTopic}, ${context}`).toEqual({ all: rows.reduce((all, [, row]) => all + row!, 0) });
       }
-      written.rows = lastValues(driver, 'rows', written.rows);
-      expect(written.rows, `seed ${seed}`).toEqual(rows);
-      if (!hasSum) continue;
-      written.sum = lastValues(driver, 'sum', written.sum);
-      const sum = Object.values(rows).reduce((all, row) => all + row, 0);
-      expect(written.sum, `seed ${seed}`).toEqual({ all: sum });
     }
   }
 }, 600_000);
@@ -149,7 +105,7 @@ test('the dead letter of a join by foreign key is not replayable, because its fo
   expect(headers.map(({ value }) => String(Buffer.from(value!)))).toEqual(['false']);
 });
 
-test.fails('a join forgets a row that is created and deleted between two commits', () => {
+test('a join forgets a row that is created and deleted between two commits', () => {
   const builder = new StreamsBuilder();
   const uncached = builder.table<string, number>('a', { store: 'a', caching: false });
   uncached.join(builder.table<string, number>('b'), combine).toStream().to('rows');
@@ -199,7 +155,7 @@ test('a left join deletes a joined row for which a mapper returns null', () => {
   expect(leftJoinedRows((a, b) => a.join(b, combine).mapValues((value) => (value === 11 ? value : null)))).toEqual({});
 });
 
-test.fails('a left join deletes a row for which an earlier joiner returns null', () => {
+test('a left join deletes a row for which an earlier joiner returns null', () => {
   expect(leftJoinedRows((a, b) => a.join(b, (left, right) => (combine(left, right) === 11 ? 11 : null)))).toEqual({});
 });
 
@@ -218,7 +174,7 @@ function filteredSelfJoin(options: { store?: string }) {
   return lastValues(driver, 'rows');
 }
 
-test.fails('a filter deletes a row of a join of a table with itself', () => {
+test('a filter deletes a row of a join of a table with itself', () => {
   expect(filteredSelfJoin({})).toEqual({});
 });
 
@@ -236,7 +192,7 @@ function sumOfSelfJoin(options: { store?: string }) {
   return lastValues(driver, 'sum');
 }
 
-test.fails('a regrouped join of a table with itself counts each row once', () => {
+test('a regrouped join of a table with itself counts each row once', () => {
   expect(sumOfSelfJoin({})).toEqual({ all: 12 });
 });
 

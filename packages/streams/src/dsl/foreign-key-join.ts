@@ -29,7 +29,6 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
   graph.optionUses.add('a join by foreign key', 'tableJoined', options);
   other.operator.sendOldValues(true);
   table.operator.sendOldValues(true);
-  table.operator.sendExactOldValues?.();
   const nameOf = (prefix: string, suffix: string): string => graph.nameOr(options.name, prefix, suffix);
   const sources = new Set<string>();
   /** Sends records through a topic of their own. */
@@ -79,7 +78,7 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
   const resultStore = tableStoreOptions(graph, 'KTABLE-FK-JOIN-OUTPUT-', options, { key });
 
   const views = { table: table.operator.view(), foreignTable: other.operator.view() };
-  const join = { ...functions, ...views, key, value, foreignKey, store, topic: subscriptionTopic };
+  const join = { ...functions, ...views, key, value, foreignKey, store, topic: subscriptionTopic, tasks: new WeakMap() };
   const at = <KNode>(flow: Flow<KNode, unknown>, node: GraphNode): Flow<KNode, unknown> => ({ ...flow, node });
 
   const sendNode = addProcessor(table.flow, send, subscribe(join));

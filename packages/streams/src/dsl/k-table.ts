@@ -1,7 +1,7 @@
 /** A table: the latest value of each key. */
 import { checkChoice } from '../arguments.js';
 import { Suppressed, suppressBuffer, TableSuppress } from '../operators/suppress.js';
-import { TableJoinMerge, TableJoinSide } from '../operators/table-joins.js';
+import { TableJoin } from '../operators/table-joins.js';
 import { TableMap, tableRepartition, type Change, type TableFunction, type TableOperator } from '../operators/table.js';
 import type { ProcessorContext } from '../processor.js';
 import { immediate, synchronous, type NoPromise } from '../promises.js';
@@ -118,7 +118,6 @@ export class KTable<K, V> {
     const name = graph.nameOr(options.name, 'KTABLE-SELECT-');
     const node = addProcessor(this.flow, name, tableRepartition(synchronous('groupBy() of a table: the selector', selector)));
     this.operator.sendOldValues(true);
-    this.operator.sendExactOldValues?.();
     return new KGroupedTable({ graph, name, node, key: options.key, value: options.value, sources }, options.name);
   }
 
@@ -234,28 +233,15 @@ export class KTable<K, V> {
     const sources = copartition(this.flow, other.flow);
     if (isOuter.left) this.operator.sendOldValues(true);
     if (isOuter.right) other.operator.sendOldValues(true);
-    // Without a partner, an outer side ignores a row that was absent and still is, and a mapper can make a joined row absent.
-    if (isOuter.left && this.operator instanceof TableMap) this.operator.sendExactOldValues();
-    if (isOuter.right && other.operator instanceof TableMap) other.operator.sendExactOldValues();
-    const left = new TableJoinSide<K, V, VOther, VOut>(this.operator, other.operator, joiner, {
-      noValue: isOuter.right,
-      noOther: isOuter.left,
-    });
-    const right = new TableJoinSide<K, VOther, V, VOut>(other.operator, this.operator, (own, theirs) => joiner(theirs, own), {
-      noValue: isOuter.left,
-      noOther: isOuter.right,
-    });
     const leftName = graph.nameOr(options.name, 'KTABLE-JOINTHIS-', '-join-this');
     const rightName = graph.nameOr(options.name, 'KTABLE-JOINOTHER-', '-join-other');
-    const isCached = store !== null && options.caching !== false && options.historyRetention === undefined;
-    const operator = new TableJoinMerge([left, right], store?.name ?? null, isCached);
-    const stores = { left: this.operator.view().stores, right: other.operator.view().stores };
+    const operator = new TableJoin(this.operator, other.operator, { join: joiner, isOuter, store: store?.name ?? null });
     const node = new GraphNode(name, (topology) => {
-      topology.addProcessor(leftName, left.supplier, this.flow.name);
-      topology.addProcessor(rightName, right.supplier, other.flow.name);
+      topology.addProcessor(leftName, operator.sideSupplier('left'), this.flow.name);
+      topology.addProcessor(rightName, operator.sideSupplier('right'), other.flow.name);
       topology.addProcessor(name, operator.supplier, leftName, rightName);
-      topology.connectProcessorAndStateStores(leftName, ...stores.right);
-      topology.connectProcessorAndStateStores(rightName, ...stores.left);
+      topology.connectProcessorAndStateStores(leftName, ...operator.views.right.stores);
+      topology.connectProcessorAndStateStores(rightName, ...operator.views.left.stores);
       if (store !== null) topology.addStateStore(tableStore(store), name);
     });
     graph.add([this.flow.node, other.flow.node], node);

@@ -7,6 +7,7 @@ import type { WindowStore } from '../state/window-store.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
 import type { SessionWindows, SlidingWindows, TimeWindows, UnlimitedWindows, Window, Windowed } from '../windows.js';
 import { storedContext } from './stored-record.js';
+import { passOnChange, withPassingChanges } from './table-reader.js';
 import { changeForwarder, openTable, storeView, type Change, type TableOperator, type TableView } from './table.js';
 import { WindowWriter, type WindowChange } from './window-writer.js';
 
@@ -88,7 +89,7 @@ abstract class WindowAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Wind
       stores: [this.store],
       open: (context) => {
         const values = context.getStateStore<WindowValues<K, V>>(this.store);
-        return ({ key, window }) => values.fetchForJoin!(key, window.start);
+        return withPassingChanges(context, this.store, ({ key, window }: Windowed<K>) => values.fetchForJoin!(key, window.start));
       },
     };
   }
@@ -186,10 +187,10 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
       stores: [this.store],
       open: (context: ProcessorContext) => {
         const sessions = context.getStateStore<SessionStore<K, V>>(this.store);
-        return ({ key, window }) => {
+        return withPassingChanges(context, this.store, ({ key, window }: Windowed<K>) => {
           const value = sessions.fetchForJoin!(key, window);
           return value === null ? null : { value, timestamp: window.end };
-        };
+        });
       },
     };
   }
@@ -199,7 +200,12 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     const { initializer, aggregator } = this.#aggregation;
     const sessions = context.getStateStore<SessionStore<K, V>>(this.store);
     const pass = (session: Windowed<K>, newValue: V | null, oldValue: V | null, headers: StreamRecord['headers']): void =>
-      context.forward({ key: session, value: { newValue, oldValue, isLatest: true }, timestamp: session.window.end, headers });
+      passOnChange(context, this.store, {
+        key: session,
+        value: { newValue, oldValue, isLatest: true },
+        timestamp: session.window.end,
+        headers,
+      });
     const passFlushed = (session: Windowed<K>, value: V | null, oldValue: V | null): void => {
       context.recordContext = storedContext(context, { store: this.store, key: session.key, value, timestamp: session.window.end });
       pass(session, value, oldValue, context.recordContext.headers);

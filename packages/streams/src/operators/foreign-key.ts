@@ -8,8 +8,10 @@ import { concat, ints, now, serdeOf, viewOf, writeNow } from '../serdes.js';
 import type { KeyValueStore, ValueAndTimestamp } from '../state/key-value-store.js';
 import { Steps } from '../task/steps.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
+import { MissedDeletions } from './missed-deletions.js';
 import { murmur3 } from './murmur3.js';
 import { skippingChanges } from './skipped-changes.js';
+import { TableReader } from './table-reader.js';
 import { SUPERSEDED_REASON, type Change, type TableView } from './table.js';
 
 /** What the foreign side does with a subscription. The numbers are in the topics. */
@@ -45,6 +47,8 @@ export interface ForeignKeyOptions<K, V, KForeign, VForeign, VOut> {
   readonly store: string;
   /** The name that serdes get as the topic is the ID of the application, this one and a suffix. */
   readonly topic: string;
+  /** By task: subscribes a row again, so that it gets a response also without a partner. */
+  readonly tasks: WeakMap<object, (key: K, value: V) => void>;
 }
 
 /** Sends the subscriptions of changed rows. */
@@ -73,6 +77,10 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
     // answered, so it replaces or deletes the earlier result.
     const withoutOld = (record: StreamRecord<K, Change<V>>): void =>
       senderOf(record)(keyOf(record.value.newValue, record.key), instructions.respond);
+    options.tasks.set(context.task, (key, newValue) => {
+      const { timestamp, headers } = context.recordContext;
+      withoutOld({ key, value: { newValue, oldValue: null, isLatest: true }, timestamp, headers });
+    });
     const processor: TaskProcessor<K, Change<V>> = {
       process: (record) => {
         const { key, value } = record;
@@ -130,20 +138,24 @@ export function receive<K, V, KForeign, VForeign, VOut>(
 }
 
 /** Responds to a new subscription with the present foreign value. */
-export function respond<K, V, KForeign, VForeign, VOut>({
-  foreignTable,
-}: ForeignKeyOptions<K, V, KForeign, VForeign, VOut>): ProcessorSupplier<
-  KForeign | null,
-  Subscription<K>,
-  K,
-  SubscriptionResponse<VForeign>
-> {
-  return (context) => {
-    const get = foreignTable.open(context);
+export function respond<K, V, KForeign, VForeign, VOut>(
+  options: ForeignKeyOptions<K, V, KForeign, VForeign, VOut>,
+): ProcessorSupplier<KForeign | null, Subscription<K>, K, SubscriptionResponse<VForeign>> {
+  return (given) => {
+    const context = given as TaskContext<K, SubscriptionResponse<VForeign>>;
+    const subscriptions = context.borrowStore<SubscriptionStore<K>>(options.store);
+    // A row that was read early and is absent now may never have been published, and then its deletion is not either.
+    const reader: TableReader<KForeign, VForeign> = new TableReader(context, options.foreignTable, (key) => {
+      if (reader.latest(key).found !== null) return;
+      const { timestamp, headers } = context.recordContext;
+      const prefix = prefixOf(options.foreignKey, `${context.applicationId}-${options.topic}`, key);
+      for (const { hash, primaryKey, primaryPartition } of subscriptionsOf(subscriptions, prefix))
+        context.forward({ key: primaryKey, value: { hash, foreignValue: null, primaryPartition }, timestamp, headers });
+    });
     return {
       process: ({ key, value, timestamp, headers }) => {
         const { instruction, hash, primaryKey, primaryPartition } = value;
-        const found = key === null ? null : get(key);
+        const found = key === null ? null : reader.latest(key).found;
         if (instruction === instructions.delete || (instruction === instructions.respondIfPresent && found === null)) return;
         const foreignValue = instruction === instructions.deleteAndRespond ? null : (found?.value ?? null);
         const response = { hash, foreignValue, primaryPartition };
@@ -167,15 +179,19 @@ export function publish<K, V, KForeign, VForeign, VOut>(
         if (!value.isLatest) return context.drop(SUPERSEDED_REASON);
         const prefix = prefixOf(options.foreignKey, topic, key);
         return new Steps(value.newValue, function* (steps) {
-          for (const [place, { value: subscription }] of subscriptions.range(prefix, null)) {
-            if (Buffer.compare(place.subarray(0, prefix.length), prefix) !== 0) break;
-            const { hash, primaryKey, primaryPartition } = subscription;
+          for (const { hash, primaryKey, primaryPartition } of subscriptionsOf(subscriptions, prefix))
             yield context.forward({ key: primaryKey, value: { hash, foreignValue: steps.data, primaryPartition }, timestamp, headers });
-          }
         });
       },
     };
   };
+}
+
+function* subscriptionsOf<K>(subscriptions: SubscriptionStore<K>, prefix: Buffer): Generator<Subscription<K>> {
+  for (const [place, { value }] of subscriptions.range(prefix, null)) {
+    if (Buffer.compare(place.subarray(0, prefix.length), prefix) !== 0) return;
+    yield value;
+  }
 }
 
 /** Joins a row with the response, if the row has not changed since it subscribed. */
@@ -185,16 +201,19 @@ export function resolve<K, V, KForeign, VForeign, VOut>(
   const { table, value: valueSerde, isLeft, join } = options;
   return (given) => {
     const context = given as TaskContext<K, VOut | null>;
-    const get = table.open(context);
+    const rows = new MissedDeletions(context, table, (key, value) => options.tasks.get(context.task)!(key, value));
     const topic = `${context.applicationId}-${options.topic}`;
     return {
       // The rows are in other tasks, and keep their change.
       keepsWrites: true,
       process: (record) => {
         const { hash, foreignValue } = record.value;
-        const row = get(record.key);
+        const row = rows.get(record.key);
         const current = row === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, row.value));
-        if ((hash === null) !== (current === null) || (hash !== null && Buffer.compare(hash, current!) !== 0)) return;
+        if ((hash === null) !== (current === null) || (hash !== null && Buffer.compare(hash, current!) !== 0)) {
+          if (!isLeft && foreignValue === null && row !== null) rows.onOutdated(record.key);
+          return;
+        }
         const isResult = row !== null && (foreignValue !== null || isLeft);
         let value: VOut | null;
         try {

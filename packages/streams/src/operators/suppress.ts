@@ -24,6 +24,7 @@ import { ProgramError, StreamsError } from '../streams-error.js';
 import { Steps, type Work } from '../task/steps.js';
 import type { TaskContext } from '../task/stream-task.js';
 import { milliseconds, type Duration, type Windowed } from '../windows.js';
+import { passOnChange, withPassingChanges } from './table-reader.js';
 import type { Change, TableOperator, TableView } from './table.js';
 
 export interface SuppressOptions extends StoreOptions {
@@ -309,7 +310,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
         const { key, change, context: held } = buffer.first();
         // Nobody has seen the window, and so nobody needs to know that it is gone.
         if (change.newValue === null && untilWindowCloses) return;
-        context.forward({ key, value: change, timestamp: held.timestamp, headers: held.headers });
+        passOnChange(context, store, { key, value: change, timestamp: held.timestamp, headers: held.headers });
       };
       function* evict(): Work {
         while (isDue() || (whenFull === 'emit' && isFull())) {
@@ -336,10 +337,6 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
     return this.#parent.sendOldValues(force);
   }
 
-  sendExactOldValues(): void {
-    this.#parent.sendExactOldValues?.();
-  }
-
   view(): TableView<K, V> {
     const parent = this.#parent.view(true);
     return {
@@ -347,10 +344,11 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
       open: (context) => {
         const get = parent.open(context);
         const buffer = context.getStateStore<SuppressBuffer<K, V>>(this.#store);
-        return (key): ValueAndTimestamp<V> | null => {
+        const getPrior = (key: K): ValueAndTimestamp<V> | null => {
           const prior = buffer.prior(key);
           return prior === undefined ? get(key) : prior === null ? null : { value: prior, timestamp: -1 };
         };
+        return withPassingChanges(context, this.#store, getPrior, true);
       },
     };
   }

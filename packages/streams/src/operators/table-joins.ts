@@ -1,10 +1,11 @@
 /** Joins with tables: of a stream with a table, and of two tables. */
-import type { ProcessorSupplier, StreamRecord } from '../processor.js';
-import type { ValueAndTimestamp } from '../state/key-value-store.js';
+import type { ProcessorContext, ProcessorSupplier, StreamRecord } from '../processor.js';
 import { Steps, type Work } from '../task/steps.js';
 import type { TaskContext } from '../task/stream-task.js';
 import type { JoinBuffer } from './join-buffer.js';
+import { JoinedPairs, type Pair, type Side } from './joined-pairs.js';
 import { skippingChanges } from './skipped-changes.js';
+import { passOnChange, TableReader, withPassingChanges } from './table-reader.js';
 import { openTable, storeView, SUPERSEDED_REASON, type Change, type TableOperator, type TableView } from './table.js';
 
 export interface StreamTableJoinOptions<K, V, KTable, VTable, VOut> {
@@ -48,130 +49,119 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
   };
 }
 
-/** One side of a join of tables: reacts to changes of its own table, and looks up the other one. */
-export class TableJoinSide<K, V, VOther, VOut> implements TableOperator<K, VOut> {
-  readonly #own: TableOperator<K, V>;
-  readonly #other: TableOperator<K, VOther>;
-  readonly #views: { readonly own: TableView<K, V>; readonly other: TableView<K, VOther> };
-  readonly #join: (value: V | null, other: VOther | null) => VOut;
-  /** Whether there are results without a value on this side, or on the other one. */
-  readonly #accepts: { readonly noValue: boolean; readonly noOther: boolean };
-  #sendsOldValues = false;
-  #sendsExactOldValues = false;
+const otherSide = { left: 'right', right: 'left' } as const;
+const noChange: Change<never> = { newValue: null, oldValue: null, isLatest: true };
 
-  constructor(
-    own: TableOperator<K, V>,
-    other: TableOperator<K, VOther>,
-    join: (value: V | null, other: VOther | null) => VOut,
-    accepts: { noValue: boolean; noOther: boolean },
-  ) {
-    this.#own = own;
-    this.#other = other;
-    this.#views = { own: own.view(), other: other.view() };
-    this.#join = join;
-    this.#accepts = accepts;
+export interface TableJoinOptions<VLeft, VRight, VOut> {
+  readonly join: (left: VLeft | null, right: VRight | null) => VOut;
+  /** Whether a row of this side has a result without a partner. */
+  readonly isOuter: Readonly<Record<Side, boolean>>;
+  /** Null if the results are not kept. */
+  readonly store: string | null;
+}
+
+/** A join of two tables. Each side reacts to changes of its own table and looks up the other one. `supplier` merges their results. */
+export class TableJoin<K, VLeft, VRight, VOut> implements TableOperator<K, VOut> {
+  readonly views: Readonly<Record<Side, TableView<K, unknown>>>;
+  readonly #tables: readonly TableOperator<K, unknown>[];
+  readonly #options: TableJoinOptions<VLeft, VRight, VOut>;
+  readonly #pairsByTask = new WeakMap<object, JoinedPairs>();
+  #sendsOldValues = false;
+
+  constructor(left: TableOperator<K, VLeft>, right: TableOperator<K, VRight>, options: TableJoinOptions<VLeft, VRight, VOut>) {
+    this.views = { left: left.view(), right: right.view() };
+    this.#tables = [left, right];
+    this.#options = options;
   }
 
-  readonly supplier: ProcessorSupplier<K, Change<V>, K, Change<VOut>> = (given) => {
-    const context = given as TaskContext<K, Change<VOut>>;
-    const getLatest = this.#views.other.open(context);
-    const getFlushed: typeof getLatest = (key) => context.asFlushed(() => getLatest(key));
-    // If both caches have a change of the key, the latest rows would make each side report the same new result.
-    const getOther = this.#sendsExactOldValues ? getFlushed : getLatest;
-    const isInner = !this.#accepts.noValue && !this.#accepts.noOther;
-    return skippingChanges(context, (key, old) => this.#joined(old, getOther(key)?.value ?? null), {
-      // The row of the other table can be the cause of a failure, and its correction needs this one.
-      keepsWrites: true,
-      process: (record) => {
-        const { key, value, timestamp } = record;
+  sideSupplier(side: Side): ProcessorSupplier<K, Change<unknown>, K, Change<VOut>> {
+    const opposite = otherSide[side];
+    const { isOuter } = this.#options;
+    const isInner = !isOuter.left && !isOuter.right;
+    const pairOf = (own: unknown, other: unknown): Pair => (side === 'left' ? { left: own, right: other } : { left: other, right: own });
+    return (given) => {
+      const context = given as TaskContext<K, Change<VOut>>;
+      const pairs = this.#pairsOf(context);
+      const reader: TableReader<K, unknown> = new TableReader(context, this.views[opposite], (key) => {
+        if (pairs.awaits(key, opposite) && !willBeTold(key, reader.latest(key).found !== null)) pairs.cancel[opposite]!(key);
+      });
+      // A table that has not passed on a row need not pass on that it is absent.
+      const willBeTold = (key: K, hasRow: boolean): boolean => hasRow || (this.#sendsOldValues && reader.passedOn(key) !== null);
+      const process = ({ key, value, timestamp, headers }: StreamRecord<K, Change<unknown>>): void => {
         if (key === null) return context.drop('it has no key, and cannot be joined');
         if (!value.isLatest) return context.drop(SUPERSEDED_REASON);
-        let found = getOther(key);
-        // If both caches have a deletion of the key, neither side would find a partner and delete the result.
-        if (found === null && isInner && value.newValue === null) found = getFlushed(key);
+        const { found, isCached, isPassing } = reader.latest(key);
+        const isEarly = isCached || (isPassing && !pairs.isTold(key, opposite));
         const other = found?.value ?? null;
-        if (other === null && (!this.#accepts.noOther || (value.newValue === null && value.oldValue === null))) return;
-        const newValue = this.#joined(value.newValue, other);
-        const oldValue = this.#sendsOldValues ? this.#joined(value.oldValue, other) : null;
+        const pair = pairOf(value.newValue, other);
+        let last = pairs.last(key);
+        if (this.#sendsOldValues) last ??= pairOf(value.oldValue, isEarly ? reader.passedOn(key) : other);
+        // If both tables delete the key at once, neither side finds a partner.
+        const mayHaveResult = last === undefined ? isInner && isEarly && value.newValue === null : this.#hasResult(last);
+        const isIgnored = other === null && (!isOuter[side] || (value.newValue === null && value.oldValue === null)) && !mayHaveResult;
+        if (isIgnored && last === undefined) return;
+        const newValue = isIgnored ? null : this.#joined(pair);
+        const oldValue = this.#sendsOldValues ? this.#joined(last!) : null;
+        pairs.set(key, side, pair, isEarly && willBeTold(key, other !== null) ? opposite : null);
+        if (isIgnored) return;
         const joined = { newValue, oldValue, isLatest: true };
-        context.forward({ key, value: joined, timestamp: Math.max(timestamp, found?.timestamp ?? -1), headers: record.headers });
-      },
-    });
+        context.forward({ key, value: joined, timestamp: Math.max(timestamp, found?.timestamp ?? -1), headers });
+      };
+      pairs.cancel[side] = (key) => {
+        const { timestamp, headers } = context.recordContext;
+        process({ key: key as K, value: noChange, timestamp, headers });
+      };
+      const useOld = (key: K, old: unknown): unknown => this.#joined(pairs.last(key) ?? pairOf(old, reader.passedOn(key)));
+      // The row of the other table can be the cause of a failure, and its correction needs this one.
+      return skippingChanges(context, useOld, { keepsWrites: true, process });
+    };
+  }
+
+  readonly supplier: ProcessorSupplier<K, Change<VOut>, K, Change<VOut>> = (given) => {
+    const context = given as TaskContext<K, Change<VOut>>;
+    const { store } = this.#options;
+    if (store === null) return { process: (record) => passOnChange(context, this, record) };
+    const table = openTable(context, store, this.#sendsOldValues);
+    return { process: (record) => table.update(record, record.value.newValue, record.value.oldValue) };
   };
 
   sendOldValues(): boolean {
-    this.#own.sendOldValues(true);
-    this.#other.sendOldValues(true);
+    for (const table of this.#tables) table.sendOldValues(true);
     this.#sendsOldValues = true;
     return true;
-  }
-
-  sendExactOldValues(): void {
-    this.#own.sendExactOldValues?.();
-    this.#sendsExactOldValues = true;
   }
 
   view(): TableView<K, VOut> {
-    const { own, other } = this.#views;
+    if (this.#options.store !== null) return storeView(this.#options.store);
+    const { left, right } = this.views;
     return {
-      stores: [...own.stores, ...other.stores],
+      stores: [...new Set([...left.stores, ...right.stores])],
       open: (context) => {
-        const getOwn = own.open(context);
-        const getOther = other.open(context);
-        return (key): ValueAndTimestamp<VOut> | null => {
-          const left = getOwn(key);
-          const right = getOther(key);
-          const value = right === null && !this.#accepts.noOther ? null : this.#joined(left?.value ?? null, right?.value ?? null);
-          return value === null ? null : { value, timestamp: Math.max(left?.timestamp ?? -1, right?.timestamp ?? -1) };
-        };
+        const { cache } = context as TaskContext;
+        const getLeft = left.open(context);
+        const getRight = right.open(context);
+        return withPassingChanges(context, this, (key: K) => {
+          const rows = { left: getLeft(key), right: getRight(key) };
+          const last = cache.lookup === 'passed on' ? this.#pairsOf(context).last(key) : undefined;
+          const value = this.#joined(last ?? { left: rows.left?.value ?? null, right: rows.right?.value ?? null });
+          return value === null ? null : { value, timestamp: Math.max(rows.left?.timestamp ?? -1, rows.right?.timestamp ?? -1) };
+        });
       },
     };
   }
 
-  #joined(value: V | null, other: VOther | null): VOut | null {
-    if (value === null && (!this.#accepts.noValue || other === null)) return null;
-    return this.#join(value, other);
-  }
-}
-
-/** Brings the results of both sides together, and keeps them if the table has a store. */
-export class TableJoinMerge<K, V> implements TableOperator<K, V> {
-  readonly #sides: readonly [TableOperator<K, V>, TableOperator<K, V>];
-  readonly #store: string | null;
-  readonly #isCached: boolean;
-  #sendsOldValues = false;
-
-  constructor(sides: readonly [TableOperator<K, V>, TableOperator<K, V>], store: string | null, isCached: boolean) {
-    this.#sides = sides;
-    this.#store = store;
-    this.#isCached = isCached;
+  #pairsOf(given: ProcessorContext<never, never>): JoinedPairs {
+    const context = given as TaskContext;
+    if (!this.#pairsByTask.has(context.task)) this.#pairsByTask.set(context.task, new JoinedPairs(context));
+    return this.#pairsByTask.get(context.task)!;
   }
 
-  readonly supplier: ProcessorSupplier<K, Change<V>, K, Change<V>> = (context) => {
-    const table = openTable(context as TaskContext<K, Change<V>>, this.#store, this.#sendsOldValues);
-    return {
-      process: (record) => {
-        const { newValue, oldValue } = record.value;
-        table.update(record, newValue, this.#sendsOldValues ? oldValue : null);
-      },
-    };
-  };
-
-  sendOldValues(): boolean {
-    for (const side of this.#sides) side.sendOldValues(true);
-    this.#sendsOldValues = true;
-    return true;
+  #hasResult({ left, right }: Pair): boolean {
+    const { isOuter } = this.#options;
+    return left === null ? right !== null && isOuter.right : right !== null || isOuter.left;
   }
 
-  sendExactOldValues(): void {
-    // A cache passes on old values of its own.
-    if (this.#isCached) return;
-    for (const side of this.#sides) side.sendExactOldValues?.();
-  }
-
-  view(): TableView<K, V> {
-    if (this.#store !== null) return storeView(this.#store);
-    const [left, right] = this.#sides;
-    return { stores: [...new Set([...left.view().stores, ...right.view().stores])], open: (context) => left.view().open(context) };
+  #joined(pair: Pair): VOut | null {
+    return this.#hasResult(pair) ? this.#options.join(pair.left as VLeft | null, pair.right as VRight | null) : null;
   }
 }

@@ -11,6 +11,7 @@ import { StreamsError } from '../streams-error.js';
 import type { TaskContext } from '../task/stream-task.js';
 import { skippingChanges } from './skipped-changes.js';
 import { storedContext } from './stored-record.js';
+import { passOnChange, withPassingChanges } from './table-reader.js';
 
 /** A new value of a table. The old one is null if nobody needs it. */
 export interface Change<V> {
@@ -35,8 +36,6 @@ export interface TableView<K, V> {
 export interface TableOperator<K, V> {
   /** Returns false if the old values are not there. With `force`, the table gets a store for them. */
   sendOldValues(force: boolean): boolean;
-  /** Each old value must be the new value of the change before it, because the reader takes it for what it has. Only a join needs to be told. */
-  sendExactOldValues?(): void;
   /** Reading a table can require a store. `readsClosed`: windows are looked up after they have closed. */
   view(readsClosed?: boolean): TableView<K, V>;
 }
@@ -52,7 +51,7 @@ export function storeView<K, V>(name: string): TableView<K, V> {
     stores: [name],
     open: (context) => {
       const store = context.getStateStore<TableStore<K, V>>(name);
-      return isVersioned(store) ? (key, asOf) => store.get(key, asOf) : (key) => store.get(key);
+      return withPassingChanges<K, V>(context, name, isVersioned(store) ? (key, asOf) => store.get(key, asOf) : (key) => store.get(key));
     },
   };
 }
@@ -83,9 +82,9 @@ export function changeForwarder<K, V>(
         value: value.newValue,
         timestamp: record.timestamp,
       });
-      context.forward(record);
+      passOnChange(context, store.name, record);
     }, sendsOldValues) ?? false;
-  return isCached ? () => {} : (record) => context.forward(record);
+  return isCached ? () => {} : (record) => passOnChange(context, store.name, record);
 }
 
 /** The table that a processor writes. */
@@ -113,7 +112,8 @@ export function openTable<K, V>(context: TaskContext<K, Change<V>>, name: string
       get: (key) => store.get(key),
       update: (record, newValue, oldValue, timestamp = record.timestamp) => {
         const validTo = store.put(record.key, newValue, timestamp);
-        if (validTo !== null) context.forward(change(record, { newValue, oldValue, isLatest: validTo === Infinity }, timestamp));
+        if (validTo !== null)
+          passOnChange(context, name, change(record, { newValue, oldValue, isLatest: validTo === Infinity }, timestamp));
       },
     };
   const forward = changeForwarder(context, store, sendsOldValues);
@@ -198,7 +198,6 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
     this.#otherStores = otherStores;
     // With old values, a filter need not pass on that something is still filtered out.
     this.#sendsOldValues = isFilter && parent.sendOldValues(false);
-    if (this.#sendsOldValues) this.sendExactOldValues();
   }
 
   readonly supplier: ProcessorSupplier<K, Change<VIn>, K, Change<V>> = (context) => {
@@ -225,10 +224,6 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
     this.#hasReadersOfOldValues = true;
     if (this.#store !== null || this.#parent.sendOldValues(force)) this.#sendsOldValues = true;
     return this.#sendsOldValues;
-  }
-
-  sendExactOldValues(): void {
-    if (this.#store === null) this.#parent.sendExactOldValues?.();
   }
 
   view(readsClosed?: boolean): TableView<K, V> {

@@ -7,28 +7,41 @@ import type { Entries, Entry } from './entries.js';
 
 export const DEFAULT_CACHE_MAX_BYTES: number = 10 * 1024 * 1024;
 
+/** A lookup of a join in a table, which finds out whether it has seen a change that the table has not passed on. */
+export interface EarlyRead {
+  readonly reader: object;
+  /** Called once for each reader when that change has been passed on, or dropped. */
+  readonly onPassedOn: () => void;
+  /** Whether it has seen a change that waits in a cache. */
+  isCached: boolean;
+  /** Whether it has seen a change that is being passed on. */
+  isPassing: boolean;
+}
+
 /** What all stores of an instance share. */
 export class RecordCache {
   readonly maxBytes: number;
   /** The most other changes that are passed on with an evicted one. Java passes on all, which would block the event loop. */
   readonly maxEvictedChanges: number;
   bytes = 0;
-  /** True during `asFlushed`. */
-  readsFlushed = false;
+  /** Only joins of tables need to know which changes have been passed on. */
+  hasJoins = false;
+  /** Set during `lookUp`. */
+  lookup: EarlyRead | 'passed on' | null = null;
 
   constructor(maxBytes: number, maxEvictedChanges: number = Infinity) {
     this.maxBytes = maxBytes;
     this.maxEvictedChanges = maxEvictedChanges;
   }
 
-  /** During `read`, lookups in tables ignore the changes that their caches have not passed on. */
-  asFlushed<T>(read: () => T): T {
-    const outer = this.readsFlushed;
-    this.readsFlushed = true;
+  /** With 'passed on', `read` does not see the changes that tables have not passed on. */
+  lookUp<T>(lookup: RecordCache['lookup'], read: () => T): T {
+    const outer = this.lookup;
+    this.lookup = lookup;
     try {
       return read();
     } finally {
-      this.readsFlushed = outer;
+      this.lookup = outer;
     }
   }
 }
@@ -198,11 +211,13 @@ export class StoreCache {
 
   #flush(changes: FlushedChange[], maxChanges: number): void {
     for (let left = maxChanges; left > 0 && this.hasChanges; left--) changes.push(takeChange(this.#end.newerChange));
-    for (let at = 1; at < changes.length; at++) this.#flushing.set(changes[at]!.key, changes[at]!);
+    if (this.#shared.hasJoins) for (let at = 1; at < changes.length; at++) this.#flushing.set(changes[at]!.key, changes[at]!);
     try {
       for (const change of changes) {
-        this.#flushing.delete(change.key);
-        this.#onFlush(change);
+        if (this.#flushing.size > 0) this.#flushing.delete(change.key);
+        // A lookup can fill the cache, and must not extend to the nodes that get the evicted changes.
+        if (this.#shared.lookup === null) this.#onFlush(change);
+        else this.#shared.lookUp(null, () => this.#onFlush(change));
       }
     } catch (error) {
       this.#flushing.clear();

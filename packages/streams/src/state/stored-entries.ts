@@ -1,6 +1,6 @@
 /** How all stores keep their entries: each change goes to the changelog, at once or, with a cache, when the cache is flushed. */
 import type { Entries, Entry, Progress } from './entries.js';
-import { StoreCache } from './record-cache.js';
+import { StoreCache, type FlushedChange } from './record-cache.js';
 import { keyBytes, type StoreContext, type StoreWrite } from './state-store.js';
 
 export interface StoredEntriesOptions {
@@ -21,6 +21,7 @@ class TentativeWrite implements StoreWrite {
   bytes = 0;
   replaced: [key: string, before: Entry | null, after: Entry | null][] = [];
   effects: (() => void)[] = [];
+  readonly undos: (() => void)[] = [];
   readonly #entries: Entries;
   readonly #change: (write: TentativeWrite) => void;
 
@@ -34,6 +35,7 @@ class TentativeWrite implements StoreWrite {
     this.#change(this);
     return () => {
       for (const [key, entry] of this.replaced.toReversed()) this.#entries.set(key, entry);
+      for (const undo of this.undos.splice(0)) undo();
       Object.assign(this.#entries.progress, progress);
       [this.bytes, this.replaced, this.effects] = [0, [], []];
     };
@@ -53,6 +55,10 @@ export class StoredEntries {
   #needsBefore = false;
   /** The write whose preview is in progress. */
   #tentative: TentativeWrite | null = null;
+  /** By key: the joins that have read a change before the cache has passed it on. */
+  readonly #earlyReaders = new Map<string, Map<object, () => void>>();
+  /** By key: the entries that the writes in the journal have replaced, oldest first. The cache gets those writes later. */
+  readonly #previewed = new Map<string, (Entry | null)[]>();
 
   constructor(context: StoreContext, options: StoredEntriesOptions) {
     this.entries = context.entries();
@@ -60,23 +66,16 @@ export class StoredEntries {
     this.#options = options;
     this.#cache =
       options.caching && context.cache.maxBytes > 0
-        ? new StoreCache(context.cache, this.entries, options.valueBytes, ({ key, entry, before, context: changed }) => {
-            const old = entry === null || this.#needsBefore ? before : null;
-            // Nobody has seen this key.
-            if (this.#listener !== null && entry === null && old === null) return;
-            const current = context.record;
-            context.record = changed;
-            this.log(key, entry);
-            this.#listener?.(key, entry, this.#needsBefore ? old : null);
-            context.record = current;
-          })
+        ? new StoreCache(context.cache, this.entries, options.valueBytes, (change) => this.#passOn(change))
         : null;
     if (this.#cache !== null) context.onCache?.(this.#cache);
   }
 
   get(key: string): Entry | undefined {
     if (this.#cache === null) return this.entries.get(key);
-    if (this.#readsFlushed) return this.getPastCache(key);
+    const passed = this.#onLookup(key);
+    if (passed !== undefined) return passed ?? undefined;
+    if (this.#context.cache.lookup === 'passed on') return this.entries.get(key);
     if (!this.#context.journal) return this.#cache.get(key, this.#options.prefixLength === 0);
     // The cache does not have previews, and must not get them.
     this.#cache.onRead?.(this.#cache.peek(key) !== undefined);
@@ -85,13 +84,8 @@ export class StoredEntries {
 
   /** As `get`, but it neither fills the cache nor counts as a use of it. */
   getPastCache(key: string): Entry | undefined {
-    const replaced = this.#readsFlushed ? this.#cache?.replaced(key) : undefined;
+    const replaced = this.#onLookup(key);
     return replaced === undefined ? this.entries.get(key) : (replaced ?? undefined);
-  }
-
-  /** Only a table passes its changes on. Other stores always show their latest entries. */
-  get #readsFlushed(): boolean {
-    return this.#listener !== null && this.#context.cache.readsFlushed;
   }
 
   get hasCache(): boolean {
@@ -101,7 +95,7 @@ export class StoredEntries {
   /** Returns only what is in the cache, or can be on its way there. */
   cached(key: string): Entry | undefined {
     if (this.#cache === null) return undefined;
-    const replaced = this.#readsFlushed ? this.#cache.replaced(key) : undefined;
+    const replaced = this.#onLookup(key);
     if (replaced !== undefined) return replaced ?? undefined;
     return (this.#context.journal ? this.entries.get(key) : undefined) ?? this.#cache.peek(key);
   }
@@ -155,6 +149,36 @@ export class StoredEntries {
 
   flush(): void {
     this.#cache?.flush();
+    // What remains has waited for writes that were rolled back.
+    if (this.#previewed.size === 0 && this.#cache?.hasChanges === false) this.#earlyReaders.clear();
+  }
+
+  #passOn({ key, entry, before, context: changed }: FlushedChange): void {
+    const readers = this.#earlyReaders.size === 0 ? undefined : this.#earlyReaders.get(key);
+    if (readers !== undefined) this.#earlyReaders.delete(key);
+    const current = this.#context.record;
+    this.#context.record = changed;
+    // The nodes after a table know nothing of a key that was created and deleted in the cache.
+    if (this.#listener === null || entry !== null || before !== null) {
+      this.log(key, entry);
+      this.#listener?.(key, entry, this.#needsBefore ? before : null);
+    }
+    if (readers !== undefined) for (const onPassedOn of readers.values()) onPassedOn();
+    this.#context.record = current;
+  }
+
+  /** Notes a join that reads a waiting change. Returns the entry that the change replaces if the join wants that one. */
+  #onLookup(key: string): Entry | null | undefined {
+    const { lookup } = this.#context.cache;
+    // Only a table passes its changes on. Other stores always show their latest entries.
+    if (lookup === null || this.#listener === null) return undefined;
+    const cached = this.#cache!.replaced(key);
+    const replaced = cached === undefined ? this.#previewed.get(key)?.[0] : cached;
+    if (replaced === undefined || lookup === 'passed on') return replaced;
+    lookup.isCached = true;
+    if (!this.#earlyReaders.has(key)) this.#earlyReaders.set(key, new Map());
+    this.#earlyReaders.get(key)!.set(lookup.reader, lookup.onPassedOn);
+    return undefined;
   }
 
   #logLater(write: TentativeWrite, key: string, entry: Entry | null, deletedMs: number | undefined): void {
@@ -164,7 +188,20 @@ export class StoredEntries {
 
   #cacheLater(write: TentativeWrite, key: string, entry: Entry | null): void {
     const before = write.replaced.at(-1)![1];
+    if (this.#context.cache.hasJoins) this.#notePreview(write, key, before);
     write.effects.push(() => this.#cache!.putWritten(key, entry, before, this.#context.record));
+  }
+
+  #notePreview(write: TentativeWrite, key: string, before: Entry | null): void {
+    const replaced = this.#previewed.get(key) ?? [];
+    this.#previewed.set(key, replaced);
+    replaced.push(before);
+    const remove = (end: 'shift' | 'pop'): void => {
+      replaced[end]();
+      if (replaced.length === 0) this.#previewed.delete(key);
+    };
+    write.effects.push(() => remove('shift'));
+    write.undos.push(() => remove('pop'));
   }
 
   #tentativeWrite(change: () => void): TentativeWrite {

@@ -10,6 +10,18 @@ import type { TakenRecord } from './stream-time.js';
 
 export const noRecord: RecordContext = { timestamp: -1, headers: [], metadata: null };
 
+/** A change that a table is passing to its children. Some of them may not have got it yet. */
+export interface PassingChange {
+  readonly table: unknown;
+  readonly key: unknown;
+  readonly newValue: unknown;
+  readonly oldValue: unknown;
+  /** The change that has led to this one. */
+  readonly outer: PassingChange | null;
+  /** What to call afterwards, by the reader that has looked up the key. */
+  readers: Map<object, () => void> | null;
+}
+
 export interface Frame {
   record: RecordContext;
   /** Null for work without an input record, such as that of a punctuator. */
@@ -23,6 +35,7 @@ export interface Frame {
   readonly lent: Snapshot | null;
   /** The call that runs now, if its results must wait for their turn. */
   readonly gathering: Call | null;
+  readonly passing: PassingChange | null;
   /** 'never': a processor forwards to nodes that share its stores, and has waited for their locks. 'always': another call is interrupted. */
   readonly waits: 'if locked' | 'never' | 'always';
 }
@@ -51,7 +64,17 @@ export class Cursor {
 
   /** Returns a frame that comes after all earlier work of the task. */
   newFrame(record: RecordContext, taken: TakenRecord | null = null): Frame {
-    return { record, taken, position: this.#root, unit: null, isDetached: false, lent: null, gathering: null, waits: 'if locked' };
+    return {
+      record,
+      taken,
+      position: this.#root,
+      unit: null,
+      isDetached: false,
+      lent: null,
+      gathering: null,
+      passing: null,
+      waits: 'if locked',
+    };
   }
 
   within<T>(frame: Frame, work: () => T): T {

@@ -486,7 +486,12 @@ export class StreamTask {
       },
       detach: (recordContext, work) => runner.detach(node, recordContext, work),
       keep: (value) => runner.keep(value),
-      asFlushed: (read) => this.#options.cache.asFlushed(read),
+      cache: this.#options.cache,
+      get passing() {
+        return cursor.frame.passing;
+      },
+      forwardChange: (passing, record) => cursor.within({ ...cursor.frame, passing }, () => runner.forward(node, record)),
+      inTurn: (work) => (cursor.isInside ? work() : this.#runOutside(node, work)),
     };
   }
 
@@ -501,14 +506,20 @@ export class StreamTask {
 
   /** The record comes from a supplier, from a timer, or from a cache that a query or an async processor has filled. */
   #forwardOutside(node: RunningNode, record: StreamRecord, child: string | undefined): void {
-    const runner = this.#runner;
-    const context = runner.cursor.frame.record;
-    if (context === noRecord && this.#phase !== 'starting') this.#onStrayRecord(node);
-    const isAtOnce = this.#phase !== 'starting' && this.#options.hasTurns !== true;
-    const kept = isAtOnce ? record : new Snapshot(record).keep(record);
-    const forward = (): void => runner.run(`forward() of ${node.name}`, () => runner.forward(node, kept, child), context);
-    if (isAtOnce) forward();
-    else this.#inNextTurn(() => forward);
+    if (this.#runner.cursor.frame.record === noRecord && this.#phase !== 'starting') this.#onStrayRecord(node);
+    const kept = this.#runsAtOnce ? record : new Snapshot(record).keep(record);
+    this.#runOutside(node, () => this.#runner.forward(node, kept, child));
+  }
+
+  #runOutside(node: RunningNode, work: () => void): void {
+    const { record } = this.#runner.cursor.frame;
+    const run = (): void => this.#runner.run(`forward() of ${node.name}`, work, record);
+    if (this.#runsAtOnce) run();
+    else this.#inNextTurn(() => run);
+  }
+
+  get #runsAtOnce(): boolean {
+    return this.#phase !== 'starting' && this.#options.hasTurns !== true;
   }
 
   #schedule(node: RunningNode, interval: Duration, type: PunctuationType, punctuator: (timestamp: number) => unknown): Punctuation {

@@ -7,6 +7,7 @@ import type { RecordCache, StoreCache } from '../state/record-cache.js';
 import type { StateStore, StoreBuilder, StoreContext } from '../state/state-store.js';
 import type { Topology, TopologyNode } from '../topology/topology.js';
 import type { Window } from '../windows.js';
+import type { PassingChange } from './frame.js';
 import type { OperatorTime } from './operator-times.js';
 
 /** A record that a task writes. */
@@ -122,8 +123,13 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   detach(recordContext: RecordContext, work: () => void): void;
   /** Returns a value that can wait, although a processor or an aggregate before this node goes on changing its objects. */
   keep<T>(value: T): T;
-  /** During `read`, lookups in tables ignore the changes that their caches have not passed on. */
-  asFlushed<T>(read: () => T): T;
+  readonly cache: RecordCache;
+  /** The innermost change that a table is passing on. */
+  readonly passing: PassingChange | null;
+  /** Runs work that may forward. If a query has made a cache pass on a change, that waits for the task's next turn. */
+  inTurn(work: () => void): void;
+  /** As `forward`, inside `inTurn`. The nodes that follow see `passing`, also if they must wait. */
+  forwardChange(passing: PassingChange, record: StreamRecord<K, V>): void;
   /** The same object for all processors of a task. */
   readonly task: object;
 }

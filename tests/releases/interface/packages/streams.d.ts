@@ -76,6 +76,12 @@ interface DefaultSerdes {
   readonly value: Serde<unknown>;
 }
 type Duration = number | string;
+interface EarlyRead {
+  readonly reader: object;
+  readonly onPassedOn: () => void;
+  isCached: boolean;
+  isPassing: boolean;
+}
 type EmitStrategy = 'onWindowUpdate' | 'onWindowClose';
 interface Entries {
   readonly size: number;
@@ -491,9 +497,10 @@ declare class RecordCache {
   readonly maxBytes: number;
   readonly maxEvictedChanges: number;
   bytes: number;
-  readsFlushed: boolean;
+  hasJoins: boolean;
+  lookup: EarlyRead | 'passed on' | null;
   constructor(maxBytes: number, maxEvictedChanges?: number);
-  asFlushed<T>(read: () => T): T;
+  lookUp<T>(lookup: RecordCache['lookup'], read: () => T): T;
 }
 interface RecordContext {
   readonly timestamp: number;
@@ -758,7 +765,6 @@ interface TableJoined<K, KOther> {
 }
 interface TableOperator<K, V> {
   sendOldValues(force: boolean): boolean;
-  sendExactOldValues?(): void;
   view(readsClosed?: boolean): TableView<K, V>;
 }
 interface TableStoreOptions<K, V> extends StoreOptions {
