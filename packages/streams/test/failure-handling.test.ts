@@ -152,10 +152,10 @@ test('a mapper whose object waits twice gets one warning', () => {
   expect(warnings).toEqual([expect.stringContaining('two records wait with the same object')]);
 });
 
-test('an async generator that yields an object twice gets one warning', async () => {
+test('an async generator that yields an object with private fields twice gets one warning', async () => {
   const warnings: string[] = [];
   async function* twice() {
-    const reused = {};
+    const reused = new AbortController();
     yield reused;
     yield reused;
   }
@@ -168,7 +168,7 @@ test('an async generator that yields an object twice gets one warning', async ()
   expect(warnings).toEqual([expect.stringContaining('yielded the same object twice')]);
 });
 
-test.fails('each result of an async generator has the content with which it was yielded', async () => {
+test('each result of an async generator has the content with which it was yielded', async () => {
   async function* pages() {
     const reused = { page: 1 };
     yield reused;
@@ -191,6 +191,24 @@ test.fails('an async function does not see what a later branch changes in its ar
   const driver = await drive(program, {});
   expect(driver.createOutputTopic('out').readKeyValues()).toEqual([['k', 7]]);
 });
+
+const mask = (_key: string, order: Loose) => Object.assign(order, { card: 0 });
+
+test.each([mask, async (key: string, order: Loose) => mask(key, order)])(
+  'a later branch that changes the value of an async function causes one warning (%#)',
+  async (change) => {
+    const warnings: string[] = [];
+    const topology = build((b) => {
+      const orders = b.stream('in').mapValues(() => ({ card: 7 }));
+      orders.foreach(async () => await new Promise((resolve) => setImmediate(resolve)));
+      orders.foreach(change);
+    });
+    const { task, pipe } = runTask(topology, { onMistake: (message) => warnings.push(message) });
+    for (const time of [1, 2]) pipe('in', 'k', 1, time);
+    while (!task.isIdle) if (!task.step()) await task.progress();
+    expect(warnings).toEqual([expect.stringContaining('an async function and a later branch')]);
+  },
+);
 
 test('buffers must be true or false', () => {
   expect(() => build((b) => b.stream('in').process(() => ({ process() {} }), { buffers: 'no' }))).toThrow('expected true or false');

@@ -3,6 +3,7 @@ import { isPromise } from '@millrace/platform/internal/value-kinds';
 import { checkFunction } from '../arguments.js';
 import type { ProcessorContext, ProcessorSupplier, StreamRecord } from '../processor.js';
 import { Continuation, isDeclaredAsync, type CallOptions, type MaybePromise } from '../promises.js';
+import { Original } from '../task/snapshot.js';
 import { Steps } from '../task/steps.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
 
@@ -14,7 +15,7 @@ export interface CallingOptions<K, V, Result, KOut, VOut> {
   readonly wraps?: unknown;
 }
 
-/** What async generators have yielded, if it has an object twice. All results then have the last content of that object. */
+/** What async generators have yielded, if it has an object twice that cannot be copied. All results then have the last content of that object. */
 const repeatingLists = new WeakSet<object>();
 
 export function calling<K, V, Result, KOut, VOut>({
@@ -30,7 +31,7 @@ export function calling<K, V, Result, KOut, VOut>({
     const emitAwaited = (record: StreamRecord<K, V>, result: Result): Steps | void => {
       if (!hasWarned && repeatingLists.has(result as object)) {
         hasWarned = true;
-        context.warn('an async generator has yielded the same object twice: it must not change an object that it has yielded');
+        context.warn('an async generator has yielded the same object twice, which cannot be copied: yield a new object each time');
       }
       return emit(context, record, result);
     };
@@ -86,11 +87,18 @@ export function collected<T>(many: Many<T>): MaybePromise<Iterable<T>> {
   return isAsync ? collect(many as AsyncIterable<T>) : (many as MaybePromise<Iterable<T>>);
 }
 
+/** A generator goes on after a `yield`, and can change what it has yielded. */
 async function collect<T>(many: AsyncIterable<T>): Promise<T[]> {
-  const all: T[] = [];
+  const originals: Original<T>[] = [];
+  const uncopied = new Set<T>();
+  let repeats = false;
   for await (const one of many) {
-    if (one === all.at(-1) && !Object.isFrozen(one)) repeatingLists.add(all);
-    all.push(one);
+    const original = new Original(one);
+    originals.push(original);
+    repeats ||= uncopied.has(one);
+    if (original.isIncomplete && !Object.isFrozen(one)) uncopied.add(one);
   }
+  const all = originals.map((original) => original.get());
+  if (repeats) repeatingLists.add(all);
   return all;
 }

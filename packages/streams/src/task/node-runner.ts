@@ -11,7 +11,7 @@ import { Cursor, noRecord, placeOf, type Frame } from './frame.js';
 import { again, Call, PendingCalls, punctuators } from './pending-calls.js';
 import type { InputRecord } from './record-queues.js';
 import type { RunningNode } from './running-node.js';
-import { Snapshot } from './snapshot.js';
+import { Original, Snapshot } from './snapshot.js';
 import { Steps } from './steps.js';
 import type { StreamTime } from './stream-time.js';
 import type { TaskOptions } from './task-options.js';
@@ -23,6 +23,9 @@ const ENTRIES_PER_STEP = 8;
 
 const SAME_OBJECT =
   'two records wait with the same object: a mapper must not change an object that it has returned. Freeze it if none does';
+
+const SHARED_VALUE =
+  'a value was changed while an async function and a later branch both had it, so results depend on timing: return a changed copy instead';
 
 export class NodeRunner {
   readonly cursor: Cursor;
@@ -296,7 +299,25 @@ export class NodeRunner {
 
   #newCall(node: RunningNode, punctuator: (() => unknown) | null, record: StreamRecord | null, key: unknown): Call {
     const kept = this.keep(record);
-    return new Call(node, this.cursor.frame, punctuator ?? (() => this.#process(node, kept!, key)), key);
+    const isShared = node.isAsync && node.hasLaterBranch && !node.hasChangedSharedValue && kept !== null;
+    const work = isShared ? this.#sharedWork(node, kept, key) : () => this.#process(node, kept!, key);
+    return new Call(node, this.cursor.frame, punctuator ?? work, key);
+  }
+
+  /** Later branches run before an async function begins, and can change its value. A copy would break programs that share an object on purpose. */
+  #sharedWork(node: RunningNode, record: StreamRecord, key: unknown): () => unknown {
+    const original = new Original(record.value);
+    const warnIfChanged = (): void => {
+      if (node.hasChangedSharedValue || !original.hasChanged) return;
+      node.hasChangedSharedValue = true;
+      this.#options.onMistake?.(SHARED_VALUE, { processor: node.name });
+    };
+    return () => {
+      warnIfChanged();
+      const result = this.#process(node, record, key);
+      if (result instanceof Promise) result.then(warnIfChanged, warnIfChanged);
+      return result;
+    };
   }
 
   #process(node: RunningNode, record: StreamRecord, key: unknown): unknown {

@@ -35,6 +35,8 @@ export class RunningNode extends NodeCalls {
   reusesValues: boolean;
   /** Whether its results can reach an async function. If it reuses values, it then forwards copies. */
   hasAsyncFollower = false;
+  /** Whether a later branch can get the objects that this node gets. */
+  hasLaterBranch = false;
   /** Runs around each of its calls that can be rolled back. */
   aroundCall: ((record: StreamRecord, call: () => void) => void) | null = null;
   /** The names of this node and of those before it, if none of them has state or writes a repartition topic. Otherwise null. */
@@ -48,6 +50,7 @@ export class RunningNode extends NodeCalls {
   /** For warnings, each of which is logged once. */
   lastHeldValue: unknown = null;
   hasReusedValue = false;
+  hasChangedSharedValue = false;
   hasStrayRecords = false;
 
   constructor(name: string, definition: TopologyNode | null) {
@@ -102,6 +105,7 @@ export function relateNodes(nodes: readonly RunningNode[], { stores: builders, i
     const path = [...reached([node], 'parents')];
     node.statelessPath = path.some(hasState) ? null : new Set(path.map(({ name }) => name));
     if (node.isAsync) node.markAsync();
+    node.hasLaterBranch = node.parents.some((parent) => !parent.reusesValues && (parent.hasLaterBranch || parent.children.at(-1) !== node));
     node.sharesStoresWithFollowers = node.isCustom && [...reached(node.children, 'children')].some((other) => sharesStore(node, other));
     node.isKeyed = node.isConcurrent || [...node.stores].every(isPlainTable);
     // A processor that shares a store with a follower relies on that follower not having to wait.

@@ -1,6 +1,6 @@
 /** Copies what a processor forwards or an aggregate emits, because they may go on changing it while the record waits. */
 import { EventEmitter } from 'node:events';
-import { types } from 'node:util';
+import { isDeepStrictEqual, types } from 'node:util';
 
 type Fields = Record<string, unknown>;
 
@@ -38,6 +38,30 @@ export class Snapshot {
     const copyOf = (part: unknown): unknown => copies.get(part as object) ?? known.get(part as object) ?? part;
     for (const [original, copy] of copies) fill(original, copy, copyOf);
     return copies;
+  }
+}
+
+/** The content of a value that passes by reference, for the case that somebody changes it while it waits. */
+export class Original<T> {
+  readonly #value: T;
+  readonly #copy: T;
+  /** Whether a change can go unnoticed, because a part cannot be copied. */
+  readonly isIncomplete: boolean;
+
+  constructor(value: T) {
+    const snapshot = isObject(value) ? new Snapshot(value) : null;
+    this.#value = value;
+    this.#copy = snapshot === null ? value : snapshot.keep(value);
+    this.isIncomplete = snapshot?.isIncomplete === true;
+  }
+
+  get hasChanged(): boolean {
+    return !isDeepStrictEqual(this.#value, this.#copy);
+  }
+
+  /** The value itself, unless it has changed. */
+  get(): T {
+    return this.hasChanged ? this.#copy : this.#value;
   }
 }
 
