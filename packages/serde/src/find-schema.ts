@@ -37,8 +37,15 @@ export async function findSchema(
     const kept = exact === undefined ? await inOtherSpelling(registry, subject, own, options) : undefined;
     if (kept !== undefined) return kept;
   }
+  const warn = isRegistering ? own.spellingWarningIn?.(subject) : undefined;
+  const isNew = warn !== undefined && (await registry.lookup(subject, schema, { normalize }).catch(undefinedIfUnusable)) === undefined;
+  const replaced = isNew ? await inOtherSpelling(registry, subject, own, { ...options, isRegistering: false }) : undefined;
   try {
-    return await (isRegistering ? registry.register(subject, schema, { normalize }) : registry.lookup(subject, schema, { normalize }));
+    const found = await (isRegistering
+      ? registry.register(subject, schema, { normalize })
+      : registry.lookup(subject, schema, { normalize }));
+    if (replaced !== undefined) warn!(replaced.version);
+    return found;
   } catch (error) {
     if (own.isPrinted || !(error instanceof RegistryError)) throw error;
     const mayHaveSpelling = isRegistering ? error.status === INCOMPATIBLE && own.isSameAs !== undefined : error.isNotFound;

@@ -18,6 +18,8 @@ export interface OwnSchema {
   readonly alternative?: OwnSchema;
   /** Whether the subject keeps a version that has another spelling, although it would accept this text as a new one. */
   readonly keepsSpellingIn?: (subject: string) => boolean;
+  /** Returns what to call if the subject gets this text although it has another spelling; undefined if that cannot move keys. */
+  readonly spellingWarningIn?: (subject: string) => ((version: number | undefined) => void) | undefined;
   /** The texts to try in turn if the subject rejects this one. It gets the text of the latest version. */
   readonly textsAfter?: (latest: string) => readonly string[];
   /** Whether a registered schema can read this one's data although their texts are not compatible. */

@@ -102,7 +102,7 @@ describe('a subject with the text that the library prints', () => {
     expect((await write(fake, own.extend({ added: z.string().optional() }), options))[4]).toBe(2);
   });
 
-  test.fails('takes a new property although an older zod printed its tuple without a length', async () => {
+  test('takes a new property although an older zod printed its tuple without a length', async () => {
     expect((await write(subjectWith(ofOlderZod, 'BACKWARD'), schema.extend({ added: z.string().optional() })))[4]).toBe(2);
   });
 
@@ -113,6 +113,19 @@ describe('a subject with the text that the library prints', () => {
     for (const text of [current, { ...current, properties: { note: ofOlderZod.properties.note } }])
       fake.register('t-key', { schemaType: 'JSON', schema: JSON.stringify(text) });
     expect((await write(fake, own, { part: 'key' }))[4]).toBe(1);
+  });
+
+  test.each([
+    [{}, 1],
+    [{ part: 'value' }, 0],
+  ])('warns if a subject that may be for keys gets another spelling: %j', async (options, count) => {
+    const fake = new FakeRegistry();
+    fake.register('ids', { schemaType: 'JSON', schema: JSON.stringify({ ...z.toJSONSchema(z.email()), pattern: '^.+@.+$' }) });
+    const warnings = [];
+    const onWarning = (message) => warnings.push(message);
+    const serializer = jsonSerializer({ registry: fake.client(), schema: z.email(), subjectName: () => 'ids', onWarning, ...options });
+    await serializer.serialize('t', 'ann@example.com');
+    expect(warnings).toEqual(Array(count).fill(expect.stringContaining('subject ids has this schema in another spelling as version 1')));
   });
 
   test('gets a new version for values if a format accepts more', async () => {

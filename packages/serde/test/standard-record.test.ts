@@ -171,9 +171,17 @@ describe.each([withRegistry, withoutRegistry])('a declared side (%#)', (write) =
   });
 });
 
-test.fails('writes a default of the process that a transformation renames', async () => {
+test('writes a default of the process that a transformation renames', async () => {
   const schema = z.object({ host_name: z.string().default('a') }).transform(({ host_name }) => ({ hostName: host_name }));
   expect(await withoutRegistry(schema, {}, { writes: 'input' })).toEqual({ host_name: 'a' });
+});
+
+test('writes the current value of a renamed default inside a list', async () => {
+  let today = 'Monday';
+  const item = z.object({ made_on: z.string().default(() => today) }).transform(({ made_on }) => ({ madeOn: made_on }));
+  const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema: z.array(item), writes: 'input' });
+  for (today of ['Monday', 'Tuesday'])
+    expect(JSON.parse(String((await serializer.serialize('t', [{}])).subarray(5)))).toEqual([{ made_on: today }]);
 });
 
 test('validates a long list a few times, not once for each item', async () => {

@@ -3,18 +3,46 @@
  * compute others. No member of the input is replaced.
  */
 import { ValueError } from '../serde-error.js';
+import type { Warn } from '../warnings.js';
 import { withReadableChanges } from './change-trials.js';
-import { fieldChanges, type FieldChange } from './field-changes.js';
+import type { DeclaredDefaults } from './declared-defaults.js';
+import { fieldChanges, hasSameMembers, type FieldChange } from './field-changes.js';
 import { isPlainObject, MAX_DEPTH, type Path } from './output-differences.js';
 import { asJson, failuresOf, type RecordRules, type Steps } from './read-back.js';
 import { strippedInput, type KeptInput } from './stripped-input.js';
 
+const UNKNOWN_DEFAULTS =
+  'the schema computes or renames members and offers no JSON Schema, so a default among them is left to each reader. If one comes from the clock or the process, pass its value, or wrap a Valibot schema in toStandardJsonSchema()';
+
+export function inputRecords(
+  rules: RecordRules,
+  declared: DeclaredDefaults,
+  warn: Warn,
+): (input: unknown, output: unknown) => Steps<unknown> {
+  let hasWarned = false;
+  const warnOnce = (message: string): void => {
+    if (!hasWarned) warn(message);
+    hasWarned = true;
+  };
+  return (input, output) => inputRecord(input, output, rules, declared, warnOnce);
+}
+
 /** @throws ValueError if a reader would get another output */
-export function* inputRecord(input: unknown, output: unknown, rules: RecordRules): Steps<unknown> {
+function* inputRecord(input: unknown, output: unknown, rules: RecordRules, declared: DeclaredDefaults, warn: Warn): Steps<unknown> {
   const start = yield* strippedInput(input, output, rules);
+  const withDefaults = (kept: unknown, defaults: FieldChange[]): Steps<unknown> =>
+    withReadableChanges({ ...start, kept }, defaults, output, rules);
   const kept = yield* neededInput(start, output, rules);
   const defaults = yield* defaultsOf(kept, output, rules);
-  const record = yield* withReadableChanges({ ...start, kept }, defaults, output, rules);
+  let record = yield* withDefaults(kept, defaults);
+  if (!hasSameMembers(output, record)) {
+    if (!declared.areKnown) warn(UNKNOWN_DEFAULTS);
+    record = yield* withDefaults(record, declared.missingIn(record));
+    if (declared.missingIn(record).length > 0) {
+      declared.refresh();
+      record = yield* withDefaults(record, declared.missingIn(record));
+    }
+  }
   const { places } = yield* failuresOf(record, output, rules);
   if (places[0] === undefined) return asJson(record, rules);
   throw new ValueError(

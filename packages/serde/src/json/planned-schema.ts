@@ -3,13 +3,19 @@ import { findSchema, INCOMPATIBLE } from '../find-schema.js';
 import type { RegisteredSchema, SchemaRegistry, SchemaToRegister } from '../registry/registry-api.js';
 import type { SchemaRegistryClient } from '../registry/registry-client.js';
 import { RegistryError, undefinedIfNotFound } from '../registry/registry-error.js';
+import { emitWarning, type Warn } from '../warnings.js';
 import type { ConvertedSchema } from './converted-schema.js';
 import { ownConverted } from './standard-contract.js';
 
 export type PlannedSchema = { readonly text: string } | { readonly reasons: readonly string[] };
 
 /** Changes nothing in the registry. If the subject accepts no form of the schema, the reasons are those of the closest one. */
-export async function plannedSchema(client: SchemaRegistryClient, subject: string, converted: ConvertedSchema): Promise<PlannedSchema> {
+export async function plannedSchema(
+  client: SchemaRegistryClient,
+  subject: string,
+  converted: ConvertedSchema,
+  onWarning: Warn = emitWarning,
+): Promise<PlannedSchema> {
   let reasons: readonly string[] | undefined;
   const register = async (_subject: string, sent: SchemaToRegister): Promise<RegisteredSchema> => {
     const accepted = { ...sent, schemaType: 'JSON', id: -1 } as const;
@@ -29,7 +35,7 @@ export async function plannedSchema(client: SchemaRegistryClient, subject: strin
     version: client.version.bind(client),
     latestTtlMs: client.latestTtlMs,
   };
-  const own = (await ownConverted(converted, { registry }).schemaFor('', ''))!;
+  const own = (await ownConverted(converted, { registry, onWarning }).schemaFor('', ''))!;
   try {
     const { schema } = await findSchema(registry, subject, own, { isRegistering: true, normalize: false });
     return { text: schema };

@@ -18,7 +18,8 @@ export function stableSchema(schema: unknown, isOwnPattern: IsOwnPattern): unkno
 
 /**
  * Like `withoutDefaults`, for the version after `registered`. A property stays required if it is there, because its readers may have no
- * default. A format keeps the pattern that it has there, which another version of the library may have printed.
+ * default. A format keeps the pattern that it has there, which another version of the library may have printed, and a tuple
+ * stays without a length.
  */
 export function withoutDefaultsAfter(schema: unknown, registered: unknown, isOwnPattern: IsOwnPattern): unknown {
   const hasLibraryPattern = (node: SchemaObject): boolean => typeof node['pattern'] === 'string' && !isOwnPattern(node['pattern'], node);
@@ -33,6 +34,8 @@ export function withoutDefaultsAfter(schema: unknown, registered: unknown, isOwn
     if (required.length > 0) node['required'] = required;
     const hasSameFormat = node['format'] !== undefined && node['format'] === earlier['format'];
     if (hasSameFormat && hasLibraryPattern(node) && hasLibraryPattern(earlier)) node['pattern'] = earlier['pattern'];
+    if (isTuple(node) && isTuple(earlier) && !Object.keys(earlier).some((name) => isTupleLength(earlier, name)))
+      for (const name of Object.keys(node)) if (isTupleLength(node, name)) delete node[name];
     return node;
   };
   return aligned(withoutDefaults(schema), schema, registered);
@@ -45,8 +48,7 @@ export function withoutDefaultsAfter(schema: unknown, registered: unknown, isOwn
 export function looseKey(schema: unknown, isOwnPattern: IsOwnPattern): string {
   const loose = mapped(withoutDefaults(schema), (node) => {
     const copy = inOneSpelling(withPatterns(node, isOwnPattern, '*'));
-    if (isTuple(copy))
-      for (const name of ['items', 'additionalItems', 'minItems', 'maxItems']) if (typeof copy[name] !== 'object') delete copy[name];
+    if (isTuple(copy)) for (const name of Object.keys(copy)) if (isTupleLength(copy, name)) delete copy[name];
     // Where there is a pattern, versions of zod differ in whether they also name a format.
     if (/^(?:starts_with|ends_with|includes|time)$/.test(String(copy['format']))) delete copy['format'];
     if (copy['format'] === 'date-time' && 'pattern' in copy) delete copy['format'];
@@ -147,6 +149,11 @@ function inOneSpelling(node: SchemaObject): SchemaObject {
 
 function isTuple(node: SchemaObject): boolean {
   return 'prefixItems' in node || Array.isArray(node['items']);
+}
+
+/** zod prints these keywords since 4.5. */
+function isTupleLength(tuple: SchemaObject, keyword: string): boolean {
+  return ['items', 'additionalItems', 'minItems', 'maxItems'].includes(keyword) && typeof tuple[keyword] !== 'object';
 }
 
 function isBarePattern(part: unknown): part is SchemaObject {

@@ -1,7 +1,7 @@
 /** Finds the converted form of a Standard Schema in a subject, also if another version of the library or of Millrace registered it. */
 import { checkCompatibility, jsonValueCheck, parseSchema, type AnySchema, type JsonCheck } from '@millrace/schema';
-import { ownText, type OwnSchemas } from '../own-schema.js';
-import type { SchemaContract, SerializerOptions } from '../serde-options.js';
+import { ownText, type OwnSchema, type OwnSchemas } from '../own-schema.js';
+import { warnOf, type SchemaContract, type SerializerOptions } from '../serde-options.js';
 import type { ConvertedSchema } from './converted-schema.js';
 import { looseKey, withoutLibraryPatterns } from './stable-schema.js';
 
@@ -16,6 +16,14 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
   // The schema ID is a part of a key's bytes, so a new version would move keys to other partitions. Values get a new version, because
   // another pattern may also mean that the application has widened a format.
   const keepsSpellingIn = (subject: string): boolean => options.part === 'key' || subject.endsWith('-key');
+  const spellingWarningIn: OwnSchema['spellingWarningIn'] = (subject) => {
+    if (options.part !== undefined || /-(?:key|value)$/.test(subject)) return undefined;
+    return (version) =>
+      warnOf(options)(
+        `subject ${subject} has this schema in another spelling as version ${version}. If it is for keys, a new version moves them to ` +
+          "other partitions: delete that version, or do not register it, and set part: 'key' on the serializer. For values, set part: 'value'",
+      );
+  };
   return {
     ...stable,
     schemaFor: async (kind, topic) => {
@@ -34,6 +42,7 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
         ...(alternative && { alternative }),
         textsAfter,
         keepsSpellingIn,
+        spellingWarningIn,
         isReadableBy,
         isSameAs: async (registered) => isSame(registered),
       };

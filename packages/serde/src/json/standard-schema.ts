@@ -7,7 +7,8 @@ import { captured } from '../captured.js';
 import { andThen, mappedDeserializer, mappedSerializer } from '../mapped-serde.js';
 import { refusePromise, ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
-import { inputRecord } from './input-record.js';
+import { DeclaredDefaults } from './declared-defaults.js';
+import { inputRecords } from './input-record.js';
 import { orderWatcher, sortedKey } from './key-order.js';
 import { isSameJson } from './output-differences.js';
 import { outputRecord } from './output-record.js';
@@ -70,7 +71,7 @@ export function standardSerializer(
 ): Serializer<unknown> {
   const standard = schema['~standard'];
   const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf };
-  const stepsOf = recordSteps(writes, part, rules, warn);
+  const stepsOf = writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard), warn) : recordSteps(writes, part, rules, warn);
   const recordOf = (input: unknown, output: unknown): unknown => (isSameJson(input, output) ? input : resultOf(stepsOf(input, output)));
   let isAsync = false;
   const convert = (given: unknown): unknown => {
@@ -97,7 +98,6 @@ export function standardDeserializer(schema: StandardSchema, inner: Deserializer
 
 function recordSteps(writes: unknown, part: Part, rules: RecordRules, warn: Warn): (input: unknown, output: unknown) => Steps<unknown> {
   if (writes === 'output') return (input, output) => outputRecord(input, output, rules, rejectOutput);
-  if (writes === 'input') return (input, output) => inputRecord(input, output, rules);
   if (writes === undefined) return part === 'key' ? undeclaredKeys(rules, warn) : undeclaredRecords(rules, warn);
   throw new TypeError(`writes: expected 'input' or 'output', got ${valueText(writes)}`);
 }

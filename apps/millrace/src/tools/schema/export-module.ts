@@ -22,8 +22,8 @@ export async function exportModule(call: SchemaCall, path: string): Promise<numb
   return 0;
 }
 
-async function textInSubject({ client }: SchemaCall, subject: string, converted: ConvertedSchema, path: string): Promise<string> {
-  const planned = await plannedSchema(client, subject, converted);
+async function textInSubject({ client, io }: SchemaCall, subject: string, converted: ConvertedSchema, path: string): Promise<string> {
+  const planned = await plannedSchema(client, subject, converted, (message) => io.err(`Warning: ${message}`));
   if ('text' in planned) return planned.text;
   throw new ToolError(`${path}: the schema is not compatible with subject ${subject}: ${planned.reasons.join('; ')}`);
 }
