@@ -15,7 +15,7 @@ import { blocksOf, blockWith, edited, samplesOf, type Block, type Sample } from 
 
 const root = join(import.meta.dirname, '../..');
 const guides = readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);
-const pages = ['README.md', 'docs/getting-started.md', 'docs/testing.md', 'docs/containers.md', ...guides];
+const pages = ['README.md', 'docs/getting-started.md', 'docs/containers.md', ...guides];
 pages.push('docs/security.md', 'docs/migrating-from-platformatic.md', 'docs/migrating-from-confluent.md');
 
 // Inside the repository, so that the programs can import the packages.
@@ -205,7 +205,7 @@ test('a test runs each block of TypeScript or JavaScript', () => {
     blockWith('packages/connect/README.md', 'defineSource({'),
     blockWith('packages/connect/README.md', 'defineSink({'),
     blocksOf('docs/guides/browser.md').find(({ language }) => language === 'javascript')!,
-    blocksOf('docs/testing.md').find(({ language }) => language === 'cjs')!,
+    blocksOf('docs/guides/testing.md').find(({ language }) => language === 'cjs')!,
   ].map(placeOf);
   const files = execFileSync('git', ['ls-files', '*.md', ':!.changeset', ':!*CHANGELOG.md'], { cwd: root, encoding: 'utf8' });
   const programs = files.trim().split('\n').flatMap(blocksOf).filter(isProgram).map(placeOf);

@@ -430,7 +430,7 @@ describe('the packages', { timeout: 1_800_000 }, () => {
       env: environment,
       stdio: 'pipe',
     });
-    const [, sample = ''] = /```cjs\n([^]*?)```/.exec(readFileSync(join(root, 'docs/testing.md'), 'utf8')) ?? [];
+    const [, sample = ''] = /```cjs\n([^]*?)```/.exec(readFileSync(join(root, 'docs/guides/testing.md'), 'utf8')) ?? [];
     const more = `
       test('values of the sandbox', async () => {
         const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });

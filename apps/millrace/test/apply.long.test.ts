@@ -217,7 +217,7 @@ test('registers schemas after their references, checks them first, and exports a
 });
 
 test('millrace start applies the file of the manual to a single node', async () => {
-  const [, text] = /```yaml\n([^]*?)```/.exec(readFileSync(new URL('../../../docs/guides/cluster-file.md', import.meta.url), 'utf8'));
+  const [, text] = /```yaml\n([^]*?)```/.exec(readFileSync(new URL('../../../docs/cluster-file.md', import.meta.url), 'utf8'));
   const io = fakeIo({ files: { 'c.yaml': text, 'schemas/order.avsc': '"string"' }, environment: { BILLING_PASSWORD: 'secret' } });
   const exit = runTool(['start', '--memory', '--port=0', '--schema-registry-port=0', '--log-level=silent', '--apply=c.yaml'], io);
   try {

@@ -191,7 +191,7 @@ export const clientOptionTable: OptionTable<ClientOptions> = {
   instrumentation: {
     type: 'Instrumentation',
     kafka: '–',
-    about: 'Enables tracing and metrics: see [OpenTelemetry](../../docs/guides/monitoring.md#opentelemetry).',
+    about: 'Enables tracing and metrics: see [OpenTelemetry](../../docs/guides/monitoring-clients.md#opentelemetry).',
   },
   platform: { type: 'Platform', kafka: '–', about: 'Clock, timers, randomness and network, for tests. Default: this machine.' },
 };
