@@ -1,15 +1,12 @@
 import { readFileSync } from 'node:fs';
-import { optionsMarkdown } from '@millrace/network-client';
-import { ownOptions } from '@millrace/network-client/internal';
+import { optionsList, ownOptions } from '@millrace/network-client/internal';
 import { expect, test } from 'vitest';
 import { json, streamsOptionTable, StreamsBuilder, text, timeWindowed, TimeWindows, TopologyTestDriver } from '../src/index.js';
 
-/** The formatter aligns the columns of tables. */
-const unaligned = (markdown: string): string => markdown.replace(/ +/g, ' ').replace(/-{3,}/g, '---');
-const readme = unaligned(readFileSync(new URL('../README.md', import.meta.url), 'utf8'));
+const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 
-test('the README has the current table of options', () => {
-  expect(readme).toContain(unaligned(optionsMarkdown(ownOptions(streamsOptionTable))));
+test('the README has the current list of options', () => {
+  expect(readme).toContain(optionsList(ownOptions(streamsOptionTable)));
 });
 
 test('the sample with the test driver returns what the README says', () => {
