@@ -15,6 +15,8 @@ import { succeeded } from '../src/cli/admin-results.js';
 import { aclsTool } from '../src/tools/acls.js';
 import { applyTool } from '../src/tools/apply/apply.js';
 import { configsTool } from '../src/tools/configs/configs.js';
+import { doctorTool } from '../src/tools/doctor.js';
+import { healthTool } from '../src/tools/health.js';
 import { authorities, brokerAcl, nodeIds, patience, type SecureCluster, secureCluster } from './secure-cluster.js';
 
 const STEPS = 6;
@@ -51,6 +53,21 @@ async function reporters(cluster: SecureCluster): Promise<number[]> {
   return nodeIds.filter((_, index) => pages[index].text.includes('could not connect again'));
 }
 
+/** The tool must agree with /can-stop, whichever broker it asks first. */
+async function expectRefusal(cluster: SecureCluster, random: Random, id: number, story: string): Promise<void> {
+  const bootstrap = `127.0.0.1:${cluster.portOf(pick(random, nodeIds))}`;
+  const { exitCode, output } = await cluster.run(healthTool, [
+    '--can-stop',
+    String(id),
+    '--bootstrap-server',
+    bootstrap,
+    '--timeout',
+    '30000',
+  ]);
+  expect(output, story).toContain(`node ${id} could not rejoin the cluster`);
+  expect(exitCode, story).toBe(1);
+}
+
 async function changeStores(cluster: SecureCluster, random: Random, before: readonly Stores[]): Promise<readonly Stores[]> {
   const change = pick<(old: Stores) => Stores>(random, [
     (old) => ({ ...old, serial: 1 - old.serial }),
@@ -79,6 +96,7 @@ async function changeStores(cluster: SecureCluster, random: Random, before: read
   }
   if (isSafe) return after;
   await expect.poll(() => reporters(cluster), { ...patience, message: story }).not.toEqual([]);
+  await expectRefusal(cluster, random, pick(random, await reporters(cluster)), story);
   for (const id of changed) install(cluster, id, before[id - 1]);
   await expect.poll(() => reporters(cluster), patience).toEqual([]);
   return before;
@@ -115,6 +133,7 @@ async function changeAccess(cluster: SecureCluster, random: Random): Promise<voi
     await expect.poll(() => reporters(cluster), { ...patience, message: story }).toEqual(nodeIds);
     const [{ configs: entries }] = await cluster.admin.describeConfigs([{ type: 'broker', name: '1' }]);
     expect(reportedLoginProblems(entries)[0], story).toMatchObject({ listener: 'SASL_SSL', user: 'broker' });
+    await expectRefusal(cluster, random, pick(random, nodeIds), story);
     await restoreAccess(cluster);
   } else {
     expect(await reporters(cluster), story).toEqual([]);
@@ -148,6 +167,22 @@ test.each(seeds({ short: 2, full: 40 }))(
     for (let step = 0; step < STEPS; step++) {
       if (random.float() < 0.5) stores = await changeStores(cluster, random, stores);
       else await changeAccess(cluster, random);
+    }
+  },
+);
+
+test(
+  'a key store of a foreign CA is one finding, and health refuses to stop its node through every broker',
+  { timeout: 120_000 },
+  async () => {
+    const cluster = await secureCluster();
+    install(cluster, 2, { issuer: 1, serial: 0, trusted: [0] });
+    await expect.poll(() => reporters(cluster), patience).toEqual([2]);
+    const { output } = await cluster.run(doctorTool, ['--json', '--timeout', '30000']);
+    expect(JSON.parse(output).findings.filter(({ check }) => check === 'logins')).toMatchObject([{ nodeIds: [2] }]);
+    for (const id of nodeIds) {
+      const args = ['--can-stop', '2', '--bootstrap-server', `127.0.0.1:${cluster.portOf(id)}`, '--timeout', '30000'];
+      expect(await cluster.run(healthTool, args)).toEqual({ exitCode: 1, output: expect.stringContaining('node 2 could not rejoin') });
     }
   },
 );

@@ -48,7 +48,7 @@ export function failedLogins(facts: ClusterFacts): Finding[] {
       facts.brokers.some(({ nodeId, failure }) => nodeId === peer?.nodeId && failure?.kind === 'tls'));
   const byCause = new Map<string, { readonly problem: LoginProblem; readonly nodeIds: Set<number> }>();
   for (const { nodeId, configs } of facts.brokers)
-    for (const problem of reportedLoginProblems(configs).filter((one) => !isExplained(one))) {
+    for (const problem of withoutConsequences(reportedLoginProblems(configs)).filter((one) => !isExplained(one))) {
       const key = `${problem.kind} ${problem.user}`;
       const cause = byCause.get(key) ?? { problem, nodeIds: new Set() };
       cause.nodeIds.add(machineOf(facts, nodeId));
@@ -67,6 +67,12 @@ export function failedLogins(facts: ClusterFacts): Finding[] {
     error: loginProblemText(problem),
     nodeIds: [...nodeIds],
   }));
+}
+
+/** A node tries the files that a restart would use. If they are unusable, its failed handshakes have the same cause. */
+function withoutConsequences(problems: readonly LoginProblem[]): LoginProblem[] {
+  const hasBadStores = (listener: string): boolean => problems.some((one) => one.kind === 'stores' && one.listener === listener);
+  return problems.filter(({ kind, listener }) => kind !== 'tls' || !hasBadStores(listener));
 }
 
 /** Only a person has the passwords and the files, so none of these has a command to paste. */

@@ -201,7 +201,7 @@ export class ConnectionWatch {
 
   /** Replaces an error of the client if its cause is that no broker was reached. */
   explain(error: unknown): unknown {
-    return this.#isReached || !this.#hasWarned || error instanceof ToolError ? error : this.#failure();
+    return this.#isReached || !this.#hasWarned || error instanceof ToolError ? error : Object.assign(this.#failure(), { cause: error });
   }
 
   #failure(): ToolError {

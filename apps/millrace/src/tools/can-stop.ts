@@ -1,20 +1,31 @@
 /** `millrace health --can-stop`. */
-import type { Admin } from '@millrace/admin';
+import type { Admin, ConfigEntry } from '@millrace/admin';
 import { describeMachines } from '@millrace/balancer';
 import { loginProblemText, LOGIN_PROBLEMS_ENTRY, reportedLoginProblems } from '@millrace/config/internal';
 import { type CheckedPartition, stopProblem } from '@millrace/rules/internal';
+import { NetworkError, TLS_FAILED } from '@millrace/platform';
+import { addressText } from '@millrace/text/internal/address';
 import { describedConfigs, describedTopics, topicNames } from '../cli/admin-results.js';
 import { nodesAt, type ClusterNode } from '../cli/cluster.js';
+import { oneLine } from '../cli/one-line.js';
 import { ToolError } from '../cli/tool.js';
 
 const TOPICS_AT_ONCE = 50;
+
+export interface CanStopOptions {
+  readonly skipsUnavoidable: boolean;
+  /** Runs `use` with a client of the broker at this address. */
+  withAdminAt<T>(address: string, use: (admin: Admin) => Promise<T>): Promise<T>;
+  warn(message: string): void;
+}
 
 /**
  * Returns the ID of the node.
  * @param node its ID, or the address of its broker
  * @throws ToolError with the reason if it must not stop
  */
-export async function checkCanStop(admin: Admin, node: number | string, skipsUnavoidable: boolean): Promise<number> {
+export async function checkCanStop(admin: Admin, node: number | string, options: CanStopOptions): Promise<number> {
+  const { skipsUnavoidable } = options;
   const { brokers: nodes } = await admin.describeCluster();
   const { voters, observers } = await admin.describeMetadataQuorum();
   const nodeId = typeof node === 'number' ? node : idOf(node, nodes);
@@ -39,16 +50,36 @@ export async function checkCanStop(admin: Admin, node: number | string, skipsUna
   }
   const problem = stopProblem({ nodeId: machineId, companions, partitions, voters, skipsUnavoidable });
   if (problem !== null) throw new ToolError(`without node ${nodeId}, ${problem}`);
-  if (!skipsUnavoidable && nodes.some((broker) => broker.nodeId === machineId)) await checkLogins(admin, machineId);
+  const broker = nodes.find((one) => one.nodeId === machineId);
+  if (!skipsUnavoidable && broker !== undefined) await checkLogins(admin, broker, options);
   return nodeId;
 }
 
 /** A node that cannot log in again would not come back. A user who may not read its settings gets the other checks all the same. */
-async function checkLogins(admin: Admin, nodeId: number): Promise<void> {
-  const resource = { type: 'broker', name: String(nodeId), names: [LOGIN_PROBLEMS_ENTRY] } as const;
+async function checkLogins(admin: Admin, broker: ClusterNode, options: CanStopOptions): Promise<void> {
+  const problems = reportedLoginProblems(await loginEntries(admin, broker, options)).map(loginProblemText);
+  if (problems.length > 0) throw new ToolError(`node ${broker.nodeId} could not rejoin the cluster: ${problems.join('; ')}`);
+}
+
+/** `admin` sends everything to one broker, and a broker describes only itself. Any other needs a connection of its own. */
+async function loginEntries(admin: Admin, broker: ClusterNode, options: CanStopOptions): Promise<readonly ConfigEntry[]> {
+  const resource = { type: 'broker', name: String(broker.nodeId), names: [LOGIN_PROBLEMS_ENTRY] } as const;
   const [described] = await admin.describeConfigs([resource]);
-  const problems = reportedLoginProblems(described?.configs ?? []).map(loginProblemText);
-  if (problems.length > 0) throw new ToolError(`node ${nodeId} could not rejoin the cluster: ${problems.join('; ')}`);
+  if (described?.error?.name !== 'INVALID_REQUEST') return described?.configs ?? [];
+  try {
+    const [own] = await options.withAdminAt(addressText(broker), (direct) => direct.describeConfigs([resource]));
+    if (own?.error?.name === 'INVALID_REQUEST') throw own.error;
+    return own?.configs ?? [];
+  } catch (error) {
+    const { cause } = error as Error;
+    if (cause instanceof NetworkError && cause.code === TLS_FAILED)
+      throw new ToolError(
+        `node ${broker.nodeId} may be unable to rejoin the cluster, because the TLS handshake with it fails: ${cause.message}`,
+      );
+    // Behind a tunnel only the bootstrap address can be reached, and a node that hangs must be free to restart.
+    options.warn(`Warning: could not check that node ${broker.nodeId} can authenticate again: ${oneLine(error)}`);
+    return [];
+  }
 }
 
 /** A guess could allow stopping the wrong node, so the address must be the advertised one. */

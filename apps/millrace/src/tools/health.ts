@@ -1,7 +1,7 @@
 /** `millrace health`: exit code 0 if a broker responds and reaches the quorum, else 1. For health checks of containers, and rolling restarts. */
 import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
-import { clusterAddress, nodesAt, withAdmin, nodeJson } from '../cli/cluster.js';
+import { type AdminSettings, clusterAddress, nodesAt, withAdmin, nodeJson } from '../cli/cluster.js';
 import { parseFlags, propertiesFile, toolCommand, wholeNumber, withController, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { printJson } from '../cli/output.js';
@@ -27,20 +27,25 @@ export const healthTool: Tool = {
     if (skipUnavoidable && canStop === undefined) throw new ToolError('--skip-unavoidable needs --can-stop');
     if (bootstrapController !== undefined && canStop !== undefined)
       throw new ToolError('--can-stop needs --bootstrap-server. To check a controller, name it: --can-stop <node-id>');
+    const settings: AdminSettings = {
+      overrides: { 'default.api.timeout.ms': timeout, 'request.timeout.ms': timeout },
+      connectLimitMs: options.timeout,
+      staysOnFirstBroker: true,
+    };
     const check = async (admin: Admin): Promise<void> => {
       if (bootstrapController !== undefined) return checkController(admin, io, json === true);
       if (canStop === undefined) return checkHealth(admin, io, json === true, servers);
       const { checkCanStop } = await import('./can-stop.js');
-      const nodeId = await checkCanStop(admin, canStop === true ? servers : canStop, skipUnavoidable);
+      const nodeId = await checkCanStop(admin, canStop === true ? servers : canStop, {
+        skipsUnavoidable: skipUnavoidable,
+        withAdminAt: (bootstrapServer, use) => withAdmin({ ...options, bootstrapServer }, { ...io, err: () => {} }, use, settings),
+        warn: (message) => io.err(message),
+      });
       if (json === true) printJson(io, { nodeId, canStop: true });
       else io.out(`node ${nodeId} can stop`);
     };
     try {
-      await withAdmin(options, io, check, {
-        overrides: { 'default.api.timeout.ms': timeout, 'request.timeout.ms': timeout },
-        connectLimitMs: options.timeout,
-        staysOnFirstBroker: true,
-      });
+      await withAdmin(options, io, check, settings);
       return 0;
     } catch (error) {
       io.err(`${canStop === undefined ? 'unhealthy' : 'do not stop'}: ${servers}: ${oneLine(error)}`);
