@@ -8,7 +8,7 @@ import { ErrorDetail, Figures, Loaded, Name, Page, Panel } from '../parts.js';
 import { BrokerTable } from './brokers.js';
 
 /** An outage must show within five seconds. The server shares its readings, so this adds no requests to the cluster. */
-const OVERVIEW_INTERVAL_MS = 1_000;
+const OVERVIEW_INTERVAL_MS = 500;
 const MAX_RESPONSE_MS = 3_000;
 
 export function OverviewPage() {
