@@ -120,7 +120,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   // An address without a broker is noticed soon. A busy cluster gets more time.
   const admin = new Admin({ ...client, defaultApiTimeoutMs: 12_000, requestTimeoutMs: 12_000, bootstrapTimeoutMs: 3_000 });
   // Without a controller, its requests block their connections. The pages must not wait behind them.
-  const checks = new Admin({ ...client, defaultApiTimeoutMs: 9_000, requestTimeoutMs: 4_000, bootstrapTimeoutMs: 3_000 });
+  const checkOptions = { ...client, defaultApiTimeoutMs: 9_000, requestTimeoutMs: 4_000, bootstrapTimeoutMs: 3_000 };
+  const checks = new Admin(checkOptions);
   const reassignments = new Admin({ ...client, defaultApiTimeoutMs: 6_000, requestTimeoutMs: 6_000, bootstrapTimeoutMs: 3_000 });
   const changes = new Admin({ ...client, bootstrapTimeoutMs: 3_000 });
   const producer = new Producer({ ...client, maxRequestSize: MAX_BODY_BYTES, deliveryTimeoutMs: 35_000, maxBlockMs: 5_000 });
@@ -144,7 +145,16 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     changes,
     producer,
     cluster,
-    doctor: new Doctor(checks, ['--bootstrap-server', bootstrapServers, ...(isSecured ? ['--command-config', 'client.properties'] : [])]),
+    doctor: new Doctor(checks, ['--bootstrap-server', bootstrapServers, ...(isSecured ? ['--command-config', 'client.properties'] : [])], {
+      async withAdminAt(address, use) {
+        const other = new Admin({ ...checkOptions, bootstrapServers: address });
+        try {
+          return await use(other);
+        } finally {
+          await other.close();
+        }
+      },
+    }),
     retention: new RetentionWatch(admin, clock),
     groups: new GroupWatch(admin, clock, cluster),
     metrics: new MetricsWatch(metricsUrls, clock, http),

@@ -1,5 +1,5 @@
 /** Checks a whole cluster through Kafka's APIs, for `millrace doctor` and the overview. It changes nothing. */
-import type { Admin, QuorumDescription } from '@millrace/admin';
+import type { Admin, ClusterDescription, QuorumDescription } from '@millrace/admin';
 import { planMoves } from '@millrace/balancer';
 import { nodeTimers, type Timers } from '@millrace/platform';
 import type { ReportedFinding } from '@millrace/rules';
@@ -9,7 +9,7 @@ import { addressText } from '@millrace/text/internal/address';
 import { hangingTransactions } from './hanging-transactions.js';
 import { within } from './limited-calls.js';
 import { type CertificateReading, readCertificates } from './read-certificates.js';
-import { ClusterReader, type ClusterReading } from './read-cluster.js';
+import { ClusterReader, type ClusterReading, listBrokers } from './read-cluster.js';
 
 export interface Diagnosis {
   readonly clusterId: string;
@@ -24,7 +24,12 @@ export interface DoctorOptions {
   /** After this time without a response, a broker or the controller counts as down. Default: 4 seconds. */
   readonly patienceMs?: number | undefined;
   readonly timers?: Timers;
+  /** Without it, a broker that is cut off from the controllers can make the whole cluster seem to have none. */
+  readonly withAdminAt?: WithAdminAt;
 }
+
+/** Runs `use` with a client that has this bootstrap address, and closes the client. */
+type WithAdminAt = <T>(address: string, use: (admin: Admin) => Promise<T>) => Promise<T>;
 
 type Transactions = Pick<ClusterFacts, 'hangingTransactions' | 'gaps'>;
 
@@ -45,25 +50,57 @@ export class Doctor {
   readonly #connectionFlags: readonly string[];
   readonly #patienceMs: number;
   readonly #timers: Timers;
+  readonly #withAdminAt: WithAdminAt | undefined;
   #transactions: Recent<Transactions> | null = null;
   #certificates: Recent<CertificateReading> | null = null;
 
   /** @param connectionFlags are added to each command, so that it reaches the same cluster */
-  constructor(admin: Admin, connectionFlags: readonly string[], { patienceMs = 4_000, timers = nodeTimers() }: DoctorOptions = {}) {
+  constructor(
+    admin: Admin,
+    connectionFlags: readonly string[],
+    { patienceMs = 4_000, timers = nodeTimers(), withAdminAt }: DoctorOptions = {},
+  ) {
     this.#admin = admin;
     this.#connectionFlags = connectionFlags;
     this.#patienceMs = patienceMs;
     this.#timers = timers;
+    this.#withAdminAt = withAdminAt;
   }
 
   /** @throws if no broker responds */
   async examine(nowMs: number): Promise<Diagnosis> {
-    const reading = await new ClusterReader(this.#admin, this.#timers, this.#patienceMs).read();
+    const cluster = await listBrokers(this.#admin);
+    const diagnosis = this.#examine(this.#admin, cluster, nowMs);
+    const withAdminAt = this.#withAdminAt;
+    if (cluster.controllerId !== -1 || withAdminAt === undefined) return diagnosis;
+    // The search runs beside the first reading, so that it adds no time if there really is no controller.
+    diagnosis.catch(() => {});
+    const address = await this.#addressWithController(cluster, withAdminAt);
+    if (address === null) return diagnosis;
+    return withAdminAt(address, async (admin) => this.#examine(admin, await listBrokers(admin), nowMs));
+  }
+
+  /** A broker that knows no controller may only be cut off, and then its picture of the cluster is old. Null if no other knows one. */
+  #addressWithController({ brokers }: ClusterDescription, withAdminAt: WithAdminAt): Promise<string | null> {
+    const ask = async (address: string): Promise<string> => {
+      const seen = await withAdminAt(address, (admin) =>
+        within(this.#timers, this.#patienceMs, (signal) => admin.describeCluster({ signal })),
+      );
+      // The client of a broker that is cut off can get its response from another, which does not list that broker.
+      const isListed = seen.brokers.some((broker) => addressText(broker) === address);
+      if (seen.controllerId === -1 || !isListed) throw new Error(`${address} knows no controller`);
+      return address;
+    };
+    return Promise.any(brokers.map((broker) => ask(addressText(broker)))).catch(() => null);
+  }
+
+  async #examine(admin: Admin, cluster: ClusterDescription, nowMs: number): Promise<Diagnosis> {
+    const reading = await new ClusterReader(admin, this.#timers, this.#patienceMs).read(cluster);
     const quorum = reading.quorum instanceof Error ? null : reading.quorum;
     const brokers = JSON.stringify([quorum === null, reading.brokers.map((broker) => [broker.nodeId, broker.isFenced, isUp(broker)])]);
     const renewed = <T>(last: Recent<T> | null, intervalMs: number, read: () => Promise<T>): Recent<T> =>
       last?.brokers === brokers && Math.abs(nowMs - last.atMs) < intervalMs ? last : { atMs: nowMs, brokers, result: read() };
-    this.#transactions = renewed(this.#transactions, TRANSACTIONS_INTERVAL_MS, () => this.#readTransactions(reading, nowMs));
+    this.#transactions = renewed(this.#transactions, TRANSACTIONS_INTERVAL_MS, () => this.#readTransactions(admin, reading, nowMs));
     this.#certificates = renewed(this.#certificates, CERTIFICATES_INTERVAL_MS, () =>
       readCertificates(reading.brokers, quorum).catch((error: Error) => ({ certificates: [], unreached: [error.message] })),
     );
@@ -94,7 +131,7 @@ export class Doctor {
     return { clusterId: reading.clusterId, brokers: facts.brokers.length, partitions: facts.partitions.length, quorum, findings };
   }
 
-  async #readTransactions({ brokers, partitions, quorum }: ClusterReading, nowMs: number): Promise<Transactions> {
+  async #readTransactions(admin: Admin, { brokers, partitions, quorum }: ClusterReading, nowMs: number): Promise<Transactions> {
     const running = brokers.filter(isUp);
     const ids = new Set(running.map(({ nodeId }) => nodeId));
     const hasLeader = ({ leader }: (typeof partitions)[number]): boolean => ids.has(leader?.nodeId ?? -1);
@@ -106,9 +143,7 @@ export class Doctor {
         throw new Error('a transaction coordinator is offline');
       const limitsMs = running.map(({ configs }) => Number(valueOf(configs, 'transaction.max.timeout.ms') ?? DEFAULT_MAX_TRANSACTION_MS));
       const searched = partitions.filter(hasLeader).map(({ topic, partition }) => ({ topic, partition }));
-      const found = await within(this.#timers, this.#patienceMs, () =>
-        hangingTransactions(this.#admin, searched, nowMs - Math.max(...limitsMs)),
-      );
+      const found = await within(this.#timers, this.#patienceMs, () => hangingTransactions(admin, searched, nowMs - Math.max(...limitsMs)));
       const hanging = found.map(({ topic, partition, producer }) => ({
         topic,
         partition,

@@ -46,8 +46,7 @@ export class ClusterReader {
   }
 
   /** @throws if no broker responds */
-  async read(): Promise<ClusterReading> {
-    const cluster = await fromAnyBroker(() => this.#admin.describeCluster({ includeFencedBrokers: true }));
+  async read(cluster: ClusterDescription): Promise<ClusterReading> {
     const listed = cluster.brokers.toSorted((left, right) => left.nodeId - right.nodeId);
     const readingBrokers = Promise.all(listed.map((broker) => this.#broker(broker)));
     const headStart = Promise.race([readingBrokers, sleep(this.#timers, HEAD_START_MS, { keepAlive: false })]);
@@ -157,6 +156,11 @@ export class ClusterReader {
     if ((error as Error).name !== 'UNSUPPORTED_VERSION') this.#gaps.set(what, incomplete(what, error));
     return null;
   }
+}
+
+/** @throws if no broker responds */
+export function listBrokers(admin: Admin): Promise<ClusterDescription> {
+  return fromAnyBroker(() => admin.describeCluster({ includeFencedBrokers: true }));
 }
 
 /** A failed handshake is final for a client, but it is the fault of one broker. The next attempt goes to another. */

@@ -71,7 +71,7 @@ export function laggingVoters(facts: ClusterFacts): Finding[] {
       severity: isSilent ? 'error' : 'warning',
       title: `Controller ${id}`,
       detail: `node ${id} ${isReplaced ? 'has a new disk and no vote' : isSilent ? 'does not fetch the metadata log' : 'lags behind the metadata log'}. ${votes(quorum)}`,
-      advice: `${isSilent ? 'Start it, and stop' : 'Stop'} no other controller until it has caught up.`,
+      advice: `${isSilent ? 'Start it, or check that it reaches the controllers. Stop' : 'Stop'} no other controller until it has caught up.`,
       remedy: remedy('To watch it:', ['metadata-quorum', 'describe', '--replication']),
       nodeIds: [id],
       ...(isReplaced && {
@@ -115,7 +115,7 @@ function adviceWhileRunning(facts: ClusterFacts, id: number, broker: BrokerFacts
 
 /** The command that unregisters a broker is given only once it has no replicas, so it never follows a drain that has failed. */
 function adviceWhileDown(facts: ClusterFacts, id: number, nodeIds: readonly number[], broker: BrokerFacts | undefined): Advice {
-  const start = broker === undefined ? 'Start it.' : `Start it, and check that it can be reached at ${addressText(broker)}.`;
+  const start = adviceToStart(broker);
   const own = facts.partitions.filter(({ replicas }) => replicas.some((replica) => nodeIds.includes(replica)));
   if (own.length === 0)
     return { advice: start, remedy: remedy('If it is gone for good, remove it:', ['cluster', 'unregister', '--id', id]) };
@@ -123,6 +123,13 @@ function adviceWhileDown(facts: ClusterFacts, id: number, nodeIds: readonly numb
   const advice = `${start} If it is gone for good, start a replacement with the same node.id.${risk}`;
   if (!facts.canReach({ type: 'drain', brokerIds: nodeIds })) return { advice };
   return { advice, remedy: remedy('Or move its replicas to other brokers:', ['cluster', 'drain', '--id', id]) };
+}
+
+/** Only a refused connection shows that no process runs. */
+function adviceToStart(broker: BrokerFacts | undefined): string {
+  if (broker === undefined) return 'Start it.';
+  const start = `Start it, and check that it can be reached at ${addressText(broker)}.`;
+  return broker.failure?.kind === 'refused' ? start : `${start} If it runs, check that it reaches the controllers, or restart it.`;
 }
 
 export function activeQuorum({ quorum }: ClusterFacts): QuorumFacts | null {

@@ -1,6 +1,6 @@
 /** `millrace doctor`: what is wrong with a cluster, and how to fix it. */
 import type { Admin } from '@millrace/admin';
-import type { Diagnosis } from '@millrace/doctor';
+import type { Diagnosis, DoctorOptions } from '@millrace/doctor';
 import type { Command } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
 import { type CommonOptions, numberFrom, parseFlags, toolCommand, withBootstrap, withJson } from '../cli/command.js';
@@ -25,14 +25,20 @@ export const doctorTool: Tool = {
       ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
     ];
     const { Doctor } = await import('@millrace/doctor');
-    const examine = (admin: Admin): Promise<Diagnosis> => new Doctor(admin, connection, { patienceMs: flags.timeout }).examine(io.nowMs());
     // A request to a frozen broker must leave time to try another one.
     const limits = flags.timeout === undefined ? quickLimits : { 'request.timeout.ms': String(Math.ceil(timeout / 3)) };
     // The client would warn about each dead broker, which the findings name anyway.
-    const diagnosis = await withAdmin(flags, { ...io, err: () => {} }, examine, {
+    const quietIo = { ...io, err: () => {} };
+    const settings = {
       overrides: { 'default.api.timeout.ms': String(timeout), ...limits },
       connectLimitMs: Math.min(timeout, BOOTSTRAP_LIMIT_MS),
-    }).catch((error: unknown) => {
+    };
+    const options: DoctorOptions = {
+      patienceMs: flags.timeout,
+      withAdminAt: (address, use) => withAdmin({ ...flags, bootstrapServer: address }, quietIo, use, settings),
+    };
+    const examine = (admin: Admin): Promise<Diagnosis> => new Doctor(admin, connection, options).examine(io.nowMs());
+    const diagnosis = await withAdmin(flags, quietIo, examine, settings).catch((error: unknown) => {
       if (flags.json) printJson(io, { isHealthy: false, error: oneLine(error), findings: [] });
       throw error;
     });

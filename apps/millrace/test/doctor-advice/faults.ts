@@ -114,6 +114,11 @@ export const kinds: readonly ((cluster: SimulatedCluster, id: number) => Fault)[
     isNamedBy: about(id, 'nodes'),
     byHand: { advice: /valid certificate/, repair: () => cluster.badCertificates.delete(hostOf(id)) },
   }),
+  (cluster, id) => ({
+    ...down('isolation', cluster, id, () => cluster.isolate(id)),
+    needsController: true,
+    byHand: { advice: /reaches the controllers/, repair: () => cluster.simulation.network.heal() },
+  }),
   (cluster, id) => down('crash', cluster, id, () => cluster.machine(id).crash({ powerLost: false })),
   (cluster, id) => down('power failure', cluster, id, () => cluster.machine(id).crash({ powerLost: true })),
   (cluster, id) => down('freeze', cluster, id, () => cluster.machine(id).pause(3_600_000)),
@@ -131,6 +136,6 @@ export function chooseFaults(cluster: SimulatedCluster, seed: number): Fault[] {
     chosen.push({ kind, id: ids[(firstId + 1 + random.below(ids.length - 1)) % ids.length] });
   }
   const faults = chosen.toSorted((left, right) => left.kind - right.kind).map(({ kind, id }) => kinds[kind](cluster, id));
-  const subject = ({ name }: Fault) => (/^(topic|setting|throttle|deleted)/.exec(name) ?? [name])[0];
+  const subject = ({ name }: Fault) => (/^(topic|setting|throttle|deleted|isolation)/.exec(name) ?? [name])[0];
   return faults.filter((fault, index) => index === 0 || subject(fault) !== subject(faults[0]));
 }

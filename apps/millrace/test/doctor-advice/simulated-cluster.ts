@@ -77,6 +77,11 @@ export class SimulatedCluster {
     await this.start(id);
   }
 
+  /** Cuts a node off from the others. The operator still reaches it. */
+  isolate(id: number): void {
+    for (const other of this.ids.filter((one) => one !== id)) this.simulation.network.partition(hostOf(id), hostOf(other));
+  }
+
   async wait(ms: number): Promise<void> {
     await this.simulation.run({ maxTimeMs: ms });
   }
@@ -128,7 +133,8 @@ export class SimulatedCluster {
     );
     const read: string[] = [];
     const reading = async () => {
-      for (let polls = 0; polls < 30 && read.length < acknowledged.length; polls++)
+      // A node that was removed can still be frozen, and its bootstrap address then costs a request timeout.
+      for (let polls = 0; polls < 150 && read.length < acknowledged.length; polls++)
         for (const { topic, value } of await consumer.poll({ timeoutMs: 500 }))
           read.push(`${topic} ${Number.parseInt(Buffer.from(value).toString())}`);
       await consumer.close();
