@@ -5,7 +5,7 @@
 import type { Clock } from '@millrace/platform';
 import { batchMagic, batchSizeInBytes, ErrorCode, isTransactional, ProtocolError } from '@millrace/protocol';
 import type { Log, RecordsSlice, RemoteRead, RemoteReads } from '@millrace/storage';
-import { lastOffsetOf, type ReplicaRead } from '@millrace/storage/tiering';
+import { lastOffsetOf, type ProducerEntry, type ReplicaRead } from '@millrace/storage/tiering';
 import type { RemoteSegments } from './remote-segments.js';
 import { type Aborted, CHUNK_BYTES, type SegmentReader, skipBatches } from './segment-reader.js';
 
@@ -110,6 +110,16 @@ export class ReadCache implements RemoteReads {
         return error instanceof ProtocolError ? 'damaged' : 'unreachable';
       }
     };
+  }
+
+  async producersBefore(log: Log, offset: number): Promise<{ offset: number; producers: ProducerEntry[] } | null> {
+    const segments = await this.#options.currentSegments(log);
+    for (const { segment, usableEnd } of [...segments.from(log.logStartOffset, log)].toReversed()) {
+      if (usableEnd > offset || usableEnd <= segment.endOffset) continue;
+      const producers = await this.#options.reader.producersAfter(segment);
+      if (producers !== null) return { offset: usableEnd, producers };
+    }
+    return null;
   }
 
   /** Frees the chunks that nobody reads any more. Call it regularly. */

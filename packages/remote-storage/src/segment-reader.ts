@@ -10,7 +10,7 @@ import {
   readInt32,
   readInt64,
 } from '@millrace/protocol';
-import type { Log, TimestampOffset } from '@millrace/storage';
+import { type Log, StorageError, type TimestampOffset } from '@millrace/storage';
 import {
   decodeLeaderEpochs,
   decodeProducerSnapshot,
@@ -20,6 +20,7 @@ import {
   maxTimestampOf,
   numberOfRaw,
   OFFSET_ENTRY_BYTES,
+  type ProducerEntry,
   type TieredState,
   TIME_ENTRY_BYTES,
 } from '@millrace/storage/tiering';
@@ -115,6 +116,18 @@ export class SegmentReader {
     const [epochs, producerSnapshot] = await Promise.all([this.#store.get(epochsKey), this.#store.get(snapshotKey)]);
     decodeProducerSnapshot(producerSnapshot, snapshotKey);
     return { offset: segment.endOffset + 1, leaderEpochs: decodeLeaderEpochs(epochs, epochsKey), producerSnapshot };
+  }
+
+  /** The producers after the segment; null if their snapshot is damaged. */
+  async producersAfter(segment: RemoteSegment): Promise<ProducerEntry[] | null> {
+    const key = objectKey(segment, '.snapshot');
+    const snapshot = await this.#store.get(key);
+    try {
+      return decodeProducerSnapshot(snapshot, key);
+    } catch (error) {
+      if (error instanceof StorageError) return null;
+      throw error;
+    }
   }
 
   async #findRecord(batch: Uint8Array, timestamp: number, fromOffset: number): Promise<TimestampOffset | null> {

@@ -132,23 +132,6 @@ test('a skip and a crash keep a transaction aborted that began in remote storage
   expect(await abortedAfterCrash((log) => log.removals.copies.notePurged(3))).toEqual([{ producerId: 7, firstOffset: 0 }]);
 });
 
-test.fails('a transaction that began in remote storage stays aborted without the local snapshot', async () => {
-  const removeSnapshot = ({ files }) => files.removeSync(`${DIRECTORY}/00000000000000000001.snapshot`);
-  expect(await abortedAfterCrash(removeSnapshot)).toEqual([{ producerId: 7, firstOffset: 0 }]);
-});
-
-test.fails('undetected damage in synced records is no torn write after the checkpoint is lost', async () => {
-  const environment = memoryEnvironment();
-  const first = await newLog(environment);
-  for (const value of 'ab') first.append(batchOf([value]), asClient);
-  await first.flush();
-  first.abandon();
-  environment.files.open(first.segments.active.pathOf('.log'), 'readWrite').writeSync(Uint8Array.of(0xff), 0, 1, 62);
-  const second = await openLog(environment, logOptions());
-  second.abandon();
-  expect(second.logEndOffset).toBe(2);
-});
-
 test('an older copy on top of a partition leaves no summary that outlives its segment', async () => {
   const environment = memoryEnvironment();
   const { files } = environment;

@@ -42,7 +42,8 @@ export function logConfig(topic: TopicSettings, broker: BrokerConfig): LogConfig
 export function loadedLogConfig(broker: BrokerConfig): LogConfig {
   const config = { ...logConfig(topicConfig({}, broker), broker), cleanupDelete: false, cleanupCompact: false };
   if (!broker.boolean('remote.log.storage.system.enable')) return config;
-  return { ...config, tiering: { localRetentionMs: -1, localRetentionBytes: -1, isCopyDisabled: true, copyLagMs: 0, copyLagBytes: 0 } };
+  const tiering = { localRetentionMs: -1, localRetentionBytes: -1, isCopyDisabled: true, copyLagMs: 0, copyLagBytes: 0, isAssumed: true };
+  return { ...config, tiering };
 }
 
 function tieringConfig(topic: TopicSettings): TieringConfig {

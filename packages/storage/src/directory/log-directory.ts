@@ -149,6 +149,7 @@ export class LogDirectory {
       const name = logDirectoryName(topic, partition);
       const offsets = {
         recoveryPoint: recoveryPoints.get(name) ?? 0,
+        isRecoveryPointLost: !this.#recoveryPoints.wasIntact,
         logStartOffset: logStartOffsets.get(name) ?? 0,
         highWatermark: highWatermarks.get(name) ?? 0,
         cleanedOffset: cleanedOffsets.get(name) ?? 0,

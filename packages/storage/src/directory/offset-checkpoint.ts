@@ -33,6 +33,7 @@ export class OffsetCheckpoint {
   /** Counts the writes of `forget`: each one outdates an asynchronous write that began before it. */
   #replacements = 0;
   #isRenaming = false;
+  #wasIntact = false;
 
   constructor(files: Files, path: string, currentOffsets: () => PartitionOffset[]) {
     this.path = path;
@@ -45,6 +46,11 @@ export class OffsetCheckpoint {
     return `${this.path}.next.tmp`;
   }
 
+  /** False if `read` has found the file missing, empty or damaged. */
+  get wasIntact(): boolean {
+    return this.#wasIntact;
+  }
+
   /** Offsets by directory name. A missing or damaged file has none, as in Kafka: recovery then takes longer, but no record is lost. */
   read(logger: Logger): Map<string, number> {
     const offsets = new Map<string, number>();
@@ -55,6 +61,7 @@ export class OffsetCheckpoint {
       for (const [topic, partition, offset] of bytes.length === 0 ? [] : checkedEntries(bytes, this.path)) {
         offsets.set(`${topic!}-${checkpointNumber(partition!, this.path)}`, checkpointNumber(offset!, this.path));
       }
+      this.#wasIntact = bytes.length > 0;
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       logger.warn('ignoring a damaged checkpoint file; its offsets are reset', { error });

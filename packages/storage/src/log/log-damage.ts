@@ -5,6 +5,7 @@
  */
 import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { IndexCheck, type IndexFault } from '../index/index-check.js';
+import { ProducerState } from '../producer-state/producer-state.js';
 import { BatchScan } from '../segment/batch-scan.js';
 import { lastOffsetOf } from '../segment/batch-fields.js';
 import { boundaryBefore, CHECKED_CHUNK_BYTES, checkedBatches, type CheckOptions } from '../segment/checked-batches.js';
@@ -65,7 +66,7 @@ export class LogDamage {
     return [...this.#marks];
   }
 
-  /** The first offset of a transaction whose marker may be among damaged bytes that recovery has skipped; Infinity if there is none. */
+  /** Records from this offset on may be aborted although no index says so. Infinity unless indexes were built without damaged bytes. */
   get unstableOffset(): number {
     return this.#unstableOffset;
   }
@@ -199,6 +200,26 @@ export class LogDamage {
     this.#announce();
   }
 
+  /** Without the snapshot of its first local segment, a tiered log does not know the transactions that began in remote storage. */
+  checkFirstSnapshot(): void {
+    const { config, logStartOffset, localLogStartOffset: offset, producerState, environment, topic, partition } = this.#log;
+    const { snapshots, expirationMs } = producerState;
+    if (offset === logStartOffset || config.tiering?.isAssumed === true) return;
+    if (new ProducerState(snapshots, expirationMs).tryToLoad(offset)) return;
+    this.#unstableOffset = Math.min(this.#unstableOffset, logStartOffset);
+    this.mark(offset);
+    const fields = { topic, partition, snapshot: snapshots.pathOf(offset) };
+    environment.logger.warn('a producer snapshot is missing or damaged; restoring it from remote storage', fields);
+    this.#announce();
+  }
+
+  /** Call it before a partial repair brings back transactional records from this offset on. Only the complete repair indexes their outcome. */
+  holdBack(offset: number, { baseOffset }: LogSegment): void {
+    if (this.#unstableOffset === Infinity) return;
+    this.#unstableOffset = Math.min(this.#unstableOffset, offset);
+    this.mark(baseOffset);
+  }
+
   /** Takes up the damage that recovery or a replay has added to the segments. */
   report(): void {
     const { segments, environment, topic, partition } = this.#log;
@@ -240,14 +261,17 @@ export class LogDamage {
     log.environment.timers.soon(() => void move().catch(() => {}));
   }
 
+  /** Blocks for a sync if there is an unstable offset: once the rebuilt indexes have a summary, only the mark says that they are incomplete. */
   mark(baseOffset: number): void {
     this.#marks.add(baseOffset);
     this.#log.hasNewNames = true;
-    const content = new TextEncoder().encode(this.#unstableOffset === Infinity ? '' : `${this.#unstableOffset}\n`);
+    // With a fixed length the offset is replaced in place, so no crash leaves the mark empty.
+    const content = new TextEncoder().encode(this.#unstableOffset === Infinity ? '' : offsetFileName(this.#unstableOffset, '\n'));
     try {
-      const file = this.#log.files.open(this.#markPath(baseOffset), 'truncate');
+      const file = this.#log.files.open(this.#markPath(baseOffset), 'create');
       try {
         writeFully(file, content, content.length, 0);
+        if (content.length > 0) file.syncSync();
       } finally {
         file.close();
       }

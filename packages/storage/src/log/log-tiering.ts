@@ -5,6 +5,7 @@
  *     ├── remote only ───┼── remote and local ───┼── local only ─────────┤
  */
 import { ErrorCode } from '@millrace/protocol';
+import type { ProducerEntry } from '../producer-state/producer-entry.js';
 import { encodeProducerSnapshot } from '../producer-state/producer-snapshot.js';
 import { ProducerState } from '../producer-state/producer-state.js';
 import { replayFromSnapshot } from '../recovery/replay-producers.js';
@@ -24,6 +25,8 @@ export interface TieringConfig {
   /** A closed segment is copied when it is this old, or when `copyLagBytes` follow it. -1: only the other one counts. */
   readonly copyLagMs: number;
   readonly copyLagBytes: number;
+  /** The settings of the topic are not known yet, so it may not be tiered at all. */
+  readonly isAssumed?: boolean;
 }
 
 export type RemoteRead = Pick<LogRead, 'errorCode' | 'records' | 'upperBoundOffset'>;
@@ -36,6 +39,8 @@ export interface RemoteReads {
   collectAborted(log: Log, fromOffset: number, toOffset: number): { producerId: number; firstOffset: number }[] | null;
   /** Reads what remote storage has, also of local segments, and waits for it. For the broker's own use. */
   copiesOf?(log: Log): (offset: number) => Promise<ReplicaRead>;
+  /** The last intact producer snapshot in remote storage up to this offset; null if there is none. */
+  producersBefore?(log: Log, offset: number): Promise<{ offset: number; producers: ProducerEntry[] } | null>;
 }
 
 /** What a replica needs to continue at `offset` without the records before it. */
@@ -68,7 +73,10 @@ export function restartLike(original: Log, copy: Log): void {
   if (offset === logStartOffset) return copy.truncateFullyAndStartAt(offset);
   copy.updateConfig(original.config);
   const leaderEpochs = original.leaderEpochs.entries;
-  restartAfterRemote(copy, { offset, logStartOffset, leaderEpochs, producerSnapshot: snapshotAt(original, offset) });
+  const producerSnapshot = snapshotAt(original, offset);
+  // The snapshot may lack transactions. The copy then stays at the start of the log, and starts over after the repair.
+  if (original.damage.unstableOffset <= logStartOffset) return copy.truncateFullyAndStartAt(logStartOffset);
+  restartAfterRemote(copy, { offset, logStartOffset, leaderEpochs, producerSnapshot });
 }
 
 /** The producer snapshot at the base offset of a segment. If it is missing or damaged, the state that the earlier local segments give. */
@@ -77,6 +85,7 @@ export function snapshotAt(log: Log, offset: number): Uint8Array {
   const state = new ProducerState(producerState.snapshots, producerState.expirationMs);
   for (const _ of replayFromSnapshot(state, segments.all, Math.max(0, segments.floorIndex(offset)))) void _;
   log.damage.report();
+  if (!new ProducerState(producerState.snapshots, producerState.expirationMs).tryToLoad(offset)) log.damage.checkFirstSnapshot();
   return encodeProducerSnapshot(state.entries());
 }
 

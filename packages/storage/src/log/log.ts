@@ -241,7 +241,9 @@ export class Log {
     if (config.tiering === null && this.config.tiering !== null) endTiering(this);
     // Tiering may have been off between the two configurations, and then its copies are being deleted.
     else if (config !== this.config) this.updateCopiedOffset(0);
+    const wasAssumed = this.config.tiering?.isAssumed === true;
     this.config = config;
+    if (wasAssumed && this.#failure === null) this.#orFail(() => this.damage.checkFirstSnapshot(), undefined);
     // The cleaner never cleans the active segment, so records must leave it in time.
     const segmentMs = config.cleanupCompact ? Math.min(config.segmentMs, config.maxCompactionLagMs) : config.segmentMs;
     this.rollLimits = { segmentBytes: config.segmentBytes, segmentMs, segmentIndexBytes: config.segmentIndexBytes };

@@ -173,7 +173,7 @@ export class ProducerState {
       const candidate = this.snapshots.latestUpTo(offset);
       if (candidate <= logStartOffset) return;
       try {
-        this.#load(decodeProducerSnapshot(this.snapshots.read(candidate), this.snapshots.pathOf(candidate)), now);
+        this.load(decodeProducerSnapshot(this.snapshots.read(candidate), this.snapshots.pathOf(candidate)), now);
         this.endOffset = candidate;
         this.#snapshotOffset = candidate;
         return;
@@ -189,7 +189,7 @@ export class ProducerState {
   tryToLoad(offset: number): boolean {
     if (!this.snapshots.offsets.includes(offset)) return false;
     try {
-      this.#load(decodeProducerSnapshot(this.snapshots.read(offset), this.snapshots.pathOf(offset)), -Infinity);
+      this.load(decodeProducerSnapshot(this.snapshots.read(offset), this.snapshots.pathOf(offset)), -Infinity);
       return true;
     } catch (error) {
       if (error instanceof StorageError) return false;
@@ -214,7 +214,8 @@ export class ProducerState {
     this.#snapshotOffset = Math.max(0, this.snapshots.latestUpTo(endOffset));
   }
 
-  #load(entries: ProducerEntry[], now: number): void {
+  /** Adds the producers of a snapshot that have not expired. */
+  load(entries: ProducerEntry[], now: number): void {
     for (const entry of entries) {
       if (this.#isExpired(entry, now)) continue;
       const key = producerKey(entry.producerId.high, entry.producerId.low);

@@ -13,14 +13,15 @@ import { rebuildProducers } from '../repair/rebuild-producers.js';
 import { lastOffsetOf, leaderEpochOf } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
 import { boundaryBefore, checkedBatches, headerAt } from '../segment/checked-batches.js';
-import { DELETED_SUFFIX, EPOCHS_SUFFIX, offsetFileName, offsetOfFileName, PURGED_SUFFIX, SNAPSHOT_SUFFIX } from '../segment/file-names.js';
+import { DELETED_SUFFIX, EPOCHS_SUFFIX, offsetOfFileName, PURGED_SUFFIX } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
 import { isUnknown } from '../segment/segment-summary.js';
 import { StorageError } from '../storage-error.js';
 import { hasPreallocatedIndex, openSegments } from './open-segments.js';
-import { hasValidCrc, recoverSegment } from './recover-segment.js';
+import { recoverSegment } from './recover-segment.js';
 import { replayFromSnapshot, replaySteps } from './replay-producers.js';
 import { tidyNames } from './tidy-names.js';
+import { hasValidCrc } from './torn-writes.js';
 
 export interface OpenLogOptions {
   /** The directory of the partition. `openLog` creates it if it does not exist. */
@@ -35,6 +36,8 @@ export interface OpenLogOptions {
   recoveryPoint: number;
   logStartOffset: number;
   highWatermark: number;
+  /** The checkpoint of the recovery points is missing, empty or damaged. */
+  isRecoveryPointLost?: boolean;
 }
 
 /** Loads one log without blocking the event loop. Rejects with a `StorageError` or a `FileError`. */
@@ -50,6 +53,7 @@ export function* loadSteps(environment: LogEnvironment, options: OpenLogOptions)
   yield* log.damage.verifyMarked();
   log.damage.report();
   if (log.damage.needsRepair && log.damage.ranges.length === 0) yield* continueRepair(log);
+  log.damage.checkFirstSnapshot();
   return log;
 }
 
@@ -131,19 +135,9 @@ class Loading {
       highWatermark: Math.max(localStart, Math.min(highWatermark, this.#logEndOffset)),
     });
     this.#summarize(log);
-    this.#warnOfLostSnapshot(log);
     this.#warnOfLostEnd();
     if (this.#gapEnd > 0) log.removals.copies.noteGap(this.#gapEnd);
     return log;
-  }
-
-  #warnOfLostSnapshot({ topic, partition, logStartOffset, localLogStartOffset }: Log): void {
-    if (localLogStartOffset === logStartOffset || localLogStartOffset !== this.#segments[0]!.baseOffset) return;
-    if (this.#names.includes(offsetFileName(localLogStartOffset, SNAPSHOT_SUFFIX))) return;
-    this.#environment.logger.warn(
-      'the first local segment has no producer snapshot; aborted records in remote storage may reach read_committed consumers',
-      { topic, partition, offset: localLogStartOffset },
-    );
   }
 
   /** The last segment has no summary after a crash, so only the checkpoint can show that it is gone. A truncation can explain that too. */
@@ -299,7 +293,8 @@ class Loading {
     const segment = this.#segments[index]!;
     const endOffset = this.#segments[index + 1]?.baseOffset ?? Infinity;
     const isWholeSegment = !segment.hasMark && (this.#options.wasClosed || (endOffset < Infinity && !this.#isFromApacheCrash));
-    const synced = { recoveryPoint, isWholeSegment, endOffset, epochs: this.#storedEpochs };
+    const isRecoveryPointLost = this.#options.isRecoveryPointLost === true && !this.#isFromApacheCrash;
+    const synced = { recoveryPoint, isRecoveryPointLost, isWholeSegment, endOffset, epochs: this.#storedEpochs };
     const recovered = yield* recoverSegment(segment, config.indexIntervalBytes, state, this.#epochs, synced, () => {
       if (endOffset > recoveryPoint) this.#dropAfter(index);
     });

@@ -1,12 +1,13 @@
 /** Reads a segment batch by batch, checks each one, and rebuilds indexes, leader epochs and producer state. */
-import { BATCH_HEADER_BYTES, BATCH_LOG_OVERHEAD, batchDamage, batchLastOffsetDelta, batchSizeInBytes } from '@millrace/protocol';
+import { batchLastOffsetDelta, batchSizeInBytes } from '@millrace/protocol';
 import type { LeaderEpochs } from '../log/leader-epochs.js';
 import type { ProducerState } from '../producer-state/producer-state.js';
-import { writeInt32 } from '../raw-int64.js';
-import { firstOffsetOf, hasProducerId, lastOffsetOf, leaderEpochOf, MAGIC_END_BYTES, showsCompaction } from '../segment/batch-fields.js';
+import { firstOffsetOf, hasProducerId, lastOffsetOf, leaderEpochOf, showsCompaction } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
 import { checkedBatches, headerAt } from '../segment/checked-batches.js';
 import type { DamagedBytes, LogSegment } from '../segment/log-segment.js';
+import { hasValidCrc, writtenPart } from './torn-writes.js';
+import { unstableOffsetOf } from './replay-producers.js';
 
 export interface RecoveredSegment {
   /** The offset after the last valid batch. */
@@ -22,6 +23,8 @@ export interface RecoveredSegment {
 /** What is known to have been synced. Invalid bytes there are damage, not a torn write, and recovery keeps them and all that follows. */
 export interface Synced {
   readonly recoveryPoint: number;
+  /** More may have been synced than `recoveryPoint` says. */
+  readonly isRecoveryPointLost: boolean;
   /** The log was closed in order, or another segment follows this one, which has no mark. */
   readonly isWholeSegment: boolean;
   /** The base offset of the next segment; Infinity for the last one. */
@@ -31,7 +34,6 @@ export interface Synced {
 }
 
 const CHUNK_BYTES = 1_048_576;
-const MAX_GUESSED_BATCH_BYTES = 16_777_216;
 
 /** Takes a step per batch. `state` must include everything before the segment. `beforeCut` runs before the file is truncated. */
 export function* recoverSegment(
@@ -51,19 +53,22 @@ export function* recoverSegment(
   let damage = '';
   for (const scan of checkedBatches(segment, { endOffset: synced.endOffset, recoveryPoint, epochAt, chunkBytes: CHUNK_BYTES })) {
     if (!(scan instanceof BatchScan)) {
-      const keptEnd = endOfSynced(segment, scan, synced);
-      if (keptEnd === null) {
+      const kept = keptPart(segment, scan, synced);
+      if (kept === null) {
         // Unreadable bytes may be intact, so they must not be removed like a torn write.
         if (scan.isUnreadable === true) throw segment.unreadable.error!;
         damage = scan.reason;
         break;
       }
-      segment.addDamage({ ...scan, endOffset: keptEnd, unstableOffset: state.transactions.firstOpenOffset });
+      segment.addDamage({ ...kept, unstableOffset: unstableOffsetOf(state) });
       for (const { epoch, startOffset } of synced.epochs.entries)
-        if (startOffset >= endOffset && startOffset < keptEnd && epoch > (epochs.latestEpoch ?? -1)) epochs.assign(epoch, startOffset);
-      endOffset = keptEnd;
-      validBytes = scan.endPosition;
-      continue;
+        if (startOffset >= endOffset && startOffset < kept.endOffset && epoch > (epochs.latestEpoch ?? -1))
+          epochs.assign(epoch, startOffset);
+      endOffset = kept.endOffset;
+      validBytes = kept.endPosition;
+      if (kept.endPosition === scan.endPosition) continue;
+      damage = 'a torn write follows damaged records';
+      break;
     }
     const { buffer, at } = scan;
     if (endOffset >= recoveryPoint && showsCompaction(buffer, at, endOffset)) gapEnd = lastOffsetOf(buffer, at) + 1;
@@ -95,6 +100,13 @@ export function* recoverSegment(
   return { endOffset, truncatedBytes, damage, gapEnd };
 }
 
+/** The part of these invalid bytes that is damage; null if a crash explains all of them. */
+function keptPart(segment: LogSegment, bytes: DamagedBytes, synced: Synced): DamagedBytes | null {
+  const endOffset = endOfSynced(segment, bytes, synced);
+  if (endOffset !== null) return { ...bytes, endOffset };
+  return synced.isRecoveryPointLost && bytes.isUnreadable !== true ? writtenPart(segment, bytes) : null;
+}
+
 /** The offset at which the log continues behind these bytes; null if a crash explains them. */
 function endOfSynced(segment: LogSegment, bytes: DamagedBytes, { recoveryPoint, isWholeSegment }: Synced): number | null {
   const { position, endPosition, firstOffset, endOffset } = bytes;
@@ -104,15 +116,4 @@ function endOfSynced(segment: LogSegment, bytes: DamagedBytes, { recoveryPoint, 
   const header = headerAt(segment, position);
   if (!isWholeSegment || (position + batchSizeInBytes(header, 0) !== endPosition && !hasValidCrc(segment, bytes))) return null;
   return endOffset < Infinity ? endOffset : firstOffset + Math.max(0, batchLastOffsetDelta(header, 0)) + 1;
-}
-
-/** Whether the bytes are one batch of the current format, whatever its length and magic say. */
-export function hasValidCrc(segment: LogSegment, { position, endPosition }: DamagedBytes): boolean {
-  const size = endPosition - position;
-  if (size < BATCH_HEADER_BYTES || size > MAX_GUESSED_BATCH_BYTES) return false;
-  const batch = new Uint8Array(size);
-  segment.readSync(batch, 0, size, position);
-  writeInt32(batch, 8, size - BATCH_LOG_OVERHEAD);
-  batch[MAGIC_END_BYTES - 1] = 2;
-  return batchDamage(batch, 0) === '';
 }

@@ -5,6 +5,14 @@ import { BatchScan } from '../segment/batch-scan.js';
 import { boundaryBefore, checkedBatches } from '../segment/checked-batches.js';
 import type { LogSegment } from '../segment/log-segment.js';
 
+/**
+ * For damage that is skipped in this state. It is finite even if no transaction is open, because one may begin and end within the damage:
+ * then no index has it, and a repair can still bring some of its records back.
+ */
+export function unstableOffsetOf(state: ProducerState): number {
+  return Math.min(state.transactions.firstOpenOffset, Number.MAX_SAFE_INTEGER);
+}
+
 export function replayProducers(state: ProducerState, segments: readonly LogSegment[], logStartOffset: number, endOffset: number): void {
   for (const _ of replaySteps(state, segments, logStartOffset, endOffset)) void _;
 }
@@ -30,7 +38,7 @@ export function* replaySteps(
     for (const item of checkedBatches(segment, { from: boundaryBefore(segment, from), endOffset: end })) {
       if (!(item instanceof BatchScan)) {
         if (item.firstOffset >= endOffset) break;
-        if (item.endOffset > from) item.unstableOffset = state.transactions.firstOpenOffset;
+        if (item.endOffset > from) item.unstableOffset = unstableOffsetOf(state);
         segment.addDamage(item);
         continue;
       }

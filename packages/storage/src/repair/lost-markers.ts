@@ -161,9 +161,10 @@ function openAtSnapshot(log: Log, upTo: number): { index: number; open: Map<numb
   const { segments, producerState, removals } = log;
   const state = new ProducerState(producerState.snapshots, Infinity);
   let index = upTo;
-  // A snapshot can have a transaction as open whose marker was purged since.
+  // A snapshot can have a transaction as open whose marker was purged since. But only the first one knows of those in remote storage.
+  const remoteEnd = log.localLogStartOffset > log.logStartOffset ? log.localLogStartOffset : -1;
   const isUsable = ({ baseOffset }: { baseOffset: number }): boolean =>
-    baseOffset >= removals.copies.purgedOffset && state.tryToLoad(baseOffset);
+    (baseOffset >= removals.copies.purgedOffset || baseOffset === remoteEnd) && state.tryToLoad(baseOffset);
   while (!isUsable(segments.at(index)!) && index > 0) index--;
   const open = new Map<number, OpenTransaction>();
   for (const { producerId: raw, epoch, currentTransactionFirstOffset: firstOffset, batches } of state.entries()) {

@@ -2,13 +2,14 @@
  * Replaces ranges of a log with other batches, while it serves reads and appends. All other records stay, so a repair never depends on another
  * replica for a record that this one has intact. After a crash, the log has all of the patches or none.
  */
+import { isTransactional } from '@millrace/protocol';
 import { Replacement, replaceSegments } from '../cleaner/replace-segments.js';
 import { topicsWithReserve } from '../directory/disk-space.js';
 import type { AbortedTransaction } from '../index/transaction-index.js';
 import { ownOffsets } from '../log/log-offsets.js';
 import { type Claim, JobAborted } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
-import { firstOffsetOf, lastOffsetOf } from '../segment/batch-fields.js';
+import { firstOffsetOf, isLegacy, lastOffsetOf } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
 import { ASIDE_SUFFIX, offsetFileName } from '../segment/file-names.js';
 import type { DamagedBytes, LogSegment } from '../segment/log-segment.js';
@@ -63,11 +64,13 @@ export async function patchLog(log: Log, claim: Claim, patches: readonly Patch[]
   let replaced: Promise<void> | undefined;
   let isComplete = false;
   try {
-    await rewrite(log, claim, patches, replacements);
+    const transactionalOffset = await rewrite(log, claim, patches, replacements);
     const replacing = new Map(replacements.map(({ sources, segment }) => [sources[0]!, segment]));
+    const leavesDamage = (): boolean => log.segments.all.some((segment) => (replacing.get(segment) ?? segment).damage.length > 0);
+    if (transactionalOffset < Infinity && leavesDamage()) log.damage.holdBack(transactionalOffset, replacements[0]!.segment);
     const commit = function* (): Generator<void, void, void> {
       claim.check();
-      isComplete = log.segments.all.every((segment) => (replacing.get(segment) ?? segment).damage.length === 0);
+      isComplete = !leavesDamage();
       if (changesCompaction) log.removals.copies.notePurged(endOffset);
       const applyProducers = isComplete ? yield* whileClaimed(claim, rebuildProducers(log, replacing)) : null;
       // A copy may have begun during the last steps.
@@ -99,7 +102,9 @@ function* whileClaimed<T>(claim: Claim, steps: Generator<void, T, void>): Genera
   }
 }
 
-async function rewrite(log: Log, claim: Claim, patches: readonly Patch[], replacements: Replacement[]): Promise<void> {
+/** Returns the offset of the first transactional batch of the patches; Infinity if they have none. */
+async function rewrite(log: Log, claim: Claim, patches: readonly Patch[], replacements: Replacement[]): Promise<number> {
+  let transactionalOffset = Infinity;
   const covers = (first: number, end: number): boolean => patches.some((patch) => patch.firstOffset <= first && end <= patch.endOffset);
   const incoming = (async function* () {
     for (const { batches } of patches) yield* batches;
@@ -119,7 +124,11 @@ async function rewrite(log: Log, claim: Claim, patches: readonly Patch[], replac
     replacements.push(replacement);
     const writer = new OrderedWriter(log, replacement, endOffset);
     const takeBefore = async (offset: number): Promise<void> => {
-      for (; next.done !== true && firstOffsetOf(next.value, 0) < offset; next = await incoming.next()) await writer.add(next.value);
+      for (; next.done !== true && firstOffsetOf(next.value, 0) < offset; next = await incoming.next()) {
+        const batch = next.value;
+        if (!isLegacy(batch, 0) && isTransactional(batch, 0)) transactionalOffset = Math.min(transactionalOffset, firstOffsetOf(batch, 0));
+        await writer.add(batch);
+      }
       claim.check();
     };
     for await (const item of log.damage.read(source)) {
@@ -141,6 +150,7 @@ async function rewrite(log: Log, claim: Claim, patches: readonly Patch[], replac
     await replacement.finish(claim);
     claim.check();
   }
+  return transactionalOffset;
 }
 
 /** Group commits and metadata changes need the reserve of the disk. */

@@ -9,6 +9,7 @@ import type { Log } from '../log/log.js';
 import { firstOffsetOf, isLegacy, lastOffsetOf, maxTimestampOf, showsCompaction } from '../segment/batch-fields.js';
 import { type DamagedBytes, type LogSegment, MAX_RELATIVE_OFFSET } from '../segment/log-segment.js';
 import { isUnknown } from '../segment/segment-summary.js';
+import { restoreFirstSnapshot } from './first-snapshot.js';
 import { lostMarkers, type Outcome, type Skip } from './lost-markers.js';
 import { mergedBatches } from './merge-replicas.js';
 import { MissingBatch, OtherReplica, type RepairSource } from './other-replica.js';
@@ -91,6 +92,8 @@ class LogRepair {
 
   async run(): Promise<RepairResult> {
     const log = this.#log;
+    const remote = this.#replicas.find(({ id }) => id === REMOTE_STORAGE_ID);
+    if (remote !== undefined) await restoreFirstSnapshot(log, this.#claim, remote);
     for (const segment of log.segments.all.filter(({ damage }) => damage.length > 0)) {
       await log.damage.retryUnreadable(segment);
       this.#claim.check();

@@ -1,0 +1,135 @@
+/** A log loses the files that say which transactions were aborted. Their records must never reach a read_committed consumer. */
+import { Simulation } from '@millrace/platform/simulated';
+import { buildEndTransactionMarker } from '@millrace/protocol';
+import { openLog } from '@millrace/storage';
+import { repairLog } from '@millrace/storage/internal';
+import { decodeProducerSnapshot } from '@millrace/storage/tiering';
+import { describe, expect, test } from 'vitest';
+import { asClient, asCoordinator, batchOf, logOptions, memoryEnvironment, newLog } from './world.js';
+
+const DIRECTORY = '/data/orders-0';
+const tiering = { localRetentionMs: -1, localRetentionBytes: 1, isCopyDisabled: false, copyLagMs: 0, copyLagBytes: 0 };
+const producer = { producerId: 7, producerEpoch: 0 };
+const aborted = [{ producerId: 7, firstOffset: 0 }];
+const noSkip = { sources: [], maySkip: () => false, mayMerge: false };
+const skip = { ...noSkip, maySkip: () => true };
+
+/** Four segments: a transactional record, a plain one, the abort marker, and another plain record. Remote storage has the first two. */
+async function abortedLog(platform = memoryEnvironment()) {
+  const record = batchOf(['a'], { ...producer, baseSequence: 0, transactional: true });
+  const marker = buildEndTransactionMarker({ ...producer, type: 'ABORT', coordinatorEpoch: 0, timestamp: asClient.now });
+  const batches = [record, batchOf(['b']), marker, batchOf(['c'])];
+  const remote = { isReachable: true, snapshot: null };
+  const read = async (offset) => {
+    if (!remote.isReachable) return 'unreachable';
+    return offset < 2 ? { records: batches[offset], committedOffset: 2 } : 'absent';
+  };
+  const environment = { ...platform, remoteReads: { copiesOf: () => read, producersBefore: async () => remote.snapshot } };
+  const log = await newLog(environment, { tiering });
+  for (const batch of batches) {
+    if (batch !== record) log.roll();
+    log.append(batch, batch === marker ? asCoordinator : asClient);
+  }
+  await log.flush();
+  log.updateHighWatermark(4);
+  const restartWithout = (isLost, config = { tiering }, restarted = platform) => {
+    const { files } = restarted;
+    for (const name of files.list(DIRECTORY).filter(isLost)) files.removeSync(`${DIRECTORY}/${name}`);
+    return openLog({ ...environment, ...restarted }, logOptions(config, { recoveryPoint: 4, highWatermark: 4 }));
+  };
+  return { log, remote, restartWithout };
+}
+
+function nameOf(offset, suffix) {
+  return String(offset).padStart(20, '0') + suffix;
+}
+
+async function repairAll(log, options) {
+  for (let calls = 0; log.damage.needsRepair && calls < 10; calls++) await repairLog(log, options);
+}
+
+describe('a transaction that began in remote storage', () => {
+  async function withoutLocalStart() {
+    const world = await abortedLog();
+    const { log } = world;
+    const producers = decodeProducerSnapshot(log.producerState.snapshots.read(1), 'snapshot');
+    log.updateCopiedOffset(2);
+    expect(log.applyRetention(0)).toBe(2);
+    log.abandon();
+    return { ...world, producers };
+  }
+  const isSnapshotOrIndex = (name) => name === nameOf(2, '.snapshot') || name === nameOf(2, '.txnindex');
+
+  test.each([true, false])('stays aborted without the local snapshot (an earlier remote one exists: %s)', async (hasSnapshot) => {
+    const { remote, producers, restartWithout } = await withoutLocalStart();
+    if (hasSnapshot) remote.snapshot = { offset: 1, producers };
+    const log = await restartWithout(isSnapshotOrIndex);
+    remote.isReachable = false;
+    await expect(repairLog(log, noSkip)).rejects.toThrow('remote storage cannot supply offset');
+    expect(log.lastStableOffset).toBe(0);
+    remote.isReachable = true;
+    await repairAll(log, noSkip);
+    expect([log.lastStableOffset, log.collectAborted(2, 4)]).toEqual([4, aborted]);
+    log.abandon();
+  });
+
+  test('is held back as soon as the topic is known to be tiered', async () => {
+    const { restartWithout } = await withoutLocalStart();
+    const log = await restartWithout(isSnapshotOrIndex, { tiering: { ...tiering, isAssumed: true } });
+    expect(log.damage.needsRepair).toBe(false);
+    log.updateConfig({ ...log.config, tiering });
+    expect([log.damage.needsRepair, log.lastStableOffset]).toEqual([true, 0]);
+    log.abandon();
+  });
+
+  test('needs a decision if its marker is lost with the snapshot', async () => {
+    const { restartWithout } = await withoutLocalStart();
+    const log = await restartWithout((name) => name.startsWith(nameOf(2, '.')));
+    expect((await repairLog(log, skip)).undecided).toEqual([{ firstOffset: 0, endOffset: 1 }]);
+    await repairAll(log, { ...skip, outcomeOf: () => 'ABORT' });
+    expect([log.lastStableOffset, log.collectAborted(2, 4)]).toEqual([4, aborted]);
+    log.abandon();
+  });
+});
+
+describe('a transaction that began and ended in missing segments', () => {
+  test('needs a decision if only its record comes back', async () => {
+    const { log: first, restartWithout } = await abortedLog();
+    first.abandon();
+    const log = await restartWithout((name) => [0, 1, 2].some((offset) => name.includes(nameOf(offset, '.'))));
+    expect(await repairLog(log, skip)).toMatchObject({ skipped: [], undecided: [{ firstOffset: 0, endOffset: 1 }] });
+    await repairAll(log, { ...skip, outcomeOf: () => 'ABORT' });
+    expect([log.lastStableOffset, log.collectAborted(0, 4)]).toEqual([4, aborted]);
+    log.abandon();
+  });
+
+  test('still needs a decision after a loss of power', async () => {
+    const simulation = new Simulation(1);
+    const node = simulation.node('node');
+    node.disk.faults.lossRate = 1;
+    const run = async () => {
+      const { log: first, restartWithout } = await abortedLog(node.platform);
+      for (const directory of ['/', '/data']) node.platform.files.syncDirectory(directory);
+      first.abandon();
+      const second = await restartWithout((name) => [0, 1, 2].some((offset) => name.includes(nameOf(offset, '.'))));
+      await second.flush();
+      node.crash({ powerLost: true });
+      node.restart();
+      const third = await restartWithout(() => false, { tiering }, node.platform);
+      expect(await repairLog(third, skip)).toMatchObject({ skipped: [], undecided: [{ firstOffset: 0, endOffset: 1 }] });
+    };
+    await simulation.complete(run(), { maxTimeMs: 60_000 });
+  });
+
+  test('is held back while its record is repaired and its marker is not, also after a restart', async () => {
+    const { log: first, restartWithout } = await abortedLog();
+    first.abandon();
+    const second = await restartWithout((name) => [0, 1, 2].some((offset) => name.startsWith(nameOf(offset, '.'))));
+    await repairAll(second, noSkip);
+    expect([second.damage.ranges, second.lastStableOffset]).toMatchObject([[{ firstOffset: 2, endOffset: 3 }], 0]);
+    second.abandon();
+    const third = await restartWithout(() => false);
+    expect(third.lastStableOffset).toBe(0);
+    third.abandon();
+  });
+});
