@@ -47,6 +47,21 @@ async function fill(log: Log, values: readonly string[]): Promise<void> {
 
 const tenValues = Array.from({ length: 10 }, (_, index) => `old${index}`);
 
+test('a partition moves to a log directory in which a full disk has interrupted its creation', () =>
+  onTwoDisks(async ({ node, open, restart }) => {
+    const manager = await open();
+    node.disk.faults.capacityBytes = node.disk.tree.usedBytes;
+    expect(() => create(manager, OLD_TOPIC_ID, 0)).toThrow('no space');
+    node.disk.faults.capacityBytes = Infinity;
+    while (manager.directories[0]!.space.isFull) await new Promise<void>((resolve) => node.platform.timers.schedule(1000, resolve));
+    const current = create(manager, OLD_TOPIC_ID, 1);
+    const future = manager.directories[0]!.createFuture(current);
+    await fill(future, ['a']);
+    await manager.replace(current, future);
+    const found = (await restart()).get('orders', 0)!;
+    expect([found.directory, await valuesFrom(found, 0)]).toEqual(['/one/orders-0', ['a']]);
+  }));
+
 describe('a new topic with the name of a deleted one', () => {
   const waysToRemove: [string, (manager: LogManager, log: Log) => void][] = [
     ['deleted', (manager, log) => void manager.delete(log)],

@@ -222,7 +222,7 @@ export class LogDirectory {
   /** Makes a stray the log of its partition again. Throws a `StorageError`. */
   *takeBack(path: string, log: Pick<Log, 'topic' | 'partition' | 'topicId' | 'config'>): Generator<void, Log, void> {
     const name = logDirectoryName(log.topic, log.partition);
-    const directory = this.#pathForRename(name);
+    const directory = this.#pathForRename(log);
     try {
       for (const checkpoint of [this.#recoveryPoints, this.#highWatermarks, this.#logStartOffsets, this.#cleanedOffsets])
         checkpoint.forget(name);
@@ -348,11 +348,25 @@ export class LogDirectory {
   }
 
   /** Asks the disk only if a directory of ours may be in the way. */
-  #pathForRename(name: string): string {
+  #pathForRename(log: Pick<Log, 'topic' | 'partition'>): string {
+    const name = logDirectoryName(log.topic, log.partition);
     const plain = `${this.path}/${name}`;
     const taken = [...this.#allLogs().map(({ directory }) => directory), ...this.#unfinished];
     const hasTwin = taken.some((path) => path.length === plain.length && path.toLowerCase() === plain.toLowerCase());
-    return (hasTwin ? this.#freePath(name) : null) ?? plain;
+    const path = (hasTwin ? this.#freePath(name) : null) ?? plain;
+    if (this.#unfinished.delete(path)) this.#discardUnfinished(path, this.#asideOf(log, '-delete'));
+    return path;
+  }
+
+  /** A rename cannot replace a directory. This one has no records, and the next start removes it if this process does not. */
+  #discardUnfinished(path: string, aside: string): void {
+    const { files, logger } = this.#environment;
+    try {
+      files.rename(path, aside);
+    } catch (error) {
+      throw this.fail(asStorageError(error, path));
+    }
+    files.removeDirectory(aside).catch((error: unknown) => logger.warn('cannot remove an unfinished partition directory', { error }));
   }
 
   #syncCreationLater(log: Log): void {
@@ -411,7 +425,7 @@ export class LogDirectory {
   /** Gives the directory of a future log the name of the partition. Its writes and flushes wait until that is durable. */
   promote(future: Log): void {
     const name = logDirectoryName(future.topic, future.partition);
-    this.#rename(future, this.#pathForRename(name));
+    this.#rename(future, this.#pathForRename(future));
     future.barrier.add(() => this.#syncNames());
     this.futureLogs.delete(name);
     this.logs.set(name, future);
@@ -462,7 +476,7 @@ export class LogDirectory {
     (this.logs.get(name) === log ? this.logs : this.futureLogs).delete(name);
   }
 
-  #asideOf({ topic, partition }: Log, suffix: '-delete' | '-stray'): string {
+  #asideOf({ topic, partition }: Pick<Log, 'topic' | 'partition'>, suffix: '-delete' | '-stray'): string {
     return `${this.path}/${outgoingName(topic, partition, this.#environment.random.bytes(16), suffix)}`;
   }
 
