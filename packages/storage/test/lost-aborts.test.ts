@@ -92,6 +92,16 @@ describe('a transaction that began in remote storage', () => {
   });
 });
 
+test('a tiered log that has started over lacks no snapshot if a crash takes its start back', async () => {
+  const { log: first, restartWithout } = await abortedLog();
+  first.truncateFullyAndStartAt(19);
+  await first.flush();
+  first.abandon();
+  const log = await restartWithout(() => false);
+  expect([log.logStartOffset, log.localLogStartOffset, log.damage.needsRepair]).toEqual([0, 19, false]);
+  log.abandon();
+});
+
 describe('a transaction that began and ended in missing segments', () => {
   test('needs a decision if only its record comes back', async () => {
     const { log: first, restartWithout } = await abortedLog();

@@ -1,6 +1,7 @@
 /** Removes the end of a log: records, indexes, leader epochs and producer state from an offset on. */
 import { FileError } from '@millrace/platform';
 import { RecordReader } from '@millrace/protocol';
+import { encodeProducerSnapshot } from '../producer-state/producer-snapshot.js';
 import { replayProducers } from '../recovery/replay-producers.js';
 import { firstOffsetOf, isLegacy, lastOffsetOf } from '../segment/batch-fields.js';
 import { BatchScan } from '../segment/batch-scan.js';
@@ -179,6 +180,13 @@ export function restartAt(log: Log, offset: number, logStartOffset: number = off
     log.removals.remove(segment, log.config.fileDeleteDelayMs);
   }
   log.writer.clear();
+  const { snapshots } = log.producerState;
+  // A crash can take the start of a tiered log back. A first segment without a snapshot would then count as damage.
+  const needsSnapshot = log.config.tiering !== null && offset > 0;
+  if (needsSnapshot) {
+    snapshots.write(offset, encodeProducerSnapshot([]));
+    snapshots.syncNow(offset);
+  }
   log.addSegment(offset);
   // The name of the empty segment is all that says where the log continues.
   const { active } = log.segments;
@@ -186,7 +194,7 @@ export function restartAt(log: Log, offset: number, logStartOffset: number = off
   log.barrier.add(() => active.makeNameDurableAsync());
   log.hasNewNames = true;
   log.leaderEpochs.clear();
-  log.producerState.snapshots.removeWhere(() => true);
+  snapshots.removeWhere((other) => other !== offset || !needsSnapshot);
   log.producerState.clear(offset);
   if (offset < log.recoveryPoint) log.onRecoveryPointLowered?.();
   log[ownOffsets].restart(logStartOffset, offset);
