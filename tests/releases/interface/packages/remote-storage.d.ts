@@ -4,6 +4,7 @@ import { EpochEntry } from '@millrace/storage';
 import { Files } from '@millrace/platform';
 import { Log } from '@millrace/storage';
 import { Platform } from '@millrace/platform';
+import { ProducerEntry } from '@millrace/storage/tiering';
 import { RemoteRead } from '@millrace/storage';
 import { RemoteReads } from '@millrace/storage';
 import { ReplicaRead } from '@millrace/storage/tiering';
@@ -38,6 +39,10 @@ declare class ReadCache implements RemoteReads {
     firstOffset: number;
   }[] | null;
   copiesOf(log: Log): (offset: number) => Promise<ReplicaRead>;
+  producersBefore(log: Log, offset: number): Promise<{
+    offset: number;
+    producers: ProducerEntry[];
+  } | null>;
   dropUnused(): void;
 }
 interface ReadCacheOptions {
@@ -98,6 +103,7 @@ declare class SegmentReader {
   aborted(log: Log, segments: RemoteSegments, fromOffset: number, toOffset: number): Promise<Aborted[]>;
   offsetForTimestamp(usable: UsableSegment, timestamp: number, fromOffset: number): Promise<TimestampOffset | null>;
   stateAfter(segment: RemoteSegment): Promise<Omit<TieredState, 'logStartOffset'>>;
+  producersAfter(segment: RemoteSegment): Promise<ProducerEntry[] | null>;
 }
 declare const SegmentState: {
   readonly COPY_STARTED: 0;

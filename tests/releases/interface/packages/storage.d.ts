@@ -396,6 +396,8 @@ declare class LogDamage {
   read(segment: LogSegment): AsyncGenerator<BatchScan | DamagedBytes, void, void>;
   note(segment: LogSegment, damage: DamagedBytes): boolean;
   noteWrongIndex(segment: LogSegment, { path, reason, isOfTransactions }: IndexFault): void;
+  checkFirstSnapshot(): void;
+  holdBack(offset: number, { baseOffset }: LogSegment): void;
   report(): void;
   mark(baseOffset: number): void;
   unmark(): void;
@@ -686,6 +688,7 @@ interface OpenLogOptions {
   recoveryPoint: number;
   logStartOffset: number;
   highWatermark: number;
+  isRecoveryPointLost?: boolean;
 }
 declare class OpenTransactions {
   get firstUnstableOffset(): number | null;
@@ -735,6 +738,7 @@ declare class ProducerState {
   tryToLoad(offset: number): boolean;
   adopt(other: ProducerState, endOffset: number): void;
   clear(endOffset: number): void;
+  load(entries: ProducerEntry[], now: number): void;
 }
 interface RawInt64 {
   readonly high: number;
@@ -820,6 +824,10 @@ interface RemoteReads {
     firstOffset: number;
   }[] | null;
   copiesOf?(log: Log): (offset: number) => Promise<ReplicaRead>;
+  producersBefore?(log: Log, offset: number): Promise<{
+    offset: number;
+    producers: ProducerEntry[];
+  } | null>;
 }
 declare class RemovalQueue {
   constructor(environment: LogEnvironment);
@@ -901,6 +909,7 @@ interface TieringConfig {
   readonly isCopyDisabled: boolean;
   readonly copyLagMs: number;
   readonly copyLagBytes: number;
+  readonly isAssumed?: boolean;
 }
 interface TimeEntry {
   timestamp: RawInt64;
@@ -1044,6 +1053,7 @@ export { writeMetaProperties };
 export { writeTopicId };
 export type { LogSegment as './tiering LogSegment' };
 export { OFFSET_ENTRY_BYTES as './tiering OFFSET_ENTRY_BYTES' };
+export type { ProducerEntry as './tiering ProducerEntry' };
 export type { ReplicaRead as './tiering ReplicaRead' };
 export { TIME_ENTRY_BYTES as './tiering TIME_ENTRY_BYTES' };
 export type { TieredState as './tiering TieredState' };
