@@ -26,16 +26,19 @@ afterEach(async () => {
 });
 
 describe('startBroker', () => {
-  test('takes settings from config providers, also if its data is in memory', async () => {
-    const file = join(directory(), 'values.properties');
-    writeFileSync(file, 'id=7');
-    const providers = {
-      'config.providers': 'file',
-      'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
-    };
-    expect(await start({ properties: { ...providers, 'node.id': `\${file:${file}:id}` } })).toMatchObject({ nodeId: 7, directories: [] });
-    await expect(start({ properties: { ...providers, 'node.id': `\${file:${file}:other}` } })).rejects.toThrow(':other} has no value');
-  });
+  test.skipIf(process.platform === 'win32')(
+    'takes settings from config providers, also if its data is in memory (needs a path without a colon)',
+    async () => {
+      const file = join(directory(), 'values.properties');
+      writeFileSync(file, 'id=7');
+      const providers = {
+        'config.providers': 'file',
+        'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
+      };
+      expect(await start({ properties: { ...providers, 'node.id': `\${file:${file}:id}` } })).toMatchObject({ nodeId: 7, directories: [] });
+      await expect(start({ properties: { ...providers, 'node.id': `\${file:${file}:other}` } })).rejects.toThrow(':other} has no value');
+    },
+  );
 
   test('serves in memory on a free port until it is stopped', async () => {
     const broker = await start();
@@ -81,7 +84,7 @@ describe('startBroker', () => {
     await expect(start({ host: '192.0.2.1' })).rejects.toThrow(/Cannot open listener PLAINTEXT on 192\.0\.2\.1:0/);
   });
 
-  test('names a directory that cannot be created', async () => {
+  test.skipIf(process.platform === 'win32')('names a directory that cannot be created (needs the error codes of POSIX)', async () => {
     const path = join(directory(), 'file');
     writeFileSync(path, '');
     await expect(start({ directory: path })).rejects.toThrow(
@@ -98,7 +101,7 @@ describe('startBroker', () => {
     expect(inDirectories.directories).toEqual([`${path}/a`, `${path}/b`]);
     expect(existsSync(join(path, 'a', 'meta.properties'))).toBe(true);
     expect((await start({ directory: join(path, 'c') })).directories).toEqual([join(path, 'c')]);
-    expect((await start({ overrides: [`log.dir=${path}/d`] })).directories).toEqual([join(path, 'd')]);
+    expect((await start({ overrides: [`log.dir=${join(path, 'd')}`] })).directories).toEqual([join(path, 'd')]);
     expect((await start()).directories).toEqual([]);
   });
 

@@ -209,7 +209,7 @@ export function filesContract(
       again!.release();
     });
 
-    test('refuses operations on the wrong kind of file', () => {
+    test.skipIf(process.platform === 'win32')('refuses operations on the wrong kind of file (needs the error codes of POSIX)', () => {
       const { files, root } = make();
       writeText(files, `${root}/a`, 'a');
       expect(codeOf(() => files.list(`${root}/a`))).toBe('ENOTDIR');

@@ -78,7 +78,9 @@ test('listeners on a free port get a port each in the workers of node:cluster', 
       process.send((await nodeNetwork(null).listen({ host: '127.0.0.1', port: 0 }, () => {})).port);
     }`,
   );
-  expect(execFileSync(process.execPath, ['--import', 'tsx', script], { cwd: here, encoding: 'utf8' })).toBe('2');
+  expect(
+    execFileSync(process.execPath, ['--conditions=@millrace/source', '--import', 'tsx', script], { cwd: here, encoding: 'utf8' }),
+  ).toBe('2');
 });
 
 test('many connections share the read buffer without mixing their bytes', async () => {
