@@ -178,7 +178,8 @@ export function filesContract(
         const syncs = Array.from({ length: 10 }, () => files.syncDirectoryAsync(`${root}/old`));
         files.rename(`${root}/old`, `${root}/new`);
         await Promise.all(syncs);
-        await expect(files.syncDirectoryAsync(`${root}/old`)).rejects.toMatchObject({ code: 'ENOENT' });
+        // Windows has no sync of directories.
+        if (process.platform !== 'win32') await expect(files.syncDirectoryAsync(`${root}/old`)).rejects.toMatchObject({ code: 'ENOENT' });
         const { total, usable } = files.freeBytes(root);
         expect(total).toBeGreaterThanOrEqual(usable);
         expect(usable).toBeGreaterThan(0);

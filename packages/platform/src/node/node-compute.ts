@@ -142,7 +142,7 @@ function newWorker(script: URL): Worker {
   if (!import.meta.url.endsWith('.ts')) return new Worker(script);
   // The loaders of tsx and vitest do not reach into threads. With an imported `createRequire`, webpack would fail where tsx is missing.
   const requireHere = process.getBuiltinModule('node:module').createRequire(import.meta.url);
-  const loader = requireHere.resolve('tsx/esm/api').replace('.cjs', '.mjs');
+  const loader = process.getBuiltinModule('node:url').pathToFileURL(requireHere.resolve('tsx/esm/api').replace('.cjs', '.mjs')).href;
   const source = script.href.replace(/\.js$/, '.ts');
   const start = `import(${JSON.stringify(loader)}).then(({ register }) => (register(), import(${JSON.stringify(source)})))`;
   return new Worker(start, { eval: true, execArgv: ['--conditions=@millrace/source'] });
