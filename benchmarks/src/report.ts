@@ -96,6 +96,7 @@ function cellText(cell: Cell | undefined, unit: string): string {
   if (cell === undefined) return '';
   if ('failed' in cell) return cell.failed.length > 40 ? 'FAILED (see below)' : cell.failed;
   const { median, min, max, rounds } = cell;
+  if (Number.isNaN(median)) return formatNumber(median);
   const text = `${formatNumber(median)} ${unit}`;
   return rounds === 1 ? text : `${text} (${formatNumber(min)}–${formatNumber(max)})`;
 }
@@ -109,13 +110,13 @@ function ratioSpread(cells: readonly Cell[]): string {
 }
 
 function medianOf(cell: Cell | undefined): number | undefined {
-  return cell === undefined || 'failed' in cell ? undefined : cell.median;
+  return cell === undefined || 'failed' in cell || Number.isNaN(cell.median) ? undefined : cell.median;
 }
 
 /** `cell` divided by `base`, as 0.53 or 12.4. */
 export function ratioText(cell: Cell | undefined, base: number | undefined): string {
   const median = medianOf(cell);
-  if (median === undefined || base === undefined || base === 0) return '';
+  if (median === undefined || base === undefined || base === 0 || Number.isNaN(base)) return '';
   return (median / base).toFixed(2);
 }
 

@@ -9,8 +9,9 @@ export function formatTable(header: readonly string[], lines: readonly (readonly
   return [format(header), widths.map((width) => '-'.repeat(width)).join('  '), ...lines.map(format)].join('\n');
 }
 
-/** Three significant digits: 1234, 123, 12.3, 1.23, 0.123. */
+/** Three significant digits: 1234, 123, 12.3, 1.23, 0.123. NaN stands for a figure that could not be read. */
 export function formatNumber(value: number): string {
+  if (Number.isNaN(value)) return 'unknown';
   const magnitude = Math.abs(value);
   if (magnitude >= 100) return Math.round(value).toLocaleString('en-US');
   if (magnitude >= 10) return value.toFixed(1);

@@ -1,12 +1,11 @@
 /** Memory and processor time of another process. */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
-/** Resident memory in bytes. @throws Error if the process does not exist */
+/** Resident memory in bytes. NaN if the system does not tell, which the tables show as unknown. */
 export function residentBytes(pid: number): number {
   const kibibytes = process.platform === 'win32' ? kibibytesOnWindows(pid) : Number(outputOf('ps', ['-o', 'rss=', '-p', String(pid)]));
-  if (!(kibibytes > 0)) throw new Error(`cannot read the memory of process ${pid}`);
-  return kibibytes * 1024;
+  return kibibytes > 0 ? kibibytes * 1024 : NaN;
 }
 
 function kibibytesOnWindows(pid: number): number {
@@ -15,8 +14,9 @@ function kibibytesOnWindows(pid: number): number {
   return Number(/"([^"]*)"$/.exec(row)?.[1]?.replaceAll(/\D/g, ''));
 }
 
+/** Empty if the program is missing, as `ps` is in slim containers. */
 function outputOf(program: string, args: readonly string[]): string {
-  return execFileSync(program, args, { encoding: 'utf8' }).trim();
+  return spawnSync(program, args, { encoding: 'utf8' }).stdout?.trim() ?? '';
 }
 
 /** Linux counts in ticks of a hundredth of a second. */
