@@ -1,25 +1,29 @@
 /** The commands of Kafka's tools that do the same as the changes on the pages. */
+import { shellWord } from '@millrace/text';
 import type { AclRow, ConfigRequest, ConsoleSettings, QuotaRequest, ResetRequest } from './api.js';
 
-export type Cluster = Pick<ConsoleSettings, 'bootstrapServers' | 'isSecured'>;
+export interface Cluster extends Pick<ConsoleSettings, 'bootstrapServers' | 'isSecured'> {
+  /** Whether the user's machine, not the console's, has Windows. Then the commands are for PowerShell. */
+  readonly isOnWindows?: boolean;
+}
 export type Command = (cluster: Cluster) => string;
 
 /** A line for a shell. */
 function line(tool: string, ...args: readonly (string | number)[]): Command {
-  return commandLine(`kafka-${tool}.sh`, args);
+  return (cluster) => commandLine(`kafka-${tool}.${cluster.isOnWindows === true ? 'bat' : 'sh'}`, args)(cluster);
 }
 
 function commandLine(program: string, args: readonly (string | number)[]): Command {
-  return ({ bootstrapServers, isSecured }) => {
+  return ({ bootstrapServers, isSecured, isOnWindows }) => {
     // One broker knows the others.
     const [server = ''] = bootstrapServers.split(',');
     const connection = ['--bootstrap-server', server, ...(isSecured ? ['--command-config', 'client.properties'] : [])];
-    return [program, ...[...connection, ...args].map((arg) => quoted(String(arg)))].join(' ');
+    return [program, ...[...connection, ...args].map((arg) => quoted(String(arg), isOnWindows))].join(' ');
   };
 }
 
-export function quoted(text: string): string {
-  return /^[\w.,:=@%/+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+export function quoted(text: string, isOnWindows?: boolean): string {
+  return shellWord(text, isOnWindows === true ? 'win32' : 'linux');
 }
 
 export const createTopic = (topic: {
@@ -125,7 +129,12 @@ export const deletePassword = (user: string, mechanism: string): Command =>
 
 /** With a file, because the tools take JSON from files only. */
 function withFile(file: string, content: object, command: Command): Command {
-  return (cluster) => `echo ${quoted(JSON.stringify(content))} > ${file}\n${command(cluster)}`;
+  return (cluster) => {
+    const text = quoted(JSON.stringify(content), cluster.isOnWindows);
+    // In PowerShell 5, `>` writes UTF-16.
+    const write = cluster.isOnWindows === true ? `Set-Content ${file} ${text}` : `echo ${text} > ${file}`;
+    return `${write}\n${command(cluster)}`;
+  };
 }
 
 export interface Assignment {
@@ -151,5 +160,10 @@ export const endTransaction = (transactionalId: string): Command =>
 
 export const putConnector =
   (url: string, name: string, config: Readonly<Record<string, string>>): Command =>
-  () =>
-    `curl -X PUT -H 'Content-Type: application/json' ${quoted(`${url}/connectors/${encodeURIComponent(name)}/config`)} -d ${quoted(JSON.stringify(config))}`;
+  ({ isOnWindows }) => {
+    const target = quoted(`${url}/connectors/${encodeURIComponent(name)}/config`, isOnWindows);
+    const body = quoted(JSON.stringify(config), isOnWindows);
+    // Without the character set, PowerShell 5 sends Latin-1.
+    if (isOnWindows === true) return `Invoke-RestMethod -Method Put -ContentType "application/json; charset=utf-8" ${target} -Body ${body}`;
+    return `curl -X PUT -H 'Content-Type: application/json' ${target} -d ${body}`;
+  };

@@ -277,12 +277,13 @@ export function Confirm({
 
 /** The command that does the same as a dialog. */
 export function SameInShell({ command, tool = "Kafka's tools", title }: { command: Command; tool?: string; title?: string }) {
-  const text = command(useSettings());
+  const isOnWindows = navigator.userAgent.includes('Windows');
+  const text = command({ ...useSettings(), isOnWindows });
   const toast = useToast();
   return (
     <div className="command">
       <header>
-        <span>{title ?? `The same with ${tool}`}</span>
+        <span>{(title ?? `The same with ${tool}`) + (isOnWindows ? ', in PowerShell' : '')}</span>
         {/* Browsers have a clipboard for pages of this machine and those with HTTPS only. */}
         {isSecureContext && (
           <button

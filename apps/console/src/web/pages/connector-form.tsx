@@ -157,7 +157,7 @@ export function ConnectorForm({
           </ul>
         </div>
       )}
-      {connectUrl !== null && name !== '' && <SameInShell command={putConnector(connectUrl, name, withoutSecrets)} tool="curl" />}
+      {connectUrl !== null && name !== '' && <SameInShell command={putConnector(connectUrl, name, withoutSecrets)} tool="the REST API" />}
       <FormEnd
         action={isNew ? 'Create connector' : 'Save'}
         change={save}

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { deleteGroup, electLeaders, putConnector } from '../src/commands.js';
+
+const cluster = { bootstrapServers: 'a:9092,b:9092', isSecured: false };
+const election = '--bootstrap-server a:9092 --election-type preferred --path-to-json-file partitions.json';
+
+test.each([
+  [
+    'a name',
+    deleteGroup("Zoé's group", 'consumer'),
+    `kafka-consumer-groups.sh --bootstrap-server a:9092 --delete --group 'Zoé'\\''s group'`,
+    `kafka-consumer-groups.bat --bootstrap-server a:9092 --delete --group "Zoé's group"`,
+  ],
+  [
+    'a file',
+    electLeaders([]),
+    `echo '{"partitions":[]}' > partitions.json\nkafka-leader-election.sh ${election}`,
+    `Set-Content partitions.json '{"partitions":[]}'\nkafka-leader-election.bat ${election}`,
+  ],
+  [
+    'a request',
+    putConnector('http://c', 'n', { a: "it's" }),
+    `curl -X PUT -H 'Content-Type: application/json' http://c/connectors/n/config -d '{"a":"it'\\''s"}'`,
+    `Invoke-RestMethod -Method Put -ContentType "application/json; charset=utf-8" http://c/connectors/n/config -Body '{"a":"it''s"}'`,
+  ],
+])("a command with %s suits the shell of the user's machine", (_name, command, inSh, inPowerShell) => {
+  expect([command(cluster), command({ ...cluster, isOnWindows: true })]).toEqual([inSh, inPowerShell]);
+});
