@@ -1,33 +1,37 @@
 import { readTls, type Tls } from '@millrace/key-stores';
 import { propertiesRecord } from '@millrace/config/properties';
 import { X509Certificate } from 'node:crypto';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { certificatesTool } from '../src/tools/certificates.js';
-import { fakeIo, type FakeIo } from './fake-io.js';
+import { fakeIo, type FakeIo, withSlashes } from './fake-io.js';
 
 const nowMs = Date.parse('2027-01-01');
 
-async function create(args: readonly string[], files: Readonly<Record<string, string>> = {}): Promise<FakeIo> {
+async function create(args: readonly string[], files: Readonly<Record<string, string>> = {}, directory = '/certificates'): Promise<FakeIo> {
   const io = fakeIo({ nowMs: () => nowMs, files });
-  expect(await certificatesTool.run(['--directory', '/certificates', ...args], io)).toBe(0);
+  expect(await certificatesTool.run(['--directory', directory, ...args], io)).toBe(0);
   return io;
 }
 
-function tlsOf({ written }: FakeIo, name: string): Tls {
-  const settings = propertiesRecord(written[`/certificates/${name}.properties`]!);
+function tlsOf({ written }: FakeIo, path: string): Tls {
+  const settings = propertiesRecord(written[`${path}.properties`]!);
   return readTls(
     (setting) => settings[setting] ?? null,
-    (path) => new TextEncoder().encode(written[path]),
+    (path) => new TextEncoder().encode(written[withSlashes(path)]),
     nowMs,
   );
 }
 
 test('creates an authority, a node and a client that trust each other', async () => {
-  const io = await create([]);
-  expect(io.printed()).toContain('Client client: use --command-config /certificates/client.properties.');
-  const [node, client] = [tlsOf(io, 'localhost'), tlsOf(io, 'client')];
+  // The settings must keep a backslash, which paths have on Windows.
+  const given = '/certificates\\new';
+  const io = await create([], {}, given);
+  const directory = withSlashes(given);
+  expect(io.printed()).toContain(`Client client: use --command-config ${join(given, 'client.properties')}.`);
+  const [node, client] = [tlsOf(io, `${directory}/localhost`), tlsOf(io, `${directory}/client`)];
   expect(node.clientCertificates).toBe('required');
-  const authority = new X509Certificate(io.written['/certificates/ca.pem']!);
+  const authority = new X509Certificate(io.written[`${directory}/ca.pem`]!);
   for (const { cert, ca } of [node, client]) {
     expect(ca).toEqual([authority.toString()]);
     expect(new X509Certificate(cert!).verify(authority.publicKey)).toBe(true);
@@ -35,7 +39,7 @@ test('creates an authority, a node and a client that trust each other', async ()
   const certificate = new X509Certificate(node.cert!);
   expect(certificate.checkHost('localhost')).toBe('localhost');
   expect(certificate.checkIP('127.0.0.1')).toBe('127.0.0.1');
-  expect(propertiesRecord(io.written['/certificates/client.properties']!)['security.protocol']).toBe('SSL');
+  expect(propertiesRecord(io.written[`${directory}/client.properties`]!)['security.protocol']).toBe('SSL');
 });
 
 test('adds certificates of the same authority', async () => {

@@ -1,4 +1,5 @@
 /** A terminal for tests, which records the output. */
+import { sep } from 'node:path';
 import type { ToolIo } from '../src/cli/io.js';
 
 export interface FakeIo extends ToolIo {
@@ -21,6 +22,9 @@ export interface FakeIoOptions {
   nowMs?: () => number;
 }
 
+/** Tests spell paths with `/`, and Windows takes both separators. */
+export const withSlashes = (path: string): string => path.replaceAll(sep, '/');
+
 export function fakeIo({
   input = [],
   files = {},
@@ -30,13 +34,15 @@ export function fakeIo({
   nowMs = () => 0,
 }: FakeIoOptions = {}): FakeIo {
   const pieces: Uint8Array[] = [];
+  const textOf = (path: string): string | undefined =>
+    [path, withSlashes(path)].map((name) => files[name]).find((text) => typeof text === 'string');
   const complaints: string[] = [];
   const written: Record<string, string> = {};
   const stops = new Set<() => void>();
   const onClosed = new Set<() => void>();
   const utf8 = new TextEncoder();
   const list = (path: string): string[] | null => {
-    const prefix = path === '.' ? '' : `${path}/`;
+    const prefix = path === '.' ? '' : `${withSlashes(path)}/`;
     const names = Object.keys(files).flatMap((file) => (file.startsWith(prefix) ? file.slice(prefix.length).split('/', 1) : []));
     return names.length === 0 ? null : [...new Set(names)];
   };
@@ -58,13 +64,13 @@ export function fakeIo({
     environment,
     nowMs,
     readText: (path) => {
-      const text = files[path];
+      const text = textOf(path);
       if (text === undefined) throw new Error(`${path}: no such file`);
       return text;
     },
-    writeText: (path, text) => void (written[path] = text),
-    writeSecret: (path, text) => void (written[path] = text),
-    exists: (path) => Object.hasOwn(files, path) || list(path) !== null,
+    writeText: (path, text) => void (written[withSlashes(path)] = text),
+    writeSecret: (path, text) => void (written[withSlashes(path)] = text),
+    exists: (path) => textOf(path) !== undefined || list(path) !== null,
     list,
     written,
     onInterrupt: (stop) => {

@@ -37,14 +37,16 @@ export const certificatesTool: Tool = {
       io.writeText(join(directory, 'ca.pem'), authority.cert);
       io.out(`Created a new CA in ${flags.directory}. Nodes and clients of another CA do not trust its certificates.`);
     }
+    // In a properties file, a backslash begins an escape.
+    const locationOf = (file: string): string => join(directory, file).replaceAll('\\', '\\\\');
     const write = (name: string, hosts: readonly string[], settings: readonly string[]): void => {
       const { key, cert } = createCertificate({ commonName: name, issuer: authority, hosts, validFromMs, validForDays: flags.days });
       io.writeSecret(join(directory, `${name}.pem`), key + cert + authority.cert);
       const stores = [
         'ssl.keystore.type=PEM',
-        `ssl.keystore.location=${join(directory, `${name}.pem`)}`,
+        `ssl.keystore.location=${locationOf(`${name}.pem`)}`,
         'ssl.truststore.type=PEM',
-        `ssl.truststore.location=${join(directory, 'ca.pem')}`,
+        `ssl.truststore.location=${locationOf('ca.pem')}`,
       ];
       io.writeText(join(directory, `${name}.properties`), `${[...settings, ...stores].join('\n')}\n`);
     };
