@@ -90,5 +90,6 @@ function ownValue(values: Readonly<Record<string, string | undefined>>, key: str
 function requireAllowed(path: string, allowed: string | undefined): void {
   if (allowed === undefined || allowed.trim() === '') return;
   const isInside = allowed.split(',').some((parent) => path === parent.trim() || path.startsWith(`${parent.trim().replace(/\/$/, '')}/`));
-  if (!isInside || path.split('/').includes('..')) throw new Error(`${path} is outside of allowed.paths, which is ${allowed}`);
+  // Windows also separates names with a backslash.
+  if (!isInside || path.split(/[/\\]/).includes('..')) throw new Error(`${path} is outside of allowed.paths, which is ${allowed}`);
 }

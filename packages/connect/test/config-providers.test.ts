@@ -45,7 +45,7 @@ test('a missing file is named', () => {
 test('only allowed values can be read', () => {
   const paths = { 'config.providers.file.param.allowed.paths': '/opt, /etc/' };
   expect(resolved('${file:/etc/db.properties:password}', paths)).toBe('secret');
-  for (const path of ['/etcetera', '/etc/../run/secrets/token', '/run/secrets/token'])
+  for (const path of ['/etcetera', '/etc/../run/secrets/token', '/etc/..\\run\\secrets\\token', '/run/secrets/token'])
     expect(() => resolved(`\${file:${path}:a}`, paths)).toThrow(`${path} is outside of allowed.paths`);
   const pattern = { 'config.providers.env.param.allowlist.pattern': 'US' };
   expect(resolved('${env:USER}', pattern)).toBe('${env:USER}');
