@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { residentBytes } from '../src/macro/resident-memory.js';
 import { inTurns, type Target } from '../src/macro/target.js';
 import { planOf } from '../src/plan.js';
 import { allLoads, allParts } from '../src/arguments.js';
@@ -8,6 +9,7 @@ import { brokersTable, failures, ratios } from '../src/report.js';
 import { lowestLimit, row, type Row } from '../src/rows.js';
 import { formatNumber, formatTable } from '../src/table.js';
 
+const NO_PROCESS = 2 ** 31 - 1;
 const A: Target = { name: 'A', address: { host: 'a', port: 1 }, pid: null };
 const B: Target = { name: 'B', address: { host: 'b', port: 2 }, pid: null };
 
@@ -49,6 +51,14 @@ describe('the table', () => {
   test('shows the share of the limit and the ratio to the other broker', () => {
     const line = brokersTable(['Millrace', 'kafka:9092'], [speed]).split('\n').at(-1);
     expect(line?.split(/ {2,}/)).toEqual(['produce', '250 MB/s (249–251)', '1,000 write', '0.25', '500 MB/s (499–501)', '0.50']);
+  });
+
+  test('shows memory that cannot be read as unknown', () => {
+    const value = residentBytes(NO_PROCESS);
+    const memory: Row = { ...speed, name: 'memory', unit: 'MB', limit: { name: 'bare node', value }, cells: [spread(value), spread(500)] };
+    const line = brokersTable(['Millrace', 'kafka:9092'], [memory]).split('\n').at(-1);
+    expect(line?.split(/ {2,}/)).toEqual(['memory', 'unknown', 'unknown bare node', '500 MB (499–501)']);
+    expect(ratios([memory])).toEqual([]);
   });
 
   test('has no columns for limits if no row has one', () => {
