@@ -16,7 +16,9 @@ const notReaders =
 
 const sources = ['broker', 'config', 'controller', 'coordinator', 'key-stores']
   .flatMap((name) =>
-    readdirSync(join(root, 'packages', name, 'src'), { recursive: true, encoding: 'utf8' }).map((file) => `packages/${name}/src/${file}`),
+    readdirSync(join(root, 'packages', name, 'src'), { recursive: true, encoding: 'utf8' }).map(
+      (file) => `packages/${name}/src/${file.replaceAll('\\', '/')}`,
+    ),
   )
   .filter((path) => path.endsWith('.ts') && !notReaders.test(path))
   .map((path) => {

@@ -1,4 +1,5 @@
 /** Directories of schemas, Avro IDL, inference and container files. */
+import { normalize } from 'node:path';
 import { crc32, deflateRawSync } from 'node:zlib';
 import { startBroker } from '@millrace/broker';
 import { codecById, ensureCodec, ZSTD } from '@millrace/protocol';
@@ -56,7 +57,7 @@ describe('a directory with invalid files', () => {
   test('is checked to its end, and fails', async () => {
     const { code, out, err } = await run('schema check new --against old', both);
     expect([code, out]).toEqual([1, has('good.avsc: not compatible')]);
-    for (const file of ['new/a-broken.avsc', 'new/vendor/deep/bad.proto', 'old/z-broken.json']) expect(err).toContain(file);
+    for (const file of ['new/a-broken.avsc', 'new/vendor/deep/bad.proto', 'old/z-broken.json']) expect(err).toContain(normalize(file));
     const verdicts = JSON.parse((await run('schema check old --against old --json', both)).out);
     expect(verdicts).toContainEqual({ file: 'a-broken.avsc', isCompatible: false, isCompared: false, messages: [has('a-broken.avsc')] });
   });
@@ -144,7 +145,7 @@ describe('schema check', () => {
     [{ 'new/a.avsc': good, 'new/b.avsc': '"int"' }, '', 0, 'b.avsc: not compared'],
     [{ 'new/a.avsc': good, 'new/b.avsc': '"int"' }, ' --strict', 1, 'b.avsc: not compared'],
     [{ 'new/package.json': '{"type":"module"}' }, '', 1, 'but found none'],
-    [{ 'new/a.avsc': record('A', { id: 'Missing' }) }, '', 1, 'new/a.avsc: '],
+    [{ 'new/a.avsc': record('A', { id: 'Missing' }) }, '', 1, normalize('new/a.avsc: ')],
     [{ 'new/a.proto': 'import "b.proto";' }, '', 1, 'the import b.proto is neither in new'],
     [{ 'new/a.avsc': good, 'new/b.avsc': bad, 'new/c.avsc': '["A"]' }, '', 1, 'A has different definitions'],
     [{}, '', 1, 'new: no such file or directory'],

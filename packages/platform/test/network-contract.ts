@@ -6,6 +6,7 @@ import type { Connection, Network } from '../src/index.js';
 export interface Ear {
   received: Buffer[];
   drains: number;
+  drained: Promise<void>;
   ends: number;
   closed: Promise<Error | null>;
   /** Resolves once this many bytes have arrived. */
@@ -15,9 +16,11 @@ export interface Ear {
 export function listenOn(connection: Connection): Ear {
   const waiting: { bytes: number; resolve: (all: Buffer) => void }[] = [];
   let close: (error: Error | null) => void;
+  let drain: () => void;
   const receiver: Ear = {
     received: [],
     drains: 0,
+    drained: new Promise((resolve) => (drain = resolve)),
     ends: 0,
     closed: new Promise((resolve) => (close = resolve)),
     has: (bytes) =>
@@ -36,7 +39,10 @@ export function listenOn(connection: Connection): Ear {
       length += view.length;
       check();
     },
-    onDrain: () => receiver.drains++,
+    onDrain: () => {
+      receiver.drains++;
+      drain();
+    },
     onEnd: () => receiver.ends++,
     onClose: (error) => close(error),
   });
@@ -100,6 +106,8 @@ export function networkContract(name: string, make: () => Hosts, perform: (story
         const all = await farEar.has(blocks * block.length);
         expect(all.length).toBe(blocks * block.length);
         expect(all.subarray(-block.length).equals(block)).toBe(true);
+        // On Windows the other side may have all bytes before the write completes, and a socket that has ended reports no drain.
+        await nearEar.drained;
         near.end();
         await nearEar.closed;
         expect(nearEar.drains).toBeGreaterThan(0);
