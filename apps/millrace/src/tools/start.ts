@@ -161,6 +161,7 @@ function startCommand(io: ToolIo): Command {
 async function startSchemaRegistry(bootstrapServers: string, flags: StartFlags, io: ToolIo): Promise<RunningRegistry | null> {
   const { startRegistry } = await import('@millrace/schema-registry');
   try {
+    if (flags.memory !== true) await (await import('./start-election.js')).removeEarlierRegistries(bootstrapServers);
     const registry = await startRegistry({
       properties: {
         'kafkastore.bootstrap.servers': bootstrapServers,
