@@ -8,8 +8,8 @@
  */
 export function shellWord(text: string, platform: string | undefined = currentPlatform()): string {
   if (platform !== 'win32') return /^[\w.,:=@%/+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-  // PowerShell reads a comma as a list, and splits `-a.b` and `-a:b`.
-  if (/^(?!-[^-].*[.:])[\w.:=/\\+-]+$/.test(text)) return text;
+  // PowerShell reads a comma as a list, splits `-a.b` and `-a:b`, and keeps `--` from a script such as npx.
+  if (/^(?!-[^-].*[.:]|--$)[\w.:=/\\+-]+$/.test(text)) return text;
   // It also takes typographic quotes for plain ones.
   return /["“”„$`%\n]|\\$/.test(text) ? `'${text.replaceAll(/['‘’‚‛]/g, '$&$&')}'` : `"${text}"`;
 }

@@ -7,6 +7,7 @@ test.each([
   ['', "''", '""'],
   ['a,b', 'a,b', '"a,b"'],
   ['@file', '@file', '"@file"'],
+  ['--', '--', '"--"'],
   ['-Da.b', '-Da.b', '"-Da.b"'],
   ['C:\\data', "'C:\\data'", 'C:\\data'],
   ['C:\\my data', "'C:\\my data'", '"C:\\my data"'],
