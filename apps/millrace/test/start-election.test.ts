@@ -12,10 +12,11 @@ test('removes the members of the election, of which a living one joins again', a
   await removeEarlierRegistries(bootstrapServers);
 
   const properties = { 'kafkagroup.heartbeat.interval.ms': 50, 'kafkastore.timeout.ms': 60_000, 'millrace.log.level': 'silent' };
-  await using _registry = await startRegistry({ bootstrapServers, properties });
+  await using registry = await startRegistry({ bootstrapServers, properties });
   await expect.poll(members).toHaveLength(1);
   const [earlier] = await members();
   await removeEarlierRegistries(bootstrapServers, 60_000);
   expect(await members()).not.toContain(earlier);
   await expect.poll(members).toHaveLength(1);
+  expect(await (await fetch(`${registry.url}/subjects`)).json()).toEqual([]);
 });
