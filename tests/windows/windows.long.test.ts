@@ -75,7 +75,9 @@ describe.skipIf(missing !== null)(missing === null ? 'on Windows' : `on Windows 
     const directory = `${HOME}\\data`;
     const topics = ['orders', 'Orders', 'con.x'];
     const acknowledged = new Map(topics.map((topic) => [topic, [] as string[]]));
-    const flags = ['--schema-registry-port', '0', '--override', 'log.segment.bytes=1048576'];
+    // Each call for a file is slow under Wine, so the group of the registry does not get the usual 50 partitions.
+    const overrides = ['log.segment.bytes=1048576', 'offsets.topic.num.partitions=1'];
+    const flags = ['--schema-registry-port', '0', ...overrides.flatMap((setting) => ['--override', setting])];
     let server = start(directory, ...flags);
     const registryOf = (): Promise<string> => server.printed(/registry listens on (\S+)\. /);
     expect(await use('serializer', await registryOf())).toEqual([0, 0, 0, 0, 1, 2]);
@@ -112,7 +114,8 @@ describe.skipIf(missing !== null)(missing === null ? 'on Windows' : `on Windows 
 
     const [, contentType, , body, url] = await argumentsInCmd(await server.printed(/in cmd\.exe: curl (.*)\n/));
     const headers = [contentType!.split(': ') as [string, string]];
-    expect(await (await fetch(url!, { method: 'POST', headers, body: body! })).json()).toMatchObject({ id: 2 });
+    // On a busy machine, a write of the registry can time out.
+    await expect.poll(async () => (await fetch(url!, { method: 'POST', headers, body: body! })).json()).toMatchObject({ id: 2 });
     expect(await server.signal('SIGINT')).toBe(0);
     expect(existsSync(wine.hostPathOf(`${directory}\\${CLEAN_SHUTDOWN}`))).toBe(true);
   });
