@@ -206,7 +206,7 @@ test.each<[string, Environment, Client?]>([
   expect(await node.stop('SIGHUP')).toBe(0);
   expect(['orders-0', '.kafka_cleanshutdown'].filter((file) => !existsSync(join(node.data, file)))).toEqual([]);
   const ignored = name.includes('as settings') ? ['WARN Ignored unknown settings: sasl.oauthbearer.expected.scope'] : null;
-  expect(node.log().match(/(WARN|ERROR).*/g)).toEqual(ignored);
+  expect(node.log().match(/(WARN|ERROR)(?!.*for a new, empty cluster).*/g)).toEqual(ignored);
 });
 
 const three = (quorum: Environment) => (id: number) => ({

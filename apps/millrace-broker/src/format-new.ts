@@ -40,8 +40,9 @@ export async function formatNew(platform: Platform, config: BrokerConfig, machin
   const credentials = hasQuorum ? [] : await credentialsOf(platform, config, machine);
   format(platform, config, { clusterId, initialVoters, credentials, isAutomatic: true });
   const isOnlyStaticVoter = !hasQuorum && config.isController && config.voters.length === 1;
-  const message = initialVoters !== 'none' || isOnlyStaticVoter ? NEW_CLUSTER_MESSAGE : 'formatted new directories';
-  platform.logger.info(message, { directories: fresh, clusterId, beginsQuorum: initialVoters !== 'none' });
+  const fields = { directories: fresh, clusterId, beginsQuorum: initialVoters !== 'none' };
+  if (initialVoters !== 'none' || isOnlyStaticVoter) platform.logger.warn(NEW_CLUSTER_MESSAGE, fields);
+  else platform.logger.info('formatted new directories', fields);
 }
 
 function givenClusterId(machine: Machine): string | undefined {

@@ -233,6 +233,15 @@ describe('formatting a controller without static voters', () => {
     expect(String(await outcome('kafka:9093', running, undefined, declared))).toContain(expected);
   });
 
+  test('warns when it begins a cluster', async () => {
+    const machine = machineOf(node);
+    const { config } = await load(machine);
+    const lines: string[] = [];
+    const platform = { ...nodePlatform({ log: { level: 'warn', write: (line) => lines.push(line) } }), files: memoryFiles() };
+    await formatNew(platform, config, machine, new AbortController().signal);
+    expect(lines).toEqual([expect.stringContaining('a new, empty cluster')]);
+  });
+
   test('formats a directory again whose cluster ID is empty', async () => {
     expect(await outcome('kafka:9093', [], 'node.id=1\nversion=1\ncluster.id=\n')).toBe('begins');
   });

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { Admin } from '@millrace/admin';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
@@ -100,6 +101,36 @@ test('leaves out aborted and open transactions, and says so', async () => {
   }
   expect(await fork('payments')).toMatch(/^0 payments-0 has an open transaction. The records from offset 4 on are left out.\nForked/);
   expect((await read('payments-fork')).map(([, , value]) => value)).toEqual(['commit']);
+});
+
+test('warns if a time may split a transaction', async () => {
+  await admin.createTopics([{ topic: 'split', configs: { 'retention.ms': '-1' } }]);
+  await using payer = new Producer({ bootstrapServers: broker.bootstrapServers, transactionalId: 'splitter' });
+  const transaction = await payer.beginTransaction();
+  for (const timestamp of [1000, 2000]) await transaction.send({ topic: 'split', value: 'half', timestamp });
+  await transaction.commit();
+  expect(await fork('split', ['--at', '1500'])).toMatch(/^0 split seems to have transactions, and --at may have split one/);
+  await admin.deleteTopics(['split-fork']);
+  expect(await fork('split', ['--at', '2000'])).toMatch(/^0 Forked/);
+});
+
+/** Hexadecimal digits shrink to half with zstd, and hardly with lz4. */
+async function createWithZstd(topic: string): Promise<void> {
+  await admin.createTopics([{ topic, configs: { 'max.message.bytes': '6000' } }]);
+  await using writer = new Producer({ bootstrapServers: broker.bootstrapServers, compression: 'zstd' });
+  await writer.send({ topic, value: createHash('shake256', { outputLength: 4000 }).digest('hex') });
+}
+
+test('names the remedy for a record that fits only with another codec', async () => {
+  await createWithZstd('tight');
+  expect(await fork('tight')).toMatch(/^1 Cannot write to tight-fork-0: .*compression.type, such as zstd, in the --command-config file/);
+  const io = fakeIo({ files: { zstd: 'compression.type=zstd' } });
+  expect(await fork('tight', ['--command-config', 'zstd'], io)).toMatch(/^0 Forked/);
+});
+
+test.fails('copies a record that fits its topic only with zstd', async () => {
+  await createWithZstd('dense');
+  expect(await fork('dense')).toMatch(/^0 Forked/);
 });
 
 test('keeps timestamps that the settings of the topic would replace or refuse', async () => {

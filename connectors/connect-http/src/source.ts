@@ -16,6 +16,9 @@ import { MAX_SEEN, Progress, type Found } from './progress.js';
 import { headersOf, requestOptions, Requests, urlProblem, withoutQuery } from './requests.js';
 import { unsupported } from './unsupported.js';
 
+const NEWEST_FIRST =
+  'the response has the newest records first. If it has more pages, their records are skipped: ask for ascending order in http.url';
+
 const isPointer = (value: unknown): string | null =>
   value === '' || String(value).startsWith('/') ? null : 'expected a JSON pointer such as /data/items';
 
@@ -74,6 +77,7 @@ export const httpSource: SourceConnector = defineSource({
       logger.warn('too many records have the same offset, so later ones with that offset are missed', { offset, limit: MAX_SEEN }),
     );
     let isPointerProven = false;
+    let mostRecords = 0;
     while (!signal.aborted) {
       const url = given['http.url'].replaceAll('${offset}', () => encodeURIComponent(progress.offset ?? given['offset.initial']));
       try {
@@ -81,7 +85,12 @@ export const httpSource: SourceConnector = defineSource({
         if (items === null && !isPointerProven)
           logger.warn('the response has nothing at records.pointer', { pointer: given['records.pointer'] });
         isPointerProven ||= items !== null && items.length > 0;
-        const batch = progress.take(recordsOf(items ?? [], given, valueOf)).map(({ key, value, position }): SourceRecord => ({
+        const found = recordsOf(items ?? [], given, valueOf);
+        // A response that is shorter than an earlier one is no full page.
+        if (found.length >= mostRecords && mayLackOlder(found, progress.offset))
+          logger.warn(NEWEST_FIRST, { after: progress.offset, before: found.at(-1)!.offset });
+        mostRecords = Math.max(mostRecords, found.length);
+        const batch = progress.take(sorted(found)).map(({ key, value, position }): SourceRecord => ({
           topic: given.topic,
           key,
           value,
@@ -133,9 +142,20 @@ function listPointerOf(json: unknown): string | null {
   return null;
 }
 
+/** Whether a response is in descending order, and ends before it reaches the records that were read. */
+function mayLackOlder(found: readonly Found[], lastRead: Offset | null): boolean {
+  const last = found.at(-1)?.offset ?? null;
+  if (last === null || compareOffsets(found[0]!.offset!, last) <= 0) return false;
+  return lastRead === null || compareOffsets(last, lastRead) > 0;
+}
+
 /** The records of a response by their offsets, because many services return the newest first. */
+function sorted(found: readonly Found[]): readonly Found[] {
+  return found[0]?.offset === null ? found : found.toSorted((one, other) => compareOffsets(one.offset!, other.offset!));
+}
+
 function recordsOf(items: readonly unknown[], pointers: Pointers, valueOf: (json: unknown) => Data): readonly Found[] {
-  const found = items.map((value): Found => {
+  return items.map((value): Found => {
     const key = pointers['key.pointer'] === null ? null : at(value, pointers['key.pointer']);
     return {
       value: valueOf(value),
@@ -143,7 +163,6 @@ function recordsOf(items: readonly unknown[], pointers: Pointers, valueOf: (json
       offset: offsetOfRecord(value, pointers),
     };
   });
-  return pointers['offset.pointer'] === null ? found : found.toSorted((one, other) => compareOffsets(one.offset!, other.offset!));
 }
 
 /** @throws Error if the record has none, because the source could not go on after it */

@@ -16,7 +16,7 @@ import {
 } from '@millrace/connect';
 import { enforceRules } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { httpSink, httpSource } from '../src/index.js';
 
 interface Received {
@@ -235,6 +235,20 @@ test('the source goes on after the last record, and waits for a target that is a
   // The query can have a secret.
   expect(batches[0]![0]!.sourcePartition).toEqual({ url: `${url}/` });
   expect(received.map(({ line }) => line)).toEqual(['GET /?after=0', 'GET /?after=2', 'GET /?after=2', 'GET /?after=2']);
+});
+
+const pageOf = (...ids: number[]): Reply => ({ body: JSON.stringify(ids.map((id) => ({ id }))) });
+
+test('warns of a full page in descending order that does not reach the last offset', async () => {
+  using warn = vi.spyOn(platform.logger, 'warn');
+  await read({ 'offset.pointer': '/id' }, [pageOf(1, 2, 3), pageOf(5, 4, 3), pageOf(7, 6), pageOf(12, 11, 10)]);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('ascending order'), { after: 7, before: 10 }]]);
+});
+
+test.fails('the source reads all pages of an API that returns the newest records first', async () => {
+  const first = { ...pageOf(4, 3), headers: { link: `<${url}/?page=2>; rel="next"` } };
+  const batches = await read({ 'offset.pointer': '/id' }, [first, pageOf(2, 1)], { offset: 0 });
+  expect(batches.flat().map(({ value }) => value)).toEqual([1, 2, 3, 4].map((id) => ({ id })));
 });
 
 test('an offset is stored only with the last record that has it', async () => {

@@ -1,5 +1,6 @@
 /** How the sink reads and changes the columns of SQLite. */
 import { quoted, type Capacity, type Evolution } from '@millrace/connect-sql';
+import { hasConstraints } from './constraints.js';
 
 /** The values of `hidden` for virtual and stored columns. */
 const computed = new Set([2n, 3n]);
@@ -7,8 +8,7 @@ const SPARE = quoted('millrace_widened');
 
 export const evolution: Evolution = {
   async definitionsOf(connection, table) {
-    const name = /"((?:[^"]|"")*)"$/.exec(table.replace(/^"(?:[^"]|"")*"\.(?=")/, ''))![1]!.replaceAll('""', '"');
-    const { rows } = await connection.query('SELECT name, type, dflt_value, hidden FROM pragma_table_xinfo(?)', [name]);
+    const { rows } = await connection.query('SELECT name, type, dflt_value, hidden FROM pragma_table_xinfo(?)', [plainName(table)]);
     return rows.map(([column, type, fallback, hidden]) => ({
       name: String(column),
       type: String(type),
@@ -19,14 +19,22 @@ export const evolution: Evolution = {
   },
   capacityOf,
   /** SQLite cannot change a type, so a new column replaces the old one. It refuses that if a key, an index or a view needs the column. */
-  async changeType(_connection, table, column, { type, isKey }) {
+  async changeType(connection, table, column, { type, isKey }) {
     if (isKey) return null;
+    const { rows } = await connection.query(
+      `SELECT s.sql, c."notnull" FROM sqlite_schema s, pragma_table_xinfo(s.name) c
+       WHERE s.type = 'table' AND s.name = ? COLLATE NOCASE AND c.name = ?`,
+      [plainName(table), column.name],
+    );
+    const [definition, notNull] = rows[0] ?? [];
+    if (typeof definition !== 'string' || hasConstraints(definition, column.name)) return null;
     const name = quoted(column.name);
     return [
       `ALTER TABLE ${table} ADD COLUMN ${SPARE} ${type}${column.fallback ? ` DEFAULT (${column.fallback})` : ''}`,
       `UPDATE ${table} SET ${SPARE} = ${name}`,
       `ALTER TABLE ${table} DROP COLUMN ${name}`,
       `ALTER TABLE ${table} RENAME COLUMN ${SPARE} TO ${name}`,
+      ...(notNull === 1n ? [`ALTER TABLE ${table} ALTER COLUMN ${name} SET NOT NULL`] : []),
     ];
   },
   allowNulls: async (_connection, table, column) => [`ALTER TABLE ${table} ALTER COLUMN ${quoted(column)} DROP NOT NULL`],
@@ -34,6 +42,11 @@ export const evolution: Evolution = {
   requiredColumnOf: (error) => /NOT NULL constraint failed: .*\.(.*)$/s.exec((error as Error).message)?.[1] ?? null,
   isValueError: (error) => (error as Error).message.includes('U+0000'),
 };
+
+/** The name of a table without its schema and quotes. */
+function plainName(table: string): string {
+  return /"((?:[^"]|"")*)"$/.exec(table.replace(/^"(?:[^"]|"")*"\.(?=")/, ''))![1]!.replaceAll('""', '"');
+}
 
 /** The rules for affinity at sqlite.org/datatype3.html. */
 function capacityOf(type: string): Capacity {

@@ -1,10 +1,19 @@
 /** The connectors for SQLite, on a file. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { readOptions, type Config } from '@millrace/connect';
+import { decimalSchema, readOptions, schemaOf, type Config } from '@millrace/connect';
 import { defineSqlSink, type Dialect } from '@millrace/connect-sql';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { idsOf, testSink, testSource } from '@millrace/tests/connect/sql-contract.js';
-import { copy, driveSink, driveSource, record, sql, startSqlite, type Database } from '@millrace/tests/connect/sql-database.js';
+import {
+  copy,
+  driveSink,
+  driveSource,
+  record,
+  sql,
+  startSqlite,
+  typedRecord,
+  type Database,
+} from '@millrace/tests/connect/sql-database.js';
 import { testJdbcClasses } from '@millrace/tests/connect/sql-jdbc-contract.js';
 import { testSinkOrder } from '@millrace/tests/connect/sql-order-contract.js';
 
@@ -111,4 +120,28 @@ test('divides tables among tasks, and reports invalid options together', async (
   expect(() => source.tasks!(options({ mode: 'timestamp', query: 'SELECT 1' }), 1)).toThrow(/timestamp.column.name\n.*topic.prefix/);
   expect(() => source.checkOffset!(options({}), { table: 'main.a' }, { incrementing: '1 OR 1' })).toThrow('expected a whole number');
   await expect(driveSink(database, 'a', { 'pk.mode': 'none' })).rejects.toThrow('insert.mode=upsert needs a key');
+});
+
+/** The second record needs a wider column `n`. */
+async function widen(table: string, column: string): Promise<void> {
+  await sql(database, `CREATE TABLE ${table} (id int PRIMARY KEY, other text CHECK (other IN ('a,', 'b')), ${column})`);
+  const sink = await driveSink(database, table);
+  await sink.put(typedRecord(1, { n: [schemaOf('int32'), 1] }), typedRecord(2, { n: [decimalSchema(20), '2.50000000000000000001'] }));
+  if (sink.skipped.length > 0) throw new Error(sink.skipped.join());
+}
+
+test.each([
+  ['checked', 'n int CHECK (n > 0)'],
+  ['collated', '[n] int /* a, b */ COLLATE NOCASE'],
+  ['referring', '"n" int REFERENCES referring (id)'],
+  ['ignoring', 'n int NOT NULL ON CONFLICT IGNORE'],
+])('does not widen a column that would lose a constraint: %s', async (table, column) => {
+  await expect(widen(table, column)).rejects.toThrow('create the table again');
+  expect((await sql(database, `SELECT sql FROM sqlite_schema WHERE name = '${table}'`)).join()).toContain(column);
+});
+
+test('keeps NOT NULL of a column that it widens', async () => {
+  await widen('required', "n int NOT NULL DEFAULT 'check'");
+  expect(await sql(database, 'SELECT n FROM required ORDER BY id')).toEqual(['1', '2.50000000000000000001']);
+  await expect(sql(database, 'INSERT INTO required (id, n) VALUES (3, NULL)')).rejects.toThrow('NOT NULL');
 });

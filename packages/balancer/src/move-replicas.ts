@@ -78,6 +78,15 @@ function forWholeMachines(goal: Goal, { machines }: ClusterState): Goal {
   return { ...goal, brokerIds: [...new Set([...goal.brokerIds, ...brokersOfNodes(machines, nodeIds)])] };
 }
 
+function partialCordons({ brokers }: ClusterState): Map<number, string[]> {
+  const cordons = new Map<number, string[]>();
+  for (const { id, directories } of brokers) {
+    const paths = directories.filter(({ isCordoned }) => isCordoned === true).map(({ path }) => path);
+    if (paths.length > 0 && paths.length < directories.length) cordons.set(id, paths);
+  }
+  return cordons;
+}
+
 class Run {
   readonly #port: ClusterPort;
   readonly #goal: Goal;
@@ -85,6 +94,8 @@ class Run {
   readonly #platform: Pick<Platform, 'clock' | 'timers'>;
   readonly #throttles: Throttles;
   readonly #foreignRates: string | null;
+  /** The cordoned directories of brokers that also have others. A drain cordons all, so these are the operator's. */
+  readonly #foreignCordons: ReadonlyMap<number, readonly string[]>;
   #state: ClusterState;
   #readMs = 0;
   #readStartMs = -Infinity;
@@ -108,12 +119,18 @@ class Run {
     this.#state = state;
     this.#throttles = new Throttles(port, 'command', state);
     this.#foreignRates = foreignRates(state);
+    this.#foreignCordons = partialCordons(state);
   }
 
   async plan(): Promise<ClusterPlan> {
     const plan = await this.#platform.timers.runStepped(planInSteps(await this.#withTraffic(), this.#goal, this.#options));
     const [problems, warnings] = [[...plan.problems], [...plan.warnings]];
     for (const { id, failure } of this.#state.brokers) if (failure !== null) warnings.push(`Broker ${id} counts as down: ${failure}.`);
+    for (const [id, paths] of this.#foreignCordons)
+      if (this.#goal.type === 'drain' && this.#goal.brokerIds.includes(id))
+        warnings.push(
+          `The drain replaces cordoned.log.dirs=${paths.join()} of broker ${id}. If you keep the broker, set that again with \`millrace configs\`.`,
+        );
     const unlisted = this.#unlistedTopics();
     if (unlisted.length > 0)
       warnings.push(`The plan leaves out topic ${listed(unlisted)}: this user may not describe it, or it is being deleted.`);
@@ -156,7 +173,10 @@ class Run {
     };
     const wanted = own.filter(isWanted);
     await revert(this.#port, wanted.filter(canRevert));
-    if (goal.type === 'drain') await this.#cordon(goal.brokerIds, null);
+    if (goal.type === 'drain') {
+      const drained = goal.brokerIds.filter((id) => !this.#foreignCordons.has(id));
+      await this.#cordon(drained, null);
+    }
     const kept = wanted.filter((partition) => !canRevert(partition)).map(nameOf);
     if (kept.length > 0)
       throw new BalanceError(

@@ -179,3 +179,38 @@ test('names a topic that throttles all replicas, because its moves cannot be mar
   await world.interrupt();
   await expect(world.cancel()).rejects.toThrow('The moves of orders-0 go on');
 });
+
+/** The operator has cordoned the second directory of broker 0. */
+function withCordon() {
+  const world = model(1);
+  const { admin } = world;
+  const inner = { ...admin };
+  const cordon: { value: string | null } = { value: '/1' };
+  admin.describeLogDirs = async (nodeIds) => {
+    const [first] = await inner.describeLogDirs(nodeIds);
+    if (nodeIds[0] !== 0) return [first!];
+    const both = [first!, { ...first!, path: '/1', replicas: [] }];
+    return both.map((directory) => ({ ...directory, isCordoned: cordon.value === '*' || cordon.value === directory.path }));
+  };
+  admin.alterConfigs = (resources) => {
+    for (const { name, value } of resources.flatMap(({ changes }) => changes)) if (name === 'cordoned.log.dirs') cordon.value = value;
+    return inner.alterConfigs(resources);
+  };
+  return { ...world, cordon };
+}
+
+test("names the operator's cordon that a drain replaces, and keeps it if there is no drain to cancel", async () => {
+  const world = withCordon();
+  await world.cancel();
+  expect(world.cordon.value).toBe('/1');
+  const warnings: string[] = [];
+  await world.run(undefined, { onPlan: (plan) => warnings.push(...plan.warnings) });
+  expect(warnings.join()).toContain('replaces cordoned.log.dirs=/1 of broker 0');
+});
+
+test.fails("a cancelled drain restores the operator's cordon", async () => {
+  const world = withCordon();
+  await world.interrupt();
+  await world.cancel();
+  expect(world.cordon.value).toBe('/1');
+});

@@ -506,3 +506,25 @@ test('refuses to acknowledge a value that is not a record', () => {
   const consumer = new ShareWorld(1, 1, 5).consumer({ shareAcknowledgementMode: 'explicit' });
   expect(() => consumer.acknowledge(undefined as never)).toThrow('acknowledge: expected { topic, partition }, but got undefined');
 });
+
+/** Calls the iterator as `Readable.from` does if the first record fails in a later stage. */
+async function failAfterReadingAhead(): Promise<{ accepted: number; warnings: string[] }> {
+  const world = new ShareWorld(1, 1, 5);
+  const warnings: string[] = [];
+  const consumer = world.consumer({ logger: { debug() {}, info() {}, error() {}, warn: (message: string) => warnings.push(message) } });
+  await world.run(async () => {
+    const loop = consumer[Symbol.asyncIterator]();
+    for (let count = 0; count < 3; count++) await loop.next();
+    await expect(loop.throw(new Error('down'))).rejects.toThrow('down');
+    await consumer.close();
+  });
+  return { accepted: world.count('accepted'), warnings };
+}
+
+test('warns when a stream fails that has read ahead', async () => {
+  expect((await failAfterReadingAhead()).warnings).toEqual([expect.stringContaining('read ahead')]);
+});
+
+test.fails('accepts no record that a stream has only read ahead', async () => {
+  expect((await failAfterReadingAhead()).accepted).toBe(0);
+});

@@ -158,6 +158,34 @@ test.each<[string, number, (stream: Loose, wait: (stream: Loose) => Loose) => Lo
   expect(warnings).toEqual(expected === 1 ? [expect.stringContaining('one record at a time')] : []);
 });
 
+/** The last record scans the store while the one before it is about to fail. */
+async function scanDuringFailure() {
+  const scanning = (context: Loose) => ({
+    process(record: Loose) {
+      inStore(context).put(record.key, 1);
+      context.forward(record.value === 'scan' ? { ...record, value: [...inStore(context).all()].length } : record);
+    },
+  });
+  const running = run((s) =>
+    s
+      .processValues(scanning, { stores: ['seen'], buffers: false })
+      .mapValues((value: string) => turn().then(() => good(value)), { concurrency: 4 }),
+  );
+  await running.feed('a=1 b=2 c=3 d=4 e=5 f=6 g=7 h=8 i=bad j=scan');
+  return running;
+}
+
+test('warns that a scan keeps the records in progress from being rolled back', async () => {
+  const { warnings, replayable } = await scanDuringFailure();
+  expect(warnings).toContainEqual(expect.stringContaining('cannot be rolled back'));
+  expect(replayable).toEqual([false]);
+});
+
+test.fails('a record in progress is rolled back although a later one scans the store', async () => {
+  const { replayable } = await scanDuringFailure();
+  expect(replayable).toEqual([true]);
+});
+
 test('a record is not rolled back after one with another key has read its write', async () => {
   const byValue = (context: Loose) => ({
     process(record: Loose) {

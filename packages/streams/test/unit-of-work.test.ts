@@ -14,6 +14,7 @@ import {
   TopologyTestDriver,
 } from '../src/index.js';
 import { encodeOffsetMetadata, readOffsetMetadata } from '../src/runtime/offset-metadata.js';
+import { RecordCache } from '../src/state/record-cache.js';
 import { Snapshot } from '../src/task/snapshot.js';
 import { runTask, skipping } from './run-task.js';
 
@@ -349,6 +350,27 @@ describe('outside of a turn', () => {
     last!.pipe('in', 'b', 'write', 0);
     expect([...shared.store.all()]).toEqual([['b', 1]]);
     expect(() => first!.pipe('in', 'a', 'write', 0)).toThrow('store own of task 0_1 got a write of another task');
+  });
+
+  /** Returns the first of two tasks that share a processor, which has the cached store of the second. */
+  function sharing(use: (store: Loose) => unknown) {
+    const shared: Loose = { process: () => void use(shared.store) };
+    const topology = build((b) =>
+      b
+        .addStateStore(keyValueStore({ name: 'own', key: text(), value: json(), caching: true }))
+        .stream('in')
+        .process((context: Loose) => Object.assign(shared, { store: context.getStateStore('own') }), { stores: ['own'] }),
+    );
+    const options = { collector: { send: () => null, partitionCount: () => 1 }, cache: new RecordCache(100_000) };
+    return [0, 1].map((partition) => runTask(topology, { ...options, partition, taskId: `0_${partition}` }))[0]!;
+  }
+
+  test('a shared processor fails when it writes to the cache of another task', () => {
+    expect(() => sharing((store) => store.put('a', 1)).pipe('in', 'a', 1, 0)).toThrow('got a write of another task');
+  });
+
+  test.fails('a shared processor fails when it reads the store of another task', () => {
+    expect(() => sharing((store) => store.get('a')).pipe('in', 'a', 1, 0)).toThrow('another task');
   });
 });
 

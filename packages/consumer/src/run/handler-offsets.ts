@@ -47,6 +47,7 @@ export class HandlerOffsets {
   readonly #parts: HandlerOffsetsParts;
   /** A commit that has waited sends these in place of its own, or it would undo the commits that have overtaken it. */
   readonly #latest = new WeakMap<PartitionState, OffsetToCommit>();
+  readonly #warnedOf = new WeakSet<HandlerCall>();
 
   constructor(parts: HandlerOffsetsParts) {
     this.#parts = parts;
@@ -67,7 +68,10 @@ export class HandlerOffsets {
       if (state === undefined) continue;
       this.#latest.set(state, offsets[index]!);
     }
-    if (call === undefined) return commits.commit(offsets, signal);
+    if (call === undefined) {
+      this.#warnOfLostCalls(offsets);
+      return commits.commit(offsets, signal);
+    }
     const afterWait = (): OffsetToCommit[] =>
       states.flatMap((state, index) => {
         if (state === undefined) return offsets[index]!;
@@ -85,6 +89,19 @@ export class HandlerOffsets {
     const call = suspect ?? caller;
     if (call === undefined) return null;
     return (send) => this.#whileAssigned(call, undefined, () => this.#sendAsMember(send));
+  }
+
+  /** In a browser, or behind a queue, the caller is not known. It can as well be a rebalance listener, so its commit must not be rejected. */
+  #warnOfLostCalls(offsets: readonly OffsetToCommit[]): void {
+    for (const call of this.calls.running) {
+      const { state } = call;
+      if (!this.isLost(call) || this.#warnedOf.has(call)) continue;
+      if (!offsets.some(({ topic, partition }) => topic === state.topic && partition === state.partition)) continue;
+      this.#warnedOf.add(call);
+      this.#parts.client.platform.logger.warn(
+        `a commit for ${partitionText(state)} is not fenced, although it may come from a handler that has lost this partition. Let run commit the offsets`,
+      );
+    }
   }
 
   async #sendAsMember(send: (member: Committer) => Promise<void>): Promise<void> {

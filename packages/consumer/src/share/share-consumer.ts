@@ -49,6 +49,8 @@ import type { AcknowledgementResult } from './share-source.js';
 const LONGEST_SLEEP_MS = 1_000;
 /** While records are processed one by one, their acknowledgements are sent this often. */
 const SEND_INTERVAL_MS = 1_000;
+const READ_AHEAD =
+  'a stream that reads this share consumer has failed. The records that it had read ahead are accepted, and are not delivered again: use run';
 
 export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #client: NetworkClient;
@@ -224,7 +226,18 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** The records for `for await`, as the consumer itself yields them. The loop throws when the signal is aborted. */
-  async *records(options?: SignalOptions): AsyncGenerator<ConsumerRecord, void, void> {
+  records(options?: SignalOptions): AsyncGenerator<ConsumerRecord, void, void> {
+    const loop = this.#records(options);
+    const fail = loop.throw.bind(loop);
+    // `for await` never calls this, but a stream that has read ahead does when it fails.
+    loop.throw = (error) => {
+      if (!this.#settings.isExplicit) this.#client.platform.logger.warn(READ_AHEAD, { groupId: this.#settings.groupId });
+      return fail(error);
+    };
+    return loop;
+  }
+
+  async *#records(options: SignalOptions | undefined): AsyncGenerator<ConsumerRecord, void, void> {
     const signal = signalOf('records', options);
     while (this.#closing === null) {
       this.#ensureReady('for await');

@@ -8,6 +8,9 @@ import { guessBuffers } from './undeclared-buffers.js';
 const SERIAL =
   'a processor with a store takes one record at a time, because a later async function can still fail: give it `concurrency` too if its keys are independent';
 
+const KEPT =
+  'a processor has scanned its store, or used an entry for several keys, so the records in progress cannot be rolled back: do not replay dead letters whose header `__streams.errors.replayable` is false';
+
 export function prepareRollback(nodes: readonly RunningNode[], runner: NodeRunner, options: TaskOptions): void {
   for (const node of nodes) {
     const { definition, name, stores } = node;
@@ -17,7 +20,8 @@ export function prepareRollback(nodes: readonly RunningNode[], runner: NodeRunne
     const warn = (): void => options.onMistake?.(SERIAL, { processor: name });
     const onShared = (): void => {
       warn();
-      for (const store of stores) runner.rollback!.keepWriters(store);
+      const kept = [...stores].map((store) => runner.rollback!.keepWriters(store));
+      if (kept.some((count) => count > 0)) options.onMistake?.(KEPT, { processor: name });
     };
     const isOwnKeyValueStore = (store: string): boolean => {
       // Windows and versions have a time that all keys share.

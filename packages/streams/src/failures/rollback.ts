@@ -98,17 +98,22 @@ export class Rollback {
     else this.#cursor.stop(placeOf(failed), new ProgramError(`${failed.error.message}; ${TOO_LARGE}`, { cause: failed.error }));
   }
 
-  /** Call it before the current call gets an entry that other records may have written. Their writes must then stay. @throws ProgramError */
-  keepWriters(store: string): void {
+  /**
+   * Call it before the current call gets an entry that other records may have written. Their writes must then stay.
+   * @returns the number of those records
+   * @throws ProgramError
+   */
+  keepWriters(store: string): number {
     const own = this.#cursor.frame.unit;
-    for (const writer of this.journal.writersOf(store)) {
-      if (own?.isIn(writer) === true) continue;
+    const others = this.journal.writersOf(store).filter((writer) => own?.isIn(writer) !== true);
+    for (const writer of others) {
       if (writer.hasFailed)
         throw new ProgramError(
           `an entry of store ${store} is used for several keys while a failed record is rolled back: restart the application`,
         );
       writer.keep();
     }
+    return others.length;
   }
 
   /** Writes the dead letter when `unit` has succeeded. If that is rolled back, the same work comes again, and fails again. */

@@ -367,6 +367,8 @@ export class StreamTask {
         details?.onCache(name, own);
       },
       beforeWrite: (timestamp) => {
+        // A cached write reaches `log` only later, when its writer is not known.
+        if (isLogged && this.#runner.cursor.frame.record === noRecord) this.#processors.checkWriter(name, users);
         if (this.#options.failures === null) return;
         this.#checkTime(name, timestamp ?? access.record.timestamp);
         access.onWrite();

@@ -7,7 +7,7 @@ import type { Producer } from '@millrace/producer';
 import type { RecordView } from '@millrace/protocol';
 import { ToolError } from '../../cli/tool.js';
 import { savedBatches, type PartitionFile } from './partition-file.js';
-import { readRange, type Transfer } from './transfer.js';
+import { readRange, writeError, type Transfer } from './transfer.js';
 
 export interface Target extends TopicPartition {
   readonly file: PartitionFile;
@@ -31,7 +31,7 @@ export async function* writePartition(producer: Producer, target: Target, start:
       return { partition, key, value, headers, timestamp: timestamp < 0 ? undefined : timestamp };
     });
     await producer.sendBatch(topic, records).catch((error: Error) => {
-      throw new ToolError(`Cannot write to ${topic}-${partition}: ${error.message}`);
+      throw writeError(target, error);
     });
     yield records.length;
   }

@@ -88,6 +88,16 @@ export function copyingProducer({ platform, properties }: Transfer): Producer {
   return new Producer({ ...producerOptions(settings), platform });
 }
 
+/** The error for a failed write of `copyingProducer`. */
+export function writeError({ topic, partition }: TopicPartition, error: Error & { code?: unknown }): ToolError {
+  const text = `Cannot write to ${topic}-${partition}: ${error.message}`;
+  if (error.code !== ErrorCode.MESSAGE_TOO_LARGE) return new ToolError(text);
+  return new ToolError(
+    `${text.replace(/\.$/, '')}. This tool compresses with lz4 by default. ` +
+      "Set the original's compression.type, such as zstd, in the --command-config file, or raise max.message.bytes.",
+  );
+}
+
 /** The settings that a copy of the topic needs. Throttles are left out, because they name the replicas of the original. */
 export function ownSettings(entries: readonly ConfigEntry[]): Record<string, string> {
   const own = entries.filter(({ name, source }) => source === 'DYNAMIC_TOPIC_CONFIG' && !name.endsWith('.throttled.replicas'));

@@ -17,6 +17,7 @@ import {
   requireAll,
   sum,
   withTransfer,
+  writeError,
   type Transfer,
 } from '../backup/transfer.js';
 import { keyValues } from '../../cli/command.js';
@@ -160,6 +161,7 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
   };
   const copied: CopiedRange[] = [];
   let oldestTimestamp = Infinity;
+  let readCount = 0;
   try {
     for (const range of ranges) {
       let [position, count] = [range.start, 0];
@@ -172,6 +174,7 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
         const wanted = records.filter(({ timestamp }) => timestamp <= at);
         for (const { timestamp } of wanted) if (timestamp >= 0) oldestTimestamp = Math.min(oldestTimestamp, timestamp);
         count += wanted.length;
+        readCount += records.length;
         if (wanted.length > 0) pending.push(write(producer, { topic: to, partition: range.partition }, wanted));
         await settle(MAX_PENDING_POLLS);
         progress(next - position, range);
@@ -181,6 +184,13 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
       copied.push({ ...range, records: count });
     }
     await settle(0);
+    const copiedCount = sum(copied.map(({ records }) => records));
+    // Consumers do not see where a transaction ends, but its marker takes an offset.
+    const hasGaps = readCount < sum(ranges.map(({ start, end }) => end - start));
+    if (hasGaps && copiedCount > 0 && copiedCount < readCount)
+      transfer.io.err(
+        `${ranges[0]!.topic} seems to have transactions, and --at may have split one in ${to}. Choose a time at which none was running.`,
+      );
     return { ranges: copied, oldestTimestamp };
   } finally {
     await producer.close({ timeoutMs: 0 });
@@ -194,7 +204,7 @@ function write(producer: Producer, { topic, partition }: TopicPartition, records
   });
   return producer.sendBatch(topic, copies).then(
     () => null,
-    (error: Error) => new ToolError(`Cannot write to ${topic}-${partition}: ${error.message}`),
+    (error: Error) => writeError({ topic, partition }, error),
   );
 }
 

@@ -1,0 +1,26 @@
+import { nodePlatform } from '@millrace/platform';
+import { expect, test, vi } from 'vitest';
+import { outsideHandler } from '../src/run/handler-calls.js';
+import { HandlerOffsets } from '../src/run/handler-offsets.js';
+
+/** The handler commits twice without its context, as it does in a browser after an await. */
+async function commitWithoutContext(isAssigned: boolean) {
+  const warn = vi.fn();
+  const commit = vi.fn(async () => {});
+  const client = { platform: { ...nodePlatform(), logger: { warn } } };
+  const offsets = new HandlerOffsets({ client, assigned: new Map(), commits: { commit }, membership: () => null } as never);
+  const at = { topic: 't', partition: 0 };
+  await offsets.calls.run({ state: { ...at, isAssigned }, isAbandoned: false } as never, async () => {
+    for (const offset of [1, 2]) await outsideHandler(() => offsets.commit(offsets.calls.current, [{ ...at, offset }])).catch(() => {});
+  });
+  return { warnings: warn.mock.calls.flat(), commits: commit.mock.calls.length };
+}
+
+test('warns once of commits that may come from a handler that has lost its partition', async () => {
+  expect(await commitWithoutContext(true)).toEqual({ warnings: [], commits: 2 });
+  expect((await commitWithoutContext(false)).warnings).toEqual([expect.stringContaining('t-0 is not fenced')]);
+});
+
+test.fails('fences the commit of a handler without its context', async () => {
+  expect((await commitWithoutContext(false)).commits).toBe(0);
+});
