@@ -40,9 +40,9 @@ export function inLockStep<T>(
       sent++;
       await producer.sendBatch(topic, records);
       for (let left = records.length; left > 0;) {
-        const { length } = await consumer.poll({ timeoutMs: POLL_MS });
-        if (length === 0) throw new Error(`${left} acknowledged records were not consumed within ${POLL_MS} ms`);
-        left -= length;
+        const { count } = await consumer.poll({ timeoutMs: POLL_MS });
+        if (count === 0) throw new Error(`${left} acknowledged records were not consumed within ${POLL_MS} ms`);
+        left -= count;
       }
     };
     try {
