@@ -31,6 +31,23 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     return { sql, config, capture, migrate };
   }
 
+  const outbox = { transforms: 'other, outbox', 'transforms.outbox.type': 'io.debezium.transforms.outbox.EventRouter' };
+
+  test.each([
+    [outbox, /because EventRouter would send old events again/],
+    [{ ...outbox, 'snapshot.added.tables': 'true' }, /because EventRouter/],
+    [{ 'snapshot.mode': 'no_data' }, /because snapshot.mode is no_data/],
+  ])('only warns of DDL with %o', async (options, warning) => {
+    const { migrate } = await started(TABLE, options);
+    expect(await migrate('ALTER TABLE t ADD vip bool DEFAULT false')).toEqual([expect.stringMatching(warning)]);
+  });
+
+  test('reads an outbox again on request', async () => {
+    const { capture, migrate } = await started(TABLE, { ...outbox, 'snapshot.altered.tables': 'true' });
+    expect(await migrate('ALTER TABLE t ADD vip bool DEFAULT false')).toEqual([]);
+    await capture.until(() => capture.events.filter((event) => event === 't r1').length === 2);
+  });
+
   test('names exactly the DDL that changes values', async () => {
     const { migrate } = await started(TABLE, { 'snapshot.altered.tables': 'false' });
     const alter = (clause: string) => `ALTER TABLE t ${clause}`;
@@ -100,6 +117,11 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect(warnings.join()).toContain('The publication p lacks public.links, so its updates and deletes are not captured');
     await sql('ALTER TABLE links ADD PRIMARY KEY (id)');
     await capture.untilEvent('links r2');
+  });
+
+  test.fails('the default publication of pgoutput lets the application delete rows without a key', async () => {
+    const { sql } = await started('CREATE TABLE links (id int); INSERT INTO links VALUES (1)');
+    expect(await sql('DELETE FROM links RETURNING id')).toEqual([{ id: 1 }]);
   });
 
   test('leaves the default publication to others if its plugin knows none, unless that exists', async () => {

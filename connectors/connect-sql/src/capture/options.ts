@@ -130,7 +130,7 @@ export const captureOptions = {
     type: 'BOOLEAN',
     default: true,
     fallback: (config: Config): Text => config['snapshot.added.tables'],
-    doc: 'Takes an incremental snapshot of a table after DDL has changed its values. Otherwise the task warns. Debezium needs a signal for that.',
+    doc: 'Takes an incremental snapshot of a table after DDL has changed its values. With `EventRouter`, only if it is set. Otherwise the task warns. Debezium needs a signal for that.',
   },
   'snapshot.include.collection.list': {
     type: 'LIST',

@@ -27,7 +27,9 @@ export function refreshTable(setup: CaptureSetup<CaptureOptions>, incremental: I
 
 function obstacleOf(setup: CaptureSetup<CaptureOptions>, { table, hasKey }: Refresh): string | null {
   if (!setup.options['snapshot.altered.tables']) return 'snapshot.altered.tables is false';
-  if (!setup.takesSnapshots) return `snapshot.mode is ${setup.options['snapshot.mode']}`;
+  const mode: string = setup.options['snapshot.mode'];
+  if (!setup.takesSnapshots || mode.endsWith('recovery')) return `snapshot.mode is ${mode}`;
+  if (setup.protectsOutbox) return 'EventRouter would send old events again (snapshot.altered.tables=true allows that)';
   if (!setup.isInSnapshots(table)) return 'snapshot.include.collection.list leaves the table out';
   // Chunks would publish the rows that this query leaves out.
   if (setup.queries.has(table)) return 'the table is in snapshot.select.statement.overrides';
