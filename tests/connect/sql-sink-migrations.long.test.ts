@@ -45,6 +45,38 @@ function testMigrations(start: () => Promise<Database>): void {
     expect([sink.skipped, sink.warnings]).toEqual([[], [expect.stringMatching(/rounds its values.*"column":"n"/)]]);
   });
 
+  test('follows the deletes and updates of a table without a key', async () => {
+    const sink = await driveSink(database, 'links', { 'pk.mode': 'record_value', 'pk.fields': 'a,b' });
+    const change = (op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key: null });
+    await sink.put(...[1, 2, 3].map((b) => change('c', null, { a: 1, b, note: 'old' })));
+    const changes = () => [
+      change('d', { a: 1, b: 1, note: 'old' }, null),
+      { ...record(0, null), key: null },
+      change('u', { a: 1, b: 2, note: 'old' }, { a: 1, b: 4, note: 'moved' }),
+      change('u', { a: 1, b: 3, note: 'old' }, { a: 1, b: 3, note: 'new' }),
+    ];
+    for (let delivery = 0; delivery < 2; delivery++) {
+      await sink.put(...changes());
+      expect([sink.skipped, await sql(database, 'SELECT note FROM links ORDER BY b')]).toEqual([[], ['new', 'moved']]);
+    }
+  });
+
+  test('names a renamed column of the key, and goes on when keys have its old name', async () => {
+    const sink = await driveSink(database, 'carriers');
+    const structOf = (name) => schemaOf('struct', { fields: [{ name, schema: int }] });
+    const rowOf = (keyName, valueName, id) => ({
+      ...record(id, { [valueName]: id }),
+      keySchema: structOf(keyName),
+      key: { [keyName]: id },
+      valueSchema: structOf(valueName),
+    });
+    await sink.put(rowOf('id', 'id', 1));
+    await sink.put(rowOf('code', 'code', 1));
+    expect(sink.skipped).toEqual([expect.stringMatching(/column id: the key .* is now \(code\).*ReplaceField\$Key with renames=code:id /)]);
+    await sink.put(rowOf('id', 'code', 1), rowOf('id', 'code', 2));
+    expect(await sql(database, 'SELECT id, code FROM carriers ORDER BY id')).toEqual(['1|1', '2|2']);
+  });
+
   test('replaces U+0000 on request', async () => {
     const sink = await driveSink(database, 'nul', { 'text.nul.replacement': '$&' });
     await sink.put(record(1, { name: 'a\0b' }));

@@ -11,10 +11,11 @@ const LOCK_TIMEOUT_SECONDS = 86_400;
 export const evolution: Evolution = {
   async definitionsOf(connection, table) {
     const { rows } = await connection.query(`SHOW COLUMNS FROM ${table}`);
-    return rows.map(([name, type, , , , extra]) => ({
+    return rows.map(([name, type, , index, , extra]) => ({
       name: textOf(name),
       type: textOf(type),
       capacity: capacityOf(textOf(type)),
+      isKey: textOf(index) === 'PRI',
       isComputed: /(?:VIRTUAL|STORED) GENERATED/.test(textOf(extra)),
     }));
   },

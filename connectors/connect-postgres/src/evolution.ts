@@ -4,7 +4,8 @@ import { capacityOf, quoted, type Capacity, type ColumnDefinition, type Evolutio
 /** A domain counts as its base type. Servers before version 12 have no `attgenerated`. */
 const COLUMNS = `SELECT attname,
     CASE WHEN typtype = 'd' THEN format_type(typbasetype, typtypmod) ELSE format_type(atttypid, atttypmod) END,
-    pg_get_expr(adbin, adrelid), to_jsonb(a) ->> 'attgenerated' <> '', attidentity = 'a'
+    pg_get_expr(adbin, adrelid), to_jsonb(a) ->> 'attgenerated' <> '', attidentity = 'a',
+    EXISTS (SELECT 1 FROM pg_index WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (indkey))
   FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
   WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped`;
 const NOT_NULL_VIOLATION = '23502';
@@ -12,11 +13,12 @@ const NOT_NULL_VIOLATION = '23502';
 export const evolution: Evolution = {
   async definitionsOf(connection, table) {
     const { rows } = await connection.query(COLUMNS, [table]);
-    return rows.map(([name, type, fallback, isComputed, isAlwaysIdentity]) => ({
+    return rows.map(([name, type, fallback, isComputed, isAlwaysIdentity, isKey]) => ({
       name: String(name),
       type: String(type),
       capacity: capacityOf(String(type)),
       fallback: fallback as string | null,
+      isKey: isKey === 't',
       isComputed: isComputed === 't',
       isAlwaysIdentity: isAlwaysIdentity === 't',
     }));

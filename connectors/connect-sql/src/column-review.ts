@@ -51,6 +51,8 @@ export class ColumnReview {
   /** Adds the column and a remedy to the database's refusal of a row. Null if the table was changed, so that the row can be written. */
   async explain(change: RowChange, failure: Error): Promise<Error | null> {
     const required = this.#evolution.requiredColumnOf(failure);
+    const keyError = this.#explainKey(change, required, failure);
+    if (keyError !== null) return keyError;
     if (required !== null) return this.#relax(change, required, failure);
     if (!this.#evolution.isValueError(failure)) return failure;
     const cells = [...(change.row ?? [])];
@@ -64,6 +66,20 @@ export class ColumnReview {
       (foreign.length === 1 ? foreign[0]! : []);
     if (field === undefined || cell === undefined) return failure;
     return this.#errorOf(field, failure.message, await this.#remedy(field, cell, change.key.has(field)), false);
+  }
+
+  /** Null unless the row was refused because it lacks a column of the primary key that earlier rows had. */
+  #explainKey({ row, key }: RowChange, required: string | null, failure: Error): Error | null {
+    if (row === null || key.size === 0) return null;
+    const written = new Set([...row.keys()].map((field) => this.#table.columnOf(field)));
+    const lost = this.#table.keyColumns.find((column) => !written.has(column) && this.#noteOf(column) !== null);
+    if (lost === undefined || (required !== lost.name && !failure.message.includes('ON CONFLICT'))) return null;
+    const fields = [...key.keys()];
+    const added = fields.filter((field) => this.#table.columnOf(field)?.definition?.isKey !== true);
+    const problem = `the key of the records is now (${fields.join(', ')}), and they lack this column of the primary key`;
+    const rebuild = `give the table the primary key (${fields.join(', ')})`;
+    const rename = `if the column was renamed, add the transformation ReplaceField$Key with renames=${added[0]}:${lost.name} to the sink, and limit it to this topic with the predicate TopicNameMatches`;
+    return this.#errorOf(lost.name, problem, added.length === 1 ? `${rename}. Otherwise ${rebuild}` : rebuild, true);
   }
 
   #actionFor(field: string, cell: Cell): Action {
@@ -142,7 +158,9 @@ export class ColumnReview {
     if (isMigration && settings['auto.evolve']) {
       reason = await this.#alter(statements);
       // If the column allowed nulls already, the refusal came from another table, through a trigger.
-      if (reason === '' && column.isRequired === true) return null;
+      // MariaDB accepts the statement for a column of the primary key, but changes nothing.
+      const isRelaxed = column.isRequired === true && this.#table.columnNamed(name)?.isRequired !== true;
+      if (reason === '' && isRelaxed) return null;
     }
     const problem = `${cell === undefined ? 'the record has no such field' : 'the field is null'} (${failure.message})${reason}`;
     return this.#errorOf(column.name, problem, running(await statements()), isMigration || isDropped);

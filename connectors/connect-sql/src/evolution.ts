@@ -31,6 +31,8 @@ export interface ColumnDefinition {
   readonly capacity: Capacity;
   /** The expression of its default, if `changeType` needs it. */
   readonly fallback?: string | null;
+  /** Whether it is part of the primary key. */
+  readonly isKey?: boolean;
   /** No statement may write such a column. */
   readonly isComputed: boolean;
   /** `GENERATED ALWAYS AS IDENTITY`: an INSERT can write it with `OVERRIDING SYSTEM VALUE`, and an UPDATE cannot. */

@@ -46,7 +46,23 @@ export function changeOf(record: SinkRecord, settings: SinkSettings): RowChange 
     else if (!key.has(name)) unchanged.push(name);
   }
   for (const [name, cell] of key) row.set(name, cell);
-  return { key, row, unchanged, isNew: event?.['op'] === 'c' || record.headers.some((header) => header.key === OLD_KEY) };
+  const isNew = event?.['op'] === 'c' || record.headers.some((header) => header.key === OLD_KEY);
+  const formerKey = formerKeyOf(record, key, settings);
+  return { key, row, unchanged, isNew, ...(formerKey !== null && { formerKey }) };
+}
+
+/** The events of a table without a key have the whole old row, which is all that shows which row was deleted or updated. */
+function isFoundByOldRow(record: SinkRecord, settings: SinkSettings): boolean {
+  return settings.flavor === 'millrace' && settings['pk.mode'] === 'record_value' && record.key === null;
+}
+
+/** Null unless an update of a table without a key has changed the columns that are the key of its copy. */
+function formerKeyOf(record: SinkRecord, key: Cells, settings: SinkSettings): Cells | null {
+  if (!isFoundByOldRow(record, settings) || !settings['delete.enabled'] || settings['insert.mode'] !== 'upsert') return null;
+  const before = eventCells(record, 'before', settings);
+  if (before === null) return null;
+  const former = new Map([...before].filter(([name, cell]) => key.has(name) && cell.value !== null));
+  return former.size < key.size || keyText(former) === keyText(key) ? null : former;
 }
 
 /** The header of an insert that is the second half of a change of the key. */
@@ -84,7 +100,7 @@ function deletion(record: SinkRecord, settings: SinkSettings): RowChange | null 
   const { 'delete.enabled': isEnabled, 'pk.mode': mode, flavor } = settings;
   if (!isEnabled && flavor === 'confluent')
     throw new Error('the record deletes a row. Set delete.enabled=true and pk.mode=record_key, or filter such records out');
-  if (!isEnabled || (mode !== 'record_key' && flavor !== 'debezium')) return null;
+  if (!isEnabled || (mode !== 'record_key' && flavor !== 'debezium' && !isFoundByOldRow(record, settings))) return null;
   const before = mode === 'record_value' ? eventCells(record, 'before', settings) : noCells;
   return before === null ? null : { key: keyOf(record, before, settings), row: null, unchanged: [], isNew: false };
 }
@@ -108,7 +124,7 @@ function keyOf(record: SinkRecord, row: Cells, settings: SinkSettings): Cells {
 /** If a change event has no key, its table has none. */
 function missingKey(record: SinkRecord, { 'pk.mode': mode, terms }: SinkSettings): Error {
   const problem = `${terms.keyMode}=${mode}, but the record has no key`;
-  const remedy = `move this topic to a sink of its own, with ${terms.keyMode}=record_value and its unique columns in ${terms.keyFields}, or with ${terms.keyMode}=kafka for a row per record`;
+  const remedy = `move this topic to a sink of its own (list the others in topics, because topics.regex has no lookahead), with ${terms.keyMode}=record_value and its unique columns in ${terms.keyFields}, or with ${terms.keyMode}=kafka for a row per record`;
   const error = new TableError({ table: record.topic, isTopic: true, problem, remedy });
   return eventOf(record) === null ? new Error(error.message) : error;
 }

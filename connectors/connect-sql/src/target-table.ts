@@ -72,6 +72,10 @@ export class TargetTable {
     return this.#columns !== null;
   }
 
+  get keyColumns(): TargetColumn[] {
+    return [...(this.#columns?.values() ?? [])].filter((column) => column.definition?.isKey === true);
+  }
+
   columnOf(field: string): TargetColumn | undefined {
     return this.columnNamed(this.#nameOf(field));
   }

@@ -8,12 +8,13 @@ const SPARE = quoted('millrace_widened');
 
 export const evolution: Evolution = {
   async definitionsOf(connection, table) {
-    const { rows } = await connection.query('SELECT name, type, dflt_value, hidden FROM pragma_table_xinfo(?)', [plainName(table)]);
-    return rows.map(([column, type, fallback, hidden]) => ({
+    const { rows } = await connection.query('SELECT name, type, dflt_value, hidden, pk FROM pragma_table_xinfo(?)', [plainName(table)]);
+    return rows.map(([column, type, fallback, hidden, keyPosition]) => ({
       name: String(column),
       type: String(type),
       capacity: capacityOf(String(type)),
       fallback: fallback as string | null,
+      isKey: Number(keyPosition) > 0,
       isComputed: computed.has(hidden as bigint),
     }));
   },

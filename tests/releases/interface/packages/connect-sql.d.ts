@@ -47,6 +47,7 @@ interface ColumnDefinition {
   readonly type: string;
   readonly capacity: Capacity;
   readonly fallback?: string | null;
+  readonly isKey?: boolean;
   readonly isComputed: boolean;
   readonly isAlwaysIdentity?: boolean;
 }
