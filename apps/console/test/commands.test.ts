@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { deleteGroup, electLeaders, putConnector } from '../src/commands.js';
 
 const cluster = { bootstrapServers: 'a:9092,b:9092', isSecured: false };
-const election = '--bootstrap-server a:9092 --election-type preferred --path-to-json-file partitions.json';
+const ELECTION = '--bootstrap-server a:9092 --election-type preferred --path-to-json-file partitions.json';
 
 test.each([
   [
@@ -14,8 +14,8 @@ test.each([
   [
     'a file',
     electLeaders([]),
-    `echo '{"partitions":[]}' > partitions.json\nkafka-leader-election.sh ${election}`,
-    `Set-Content partitions.json '{"partitions":[]}'\nkafka-leader-election.bat ${election}`,
+    `echo '{"partitions":[]}' > partitions.json\nkafka-leader-election.sh ${ELECTION}`,
+    `Set-Content partitions.json '{"partitions":[]}'\nkafka-leader-election.bat ${ELECTION}`,
   ],
   [
     'a request',

@@ -16,8 +16,9 @@ test("the first flow that copies topics has Kafka's names of metrics, and the ot
     ...['', 'config.storage.', 'offset.storage.', 'status.storage.'].map((prefix) => `${prefix}replication.factor=1`),
     ...['heartbeats', 'checkpoints', 'offset-syncs'].map((topic) => `${topic}.topic.replication.factor=1`),
   ].join('\n');
-  await using _mirror = await startMirrorMaker({ text, platform });
+  const mirror = await startMirrorMaker({ text, platform });
   const names = platform.metrics.snapshot().map(({ name }) => name);
+  await mirror.stop();
   const ofWorkers = names.filter((name) => /type=connect-worker-metrics(,flow=.*)?$/.test(name));
   expect(new Set(ofWorkers.map((name) => name.split(',')[1]))).toEqual(new Set([undefined, 'flow="a->b"']));
 });
