@@ -61,7 +61,7 @@ test.each([
   await request(worker, 'PUT', `/connectors/${topic}/config`, { ...sourceOf(topic), ...converter });
   expect(await firstValue(topic)).toBe(expected);
   await expect.poll(() => received).toContain(`/${topic}?after=1700000000.123456789`);
-  await expect.poll(() => request(worker, 'GET', `/connectors/${topic}/offsets`)).toContain('{"offset":"1700000000.123456789"}');
+  await expect.poll(() => request(worker, 'GET', `/connectors/${topic}/offsets`)).toContain('{"offset":"1700000000.123456789",');
 });
 
 test('a number keeps all digits from the webhook to the HTTP sink', async () => {

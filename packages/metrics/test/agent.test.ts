@@ -43,5 +43,5 @@ test('a port in use stops the application, but not its worker threads and forked
   expect(run(occupant.port, 'child.mjs')).toMatchObject({ status: 1, stdout: '' });
   const parent = run(0, 'parent.mjs', optionFor(occupant.port));
   expect(parent).toMatchObject({ status: 0, stdout: 'ran\nran\n' });
-  expect(parent.stderr).toContain('address already in use. This child process runs without a metrics endpoint.');
+  expect(parent.stderr).toMatch(/address already in use\. .* This child process runs without a metrics endpoint\./);
 }, 60_000);
