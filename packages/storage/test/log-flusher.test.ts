@@ -2,7 +2,8 @@
 import { Simulation } from '@millrace/platform/simulated';
 import { openLog } from '@millrace/storage';
 import { expect, test } from 'vitest';
-import { asClient, batchOf, logOptions } from './world.js';
+import { rebuildProducers } from '../src/repair/rebuild-producers.js';
+import { asClient, batchOf, drain, logOptions } from './world.js';
 
 test.each([0, 1, 2, 3, 4, 5, 6, 7])('flushes everything if a call comes %i microtasks after a round', async (ticks) => {
   const simulation = new Simulation(1);
@@ -71,4 +72,29 @@ test('syncs nothing more after a failure', async () => {
     expect(log.flushedOffset).toBe(0);
   };
   await simulation.complete(story());
+});
+
+test.each([0, 5, 15, 25, 35])('writes the next segment if a repair rebuilds indexes %i ms into a round', async (delayMs) => {
+  const simulation = new Simulation(1);
+  const { platform, disk } = simulation.node('node');
+  disk.faults.syncMs = [10, 10];
+  const pause = (ms: number) => new Promise<void>((resolve) => platform.timers.schedule(ms, resolve));
+  const story = async (): Promise<number> => {
+    platform.files.makeDirectory('/data');
+    const log = await openLog(platform, logOptions());
+    log.append(batchOf(['a']), asClient);
+    // The round of the roll waits for this one, and so includes the record of the next segment.
+    const earlier = log.flush();
+    await pause(5);
+    log.append(batchOf(['b']), asClient);
+    log.roll();
+    log.append(batchOf(['c']), asClient);
+    await earlier;
+    await pause(delayMs);
+    log.damage.mark(0);
+    drain(rebuildProducers(log, new Map()))();
+    await log.flush();
+    return log.flushedOffset;
+  };
+  expect(await simulation.complete(story())).toBe(3);
 });

@@ -145,10 +145,17 @@ export class LogFlusher {
       await this.#written(segment.pending.at(-1)?.endOffset ?? 0);
       if (segment.isClosed) continue;
       await this.#sync([segment]);
+      // A repair may have rebuilt its indexes meanwhile. No later round can sync them, because this one waits for the next segment.
+      while (log.truncations === truncations && this.#holdsUpNext(segment)) await this.#sync([segment]);
       if (log.truncations === truncations)
         log.onFlushed(Math.min(log.writtenOffset, log.segments.endOffsetAfter(segment, log.logEndOffset)));
       log.writer.drain();
     }
+  }
+
+  #holdsUpNext(segment: LogSegment): boolean {
+    if (!segment.isDirty || segment.isClosed || !segment.mayBeWritten) return false;
+    return this.#log.segments.all.some((next) => next.predecessor === segment && !next.mayBeWritten);
   }
 
   async #sync(segments: readonly LogSegment[]): Promise<void> {

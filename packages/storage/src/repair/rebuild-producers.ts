@@ -54,7 +54,11 @@ export function* rebuildProducers(log: Log, replacing: ReadonlyMap<LogSegment, L
     }
     changes.push(() => snapshots.write(next, snapshot));
   }
-  return () => changes.forEach((change) => change());
+  return () => {
+    // A flush that has passed over a durable segment does not return to it, so its new indexes must not hold up the next one.
+    for (const segment of segments.all) segment.forgetDurablePredecessor();
+    for (const change of changes) change();
+  };
 }
 
 /** @param scratch gets the entries of the offset index and the time index */

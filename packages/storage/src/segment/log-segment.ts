@@ -335,8 +335,12 @@ export class LogSegment {
     return this.isClosed || (this.isSynced && !this.hasNewName && !this.hasMark);
   }
 
-  get mayBeWritten(): boolean {
+  forgetDurablePredecessor(): void {
     if (this.predecessor?.isDurable === true) this.predecessor = null;
+  }
+
+  get mayBeWritten(): boolean {
+    this.forgetDurablePredecessor();
     return this.predecessor === null || (this.predecessor.isCoveredByMark && this.predecessor.endOffset === this.baseOffset);
   }
 

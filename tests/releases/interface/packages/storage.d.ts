@@ -572,6 +572,7 @@ declare class LogSegment {
   get isCoveredByMark(): boolean;
   get isSynced(): boolean;
   get isDurable(): boolean;
+  forgetDurablePredecessor(): void;
   get mayBeWritten(): boolean;
   takeWritten(count: number): number;
   readSync(target: Uint8Array, targetOffset: number, length: number, position: number): number;
