@@ -41,14 +41,14 @@ export class Capture {
       setup.options,
       isOutage,
       () => new Session(this.#task),
-      (session) => this.#run(session),
+      (session, onConnected) => this.#run(session, onConnected),
     )) {
       this.#offset = records.at(-1)!.sourceOffset;
       yield records;
     }
   }
 
-  async *#run(session: Session): Batches {
+  async *#run(session: Session, onConnected: () => void): Batches {
     const { setup, context } = session;
     const mode = setup.options['snapshot.mode'];
     const isStart = this.#offset === undefined;
@@ -57,6 +57,7 @@ export class Capture {
     if (mode === 'initial_only' && !isNew) return;
     await session.open();
     await session.history.prepare();
+    onConnected();
     try {
       if (isNew) yield* this.#begin(session);
       else await this.#resume(session, offset, isStart);

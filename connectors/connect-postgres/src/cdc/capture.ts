@@ -30,16 +30,19 @@ export class Capture {
   async *read(): Batches {
     const { context, setup } = this.#task;
     const open = (): Session => new Session(this.#task);
-    for await (const records of reconnecting(context, setup.options, isTemporary, open, (session) => this.#run(session))) {
+    for await (const records of reconnecting(context, setup.options, isTemporary, open, (session, onConnected) =>
+      this.#run(session, onConnected),
+    )) {
       this.#offset = records.at(-1)!.sourceOffset;
       yield records;
     }
   }
 
-  async *#run(session: Session): Batches {
+  async *#run(session: Session, onConnected: () => void): Batches {
     const { options } = session.setup;
     const isStreaming = options['snapshot.mode'] !== 'initial_only';
     await session.open();
+    onConnected();
     const slot = await this.#resume(session, isStreaming);
     const { progress, context } = session;
     // A slot cannot decode changes that are older than its publication.

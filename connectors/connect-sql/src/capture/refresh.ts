@@ -21,8 +21,9 @@ export function refreshTable(setup: CaptureSetup<CaptureOptions>, incremental: I
   const problem = `${table}: ${causes.join(', ')}, and the log has no rows for that`;
   let obstacle = obstacleOf(setup, refresh);
   if (obstacle === null && !incremental.restart(table)) obstacle = 'too many snapshots wait';
+  const snapshot = refresh.hasKey ? 'a snapshot' : 'a blocking snapshot';
   if (obstacle === null) setup.logger?.info(`${problem}. An incremental snapshot reads the table again.`);
-  else setup.warn(`${problem}. Its topic is out of date until you signal a snapshot. None starts by itself, because ${obstacle}.`);
+  else setup.warn(`${problem}. Its topic is out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}.`);
 }
 
 function obstacleOf(setup: CaptureSetup<CaptureOptions>, { table, hasKey }: Refresh): string | null {

@@ -8,21 +8,24 @@ export type Batches = AsyncGenerator<readonly SourceRecord[], void>;
 
 const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 30_000;
+const ALL_TABLES = 'all tables';
 
 /** Ends a session without being a failure. */
 export class StartAgain extends Error {}
 
 export async function* reconnecting<Session extends { close(): void }>(
-  { signal, sleep, logger, platform }: TaskContext<OptionTable>,
+  context: TaskContext<OptionTable>,
   options: CaptureOptions,
   isTemporary: (error: unknown) => boolean,
   open: () => Session,
-  run: (session: Session) => Batches,
+  run: (session: Session, onConnected: () => void) => Batches,
 ): Batches {
+  const { signal, sleep, logger, platform } = context;
+  const onConnected = (): void => context.reportUndelivered?.(ALL_TABLES, null);
   for (let failures = 0; !signal.aborted;) {
     const [session, startMs] = [open(), platform.clock.monotonic()];
     try {
-      for await (const records of run(session)) {
+      for await (const records of run(session, onConnected)) {
         if (records[0]!.isOffsetOnly !== true || platform.clock.monotonic() - startMs > LAST_RETRY_MS) failures = 0;
         yield records;
       }
@@ -31,6 +34,7 @@ export async function* reconnecting<Session extends { close(): void }>(
       if (signal.aborted) return;
       if (!(error instanceof StartAgain) && (!isTemporary(error) || failures++ === options['errors.max.retries'])) throw error;
       logger.warn('the capture was interrupted, connecting again', { error: (error as Error).message });
+      if (!(error instanceof StartAgain)) context.reportUndelivered?.(ALL_TABLES, `connecting again after: ${(error as Error).message}`);
     } finally {
       session.close();
     }
