@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { seeds } from '../settings/seeds.js';
 import { missingMariadb } from './mariadb-server.js';
+import { openSink } from './opened-sink.js';
 import { missingPostgres } from './postgres-server.js';
 import { driveSink, event, record, sql, startMariadb, startPostgres, startSqlite, typedRecord, type Database } from './sql-database.js';
 import { checkMigrations } from './sql-sink-migrations.js';
@@ -59,6 +60,46 @@ function testMigrations(start: () => Promise<Database>): void {
       await sink.put(...changes());
       expect([sink.skipped, await sql(database, 'SELECT note FROM links ORDER BY b')]).toEqual([[], ['new', 'moved']]);
     }
+  });
+
+  test('follows a table that gets a key, also after a restart, and warns of the deletes that it skips', async () => {
+    const config = { 'connection.url': database.url, 'table.name.format': 'pairs', 'pk.mode': 'record_value', 'pk.fields': 'a,b' };
+    const notes = new Map();
+    const change = (key, op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key });
+    const first = await openSink(database.sink, config, Infinity, notes);
+    await first.task.put([1, 2, 3].map((b) => change(null, 'c', null, { a: 1, b })));
+    const second = await openSink(database.sink, config, Infinity, notes);
+    const ofKeyedTable = { ...change({ id: 3 }, 'd', { id: 3, a: 1, b: 3 }, null), topic: 'keyed' };
+    await second.task.put([
+      change({ id: 1 }, 'd', { id: 1, a: 1, b: 1 }, null),
+      record(1, null),
+      change({ id: 2 }, 'u', { id: 2, a: 1, b: 2 }, { id: 2, a: 1, b: 4 }),
+      { ...change(null, 't', null, null), topic: 'keyed' },
+      ofKeyedTable,
+      { ...ofKeyedTable },
+    ]);
+    expect((await sql(database, 'SELECT b FROM pairs ORDER BY b')).map(Number)).toEqual([3, 4]);
+    expect([second.skipped, second.warnings]).toEqual([[], [expect.stringMatching(/skips the deletes.*"topic":"keyed"/)]]);
+  });
+
+  test('has remedies that work for a renamed column of pk.fields', async () => {
+    const config = { 'connection.url': database.url, 'table.name.format': 'joins', 'pk.mode': 'record_value' };
+    const notes = new Map();
+    const open = (fields) => openSink(database.sink, { ...config, 'pk.fields': fields }, Infinity, notes);
+    const insert = (name, value) => {
+      const row = schemaOf('struct', { fields: ['a', name].map((field) => ({ name: field, schema: int })) });
+      const valueSchema = schemaOf('struct', { name: 'joins.Envelope', fields: [{ name: 'after', schema: row }] });
+      return { ...record(0, { op: 'c', after: { a: 1, [name]: value } }, value), key: null, valueSchema };
+    };
+    const before = await open('a,b');
+    await before.task.put([insert('b', 1), insert('c', 2)]);
+    expect(before.skipped).toEqual([expect.stringMatching(/lacks the key field b.*correct pk.fields.*rename it in the table.* to 2 with/)]);
+    const after = await open('a,c');
+    await after.task.put([insert('c', 2)]);
+    expect(after.skipped).toEqual([expect.stringMatching(/drop the empty column c of the table, and rename b to c/)]);
+    await sql(database, 'ALTER TABLE joins DROP COLUMN c', 'ALTER TABLE joins RENAME COLUMN b TO c');
+    await (await open('a,c')).task.put([insert('c', 2)]);
+    expect(await sql(database, 'SELECT a, c FROM joins ORDER BY c')).toEqual(['1|1', '1|2']);
   });
 
   test('names a renamed column of the key, and goes on when keys have its old name', async () => {

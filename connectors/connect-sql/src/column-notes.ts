@@ -14,12 +14,14 @@ export type ColumnNote = {
 };
 
 const MAX_ENTRIES = 100_000;
+/** This is stored data too. */
+const KEYLESS_PREFIX = 'keyless:';
 
 export class ColumnNotes {
   readonly #store: SinkNotes | undefined;
   readonly #logger: TaskContext<OptionTable>['logger'];
   /** Without a store, they stay here. */
-  readonly #unsaved = new Map<string, ColumnNote>();
+  readonly #unsaved = new Map<string, SourcePosition>();
   readonly #warned = new Set<string>();
   #hasNews = false;
 
@@ -29,14 +31,20 @@ export class ColumnNotes {
   }
 
   of(table: string, column: string): ColumnNote | null {
-    const key = `${table}.${column}`;
-    return this.#unsaved.get(key) ?? ((this.#store?.get(key) ?? null) as ColumnNote | null);
+    return this.#get(`${table}.${column}`) as ColumnNote | null;
   }
 
   set(table: string, column: string, note: ColumnNote): void {
-    if (this.#unsaved.size >= MAX_ENTRIES) this.#unsaved.clear();
-    this.#unsaved.set(`${table}.${column}`, note);
-    this.#hasNews = true;
+    this.#set(`${table}.${column}`, note);
+  }
+
+  /** Whether the topic has had change events without a key. */
+  wasKeyless(topic: string): boolean {
+    return this.#get(KEYLESS_PREFIX + topic) !== null;
+  }
+
+  setKeyless(topic: string): void {
+    if (!this.wasKeyless(topic)) this.#set(KEYLESS_PREFIX + topic, { isKeyless: true });
   }
 
   async refresh(): Promise<void> {
@@ -62,6 +70,24 @@ export class ColumnNotes {
     if (this.#warned.size >= MAX_ENTRIES) this.#warned.clear();
     this.#warned.add(`${table}.${column}`);
     this.#logger.warn('a column is narrower than its field, so the database rounds its values', { table, column, ...details });
+  }
+
+  warnOfSkippedDelete(topic: string): void {
+    if (this.#warned.has(KEYLESS_PREFIX + topic)) return;
+    if (this.#warned.size >= MAX_ENTRIES) this.#warned.clear();
+    this.#warned.add(KEYLESS_PREFIX + topic);
+    const remedy = 'set pk.mode=record_key to apply them, or delete.enabled=false to keep the rows';
+    this.#logger.warn('pk.mode=record_value skips the deletes of a table that has a key', { topic, remedy });
+  }
+
+  #get(key: string): SourcePosition | null {
+    return this.#unsaved.get(key) ?? this.#store?.get(key) ?? null;
+  }
+
+  #set(key: string, note: SourcePosition): void {
+    if (this.#unsaved.size >= MAX_ENTRIES) this.#unsaved.clear();
+    this.#unsaved.set(key, note);
+    this.#hasNews = true;
   }
 
   /** Rows can be written without notes. A migration then gets the warning of a narrow column. */

@@ -78,7 +78,10 @@ export class ColumnReview {
     const added = fields.filter((field) => this.#table.columnOf(field)?.definition?.isKey !== true);
     const problem = `the key of the records is now (${fields.join(', ')}), and they lack this column of the primary key`;
     const rebuild = `give the table the primary key (${fields.join(', ')})`;
-    const rename = `if the column was renamed, add the transformation ReplaceField$Key with renames=${added[0]}:${lost.name} to the sink, and limit it to this topic with the predicate TopicNameMatches`;
+    const rename =
+      this.#target.settings['pk.mode'] === 'record_value'
+        ? `if the column was renamed, drop the empty column ${added[0]} of the table, and rename ${lost.name} to ${added[0]}`
+        : `if the column was renamed, add the transformation ReplaceField$Key with renames=${added[0]}:${lost.name} to the sink, and limit it to this topic with the predicate TopicNameMatches`;
     return this.#errorOf(lost.name, problem, added.length === 1 ? `${rename}. Otherwise ${rebuild}` : rebuild, true);
   }
 

@@ -30,13 +30,19 @@ const coordinates = [
 const otherRecords = /^io\.debezium\.connector\.\w+\.(?:SchemaChangeValue|MessageValue)$/;
 const noCells: Cells = new Map();
 
-/** Null if there is nothing to write. @throws Error if the record has no key or no fields */
-export function changeOf(record: SinkRecord, settings: SinkSettings): RowChange | null {
+/**
+ * Null if there is nothing to write.
+ * @param wasKeyless whether the topic has had events without a key. Its table may have got one since, which the copy does not use.
+ * @throws Error if the record has no key or no fields
+ */
+export function changeOf(record: SinkRecord, settings: SinkSettings, wasKeyless: boolean): RowChange | null {
   if (otherRecords.test(record.valueSchema?.name ?? '')) return null;
   const event = eventOf(record);
   if (event?.['op'] === 't') return truncation(settings);
   const cells = event === null ? valueCells(record, settings) : eventCells(record, 'after', settings);
-  if (cells === null) return deletion(record, settings);
+  // The events of a table without a key have the whole old row, which is all that shows which row was deleted or updated.
+  const isFoundByOldRow = hasKeyInValue(settings) && (record.key === null || wasKeyless);
+  if (cells === null) return deletion(record, settings, isFoundByOldRow);
   const key = keyOf(record, cells, settings);
   const row = new Map<string, Cell>();
   const unchanged: string[] = [];
@@ -47,18 +53,18 @@ export function changeOf(record: SinkRecord, settings: SinkSettings): RowChange 
   }
   for (const [name, cell] of key) row.set(name, cell);
   const isNew = event?.['op'] === 'c' || record.headers.some((header) => header.key === OLD_KEY);
-  const formerKey = formerKeyOf(record, key, settings);
+  const formerKey = isFoundByOldRow ? formerKeyOf(record, key, settings) : null;
   return { key, row, unchanged, isNew, ...(formerKey !== null && { formerKey }) };
 }
 
-/** The events of a table without a key have the whole old row, which is all that shows which row was deleted or updated. */
-function isFoundByOldRow(record: SinkRecord, settings: SinkSettings): boolean {
-  return settings.flavor === 'millrace' && settings['pk.mode'] === 'record_value' && record.key === null;
+/** The Java classes have their own rules for deletes in this mode. */
+export function hasKeyInValue(settings: SinkSettings): boolean {
+  return settings.flavor === 'millrace' && settings['pk.mode'] === 'record_value';
 }
 
 /** Null unless an update of a table without a key has changed the columns that are the key of its copy. */
 function formerKeyOf(record: SinkRecord, key: Cells, settings: SinkSettings): Cells | null {
-  if (!isFoundByOldRow(record, settings) || !settings['delete.enabled'] || settings['insert.mode'] !== 'upsert') return null;
+  if (!settings['delete.enabled'] || settings['insert.mode'] !== 'upsert') return null;
   const before = eventCells(record, 'before', settings);
   if (before === null) return null;
   const former = new Map([...before].filter(([name, cell]) => key.has(name) && cell.value !== null));
@@ -96,11 +102,11 @@ function truncation({ 'truncate.enabled': isEnabled, 'delete.enabled': deletes, 
   return isEnabled ? { key: noCells, row: null, unchanged: [], isNew: false } : null;
 }
 
-function deletion(record: SinkRecord, settings: SinkSettings): RowChange | null {
+function deletion(record: SinkRecord, settings: SinkSettings, isFoundByOldRow: boolean): RowChange | null {
   const { 'delete.enabled': isEnabled, 'pk.mode': mode, flavor } = settings;
   if (!isEnabled && flavor === 'confluent')
     throw new Error('the record deletes a row. Set delete.enabled=true and pk.mode=record_key, or filter such records out');
-  if (!isEnabled || (mode !== 'record_key' && flavor !== 'debezium' && !isFoundByOldRow(record, settings))) return null;
+  if (!isEnabled || (mode !== 'record_key' && flavor !== 'debezium' && !isFoundByOldRow)) return null;
   const before = mode === 'record_value' ? eventCells(record, 'before', settings) : noCells;
   return before === null ? null : { key: keyOf(record, before, settings), row: null, unchanged: [], isNew: false };
 }
@@ -116,9 +122,19 @@ function keyOf(record: SinkRecord, row: Cells, settings: SinkSettings): Cells {
     const value = key.get(name)?.value ?? null;
     return value === null || isUnavailable(value);
   });
+  const absent = missing.find((name) => !cells.has(name));
+  if (absent !== undefined && hasKeyInValue(settings) && record.valueSchema !== null && eventOf(record) !== null)
+    throw missingKeyField(record, absent, settings);
   if (missing.length > 0) throw new Error(`${terms.keyMode}=${mode}: the record has no value for the key field ${missing.join(', ')}`);
   if (key.size === 0) throw missingKey(record, settings);
   return key;
+}
+
+/** All later events of the table lack the field too, and the earlier ones lack its new name. */
+function missingKeyField({ topic, partition, offset }: SinkRecord, field: string, { terms }: SinkSettings): TableError {
+  const problem = `the record lacks the key field ${field}`;
+  const remedy = `stop the sink with PUT /connectors/<name>/stop, and correct ${terms.keyFields}. If the column was renamed, also rename it in the table, and set the offset of partition ${partition} to ${offset} with PATCH /connectors/<name>/offsets, because earlier records have the old name. Then resume the sink`;
+  return new TableError({ table: topic, isTopic: true, problem, remedy });
 }
 
 /** If a change event has no key, its table has none. */

@@ -35,7 +35,7 @@ export const sinkOptions = {
   'delete.enabled': {
     type: 'BOOLEAN',
     default: true,
-    doc: 'Whether a tombstone or a delete event deletes its row. It needs the key mode `record_key`, or `record_value` for events without a key (in the Debezium class, any `record_*` mode; in the Confluent class, only `record_key`). Without deletes, such a record is skipped, or is an error in the Confluent class.',
+    doc: 'Whether a tombstone or a delete event deletes its row. It needs the key mode `record_key`, or `record_value` for the events of a table that has or had no key (in the Debezium class, any `record_*` mode; in the Confluent class, only `record_key`). Without deletes, such a record is skipped, or is an error in the Confluent class.',
   },
   'auto.create': { type: 'BOOLEAN', default: true, doc: 'Whether missing tables are created.' },
   'auto.evolve': {

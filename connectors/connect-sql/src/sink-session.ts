@@ -1,8 +1,8 @@
 /** One connection of the sink, with what it knows of the tables. */
-import { ConfigError } from '@millrace/connect';
+import { ConfigError, type SinkRecord } from '@millrace/connect';
 import type { Step } from './key-changes.js';
 import type { OffsetsTable } from './offsets-table.js';
-import { changeOf } from './row-changes.js';
+import { changeOf, eventOf, hasKeyInValue, type RowChange } from './row-changes.js';
 import { statementsOf, type Statement, type TableChange } from './statements.js';
 import { tableOf, TargetTable, type Target } from './target-table.js';
 
@@ -32,6 +32,7 @@ export class SinkSession {
     if (this.#tables.size > MAX_KNOWN_TABLES) this.#tables.clear();
     try {
       const changes = steps.map((step) => this.#changesOf(step));
+      await this.#target.notes.save();
       const all = changes.flat();
       const tables = [...new Set(all.map(({ table }) => table))];
       // Before the transaction, because MySQL commits when a table is created or altered.
@@ -98,10 +99,21 @@ export class SinkSession {
     }
   }
 
+  #changeOf(record: SinkRecord): RowChange | null {
+    const { notes, settings } = this.#target;
+    const event = hasKeyInValue(settings) ? eventOf(record) : null;
+    if (event === null) return changeOf(record, settings, false);
+    // The event of a TRUNCATE never has a key.
+    if (record.key === null && ['r', 'c', 'u', 'd'].includes(event['op'] as string)) notes.setKeyless(record.topic);
+    const change = changeOf(record, settings, notes.wasKeyless(record.topic));
+    if (change === null && event['op'] === 'd' && settings['delete.enabled']) notes.warnOfSkippedDelete(record.topic);
+    return change;
+  }
+
   #changesOf(step: Step): TableChange[] {
     const { dialect, settings } = this.#target;
     const changes = step.flatMap((record) => {
-      const change = changeOf(record, settings);
+      const change = this.#changeOf(record);
       const name = change === null ? null : tableOf(record, dialect, settings);
       if (change === null || name === null) return [];
       if (!this.#tables.has(name)) this.#tables.set(name, new TargetTable(name, this.#target));

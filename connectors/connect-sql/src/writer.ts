@@ -1,5 +1,5 @@
 /** The task of a sink. It tells the failures of records from those of the database, and a refused record does not hold up the others. */
-import { RetriableError, type OptionTable, type SinkContext, type SinkRecord, type SinkTask } from '@millrace/connect';
+import { RetriableError, TableError, type OptionTable, type SinkContext, type SinkRecord, type SinkTask } from '@millrace/connect';
 import { ColumnNotes } from './column-notes.js';
 import { connect, reasonOf } from './connection.js';
 import type { Dialect } from './dialect.js';
@@ -131,7 +131,8 @@ export class Writer implements SinkTask {
   async #refuse(record: SinkRecord, failure: Error): Promise<void> {
     const { config, platform } = this.#context;
     const table = this.#tableOf(record);
-    const mayBeRepeated = this.#offsets === null && /unique|duplicate entry|foreign key/i.test(failure.message);
+    const mayBeRepeated =
+      this.#offsets === null && !(failure instanceof TableError) && /unique|duplicate entry|foreign key/i.test(failure.message);
     const advice = mayBeRepeated ? '. If the record was written before a restart, offsets.table prevents this' : '';
     const message = `Cannot write offset ${record.offset} of ${record.topic}-${record.partition} to the table ${table}: ${failure.message}${advice}`;
     if (this.#dialect.isSystemFailure?.(failure) === true) {
