@@ -1,4 +1,6 @@
 /** The key store and trust store of one listener: those in use, those that the settings name now, and those that a start would read. */
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { BrokerConfig } from '@millrace/config';
 import { chainValidity, checkSuccessor, principalMapper, tlsSettings, type PrincipalMapper, type Validity } from '@millrace/key-stores';
@@ -86,14 +88,14 @@ export class ListenerStores {
     } catch (error) {
       problem = (error as Error).message;
     }
-    // Other names are no problem for a restart, which is one way to change them.
+    // A restart is one way to change the names, so other names are a problem only if the advertised host is lost.
     const warning = problem ?? this.#whyNoSuccessor(config);
     if (warning === null) this.#use(this.#latest);
     else if (warning !== this.#warning)
       this.#platform.logger.warn(`keeping the old key store and trust store: ${warning}`, { listener: this.#name });
     this.#warning = warning;
     const startProblem = await this.#readForStart();
-    this.#problem = problem ?? startProblem;
+    this.#problem = problem ?? this.#whyHostIsLost(config) ?? startProblem;
     this.#expiry?.check();
     return refusal;
   }
@@ -136,6 +138,19 @@ export class ListenerStores {
     } catch (error) {
       return (error as Error).message;
     }
+  }
+
+  /** The listener does not serve a certificate that lacks a name, so no handshake can show this before the restart. */
+  #whyHostIsLost(config: BrokerConfig): string | null {
+    const { tls: next } = this.#latest;
+    if (next === this.tls) return null;
+    // A client decides for itself whether it verifies the name, but only nodes use a controller listener.
+    const endpoints = [...config.advertisedListeners, ...(next.verifiesHostName ? config.advertisedControllerListeners : [])];
+    const endpoint = endpoints.find(({ listenerName }) => listenerName === this.#name);
+    if (endpoint === undefined) return null;
+    const host = endpoint.host || 'localhost';
+    if (isForHost(next, host) || !isForHost(this.tls, host)) return null;
+    return `the new certificate is not for the advertised host ${host}, so connections to it would fail after a restart`;
   }
 
   /** Returns why that fails. Dynamic settings can hide files that a start still needs. */
@@ -182,4 +197,11 @@ export class ListenerStores {
     const isForOthers = name === 'ssl.client.auth' && this.#isSasl;
     return config.isGiven(name) && !isForOthers ? config.text(name) : null;
   }
+}
+
+/** Whether a client that connects to this host name or address accepts the names in the certificate. */
+function isForHost({ cert }: Tls, host: string): boolean {
+  if (cert === undefined) return false;
+  const certificate = new X509Certificate(cert);
+  return (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
 }

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type BrokerConfig, brokerConfig, loadBrokerConfig } from '@millrace/config';
-import { tlsSettings } from '@millrace/key-stores';
+import { createCertificate, tlsSettings } from '@millrace/key-stores';
 import { type Connection, nodeCompute, type Platform } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { expect, test } from 'vitest';
@@ -64,6 +64,32 @@ test.each([true, false])('applies a changed file; with another name only if ssl.
   const changed = await certificateAfter(other);
   expect(changed === first).toBe(!allowed);
   expect(await certificateAfter(own)).toBe(first);
+  security.close();
+});
+
+test('reports a new certificate without the advertised host, which only a restart would load', async () => {
+  const { simulation, platform, config } = world({
+    listeners: 'SSL://kafka-1:9093,CONTROLLER://0.0.0.0:9094',
+    'controller.quorum.voters': '1@10.0.0.1:9094',
+    'listener.security.protocol.map': 'SSL:SSL,CONTROLLER:SSL',
+  });
+  const validity = { validFromMs: platform.clock.now() - 1000, validForDays: 365 };
+  const issuer = createCertificate({ commonName: 'CA', issuer: null, ...validity });
+  const install = (...hosts: string[]): void => {
+    const { key, cert } = createCertificate({ commonName: 'node', issuer, hosts, ...validity });
+    platform.files.replace('/server.pem', Buffer.from(key + cert));
+  };
+  platform.files.replace('/ca.pem', Buffer.from(issuer.cert));
+  install('kafka-1', '10.0.0.1', 'unused');
+  const security = new NodeSecurity(platform, () => config);
+  const problemsWith = async (...hosts: string[]) => {
+    install(...hosts);
+    await simulation.complete(security.refresh());
+    return security.problems.map(({ listener, reason }) => `${listener}: ${reason}`);
+  };
+  expect(await problemsWith('kafka-1')).toEqual([expect.stringMatching(/^CONTROLLER: .* not for the advertised host 10\.0\.0\.1,/)]);
+  expect(await problemsWith('10.0.0.1')).toEqual([expect.stringMatching(/^SSL: .* not for the advertised host kafka-1,/)]);
+  expect(await problemsWith('kafka-1', '10.0.0.1')).toEqual([]);
   security.close();
 });
 
