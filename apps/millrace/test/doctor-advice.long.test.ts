@@ -131,3 +131,18 @@ test.each(seeds({ short: 24, full: 600 }))(
     expect(read).toEqual(acknowledged);
   },
 );
+
+test('with two frozen bootstrap servers, doctor leaves time for the start of its process', async () => {
+  const cluster = new SimulatedCluster(1);
+  terminal.cluster = cluster;
+  for (const id of cluster.ids) await cluster.start(id);
+  await cluster.wait(8_000);
+  await cluster.createWithRecords('orders', 3);
+  for (const id of [1, 2]) cluster.machine(id).pause(3_600_000);
+  // Each run tries the addresses in another order.
+  for (let run = 0; run < 10; run++) {
+    const { out, tookMs } = await cluster.run(`millrace doctor --json ${cluster.flags}`);
+    expect(tookMs).toBeLessThan(MAX_DOCTOR_MS - 1_500);
+    expect(JSON.parse(out).findings[0]).toMatchObject({ title: 'No active controller' });
+  }
+});

@@ -9,7 +9,7 @@ import { addressText } from '@millrace/text/internal/address';
 import { hangingTransactions } from './hanging-transactions.js';
 import { within } from './limited-calls.js';
 import { type CertificateReading, readCertificates } from './read-certificates.js';
-import { ClusterReader, type ClusterReading, listBrokers } from './read-cluster.js';
+import { ClusterReader, type ClusterReading, listBrokers, type Patience } from './read-cluster.js';
 
 export interface Diagnosis {
   readonly clusterId: string;
@@ -21,7 +21,7 @@ export interface Diagnosis {
 }
 
 export interface DoctorOptions {
-  /** After this time without a response, a broker or the controller counts as down. Default: 4 seconds. */
+  /** After this time without a response, a broker or the controller counts as down. Default: 4 seconds, and less after a slow start. */
   readonly patienceMs?: number | undefined;
   readonly timers?: Timers;
   /** Without it, a broker that is cut off from the controllers can make the whole cluster seem to have none. */
@@ -44,22 +44,22 @@ interface Recent<T> {
 const TRANSACTIONS_INTERVAL_MS = 60_000;
 const CERTIFICATES_INTERVAL_MS = 900_000;
 const DEFAULT_MAX_TRANSACTION_MS = 900_000;
+const PATIENCE_MS = 4_000;
+/** A client tries frozen brokers one after the other. If two have cost their timeouts, the rest must still fit into ten seconds. */
+const SLOW_START_MS = 3_500;
+const PATIENCE_AFTER_SLOW_START_MS = 2_500;
 
 export class Doctor {
   readonly #admin: Admin;
   readonly #connectionFlags: readonly string[];
-  readonly #patienceMs: number;
+  readonly #patienceMs: number | undefined;
   readonly #timers: Timers;
   readonly #withAdminAt: WithAdminAt | undefined;
   #transactions: Recent<Transactions> | null = null;
   #certificates: Recent<CertificateReading> | null = null;
 
   /** @param connectionFlags are added to each command, so that it reaches the same cluster */
-  constructor(
-    admin: Admin,
-    connectionFlags: readonly string[],
-    { patienceMs = 4_000, timers = nodeTimers(), withAdminAt }: DoctorOptions = {},
-  ) {
+  constructor(admin: Admin, connectionFlags: readonly string[], { patienceMs, timers = nodeTimers(), withAdminAt }: DoctorOptions = {}) {
     this.#admin = admin;
     this.#connectionFlags = connectionFlags;
     this.#patienceMs = patienceMs;
@@ -69,23 +69,31 @@ export class Doctor {
 
   /** @throws if no broker responds */
   async examine(nowMs: number): Promise<Diagnosis> {
+    let defaultPatienceMs = PATIENCE_MS;
+    const slowStart = this.#timers.schedule(SLOW_START_MS, () => (defaultPatienceMs = PATIENCE_AFTER_SLOW_START_MS));
+    try {
+      return await this.#diagnose(nowMs, () => this.#patienceMs ?? defaultPatienceMs);
+    } finally {
+      slowStart.cancel();
+    }
+  }
+
+  async #diagnose(nowMs: number, patience: Patience): Promise<Diagnosis> {
     const cluster = await listBrokers(this.#admin);
-    const diagnosis = this.#examine(this.#admin, cluster, nowMs);
+    const diagnosis = this.#examine(this.#admin, cluster, nowMs, patience);
     const withAdminAt = this.#withAdminAt;
     if (cluster.controllerId !== -1 || withAdminAt === undefined) return diagnosis;
     // The search runs beside the first reading, so that it adds no time if there really is no controller.
     diagnosis.catch(() => {});
-    const address = await this.#addressWithController(cluster, withAdminAt);
+    const address = await this.#addressWithController(cluster, withAdminAt, patience());
     if (address === null) return diagnosis;
-    return withAdminAt(address, async (admin) => this.#examine(admin, await listBrokers(admin), nowMs));
+    return withAdminAt(address, async (admin) => this.#examine(admin, await listBrokers(admin), nowMs, patience));
   }
 
   /** A broker that knows no controller may only be cut off, and then its picture of the cluster is old. Null if no other knows one. */
-  #addressWithController({ brokers }: ClusterDescription, withAdminAt: WithAdminAt): Promise<string | null> {
+  #addressWithController({ brokers }: ClusterDescription, withAdminAt: WithAdminAt, patienceMs: number): Promise<string | null> {
     const ask = async (address: string): Promise<string> => {
-      const seen = await withAdminAt(address, (admin) =>
-        within(this.#timers, this.#patienceMs, (signal) => admin.describeCluster({ signal })),
-      );
+      const seen = await withAdminAt(address, (admin) => within(this.#timers, patienceMs, (signal) => admin.describeCluster({ signal })));
       // The client of a broker that is cut off can get its response from another, which does not list that broker.
       const isListed = seen.brokers.some((broker) => addressText(broker) === address);
       if (seen.controllerId === -1 || !isListed) throw new Error(`${address} knows no controller`);
@@ -94,8 +102,8 @@ export class Doctor {
     return Promise.any(brokers.map((broker) => ask(addressText(broker)))).catch(() => null);
   }
 
-  async #examine(admin: Admin, cluster: ClusterDescription, nowMs: number): Promise<Diagnosis> {
-    const reading = await new ClusterReader(admin, this.#timers, this.#patienceMs).read(cluster);
+  async #examine(admin: Admin, cluster: ClusterDescription, nowMs: number, patience: Patience): Promise<Diagnosis> {
+    const reading = await new ClusterReader(admin, this.#timers, patience).read(cluster);
     const quorum = reading.quorum instanceof Error ? null : reading.quorum;
     const brokers = JSON.stringify([quorum === null, reading.brokers.map((broker) => [broker.nodeId, broker.isFenced, isUp(broker)])]);
     const renewed = <T>(last: Recent<T> | null, intervalMs: number, read: () => Promise<T>): Recent<T> =>
@@ -143,7 +151,8 @@ export class Doctor {
         throw new Error('a transaction coordinator is offline');
       const limitsMs = running.map(({ configs }) => Number(valueOf(configs, 'transaction.max.timeout.ms') ?? DEFAULT_MAX_TRANSACTION_MS));
       const searched = partitions.filter(hasLeader).map(({ topic, partition }) => ({ topic, partition }));
-      const found = await within(this.#timers, this.#patienceMs, () => hangingTransactions(admin, searched, nowMs - Math.max(...limitsMs)));
+      const patienceMs = this.#patienceMs ?? PATIENCE_MS;
+      const found = await within(this.#timers, patienceMs, () => hangingTransactions(admin, searched, nowMs - Math.max(...limitsMs)));
       const hanging = found.map(({ topic, partition, producer }) => ({
         topic,
         partition,

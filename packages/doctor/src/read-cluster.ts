@@ -17,6 +17,9 @@ export interface ClusterReading extends Omit<ClusterFacts, 'nowMs' | 'certificat
   readonly state: ClusterState;
 }
 
+/** After this time without a response, a broker or the controller counts as down. It can shrink during a reading. */
+export type Patience = () => number;
+
 type ListedBroker = ClusterDescription['brokers'][number];
 type ReadBroker = Omit<BrokerFacts, 'directories'> & ListedBroker & { readonly directories: readonly LogDirDescription[] };
 
@@ -34,15 +37,16 @@ const HEAD_START_MS = 500;
 export class ClusterReader {
   readonly #admin: Admin;
   readonly #timers: Timers;
+  readonly #patience: Patience;
   readonly #patienceMs: number;
   readonly #gaps = new Map<string, ClusterFacts['gaps'][number]>();
   #reportedMachines: Machine[] | null = null;
 
-  /** @param patienceMs after this time without a response, a broker or the controller counts as down */
-  constructor(admin: Admin, timers: Timers, patienceMs: number) {
+  constructor(admin: Admin, timers: Timers, patience: Patience) {
     this.#admin = admin;
     this.#timers = timers;
-    this.#patienceMs = patienceMs;
+    this.#patience = patience;
+    this.#patienceMs = patience();
   }
 
   /** @throws if no broker responds */
@@ -54,7 +58,9 @@ export class ClusterReader {
     const topicConfigs = await this.#topicConfigs(topics.map(({ topic }) => topic));
     // Without a controller the next requests block their connections, and a healthy broker would seem not to respond.
     await headStart;
-    const quorum = await this.#inTime((signal) => this.#admin.describeMetadataQuorum({ signal })).catch((error: Error) => {
+    // The request for the topics can have waited for a frozen broker too.
+    const describing = within(this.#timers, this.#patience(), (signal) => this.#admin.describeMetadataQuorum({ signal }));
+    const quorum = await describing.catch((error: Error) => {
       return ['CLUSTER_AUTHORIZATION_FAILED', 'UNSUPPORTED_VERSION'].includes(error.name) ? this.#gap('the quorum', error) : error;
     });
     const reassignments = quorum instanceof Error ? null : await this.#reassignments();
