@@ -88,7 +88,7 @@ function explanation({ kind, listener, user = '', mechanism = '' }: LoginProblem
     case 'authorization':
       return {
         detail: `user ${user} lacks the permission ClusterAction`,
-        advice: `Allow it ClusterAction on the cluster with millrace acls, or add it to super.users. ${caution}`,
+        advice: `If that name comes from a wrong certificate, put the right one back. Otherwise allow it ClusterAction and Describe on the cluster with millrace acls, or add it to super.users. ${caution}`,
       };
     case 'tls':
       return {
