@@ -143,3 +143,39 @@ describe('a transaction that began and ended in missing segments', () => {
     third.abandon();
   });
 });
+
+describe.each([null, tiering])('a transaction whose records are deleted with a missing segment (tiering: %j)', (given) => {
+  async function withoutMarker() {
+    const { log: first, restartWithout } = await abortedLog();
+    first.abandon();
+    const log = await restartWithout((name) => name.startsWith(nameOf(2, '.')) || name === nameOf(3, '.snapshot'), { tiering: given });
+    log.roll();
+    return log;
+  }
+
+  async function deleteAndRepair(log) {
+    await log.flush();
+    log.updateHighWatermark(5);
+    log.deleteRecordsBefore(4);
+    expect(log.applyRetention(0)).toBe(4);
+    await repairAll(log, noSkip);
+    expect(log.damage.needsRepair).toBe(false);
+  }
+
+  test('holds back no later record, and is ended in the snapshot', async () => {
+    const log = await withoutMarker();
+    log.append(batchOf(['d']), asClient);
+    await deleteAndRepair(log);
+    expect(log.lastStableOffset).toBe(5);
+    expect(decodeProducerSnapshot(log.producerState.snapshots.read(4), 'snapshot')).toMatchObject([{ currentTransactionFirstOffset: -1 }]);
+    log.abandon();
+  });
+
+  test('stays open if it has a later record', async () => {
+    const log = await withoutMarker();
+    log.append(batchOf(['d'], { ...producer, baseSequence: 1, transactional: true }), asClient);
+    await deleteAndRepair(log);
+    expect([log.lastStableOffset, log.highWatermark]).toEqual([4, 5]);
+    log.abandon();
+  });
+});

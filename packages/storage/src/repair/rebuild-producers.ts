@@ -25,6 +25,12 @@ export function* rebuildProducers(log: Log, replacing: ReadonlyMap<LogSegment, L
   let index = trustsSnapshots ? Math.max(0, segments.floorIndex(Math.min(...damage.markedOffsets))) : 0;
   if (trustsSnapshots) while (!state.tryToLoad(segments.at(index)!.baseOffset) && index > 0) index--;
   const changes: (() => void)[] = [];
+  if (index === 0 && mayHaveLostMarkers(log) && state.transactions.firstOpenOffset < Infinity) {
+    forgetOpenTransactions(state);
+    const { baseOffset } = segments.at(0)!;
+    const snapshot = encodeProducerSnapshot(state.entries());
+    changes.push(() => snapshots.write(baseOffset, snapshot));
+  }
   for (; ; index++) {
     const segment = replacing.get(segments.at(index)!) ?? segments.at(index)!;
     const scratch = damage.markedOffsets.includes(segment.baseOffset) && !replacing.has(segments.at(index)!) ? segment.scratch() : null;
@@ -59,6 +65,18 @@ export function* rebuildProducers(log: Log, replacing: ReadonlyMap<LogSegment, L
     for (const segment of segments.all) segment.forgetDurablePredecessor();
     for (const change of changes) change();
   };
+}
+
+/** Whether the first snapshot was derived without damaged bytes, which have been deleted since with all earlier records. */
+function mayHaveLostMarkers({ damage, segments, logStartOffset }: Log): boolean {
+  const { baseOffset } = segments.at(0)!;
+  return damage.unstableOffset < Infinity && baseOffset <= logStartOffset && damage.markedOffsets.some((offset) => offset < baseOffset);
+}
+
+/** No consumer gets their records, and no marker may ever end them. One that goes on begins again with its next batch. */
+function forgetOpenTransactions(state: ProducerState): void {
+  for (const entry of state.entries()) entry.currentTransactionFirstOffset = -1;
+  state.transactions.clear();
 }
 
 /** @param scratch gets the entries of the offset index and the time index */
