@@ -97,3 +97,22 @@ test('a refusal is reported only if it lasts', () => {
   for (let count = 0; count < 100; count++) node.disk.failNext('rename', 'EPERM');
   expect(() => files.rename('/data/b', '/data/c')).toThrow('rename /data/b: not permitted (EPERM)');
 });
+
+test('a file that a loss of power brings back is not held by killed processes', () => {
+  node.disk.faults.lossRate = 1;
+  files.makeDirectory('/data/log');
+  const file = written('/data/log/a', 'text');
+  file.syncSync();
+  file.close();
+  for (const directory of ['/data', '/data/log']) files.syncDirectory(directory);
+  files.removeSync('/data/log/a');
+  node.crash({ powerLost: false });
+  node.restart();
+  node.crash({ powerLost: true });
+  for (let kills = 0; kills < 2; kills++) {
+    node.restart().files.open('/data/log/a', 'read');
+    node.crash({ powerLost: false });
+  }
+  node.restart().files.rename('/data/log', '/data/moved');
+  expect([storedNames('/data/moved'), node.disk.tree.usedBytes]).toEqual([['a'], 4]);
+});

@@ -115,6 +115,8 @@ export class SimulatedDisk {
     collect(this.tree.root, named);
     // Keep the order of creation, so that a seed repeats.
     this.#files = new Set([...this.#files].filter((file) => named.has(file)));
+    // A loss of power can bring back a file that had no name when an earlier process ended.
+    for (const file of named) this.#files.add(file);
     this.tree.usedBytes = 0;
     for (const file of this.#files) {
       file.holders = 1;
