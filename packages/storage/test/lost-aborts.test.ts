@@ -179,3 +179,29 @@ describe.each([null, tiering])('a transaction whose records are deleted with a m
     log.abandon();
   });
 });
+
+test('an abort that was indexed after a commit marker was lost does not decide the committed transaction', async () => {
+  const environment = memoryEnvironment();
+  const record = (baseSequence) => batchOf(['a'], { ...producer, baseSequence, transactional: true });
+  const marker = (type) => buildEndTransactionMarker({ ...producer, type, coordinatorEpoch: 0, timestamp: asClient.now });
+  const restartWithEmptySegment = async (log) => {
+    await log.close();
+    environment.files.open(`${DIRECTORY}/${nameOf(1, '.log')}`, 'truncate').close();
+    environment.files.removeSync(`${DIRECTORY}/${nameOf(3, '.snapshot')}`);
+    return openLog(environment, logOptions({}, { wasClosed: true, recoveryPoint: log.logEndOffset, highWatermark: log.logEndOffset }));
+  };
+  const first = await newLog(environment);
+  first.append(record(0), asClient);
+  first.roll();
+  first.append(marker('COMMIT'), asCoordinator);
+  first.append(record(1), asClient);
+  const second = await restartWithEmptySegment(first);
+  second.append(marker('ABORT'), asCoordinator);
+  second.roll();
+  second.append(batchOf(['b']), asClient);
+  const log = await restartWithEmptySegment(second);
+  expect(await repairLog(log, skip)).toMatchObject({ skipped: [], undecided: [{ firstOffset: 0, endOffset: 1 }] });
+  await repairAll(log, { ...skip, outcomeOf: () => 'COMMIT' });
+  expect([log.lastStableOffset, log.collectAborted(0, 4)]).toEqual([5, []]);
+  log.abandon();
+});

@@ -112,7 +112,11 @@ function knownOutcome(log: Log, { transaction, skipped, nextMarker }: Interrupte
   // No consumer gets these records, so it only matters that the transaction ends.
   if (endOffset <= log.logStartOffset) return nextMarker?.type ?? 'ABORT';
   const aborted = abortedTransactions(log, endOffset - 1, endOffset).find((entry) => numberOfRaw(entry.producerId) === producerId);
-  if (aborted !== undefined && aborted.lastOffset < skipped.endOffset) return 'ABORT';
+  if (aborted !== undefined && aborted.lastOffset < skipped.endOffset) {
+    // If a replay has skipped the transaction's own marker, the index has given it the abort of its producer's next one.
+    const mayBeOfNext = log.damage.unstableOffset < endOffset && aborted.lastOffset > skipped.firstOffset;
+    return mayBeOfNext ? null : 'ABORT';
+  }
   // Recovery has rebuilt the indexes and the producer state without the damaged bytes.
   if (log.damage.unstableOffset < Infinity) return null;
   const openSince = log.producerState.findById(producerId)?.currentTransactionFirstOffset ?? -1;
