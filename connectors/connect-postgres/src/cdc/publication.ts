@@ -55,6 +55,9 @@ export function trackTables(session: Session): void {
 export function trackName({ selection, progress, setup }: Session, table: TableName & { readonly oid: number }): void {
   const today = selection.tables.get(table.oid);
   if (today === undefined || !selection.captured.has(today) || !progress.tables.noteName(table.oid, fullName(table))) return;
+  setup.warn(
+    `A captured table was renamed to ${fullName(table)}, so its changes go to the topic for that name. Add this topic to each sink and consumer that lists its topics.`,
+  );
   if (setup.takesSnapshots && setup.options['snapshot.added.tables'] && setup.isInSnapshots(fullName(today)))
     progress.tables.set(table.oid, 'pending');
 }

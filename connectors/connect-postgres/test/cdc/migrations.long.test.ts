@@ -66,7 +66,8 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
         ['CREATE TABLE b (id int PRIMARY KEY); INSERT INTO b VALUES (1); ALTER TABLE b ADD k int DEFAULT 1'],
         'the column k was added with values',
       ],
-      [['DROP TABLE b'], 'public.b was dropped'],
+      [['ALTER TABLE b RENAME TO c'], 'renamed to public.c, so its changes go to the topic for that name'],
+      [['DROP TABLE c'], 'public.c was dropped'],
     ];
     for (const [statements, cause] of cases)
       expect(await migrate(...statements), statements.join()).toEqual(cause === null ? [] : [expect.stringContaining(cause)]);
