@@ -79,7 +79,33 @@ function testMigrations(start: () => Promise<Database>): void {
       { ...ofKeyedTable },
     ]);
     expect((await sql(database, 'SELECT b FROM pairs ORDER BY b')).map(Number)).toEqual([3, 4]);
-    expect([second.skipped, second.warnings]).toEqual([[], [expect.stringMatching(/skips the deletes.*"topic":"keyed"/)]]);
+    expect([second.skipped, second.warnings]).toEqual([
+      [],
+      [
+        expect.stringMatching(/has got a key.*keep REPLICA IDENTITY FULL.*make \(id\)/),
+        expect.stringMatching(/skips the deletes.*"topic":"keyed"/),
+      ],
+    ]);
+  });
+
+  test('has a remedy that works if the deletes of a table have only its new key', async () => {
+    const sink = await driveSink(database, 'tags', { 'pk.mode': 'record_value', 'pk.fields': 'a,b' });
+    const change = (offset, key, op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key, offset });
+    const rest = () => [
+      change(4, { id: 2 }, 'd', { id: 2, a: null, b: null }, null),
+      change(5, { id: 3 }, 'r', null, { id: 3, a: 1, b: 3 }),
+      change(6, { id: 1 }, 'u', null, { id: 1, a: 1, b: 9 }),
+    ];
+    await sink.put(...[1, 2, 3].map((b) => change(b - 1, null, 'c', null, { a: 1, b })));
+    await sink.put(change(3, { id: 1 }, 'r', null, { id: 1, a: 1, b: 1 }), rest()[0]);
+    expect(sink.skipped).toEqual([expect.stringMatching(/NULL in \(id\), and make \(id\) the primary key.*record_key.* to 4 with/)]);
+    await sql(
+      database,
+      'CREATE TABLE keyed_tags (id int PRIMARY KEY, a int, b int)',
+      'INSERT INTO keyed_tags SELECT id, a, b FROM tags WHERE id IS NOT NULL',
+    );
+    await (await driveSink(database, 'keyed_tags')).put(...rest());
+    expect(await sql(database, 'SELECT id, b FROM keyed_tags ORDER BY id')).toEqual(['1|9', '3|3']);
   });
 
   test('has remedies that work for a renamed column of pk.fields', async () => {
@@ -164,6 +190,23 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
 
 describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () => {
   testMigrations(startMariadb);
+
+  async function updateWithoutIndex(table: string) {
+    await sql(database, `CREATE TABLE ${table} (id int, n int PRIMARY KEY)`);
+    const sink = await driveSink(database, table);
+    for (const n of [1, 2]) await sink.put(record(1, { n }));
+    return sink;
+  }
+
+  test('warns once if the key of the records has no index', async () => {
+    const { warnings } = await updateWithoutIndex('unindexed');
+    expect(warnings).toEqual([expect.stringMatching(/has no unique index.*unindexed.*primary key \(id\)/)]);
+  });
+
+  test.fails('an upsert replaces the row although its key has no unique index', async () => {
+    await updateWithoutIndex('doubled');
+    expect(await sql(database, 'SELECT n FROM doubled')).toEqual(['2']);
+  });
 });
 
 describe('SQLite', () => {

@@ -16,6 +16,7 @@ export const evolution: Evolution = {
       type: textOf(type),
       capacity: capacityOf(textOf(type)),
       isKey: textOf(index) === 'PRI',
+      isIndexed: textOf(index) !== '',
       isComputed: /(?:VIRTUAL|STORED) GENERATED/.test(textOf(extra)),
     }));
   },

@@ -73,11 +73,26 @@ export class ColumnNotes {
   }
 
   warnOfSkippedDelete(topic: string): void {
-    if (this.#warned.has(KEYLESS_PREFIX + topic)) return;
-    if (this.#warned.size >= MAX_ENTRIES) this.#warned.clear();
-    this.#warned.add(KEYLESS_PREFIX + topic);
     const remedy = 'set pk.mode=record_key to apply them, or delete.enabled=false to keep the rows';
-    this.#logger.warn('pk.mode=record_value skips the deletes of a table that has a key', { topic, remedy });
+    this.#warnOnce(topic, 'pk.mode=record_value skips the deletes of a table that has a key', { topic, remedy });
+  }
+
+  warnOfNewKey(topic: string, fields: readonly string[]): void {
+    const remedy = `keep REPLICA IDENTITY FULL in PostgreSQL. Or, when the copy has caught up, make (${fields.join(', ')}) its primary key, set pk.mode=record_key and remove pk.fields`;
+    this.#warnOnce(topic, 'a table has got a key, but its copy still finds rows by their old values in pk.fields', { topic, remedy });
+  }
+
+  warnOfUnindexedKey(table: string, fields: readonly string[]): void {
+    const remedy = `remove duplicates, and give the table the primary key (${fields.join(', ')})`;
+    this.#warnOnce(table, 'the key of the records has no unique index, so an update can leave the old row', { table, remedy });
+  }
+
+  #warnOnce(subject: string, message: string, fields: Readonly<Record<string, string>>): void {
+    const id = `${message}:${subject}`;
+    if (this.#warned.has(id)) return;
+    if (this.#warned.size >= MAX_ENTRIES) this.#warned.clear();
+    this.#warned.add(id);
+    this.#logger.warn(message, fields);
   }
 
   #get(key: string): SourcePosition | null {

@@ -45,7 +45,18 @@ export class ColumnReview {
         if (this.#actionFor(field, cell) === 'warn') this.#warn(field, cell, await this.#remedy(field, cell, key.has(field)));
         if (this.#actionFor(field, cell) === 'widen') await this.#widen(field, cell, key.has(field));
       }
+    this.#checkKey(changes.findLast(({ row }) => row !== null));
     await this.#target.notes.save();
+  }
+
+  /** MySQL finds the row of an upsert by any unique index, so it does not refuse a key that has none. */
+  #checkKey(change: RowChange | undefined): void {
+    const { settings, notes } = this.#target;
+    // A view shows neither a primary key nor indexes.
+    if (change === undefined || settings['insert.mode'] !== 'upsert' || this.#table.keyColumns.length === 0) return;
+    const fields = [...change.key.keys()];
+    const isUnindexed = fields.length > 0 && fields.every((field) => this.#table.columnOf(field)?.definition?.isIndexed === false);
+    if (isUnindexed) notes.warnOfUnindexedKey(this.#table.name, fields);
   }
 
   /** Adds the column and a remedy to the database's refusal of a row. Null if the table was changed, so that the row can be written. */

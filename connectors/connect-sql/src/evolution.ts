@@ -33,6 +33,8 @@ export interface ColumnDefinition {
   readonly fallback?: string | null;
   /** Whether it is part of the primary key. */
   readonly isKey?: boolean;
+  /** False if no index begins with it. Only a database that accepts an upsert without a unique index tells this. */
+  readonly isIndexed?: boolean;
   /** No statement may write such a column. */
   readonly isComputed: boolean;
   /** `GENERATED ALWAYS AS IDENTITY`: an INSERT can write it with `OVERRIDING SYSTEM VALUE`, and an UPDATE cannot. */

@@ -108,7 +108,26 @@ function deletion(record: SinkRecord, settings: SinkSettings, isFoundByOldRow: b
     throw new Error('the record deletes a row. Set delete.enabled=true and pk.mode=record_key, or filter such records out');
   if (!isEnabled || (mode !== 'record_key' && flavor !== 'debezium' && !isFoundByOldRow)) return null;
   const before = mode === 'record_value' ? eventCells(record, 'before', settings) : noCells;
-  return before === null ? null : { key: keyOf(record, before, settings), row: null, unchanged: [], isNew: false };
+  if (before === null) return null;
+  const hasOldRow = settings['pk.fields'].every((name) => before.get(name)?.value !== null);
+  const otherKey = isFoundByOldRow && !hasOldRow ? otherKeyOf(record, settings) : null;
+  if (otherKey !== null) throw missingOldRow(record, otherKey);
+  return { key: keyOf(record, before, settings), row: null, unchanged: [], isNew: false };
+}
+
+/** The fields of the record's key. Null if it has none, or if they include all of `pk.fields`. */
+export function otherKeyOf({ key }: SinkRecord, settings: SinkSettings): string[] | null {
+  if (!isDataObject(key)) return null;
+  const fields = Object.keys(key);
+  return settings['pk.fields'].every((name) => fields.includes(name)) ? null : fields;
+}
+
+/** The rows without the new key are deleted in the source, or are still to come in the snapshot that adding its column has started. */
+function missingOldRow({ topic, partition, offset }: SinkRecord, fields: readonly string[]): TableError {
+  const key = fields.join(', ');
+  const problem = `the source table has got the key (${key}), and its deletes lack the values of pk.fields`;
+  const remedy = `stop the sink with PUT /connectors/<name>/stop. In the target table, delete the rows with NULL in (${key}), and make (${key}) the primary key. Set pk.mode=record_key, remove pk.fields, and set the offset of partition ${partition} to ${offset} with PATCH /connectors/<name>/offsets, because earlier records have no key. Then resume the sink`;
+  return new TableError({ table: topic, isTopic: true, problem, remedy });
 }
 
 function keyOf(record: SinkRecord, row: Cells, settings: SinkSettings): Cells {

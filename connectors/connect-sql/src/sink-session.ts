@@ -2,7 +2,7 @@
 import { ConfigError, type SinkRecord } from '@millrace/connect';
 import type { Step } from './key-changes.js';
 import type { OffsetsTable } from './offsets-table.js';
-import { changeOf, eventOf, hasKeyInValue, type RowChange } from './row-changes.js';
+import { changeOf, eventOf, hasKeyInValue, otherKeyOf, type RowChange } from './row-changes.js';
 import { statementsOf, type Statement, type TableChange } from './statements.js';
 import { tableOf, TargetTable, type Target } from './target-table.js';
 
@@ -105,7 +105,10 @@ export class SinkSession {
     if (event === null) return changeOf(record, settings, false);
     // The event of a TRUNCATE never has a key.
     if (record.key === null && ['r', 'c', 'u', 'd'].includes(event['op'] as string)) notes.setKeyless(record.topic);
-    const change = changeOf(record, settings, notes.wasKeyless(record.topic));
+    const wasKeyless = notes.wasKeyless(record.topic);
+    const otherKey = wasKeyless && settings['delete.enabled'] ? otherKeyOf(record, settings) : null;
+    if (otherKey !== null) notes.warnOfNewKey(record.topic, otherKey);
+    const change = changeOf(record, settings, wasKeyless);
     if (change === null && event['op'] === 'd' && settings['delete.enabled']) notes.warnOfSkippedDelete(record.topic);
     return change;
   }

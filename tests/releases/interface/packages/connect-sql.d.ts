@@ -48,6 +48,7 @@ interface ColumnDefinition {
   readonly capacity: Capacity;
   readonly fallback?: string | null;
   readonly isKey?: boolean;
+  readonly isIndexed?: boolean;
   readonly isComputed: boolean;
   readonly isAlwaysIdentity?: boolean;
 }
