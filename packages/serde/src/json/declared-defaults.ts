@@ -42,8 +42,9 @@ export class DeclaredDefaults {
     const { properties, additionalProperties, items, $ref, allOf, anyOf, oneOf } = schema;
     const inner = (part: unknown, member: unknown, step: string | number): FieldChange[] =>
       this.#missing(part, member, [...path, step], depth + 1);
-    // A trial shows whether the default of a union's branch applies.
-    const changes = [this.#resolved($ref), allOf, anyOf, oneOf].flat().flatMap((part) => this.#missing(part, input, path, depth + 1));
+    // A trial would not show that a default is of another branch, if the input's own branch strips it.
+    const branches = [anyOf, oneOf].flat().filter((branch) => this.#mayBeBranchOf(branch, input));
+    const changes = [this.#resolved($ref), allOf, branches].flat().flatMap((part) => this.#missing(part, input, path, depth + 1));
     if (Array.isArray(input))
       return [...changes, ...input.flatMap((item, at) => inner(Array.isArray(items) ? items[at] : items, item, at))];
     if (!isPlainObject(input)) return changes;
@@ -56,6 +57,18 @@ export class DeclaredDefaults {
         changes.push({ path: [...path, name], output: property['default'], inner: () => [] });
     }
     return changes;
+  }
+
+  /** Judges by the required members and by those with a constant, such as a discriminator. */
+  #mayBeBranchOf(branch: unknown, input: unknown): boolean {
+    const schema = hasMembers(branch) ? (this.#resolved(branch['$ref']) ?? branch) : undefined;
+    if (!hasMembers(schema) || !isPlainObject(input)) return true;
+    const { properties, required } = schema;
+    if (Array.isArray(required) && required.some((name: string) => input[name] === undefined)) return false;
+    return Object.entries(hasMembers(properties) ? properties : {}).every(
+      ([name, property]) =>
+        !hasMembers(property) || !('const' in property) || input[name] === undefined || input[name] === property['const'],
+    );
   }
 
   #resolved(reference: unknown): unknown {
