@@ -13,7 +13,7 @@ import { BrokerProcess, type BrokerSettings } from '../processes/broker-program.
 import type { Program } from '../processes/program.js';
 import { ClusterPromises, OFFSETS_PARTITIONS } from './cluster-promises.js';
 import { offsetsOf, rememberCheckpoints } from './checkpoint-files.js';
-import { type DamagedDirectory, losses, type LossName, scratches, type ScratchName } from './damage.js';
+import { ensureRecoveryPoints, losses, scratches, type DamagedDirectory, type LossName, type ScratchName } from './damage.js';
 import { KcatLoad } from './kcat-load.js';
 import { type LoadTarget, OwnLoad } from './own-load.js';
 import { PartitionLedger } from './partition-ledger.js';
@@ -47,6 +47,8 @@ const detours: readonly Detour[] = ['killed while starting', 'stopped in order',
 /** What happens to unflushed bytes; 'nothing' leaves all files alone. Dealt like cards, so that each kind occurs. */
 type LossCard = LossName | 'nothing' | 'no loss';
 const allLossCards: readonly LossCard[] = [...keysOf(losses), 'nothing', 'no loss'];
+
+const leaveForeignBytes: readonly DamageName[] = ['tail garbled', 'tail zeroed', 'half a batch appended', 'random bytes appended'];
 
 export type DamageName = LossName | ScratchName | Detour | 'nothing';
 export const allKinds: readonly DamageName[] = [...keysOf(losses), ...keysOf(scratches), ...detours, 'nothing'];
@@ -213,6 +215,7 @@ export class CrashRun {
       const isWanted = this.#random.below(8) === 0 || (kind === rarest && this.#random.below(4) > 0);
       if (isWanted && scratches[kind](directory) > 0) done.push(kind);
     }
+    if (done.some((kind) => leaveForeignBytes.includes(kind))) ensureRecoveryPoints(directory);
     if (done.some((kind) => bringBackLogStarts.includes(kind))) this.#expectLogStarts();
   }
 

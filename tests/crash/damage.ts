@@ -69,6 +69,15 @@ export const scratches = {
 export type LossName = keyof typeof losses;
 export type ScratchName = keyof typeof scratches;
 
+/**
+ * Without this file, recovery cannot know that changed bytes were never synced, and keeps them as damage for the operator to decide.
+ * A file without entries still makes it check each log from its start.
+ */
+export function ensureRecoveryPoints({ path }: DamagedDirectory): void {
+  const file = join(path, checkpoints.recoveryPoint);
+  if (!existsSync(file) || statSync(file).size === 0) writeFileSync(file, '0\n0\n');
+}
+
 function eachPartition({ path, random }: DamagedDirectory, run: (directory: string, random: Random) => number): number {
   return partitionDirectories(path).reduce((touched, name) => touched + run(join(path, name), random), 0);
 }

@@ -1,7 +1,6 @@
 /** `kafka-acls`: adds, removes and lists ACLs. */
 import { jsonText, parseJsonFile } from '@millrace/text';
 import type { Acl, AclFilter, Admin } from '@millrace/admin';
-import { Lockouts } from '@millrace/console/internal/lockouts';
 import { isHostRange } from '@millrace/metadata/authorizer';
 import { CLUSTER_RESOURCE } from '@millrace/protocol';
 import { InvalidArgumentError, type Command } from 'commander';
@@ -174,6 +173,7 @@ export async function runAcls(options: AclsOptions, admin: Admin, io: ToolIo): P
 async function refuseLockout(wanted: readonly Wanted[], { add }: AclsOptions, admin: Admin): Promise<void> {
   const ofCluster = wanted.filter(({ resource }) => resource.resourceType === 'cluster');
   if (ofCluster.length === 0) return;
+  const { Lockouts } = await import('@millrace/console/internal/lockouts');
   const lockouts = await Lockouts.of(admin);
   if (!lockouts.dependOnAcls) return;
   const before = await admin.describeAcls({ resourceType: 'cluster' });

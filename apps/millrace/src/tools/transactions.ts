@@ -1,6 +1,5 @@
 /** `kafka-transactions`: transactions and their producers, and the end of those that hang. */
 import type { HangingTransaction, ProducerState, Admin, TopicPartition } from '@millrace/admin';
-import { hangingTransactions } from '@millrace/doctor';
 import type { Command } from 'commander';
 import { action, actionTool } from '../cli/action-tool.js';
 import { describedTopics, topicNames } from '../cli/admin-results.js';
@@ -221,6 +220,7 @@ export async function findHanging(options: HangingOptions, admin: Admin, io: Too
     throw new ToolError('The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search');
   if (topic === undefined && partition !== undefined) throw new ToolError('The --partition argument requires --topic to be provided');
   const nowMs = io.nowMs();
+  const { hangingTransactions } = await import('@millrace/doctor');
   const hanging = await hangingTransactions(
     admin,
     await partitionsToSearch(options, admin),

@@ -1,7 +1,6 @@
 /** Connects, prints the plan for a cluster file, and carries it out. */
 import { setTimeout } from 'node:timers/promises';
 import { parseJaasConfig } from '@millrace/config';
-import { Lockouts } from '@millrace/console/internal/lockouts';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { withAdmin } from '../../cli/cluster.js';
 import { type CommonOptions, propertiesFile } from '../../cli/command.js';
@@ -72,6 +71,7 @@ async function withTarget<T>(flags: ApplyFlags, io: ToolIo, use: (target: Target
   const urls = flags.schemaRegistry ?? io.environment['SCHEMA_REGISTRY_URL'];
   const token = io.environment['SCHEMA_REGISTRY_TOKEN'];
   const tls = await registryTls(io, urls ?? '', {});
+  const { Lockouts } = await import('@millrace/console/internal/lockouts');
   let lockouts = flags.allowLockout ? Promise.resolve(new Lockouts([])) : null;
   return withAdmin(flags, io, (admin) =>
     use({

@@ -1,6 +1,5 @@
 /** SCRAM credentials of users. */
 import type { Admin, ScramMechanism, UserScramCredentials } from '@millrace/admin';
-import { Lockouts } from '@millrace/console/internal/lockouts';
 import { succeeded } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
@@ -49,6 +48,7 @@ export async function alterCredentials(
 
 /** @throws ToolError if an alteration is known to lock out the nodes */
 async function withoutLockout(wanted: readonly Alteration[], options: ConfigsOptions, admin: Admin, io: ToolIo): Promise<Alteration[]> {
+  const { Lockouts } = await import('@millrace/console/internal/lockouts');
   const lockouts = await Lockouts.of(admin);
   const isHarmless = async ({ user, mechanism, password }: Alteration): Promise<boolean> => {
     const reason = lockouts.ofCredential(user, mechanism);
