@@ -1,6 +1,5 @@
 /** What `apply`, `configs` and `acls` share to keep the nodes from being locked out. */
 import type { ScramMechanism } from '@millrace/admin';
-import { jaasText } from '@millrace/config/internal';
 import { Option } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
 import { type CommonOptions, propertiesFile } from '../cli/command.js';
@@ -32,6 +31,7 @@ export function passwordCheck(flags: CommonOptions, io: ToolIo): PasswordCheck {
   const unsupported = new Set<string>();
   return async (username, mechanism, password) => {
     if (!usesSasl || unsupported.has(mechanism)) return null;
+    const { jaasText } = await import('@millrace/config/internal');
     const loginModule = 'org.apache.kafka.common.security.scram.ScramLoginModule';
     const options = new Map(Object.entries({ username, password }));
     const overrides = { 'sasl.mechanism': mechanism, 'sasl.jaas.config': jaasText({ loginModule, options }) };
