@@ -9,7 +9,7 @@ import { API, SymbolFlags } from 'typescript/unstable/sync';
 import { root } from '../../scripts/prepare.mjs';
 
 const tsconfig = join(import.meta.dirname, 'api.tsconfig.json');
-const packages = JSON.parse(readFileSync(tsconfig, 'utf8')).files.map((file) => file.split('/')[2]);
+const packages = JSON.parse(readFileSync(tsconfig, 'utf8')).files.map((file) => file.split('/').at(-3));
 const groups = [
   { title: 'Classes', kinds: [SyntaxKind.ClassDeclaration] },
   { title: 'Functions', kinds: [SyntaxKind.FunctionDeclaration] },
