@@ -77,3 +77,32 @@ test.each(seeds({ short: 20, full: 400 }))('a node can stop only if the nodes th
   const later = isRestart || !(needsBroker || needsVoter) ? /^can stop$/ : /^do not stop/;
   for (const ask of askers) expect(await ask(), story).toMatch(later);
 });
+
+test('a broker that offline partitions wait for can restart without loss, and the tool warns that it must return', async () => {
+  const cluster = new SimulatedCluster(1, clusterShapes.separate);
+  terminal.cluster = cluster;
+  for (const id of cluster.ids) await cluster.start(id);
+  await cluster.wait(8_000);
+  await cluster.createWithRecords('orders', 3);
+  const partition = () => cluster.running.get(11).node.image.topicByName('orders').partitions[0];
+  const brokerIds = [1, 2, 3, 4];
+  for (const id of brokerIds) cluster.machine(id).crash({ powerLost: false });
+  await cluster.wait(10_000);
+  const [awaitedId] = partition().eligibleLeaderReplicas;
+  await cluster.start(awaitedId);
+  await cluster.wait(10_000);
+  const ask = (id: number) => cluster.run(`millrace health --can-stop ${id} ${cluster.flags}`);
+  const answer = await ask(awaitedId);
+  expect(await ask(11)).toMatchObject({ code: 0, err: expect.not.stringContaining('orders-0') });
+
+  await cluster.simulation.complete(cluster.running.get(awaitedId).stop(), { maxTimeMs: 60_000 });
+  for (const id of brokerIds) if (id !== awaitedId) await cluster.start(id);
+  await cluster.wait(20_000);
+  expect(partition().leader).toBe(-1);
+  await cluster.restart(awaitedId);
+  await cluster.wait(20_000);
+  const { read, acknowledged } = await cluster.records();
+  expect(read).toEqual(acknowledged);
+  expect(answer).toMatchObject({ code: 0, err: expect.stringMatching(`Warning: .* until node ${awaitedId} returns .*: orders-0`) });
+  expect(await ask(awaitedId)).toMatchObject({ code: 0, err: '' });
+});

@@ -1,5 +1,5 @@
 /** `millrace health --can-stop`. It reads the cluster from outside, which works for any node, and adds what only the node itself knows. */
-import type { Admin } from '@millrace/admin';
+import type { Admin, TopicDescription } from '@millrace/admin';
 import { describeMachines } from '@millrace/balancer';
 import {
   type NodeAnswer,
@@ -14,6 +14,7 @@ import {
   type CheckedQuorum,
   isUnavoidable,
   liveReplicas,
+  named,
   partitionReasons,
   quorumReasons,
   type StopFlags,
@@ -56,15 +57,28 @@ export async function checkCanStop(admin: Admin, node: number | string, options:
   const quorum = await admin.describeMetadataQuorum();
   // This comes before the partitions, so that a broker that has returned meanwhile does not count with the replicas that it had.
   const { liveVoters, liveBrokers } = await liveNodes(admin, quorum);
+  const topics = await describedTopics(admin, await topicNames(admin));
   const seen = [
     ...quorumReasons({ nodeId: machineId, voters: quorum.voters, liveVoters }),
-    ...partitionReasons({ stoppingIds, partitions: await partitionsOf(admin, stoppingIds), liveBrokers }),
+    ...partitionReasons({ stoppingIds, partitions: await partitionsOf(admin, topics, stoppingIds), liveBrokers }),
   ];
   const isAlive = liveVoters.includes(machineId) || liveBrokers.includes(machineId);
   const reported = reasonsIn(answer, isAlive, nodeId, options).filter(({ kind }) => seen.every((reason) => reason.kind !== kind));
   const reasons = blockingReasons([...seen, ...reported], options);
   if (reasons.length > 0) throw new ToolError(refusalText(nodeId, reasons));
+  // These do not block the stop: they lose nothing by it, and after a failed disk the restart is their repair.
+  const offline = offlinePartitions(topics, stoppingIds);
+  if (offline.length > 0)
+    options.warn(`Warning: partitions without a leader may stay offline until node ${nodeId} returns with its data: ${named(offline)}.`);
   return nodeId;
+}
+
+function offlinePartitions(topics: readonly TopicDescription[], brokerIds: readonly number[]): string[] {
+  return topics.flatMap(({ topic, partitions }) =>
+    partitions
+      .filter(({ leader, replicas }) => leader === null && replicas.some((id) => brokerIds.includes(id)))
+      .map(({ partition }) => `${topic}-${partition}`),
+  );
 }
 
 function refusalText(nodeId: number, reasons: readonly StopReason[]): string {
@@ -88,9 +102,8 @@ async function liveNodes(admin: Admin, quorum: CheckedQuorum): Promise<{ liveVot
   return { liveVoters: fetching, liveBrokers: reportedRespondingBrokers(described?.configs ?? []) ?? fetching };
 }
 
-async function partitionsOf(admin: Admin, brokerIds: readonly number[]): Promise<CheckedPartition[]> {
-  const names = await topicNames(admin);
-  const topics = (await describedTopics(admin, names)).filter(({ partitions }) =>
+async function partitionsOf(admin: Admin, all: readonly TopicDescription[], brokerIds: readonly number[]): Promise<CheckedPartition[]> {
+  const topics = all.filter(({ partitions }) =>
     partitions.some(({ inSyncReplicas }) => inSyncReplicas.some((id) => brokerIds.includes(id))),
   );
   const partitions: CheckedPartition[] = [];
