@@ -3,6 +3,7 @@ import { type LoginProblem, loginProblemText, reportedNodeUsers } from '@millrac
 import { DAY_MS } from '@millrace/text/internal/time-units';
 import { type ClusterFacts, isUp, loginsOf, machineOf, valueOf } from './cluster-facts.js';
 import { type Finding, named, remedy } from './finding.js';
+import { forgottenTruststore } from './forgotten-truststore.js';
 
 const WARNING_MS = 30 * DAY_MS;
 /** Automatic renewal usually begins when a third of the lifetime is left. A short-lived certificate is late only after that. */
@@ -73,9 +74,9 @@ export function failedLogins(facts: ClusterFacts): Finding[] {
     if (machineId !== null && problem.peer !== undefined) cause.links.push({ from: machineId, to: machineOf(facts, problem.peer.nodeId) });
     byCause.set(key, cause);
   };
-  for (const { nodeId, problems } of logins)
-    for (const problem of problems.filter((one) => !isExplained(nodeId, one) && !isExpiry(nodeId, one)))
-      add(problem, loginProblemText(problem), nodeId);
+  const reported = logins.flatMap(({ nodeId, problems }) => problems.map((problem) => ({ nodeId, problem })));
+  const unexplained = reported.filter(({ nodeId, problem }) => !isExplained(nodeId, problem) && !isExpiry(nodeId, problem));
+  for (const { nodeId, problem } of unexplained) add(problem, loginProblemText(problem), nodeId);
   for (const { nodeId, denials } of logins)
     for (const { user, host, nodeId: deniedId } of denials)
       add({ kind: 'authorization', listener: '', user }, `node ${nodeId} denies the fetches of User:${user} from ${host}`, deniedId);
@@ -90,8 +91,29 @@ export function failedLogins(facts: ClusterFacts): Finding[] {
     const { problem } = cause;
     const { title, nodeIds } = blameOf(facts, cause);
     const explained = mistypedPassword(facts, cause) ?? explanation(problem);
-    return { check: 'logins', severity: isHurt ? 'error' : 'warning', title, ...explained, error: errorOf(cause), nodeIds };
+    const finding: Finding = {
+      check: 'logins',
+      severity: isHurt ? 'error' : 'warning',
+      title,
+      ...explained,
+      error: errorOf(cause),
+      nodeIds,
+    };
+    const forgottenId = forgottenTruststore(
+      facts,
+      unexplained.filter((one) => one.problem.kind === problem.kind),
+    );
+    return forgottenId === null ? finding : withTruststoreAdvice(finding, forgottenId);
   });
+}
+
+/** A certificate from a wrong CA looks the same, and trusting that CA would be a mistake, so the other advice stays. */
+function withTruststoreAdvice(finding: Finding, nodeId: number): Finding {
+  const otherwise = finding.advice.charAt(0).toLowerCase() + finding.advice.slice(1);
+  const advice = `If you are changing the CA, add the new one to the truststore of node ${nodeId}. Otherwise ${otherwise}`;
+  const otherIds = (finding.nodeIds ?? []).filter((id) => id !== nodeId);
+  if (otherIds.length === 0) return { ...finding, advice };
+  return { ...finding, title: `Node ${nodeId} does not trust ${nodesText('node', otherIds)}`, advice, nodeIds: [nodeId, ...otherIds] };
 }
 
 /** A failed handshake does not show which side is wrong. A node that has a part in all of them is, and otherwise both sides are named. */

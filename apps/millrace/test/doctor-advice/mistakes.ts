@@ -80,6 +80,16 @@ async function write(cluster: SimulatedCluster, id: number, stores: object, pref
   }
 }
 
+/** Step 2 of a change of the CA. */
+export function trustNewCa(cluster: SimulatedCluster, id: number): Promise<void> {
+  return write(cluster, id, { truststore: truststore(...trusted, 'new') });
+}
+
+/** Step 3 of a change of the CA. */
+export function useNewCa(cluster: SimulatedCluster, id: number): Promise<void> {
+  return write(cluster, id, keys(id, { issuer: 'new' }));
+}
+
 /** Starts a healthy cluster. Neighbouring seeds have different mistakes. */
 export async function drawCell(seed: number, onCreated: (cluster: SimulatedCluster) => void, fixed: Fixed = {}): Promise<Cell> {
   const mistake = fixed.mistake ?? mistakes[seed % mistakes.length];
