@@ -1,4 +1,4 @@
-/** Changes through a dedicated controller, which does not know as whom the brokers authenticate. */
+/** Changes through a dedicated controller, which learns from heartbeats as whom the brokers authenticate. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -55,20 +55,35 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true, maxRetries: 3 });
 });
 
-test.each([
-  ['configs', configsTool, ['--alter', '--user', 'alice', '--add-config', 'SCRAM-SHA-512=[password=other]']],
-  ['acls', aclsTool, ['--add', '--cluster', '--deny-principal', 'User:alice']],
-])('%s warns that it has not asked the brokers, unless a lockout is allowed', { timeout: 120_000 }, async (_, tool, args) => {
-  const complaintsFor = async (...flags: string[]): Promise<string[]> => {
-    const io = fakeIo();
-    expect(await tool.run([...args, '--bootstrap-controller', controller, ...flags], io)).toBe(0);
-    return io.complaints.filter((line) => line.includes('lock out'));
-  };
-  expect(await complaintsFor()).toEqual([expect.stringContaining('Run millrace doctor before you restart a node.')]);
-  expect(await complaintsFor('--allow-lockout')).toEqual([]);
+async function lockoutWarnings(tool, ...args: string[]): Promise<string[]> {
+  const io = fakeIo();
+  expect(await tool.run([...args, '--bootstrap-controller', controller], io)).toBe(0);
+  return io.complaints.filter((line) => /lock.?out/.test(line));
+}
+
+const newPassword = (user: string): string[] => ['--alter', '--user', user, '--add-config', 'SCRAM-SHA-512=[password=other]'];
+const denial = ['--add', '--cluster', '--deny-principal', 'User:alice'];
+
+test('changes other users without a warning', async () => {
+  expect(await lockoutWarnings(configsTool, ...newPassword('alice'))).toEqual([]);
+  expect(await lockoutWarnings(aclsTool, ...denial)).toEqual([]);
 });
 
-test.fails('configs refuses to delete the user of the brokers through a controller', { timeout: 120_000 }, async () => {
-  const args = ['--alter', '--user', 'broker', '--delete-config', 'SCRAM-SHA-512', '--bootstrap-controller', controller];
-  await expect(configsTool.run(args, fakeIo())).rejects.toThrow('--allow-lockout');
+test('configs refuses to delete the user of the brokers through a controller', async () => {
+  await expect(lockoutWarnings(configsTool, '--alter', '--user', 'broker', '--delete-config', 'SCRAM-SHA-512')).rejects.toThrow(
+    'broker 2 could not connect again without the current SCRAM-SHA-512 password of broker. If you mean that, add --allow-lockout',
+  );
+});
+
+test('keeps the password of running brokers', async () => {
+  expect(await lockoutWarnings(configsTool, ...newPassword('broker'))).toEqual([expect.stringContaining('stays as it is')]);
+  expect(await running[1].node.logins.check()).toEqual([]);
+});
+
+test('only warns while no broker runs, unless a lockout is allowed', async () => {
+  await running.pop().stop();
+  const warning = expect.stringContaining('no running broker has reported its user');
+  expect(await lockoutWarnings(configsTool, ...newPassword('broker'))).toEqual([warning]);
+  expect(await lockoutWarnings(aclsTool, ...denial)).toEqual([warning]);
+  expect(await lockoutWarnings(aclsTool, ...denial, '--allow-lockout')).toEqual([]);
 });

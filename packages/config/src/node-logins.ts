@@ -7,6 +7,8 @@
 export const LOGIN_PROBLEMS_ENTRY = 'millrace.login.problems';
 /** A response has this entry only on request. */
 export const NODE_USERS_ENTRY = 'millrace.login.users';
+/** On request: the users of this broker. On a controller listener, those of all brokers whose heartbeats the node gets. */
+export const BROKER_USERS_ENTRY = 'millrace.login.brokers';
 /** A node has this entry only while its ACLs deny the fetches of another node. */
 export const DENIED_NODES_ENTRY = 'millrace.login.denials';
 /** The brokers that respond to this one now. A response for the defaults of all brokers has it on request. */
@@ -50,6 +52,13 @@ export interface NodeUser {
   readonly mechanism: string | null;
   /** Null if ACLs cannot lock it out, because it is a super user or there is no authorizer. */
   readonly acls: { readonly host: string; readonly allowEveryoneIfNoAclFound: boolean } | null;
+  /** Whether its credentials failed in the last check. */
+  readonly isRefused: boolean;
+}
+
+export interface BrokerUsers {
+  readonly nodeId: number;
+  readonly users: readonly NodeUser[];
 }
 
 export interface DeniedNode {
@@ -81,6 +90,10 @@ export function reportedLogins(entries: Entries): LoginReport[] {
 
 export function reportedNodeUsers(entries: Entries): NodeUser[] {
   return listIn(entries, NODE_USERS_ENTRY) as NodeUser[];
+}
+
+export function reportedBrokerUsers(entries: Entries): BrokerUsers[] {
+  return listIn(entries, BROKER_USERS_ENTRY) as BrokerUsers[];
 }
 
 export function reportedDeniedNodes(entries: Entries): DeniedNode[] {

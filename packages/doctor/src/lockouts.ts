@@ -1,13 +1,6 @@
 /** Which changes of SCRAM credentials and ACLs would lock the nodes out of their own cluster. Every tool that makes such a change asks here. */
 import type { Acl, Admin } from '@millrace/admin';
-import {
-  LOGIN_PROBLEMS_ENTRY,
-  type LoginProblem,
-  NODE_USERS_ENTRY,
-  type NodeUser,
-  reportedLoginProblems,
-  reportedNodeUsers,
-} from '@millrace/config/internal';
+import { BROKER_USERS_ENTRY, type BrokerUsers, type NodeUser, reportedBrokerUsers } from '@millrace/config/internal';
 import { type AccessControlEntry, ImmutableMap } from '@millrace/metadata';
 import { StandardAuthorizer } from '@millrace/metadata/authorizer';
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol';
@@ -15,30 +8,27 @@ import { AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_R
 /** A broker that has just died must not delay a change for long. */
 const TIMEOUT_MS = 5000;
 
-interface Report {
-  readonly nodeId: number;
-  readonly users: readonly NodeUser[];
-  readonly problems: readonly LoginProblem[];
-}
-
 export class Lockouts {
-  readonly #reports: readonly Report[];
+  readonly #reports: readonly BrokerUsers[];
 
-  constructor(reports: readonly Report[]) {
+  constructor(reports: readonly BrokerUsers[]) {
     this.#reports = reports;
   }
 
-  /** Only running brokers of Millrace report their users. */
+  /** Only running brokers of Millrace report their users. If the client uses controllers, the active one passes them on. */
   static async of(admin: Admin): Promise<Lockouts> {
     const { brokers } = await admin.describeCluster();
     const options = { signal: AbortSignal.timeout(TIMEOUT_MS) };
-    const reports = brokers.map(async ({ nodeId }): Promise<Report> => {
-      const resource = { type: 'broker' as const, name: String(nodeId), names: [NODE_USERS_ENTRY, LOGIN_PROBLEMS_ENTRY] };
+    const reports = brokers.map(async ({ nodeId }): Promise<BrokerUsers[]> => {
+      const resource = { type: 'broker' as const, name: String(nodeId), names: [BROKER_USERS_ENTRY] };
       const [described] = await admin.describeConfigs([resource], options).catch(() => []);
-      const entries = described?.configs ?? [];
-      return { nodeId, users: reportedNodeUsers(entries), problems: reportedLoginProblems(entries) };
+      return reportedBrokerUsers(described?.configs ?? []);
     });
-    return new Lockouts(await Promise.all(reports));
+    return new Lockouts((await Promise.all(reports)).flat());
+  }
+
+  get knowsNoBroker(): boolean {
+    return this.#reports.length === 0;
   }
 
   /** Whether any ACL can lock out a node. */
@@ -48,8 +38,8 @@ export class Lockouts {
 
   /** Why this credential must not be deleted or get another password; null if it may. Nodes that are locked out already do not count. */
   ofCredential(user: string, mechanism: string): string | null {
-    const isThis = (login: NodeUser | LoginProblem): boolean => login.user === user && login.mechanism === mechanism;
-    const nodes = this.#reports.filter(({ users, problems }) => users.some(isThis) && !problems.some(isThis));
+    const isThis = (login: NodeUser): boolean => login.user === user && login.mechanism === mechanism && !login.isRefused;
+    const nodes = this.#reports.filter(({ users }) => users.some(isThis));
     return nodes.length === 0 ? null : `${named(nodes)} could not connect again without the current ${mechanism} password of ${user}`;
   }
 
@@ -62,7 +52,7 @@ export class Lockouts {
   }
 }
 
-function named(nodes: readonly Report[]): string {
+function named(nodes: readonly BrokerUsers[]): string {
   const ids = nodes.map(({ nodeId }) => nodeId).toSorted((left, right) => left - right);
   return `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
 }

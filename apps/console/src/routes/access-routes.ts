@@ -82,8 +82,6 @@ async function checkCredential(services: Services, { user, mechanism }: OfUser['
   const { bootstrapServers, client, changes } = services;
   const reason = (await Lockouts.of(changes)).ofCredential(user, mechanism);
   if (reason === null) return;
-  const [existing] = await changes.describeUserScramCredentials([user]);
-  if (existing?.credentials.some((credential) => credential.mechanism === mechanism) !== true) return;
   if (password !== null && client.sasl) {
     // Only a login shows whether the password stays the same.
     await using asUser = new Admin({

@@ -18,7 +18,7 @@ import {
 import type { ToolIo } from '../cli/io.js';
 import { printJson } from '../cli/output.js';
 import { ToolError, type Tool } from '../cli/tool.js';
-import { lockoutOption, lockoutRefusal, warnOfUncheckedBrokers } from './node-access.js';
+import { lockoutOption, lockoutRefusal, readLockouts } from './node-access.js';
 
 type Operation = Acl['operation'];
 type ResourceType = Acl['resourceType'];
@@ -173,9 +173,7 @@ export async function runAcls(options: AclsOptions, admin: Admin, io: ToolIo): P
 async function refuseLockout(wanted: readonly Wanted[], options: AclsOptions, admin: Admin, io: ToolIo): Promise<void> {
   const ofCluster = wanted.filter(({ resource }) => resource.resourceType === 'cluster');
   if (ofCluster.length === 0) return;
-  warnOfUncheckedBrokers(options, io);
-  const { Lockouts } = await import('@millrace/doctor/lockouts');
-  const lockouts = await Lockouts.of(admin);
+  const lockouts = await readLockouts(admin, options, io);
   if (!lockouts.dependOnAcls) return;
   const before = await admin.describeAcls({ resourceType: 'cluster' });
   let after = before;

@@ -1,5 +1,6 @@
 /** What `apply`, `configs` and `acls` share to keep the nodes from being locked out. */
-import type { ScramMechanism } from '@millrace/admin';
+import type { Admin, ScramMechanism } from '@millrace/admin';
+import type { Lockouts } from '@millrace/doctor/lockouts';
 import { Option } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
 import { type CommonOptions, propertiesFile } from '../cli/command.js';
@@ -17,12 +18,16 @@ export function lockoutRefusal(reason: string): string {
   return `${reason}. If you mean that, add --allow-lockout`;
 }
 
-/** A controller cannot tell the users of other nodes. The change goes ahead, because it may be the repair while no broker runs. */
-export function warnOfUncheckedBrokers({ bootstrapController }: Pick<CommonOptions, 'bootstrapController'>, io: ToolIo): void {
-  if (bootstrapController === undefined) return;
-  io.err(
-    'Warning: with --bootstrap-controller, a change can lock out the brokers unnoticed. Run millrace doctor before you restart a node.',
-  );
+/** While no broker runs, a change through a controller gets only a warning, because it may be the repair. */
+export async function readLockouts(admin: Admin, flags: Pick<CommonOptions, 'bootstrapController'>, io: ToolIo): Promise<Lockouts> {
+  const doctor = await import('@millrace/doctor/lockouts');
+  if (flags.bootstrapController === undefined) return doctor.Lockouts.of(admin);
+  // Only the active controller knows the users of the brokers, and this waits for its election.
+  await admin.describeMetadataQuorum();
+  const lockouts = await doctor.Lockouts.of(admin);
+  if (lockouts.knowsNoBroker)
+    io.err('Warning: no running broker has reported its user to the controller, so this change can lock out the brokers unnoticed.');
+  return lockouts;
 }
 
 /** Setting the same password again would change nothing, so leaving it is right in both cases. */

@@ -7,9 +7,12 @@ import { type ControllerHandler, controllerHandler } from './shared/controller.j
 
 export const brokerHeartbeat: ControllerHandler = controllerHandler(brokerHeartbeatApi, {
   permission: onCluster(AclOperation.CLUSTER_ACTION, refuse),
-  handle({ logins: { refusedBrokers }, image }, request, _context, toController) {
+  handle({ logins: { refusedBrokers, reportedUsers }, image }, request, _context, toController) {
     const { brokerId } = request;
-    if (image.brokers.has(brokerId)) refusedBrokers.report(brokerId, request);
+    if (image.brokers.has(brokerId)) {
+      refusedBrokers.report(brokerId, request);
+      reportedUsers.report(request);
+    }
     const tags = refusedBrokers.tagsFor(brokerId);
     if (tags.length === 0) return toController(request);
     return toController(request).then((response) => ({ ...response, unknownTags: [...(response.unknownTags ?? []), ...tags] }));

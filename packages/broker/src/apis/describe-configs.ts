@@ -10,6 +10,7 @@ import {
   describeTopic,
 } from '@millrace/config';
 import {
+  BROKER_USERS_ENTRY,
   DAMAGED_OFFSETS_ENTRY,
   DENIED_NODES_ENTRY,
   formatOffsetRange,
@@ -39,7 +40,7 @@ import { offsetsOf } from '../replication/replica-repairs.js';
 import { isBroker, type NodeServices } from './services.js';
 import { type NodeHandler, nodeHandler } from './handler.js';
 import { checkResources } from './shared/config-refusals.js';
-import { loginReports, ownLoginReport } from './shared/login-reports.js';
+import { brokerUsers, loginReports, ownLoginReport } from './shared/login-reports.js';
 import { withinLimit } from './shared/request-limits.js';
 import { answerOf, ownAnswer } from './shared/stop-reasons.js';
 
@@ -63,7 +64,7 @@ export const describeConfigs: NodeHandler = nodeHandler(describeConfigsApi, {
     const isGranted = (resource: DescribeConfigsRequestDescribeConfigsResource): boolean =>
       asksOnlyForMachines(resource) ||
       (asksOnlyForRespondingBrokers(resource) && access.allowsOnCluster(AclOperation.DESCRIBE, false)) ||
-      ((askedStopId(resource) !== null || asksOnlyForLoginReports(resource)) &&
+      ((askedStopId(resource) !== null || asksOnlyFor(LOGIN_REPORT_ENTRY, resource)) &&
         [AclOperation.DESCRIBE, AclOperation.CLUSTER_ACTION].some((one) => access.allowsOnCluster(one, false))) ||
       (asksOnlyForLogins(resource) && access.allowsOnCluster(AclOperation.ALTER, false));
     const { allowed, results } = checkResources(access, AclOperation.DESCRIBE_CONFIGS, request.resources, isGranted);
@@ -76,12 +77,12 @@ export const describeConfigs: NodeHandler = nodeHandler(describeConfigsApi, {
       }),
     };
   },
-  handle(node, request): DescribeConfigsResponse | Promise<DescribeConfigsResponse> {
+  handle(node, request, { listenerName }): DescribeConfigsResponse | Promise<DescribeConfigsResponse> {
     const respond = (fresh: ConfigDescription | null): DescribeConfigsResponse => ({
       throttleTimeMs: 0,
       results: request.resources.map((resource) => describe(node, resource, request, fresh)),
     });
-    return freshEntry(node, request.resources)?.then(respond) ?? respond(null);
+    return freshEntry(node, request.resources, listenerName)?.then(respond) ?? respond(null);
   },
   problem({ resources }) {
     if (resources.filter(({ resourceType }) => resourceType !== ConfigResourceType.TOPIC).length > MAX_DESCRIBED_RESOURCES)
@@ -103,8 +104,8 @@ function asksOnlyForRespondingBrokers(resource: DescribeConfigsRequestDescribeCo
   return resourceType === ConfigResourceType.BROKER && resourceName === '' && keys?.length === 1 && keys[0] === RESPONDING_BROKERS_ENTRY;
 }
 
-function asksOnlyForLoginReports({ resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): boolean {
-  return resourceType === ConfigResourceType.BROKER && keys?.length === 1 && keys[0] === LOGIN_REPORT_ENTRY;
+function asksOnlyFor(key: string, { resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): boolean {
+  return resourceType === ConfigResourceType.BROKER && keys?.length === 1 && keys[0] === key;
 }
 
 /** The node whose reasons against a stop are all that the resource asks for. */
@@ -115,15 +116,17 @@ function askedStopId({ resourceType, configurationKeys: keys }: DescribeConfigsR
 }
 
 /** An entry that costs requests to other nodes, so a request gets only one. A request that names a node is never passed on. */
-function freshEntry(node: NodeServices, resources: readonly Resource[]): Promise<ConfigDescription> | null {
+function freshEntry(node: NodeServices, resources: readonly Resource[], listenerName: string): Promise<ConfigDescription> | null {
   const [resource] = resources;
   if (resource === undefined || resources.length > 1) return null;
   if (isBroker(node) && asksOnlyForRespondingBrokers(resource))
     return respondingBrokers(node).then((ids) => jsonEntry(RESPONDING_BROKERS_ENTRY, ids));
-  if (asksOnlyForLoginReports(resource)) {
+  if (asksOnlyFor(LOGIN_REPORT_ENTRY, resource)) {
     if (resource.resourceName === '') return loginReports(node).then((reports) => jsonEntry(LOGIN_REPORT_ENTRY, reports));
     return resource.resourceName === String(node.nodeId) ? ownLoginReport(node).then((own) => jsonEntry(LOGIN_REPORT_ENTRY, [own])) : null;
   }
+  if (asksOnlyFor(BROKER_USERS_ENTRY, resource))
+    return brokerUsers(node, listenerName).then((users) => jsonEntry(BROKER_USERS_ENTRY, users));
   const id = askedStopId(resource);
   if (id === null) return null;
   const entryOf = (answer: object): ConfigDescription => jsonEntry(`${STOP_REASONS_PREFIX}${id}`, answer);
@@ -133,7 +136,7 @@ function freshEntry(node: NodeServices, resources: readonly Resource[]): Promise
 
 function asksOnlyForLogins({ resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): boolean {
   if (resourceType !== ConfigResourceType.BROKER || !keys?.length) return false;
-  return keys.every((key) => key === NODE_USERS_ENTRY || key === LOGIN_PROBLEMS_ENTRY);
+  return keys.every((key) => key === NODE_USERS_ENTRY || key === BROKER_USERS_ENTRY || key === LOGIN_PROBLEMS_ENTRY);
 }
 
 function describe(

@@ -35,6 +35,7 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.js';
 import type { RemoteLogManager } from '../tiered-storage/remote-log-manager.js';
 import type { UnknownTag } from '@millrace/protocol';
 import type { Tagged } from '../metadata/tagged-fields.js';
+import type { ReportedUsers } from '../metadata/broker-users.js';
 import type { RefusedBrokers } from '../metadata/refused-brokers.js';
 import type { RequestInterceptor } from './handler.js';
 
@@ -47,6 +48,7 @@ export interface NodeLogins {
   readonly users: readonly NodeUser[];
   /** What the heartbeats of brokers have reported while this node was the active controller. */
   readonly refusedBrokers: RefusedBrokers;
+  readonly reportedUsers: ReportedUsers;
   /** Whether nodes authenticate to each other, or the node has stores. */
   readonly isNeeded: boolean;
   /** It grows whenever the stores or their problems change. */

@@ -9,6 +9,8 @@ export const LOG_ENDS_TAG = 19_795;
 export const REPLICA_HEALTH_TAG = 19_796;
 /** In BrokerHeartbeat and its response. */
 export const REFUSING_CONTROLLERS_TAG = 19_797;
+/** In BrokerHeartbeat. */
+export const BROKER_USERS_TAG = 19_798;
 
 export interface Tagged {
   readonly unknownTags?: UnknownTag[] | undefined;

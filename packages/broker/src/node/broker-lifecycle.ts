@@ -31,8 +31,8 @@ export interface BrokerStatus {
   readonly cordonedDirectories: readonly string[] | null;
   /** The tagged field with the ends of the logs that have no leader, if there are any. */
   readonly logEnds: readonly UnknownTag[];
-  /** The tagged field with the controllers that refuse new connections of this broker, if it checks its logins. */
-  readonly refusals: readonly UnknownTag[];
+  /** The tagged fields with the users of this broker, and with the controllers that refuse its new connections. */
+  readonly logins: readonly UnknownTag[];
 }
 
 export interface RegistrationOptions {
@@ -225,7 +225,7 @@ export class BrokerLifecycle {
     // A late heartbeat is of no use, because the next one follows.
     timeoutMs: number = this.#config.int('broker.heartbeat.interval.ms'),
   ): Promise<BrokerHeartbeatResponse> {
-    const { metadataOffset, offlineDirectories, cordonedDirectories, logEnds, refusals } = this.#status();
+    const { metadataOffset, offlineDirectories, cordonedDirectories, logEnds, logins } = this.#status();
     if (offlineDirectories.length > this.#reportedDirectories) this.#unreportedSinceMs ??= this.#platform.clock.monotonic();
     const request = {
       brokerId: this.#config.nodeId,
@@ -233,7 +233,7 @@ export class BrokerLifecycle {
       currentMetadataOffset: metadataOffset,
       wantFence: !this.#isReady,
       wantShutDown,
-      unknownTags: [...(this.#handovers.report(metadataOffset).unknownTags ?? []), ...logEnds, ...refusals],
+      unknownTags: [...(this.#handovers.report(metadataOffset).unknownTags ?? []), ...logEnds, ...logins],
       ...(offlineDirectories.length > 0 && { offlineLogDirs: [...offlineDirectories] }),
       ...(cordonedDirectories !== null && { cordonedLogDirs: [...cordonedDirectories] }),
     };

@@ -266,7 +266,7 @@ function brokerStatus({ nodeId, image, logs, partitions, dynamicConfig, logins }
       ? idsOf(logs.directories.filter(({ path }) => cordoned.has(path)))
       : null,
     logEnds: logEndsTags(nodeId, image, partitions),
-    refusals: logins.heartbeatTags,
+    logins: logins.heartbeatTags,
   };
 }
 

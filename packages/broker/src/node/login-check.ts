@@ -9,6 +9,7 @@ import { addressText, openConnection } from '@millrace/network-client';
 import { NetworkError, type Platform, type Timer, type Tls, TLS_FAILED } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError, type UnknownTag } from '@millrace/protocol';
+import { brokerUsersTags, ReportedUsers } from '../metadata/broker-users.js';
 import { aliveBrokers } from '../metadata/endpoints.js';
 import { checkTicketOf, RefusedBrokers, refusingControllersTag } from '../metadata/refused-brokers.js';
 import type { Tagged } from '../metadata/tagged-fields.js';
@@ -56,6 +57,7 @@ interface Route {
 
 export class LoginCheck {
   readonly refusedBrokers: RefusedBrokers = new RefusedBrokers();
+  readonly reportedUsers: ReportedUsers = new ReportedUsers();
   readonly #shared: SharedParts;
   readonly #security: NodeSecurity | null;
   readonly #routes: readonly Route[];
@@ -100,7 +102,9 @@ export class LoginCheck {
   }
 
   get heartbeatTags(): UnknownTag[] {
-    return this.isNeeded ? [refusingControllersTag(this.#doneTicket, this.#problems, controllerListener(this.#shared.config))] : [];
+    const users = brokerUsersTags(this.users);
+    if (!this.isNeeded) return users;
+    return [refusingControllersTag(this.#doneTicket, this.#problems, controllerListener(this.#shared.config)), ...users];
   }
 
   get users(): NodeUser[] {
@@ -108,7 +112,9 @@ export class LoginCheck {
       const user = this.#userOf(route);
       if (user === null) return [];
       const acls = this.#shared.authorizer?.dependenceOnAcls(user, this.#hostOf(route)) ?? null;
-      return { listener: route.listener, user, mechanism: route.sasl?.mechanism ?? null, acls };
+      const mechanism = route.sasl?.mechanism ?? null;
+      const isRefused = this.#problems.some((problem) => problem.user === user && problem.mechanism === mechanism);
+      return { listener: route.listener, user, mechanism, acls, isRefused };
     });
   }
 

@@ -3,7 +3,7 @@ import type { Admin, ScramMechanism, UserScramCredentials } from '@millrace/admi
 import { succeeded } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
-import { lockoutRefusal, passwordCheck, uncomparedPassword, warnOfUncheckedBrokers } from '../node-access.js';
+import { lockoutRefusal, passwordCheck, uncomparedPassword, readLockouts } from '../node-access.js';
 import type { ConfigChange } from './config-changes.js';
 import type { ConfigsOptions } from './configs-options.js';
 
@@ -48,13 +48,10 @@ export async function alterCredentials(
 
 /** @throws ToolError if an alteration is known to lock out the nodes */
 async function withoutLockout(wanted: readonly Alteration[], options: ConfigsOptions, admin: Admin, io: ToolIo): Promise<Alteration[]> {
-  const { Lockouts } = await import('@millrace/doctor/lockouts');
-  const lockouts = await Lockouts.of(admin);
+  const lockouts = await readLockouts(admin, options, io);
   const isHarmless = async ({ user, mechanism, password }: Alteration): Promise<boolean> => {
     const reason = lockouts.ofCredential(user, mechanism);
     if (reason === null) return true;
-    const [existing] = await describeCredentials([user], admin);
-    if (existing?.credentials.some((credential) => credential.mechanism === mechanism) !== true) return true;
     const isSame = password === undefined ? false : await passwordCheck(options, io)(user, mechanism, password);
     if (isSame === false) throw new ToolError(`Nothing was changed: ${lockoutRefusal(reason)}`);
     if (isSame === null) io.err(`Warning: ${uncomparedPassword(user, mechanism)}`);
@@ -62,7 +59,6 @@ async function withoutLockout(wanted: readonly Alteration[], options: ConfigsOpt
   };
   const harmless: Alteration[] = [];
   for (const alteration of wanted) if (await isHarmless(alteration)) harmless.push(alteration);
-  warnOfUncheckedBrokers(options, io);
   return harmless;
 }
 

@@ -2,17 +2,19 @@
  * Has all nodes check their logins now. A node cannot tell whether the others would accept it, and after a restart they all need new
  * connections, so the result of one node's check, or of an earlier one, proves nothing.
  */
-import { LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins } from '@millrace/config/internal';
+import { type BrokerUsers, LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins } from '@millrace/config/internal';
 import { ConfigResourceType } from '@millrace/metadata';
 import { NetworkError } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
+import { withCredentialsOf } from '../../metadata/broker-users.js';
 import { isBroker, type NodeServices } from '../services.js';
 
 /** A frozen node must not make the question about another one time out. */
 export const REPORTS_LIMIT_MS = 3300;
 const CHECK_LIMIT_MS = 2800;
+const POLL_MS = 50;
 /** A connection of its own, because the response can take seconds. */
 const CHANNEL = 'login-reports';
 
@@ -49,6 +51,19 @@ export async function ownLoginReport({ nodeId, logins, authorizer, platform }: N
   const { problems } = logins;
   const denials = authorizer?.deniedNodes ?? [];
   return { nodeId, isDown: false, problems, denials, hasNewStores: logins.storeChanges !== storeChanges };
+}
+
+/** A controller that has just been elected waits for the first heartbeats. */
+export async function brokerUsers(node: NodeServices, listenerName: string): Promise<BrokerUsers[]> {
+  const { nodeId, logins, platform } = node;
+  if (node.settings.listenerKind(listenerName) === 'broker') return [{ nodeId, users: withCredentialsOf(node.image, logins.users) }];
+  if (node.quorum.leaderId !== nodeId) return [];
+  await waitForHeartbeats(node, () => logins.reportedUsers.isComplete(node.image), platform.clock.monotonic() + REPORTS_LIMIT_MS);
+  return logins.reportedUsers.ofRunningBrokers(node.image);
+}
+
+export async function waitForHeartbeats({ platform }: NodeServices, haveArrived: () => boolean, deadlineMs: number): Promise<void> {
+  while (!haveArrived() && platform.clock.monotonic() < deadlineMs) await sleep(platform.timers, POLL_MS, { keepAlive: false });
 }
 
 /**

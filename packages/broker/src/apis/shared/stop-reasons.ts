@@ -5,13 +5,12 @@ import { sleep } from '@millrace/platform/internal/waiting';
 import { type CheckedPartition, named, partitionReasons, type StopReason, withoutTopicNames } from '@millrace/rules/internal';
 import { type BrokerServices, isBroker, type NodeServices } from '../services.js';
 import { respondingBrokers } from '../../metadata/responding-brokers.js';
-import { askForEntry, loginReports, REPORTS_LIMIT_MS } from './login-reports.js';
+import { askForEntry, loginReports, REPORTS_LIMIT_MS, waitForHeartbeats } from './login-reports.js';
 
 /** Less than the default timeout of `millrace health`. */
 const TIMEOUT_MS = 4000;
 /** A connection of its own, because the response can take seconds. */
 const CHANNEL = 'stop-reasons';
-const POLL_MS = 50;
 
 /** One mistake fails the logins to every listener and peer, so the first one stands for all. */
 export async function loginReasons(node: NodeServices): Promise<StopReason[]> {
@@ -45,10 +44,9 @@ function problemOfOthers({ nodeId: ownId, image, quorum }: NodeServices, reports
 /** For a broker that does not report in time, its last check counts. */
 async function problemOfSuccessor(node: NodeServices, deadlineMs: number): Promise<string | null> {
   if (isBroker(node) || node.quorum.leaderId !== node.nodeId) return null;
-  const { clock, timers } = node.platform;
   const { refusedBrokers } = node.logins;
-  const ticket = refusedBrokers.newTicket(clock.now());
-  while (!refusedBrokers.isDone(ticket, node.image) && clock.monotonic() < deadlineMs) await sleep(timers, POLL_MS, { keepAlive: false });
+  const ticket = refusedBrokers.newTicket(node.platform.clock.now());
+  await waitForHeartbeats(node, () => refusedBrokers.isDone(ticket, node.image), deadlineMs);
   const refused = refusedBrokers.without(node.nodeId, node.image);
   return refused.length === 0 ? null : `it is the active controller, and its successor could refuse broker ${named(refused)}`;
 }
