@@ -1,6 +1,7 @@
 /** A seeded application: its writes, and its migrations in the statements that Django, Rails and Prisma generate. Nothing here runs them. */
 import { seededRandom } from '@millrace/platform/simulated';
 import { useForeignKeys } from './foreign-keys.js';
+import { useGeneratedFields } from './generated-fields.js';
 import { createJoinTable, keyMigrations } from './key-migrations.js';
 import { tableMigrations } from './table-migrations.js';
 
@@ -12,6 +13,8 @@ export interface Column {
   isRequired: boolean;
   /** Set if it can be part of a key. A `serial` is unique in its last three digits, a `token` is unique text, and a `reference` repeats. */
   role?: 'serial' | 'token' | 'reference';
+  /** Set if it is generated. */
+  expression?: string;
   /** Only an enum has these two. */
   typeName?: string;
   labels?: string[];
@@ -102,10 +105,13 @@ export class Application {
       if (this.#random.below(5) < 2) this.pick(keyMigrations)(this, this.pick(this.tables));
       else this.pick(this.#migrations)(this.pick(this.tables));
       if (this.#random.below(4) === 0) this.pick(tableMigrations)(this, this.pick(this.tables));
-      for (let writes = this.#random.below(4); writes > 0; writes--) this.#write(this.pick(this.tables));
+      for (let writes = this.#random.below(4); writes > 0; writes--) this.write(this.pick(this.tables));
     }
     this.#compare();
+    const [model] = this.tables;
     if (this.dialect === 'mysql' && this.#random.below(2) === 0) useForeignKeys(this);
+    this.#backfill(model);
+    if (this.#random.below(2) === 0) useGeneratedFields(this);
     const tableNames = [...this.#tableNames.keys()];
     const rekeyedNames = tableNames.filter((name) => this.rekeyed.has(this.#tableNames.get(name)));
     return { setup, steps: this.#steps, tableNames, rekeyedNames, columnNames: this.#columnNames, breaksAvro: this.#breaksAvro };
@@ -159,7 +165,19 @@ export class Application {
     this.#steps.push({ published: name });
   }
 
-  #write(table: Table): void {
+  /** A data migration updates all rows right before DDL, so the catalog is ahead of the log. */
+  #backfill(table: Table): void {
+    const field = this.pick(fieldsOf(table));
+    if (field === undefined) return;
+    for (let row = 0; row < 10; row++) this.insert(table);
+    this.setStopped(this.pick([true, false]));
+    this.run(`UPDATE ${table.name} SET ${field.name} = ${this.#value(field)}`);
+    if (this.pick([true, false])) this.#renameField(table);
+    else this.#addField(table, 'django');
+    this.compareAsIs([table]);
+  }
+
+  write(table: Table): void {
     const { name } = table.columns[0];
     const field = this.pick(fieldsOf(table));
     const number = this.pick(table.columns.filter(({ role }) => role === 'serial' || role === 'reference')).name;
@@ -171,7 +189,8 @@ export class Application {
     else this.run(`UPDATE ${table.name} SET ${field.name} = ${this.#value(field)} ${some}`);
   }
 
-  insert({ name, columns }: Table): void {
+  insert({ name, columns: all }: Table): void {
+    const columns = all.filter(({ expression }) => expression === undefined);
     const serial = ++this.#count;
     const identifiers = { serial, token: `'v${serial}'`, reference: serial % 2 };
     const values = columns.map((column) => identifiers[column.role] ?? this.#value(column));
@@ -233,7 +252,7 @@ export class Application {
     const column = this.pick(fieldsOf(table));
     if (column === undefined) return;
     this.#former.get(table).push({ ...column });
-    const name = this.#newColumnName();
+    const name = this.newColumnName();
     this.alter(table, `RENAME COLUMN ${column.name} TO ${name}`);
     column.name = name;
     this.#reuseName(table);
@@ -312,7 +331,7 @@ export class Application {
   }
 
   #newColumn(type: Column['type'], isRequired: boolean): Column {
-    const column: Column = { name: this.#newColumnName(), type, isRequired };
+    const column: Column = { name: this.newColumnName(), type, isRequired };
     if (type !== 'enum') return column;
     column.labels = ['draft', 'paid'];
     this.#createEnum(column);
@@ -325,6 +344,7 @@ export class Application {
   }
 
   definition(column: Column): string {
+    if (column.expression !== undefined) return `${column.name} ${this.#typeOf(column)} GENERATED ALWAYS AS ${column.expression}`;
     return `${column.name} ${this.#typeOf(column)} ${column.isRequired ? 'NOT NULL' : 'NULL'}`;
   }
 
@@ -342,7 +362,7 @@ export class Application {
     this.#tableNames.set(table.name, table);
   }
 
-  #newColumnName(): string {
+  newColumnName(): string {
     this.#columnNames.push(this.newName('field'));
     return this.#columnNames.at(-1);
   }
@@ -365,5 +385,5 @@ export class Application {
 }
 
 function fieldsOf({ columns }: Table): Column[] {
-  return columns.filter(({ role }) => role === undefined);
+  return columns.filter(({ role, expression }) => role === undefined && expression === undefined);
 }

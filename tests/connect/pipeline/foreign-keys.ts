@@ -13,7 +13,7 @@ const CASCADE = 'ON DELETE CASCADE ON UPDATE CASCADE';
 const required = [CASCADE, 'ON DELETE CASCADE', 'ON DELETE RESTRICT ON UPDATE CASCADE'];
 const optional = ['ON DELETE SET NULL ON UPDATE CASCADE', 'ON DELETE SET NULL', 'ON DELETE CASCADE ON UPDATE SET NULL'];
 
-/** It ends a story, because the other migrations and writes do not respect foreign keys. */
+/** The other migrations and writes must leave its tables alone, because they do not respect foreign keys. */
 export function useForeignKeys(app: Application): void {
   const family = new Family(app);
   const root = family.addModel([]);

@@ -33,7 +33,7 @@ export function createJoinTable(app: Application): void {
   app.awaitPublication(table.name);
 }
 
-function moveKey(app: Application, table: Table): void {
+export function moveKey(app: Application, table: Table): void {
   const style = app.pick(['serial', 'serial', 'backfilled', 'existing', 'composite']);
   const identifiers = table.columns.filter(({ role }) => role !== undefined);
   const former = table.key;
@@ -80,12 +80,12 @@ function setKey(app: Application, table: Table, key: Column[], additions: string
 }
 
 /** PostgreSQL refuses to change the rows of a published table without a replica identity, whoever reads the publication. */
-function dropKey(app: Application, table: Table): void {
+export function dropKey(app: Application, table: Table): void {
   setFullIdentity(app, table, true);
   setKey(app, table, []);
 }
 
-function renameKeyColumn(app: Application, table: Table): void {
+export function renameKeyColumn(app: Application, table: Table): void {
   rename(app, table, app.pick(table.columns.filter(({ role }) => role !== undefined)), app.newIdentifier('serial').name);
   app.rekeyed.add(table);
 }
@@ -106,7 +106,7 @@ function rename(app: Application, table: Table, column: Column, name: string): v
   column.name = name;
 }
 
-function switchIdentity(app: Application, table: Table): void {
+export function switchIdentity(app: Application, table: Table): void {
   if (table.key.length > 0) setFullIdentity(app, table, !table.isFull);
 }
 

@@ -6,6 +6,7 @@ import { capturedColumn } from '../types/column.js';
 import { findAttributes, findKeys, findTypes, type Attribute, type Keys, type Table } from './catalog.js';
 import type { Moment } from './envelope.js';
 import { formerNamesOf, inheritedKey, sightedColumns } from './former-names.js';
+import { generatedRemedy, readsGenerated, type GeneratedColumns } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
 import type { SightedColumn } from './protected-columns.js';
 import type { Session } from './session.js';
@@ -16,8 +17,13 @@ export interface Described {
   readonly keys: Keys;
   /** The columns in the keys of records. */
   readonly key: readonly string[];
-  /** The generated columns, which only snapshots have. */
+  /** The generated columns, which the log lacks. */
   readonly unlogged: readonly string[];
+}
+
+export interface DescribedRelation extends Described {
+  /** Null if changes need none from the table. */
+  readonly generated: GeneratedColumns | null;
 }
 
 type Target = TableName & { readonly oid: number };
@@ -38,9 +44,10 @@ export async function describeTable(
   table: Table,
   hasColumn: (name: string) => boolean,
 ): Promise<Described> {
+  const hasGenerated = readsGenerated(session, table.oid);
   // The log has no generated columns. Debezium shows them in snapshots all the same.
   const attributes = (await findAttributes(client, table.oid)).filter(
-    ({ name, isGenerated }) => hasColumn(name) && (session.setup.isDebezium || !isGenerated),
+    ({ name, isGenerated }) => (isGenerated && hasGenerated) || (hasColumn(name) && (session.setup.isDebezium || !isGenerated)),
   );
   const sighted = sightedColumns(
     attributes.map(({ name }) => name),
@@ -50,7 +57,7 @@ export async function describeTable(
 }
 
 /** The catalog may be newer than the change, so it only adds what the log does not say. */
-export async function describeRelation(session: Session, given: Relation, target: Target, hints: Hints): Promise<Described> {
+export async function describeRelation(session: Session, given: Relation, target: Target, hints: Hints): Promise<DescribedRelation> {
   const { client } = session;
   const [today, indexes] = [await findAttributes(client, target.oid), await findKeys(client, target.oid)];
   const sighted = sightedColumns(
@@ -59,7 +66,8 @@ export async function describeRelation(session: Session, given: Relation, target
   );
   const successors = sighted.map(({ names }) => today.find(({ name }) => name === names.at(-1)));
   const relation = await withReplacedEnums(client, given, successors, hints.typeNames);
-  warnOfGeneratedColumns(session, relation, target, today);
+  const hasGenerated = readsGenerated(session, target.oid);
+  if (!hasGenerated) warnOfGeneratedColumns(session, relation, target, today);
   if (sighted.every(({ least, most }) => least === most))
     session.progress.protectedColumns.keepColumns(target.oid, [...sighted.map(({ least }) => least), ...today.map(({ number }) => number)]);
   const asLogged = (index: readonly string[]): string[] =>
@@ -80,31 +88,42 @@ export async function describeRelation(session: Session, given: Relation, target
       expression: known?.typeOid === column.typeOid ? known.expression : null,
     };
   });
-  if (target.oid !== relation.oid) {
-    const placeOf = (column: Attribute): number => today.findIndex(({ name }) => name === column.name);
-    return describe(
-      session,
-      client,
-      target,
-      attributes.toSorted((left, right) => placeOf(left) - placeOf(right)),
-      keys,
-      sighted,
-    );
-  }
+  const isLogged = (name: string): boolean => relation.columns.some((column) => column.name === name);
+  const unlogged = hasGenerated ? today.filter(({ name, isGenerated }) => isGenerated && !isLogged(name)) : [];
+  const placeOf = (column: Attribute): number => today.findIndex(({ name }) => name === column.name);
+  const isPartition = target.oid !== relation.oid;
+  if (isPartition) attributes.sort((left, right) => placeOf(left) - placeOf(right));
+  for (const column of unlogged) attributes.splice(placeOf(column), 0, column);
+  const allSighted = [...sighted, ...unlogged.map(({ name, number }) => ({ names: [name], least: number, most: number }))];
   const inOrderOf = (index: readonly string[]): string[] => logged.toSorted((left, right) => index.indexOf(left) - index.indexOf(right));
-  return describe(
-    session,
-    client,
-    target,
-    attributes,
-    {
-      unique: keys.unique,
-      primary: relation.identity === 'd' && logged.length > 0 ? inOrderOf(keys.primary) : keys.primary,
-      identity: relation.identity === 'i' ? inOrderOf(keys.identity) : [],
-    },
-    sighted,
-    hints.parents,
-  );
+  const loggedKeys = {
+    unique: keys.unique,
+    primary: relation.identity === 'd' && logged.length > 0 ? inOrderOf(keys.primary) : keys.primary,
+    identity: relation.identity === 'i' ? inOrderOf(keys.identity) : [],
+  };
+  const described = isPartition
+    ? await describe(session, client, target, attributes, keys, allSighted)
+    : await describe(session, client, target, attributes, loggedKeys, allSighted, hints.parents);
+  const names = new Map(successors.flatMap((successor, index) => (successor ? [[given.columns[index]!.name, successor.name]] : [])));
+  return { ...described, generated: await generatedOf(session, target, described, unlogged, names) };
+}
+
+async function generatedOf(
+  { client, setup }: Session,
+  target: Target,
+  { table, keys }: Described,
+  unlogged: readonly Attribute[],
+  successors: GeneratedColumns['successors'],
+): Promise<GeneratedColumns | null> {
+  const wanted = unlogged.filter(({ name }) => table.columns.includes(name));
+  if (wanted.length === 0) return null;
+  const types = await findTypes(client, wanted);
+  const key = keys.primary.length > 0 ? keys.primary : keys.identity;
+  if (key.length === 0)
+    setup.warn(
+      `Each change of ${fullName(target)} scans the table for the generated column ${wanted[0]!.name}. Give the table a primary key, or put the column in column.exclude.list.`,
+    );
+  return { oid: target.oid, columns: wanted.map(({ name }, index) => ({ name, type: types[index]! })), key, successors };
 }
 
 /** ORMs change an enum by replacing its type. An older change must keep the schema of the column, which the type of today still gives. */
@@ -134,14 +153,15 @@ async function withReplacedEnums(
   return { ...relation, columns: relation.columns.map((column) => ({ ...column, typeOid: replaced.get(column.name) ?? column.typeOid })) };
 }
 
-function warnOfGeneratedColumns({ setup }: Session, relation: Relation, target: Target, today: readonly Attribute[]): void {
+function warnOfGeneratedColumns(session: Session, relation: Relation, target: Target, today: readonly Attribute[]): void {
+  const { setup } = session;
   for (const { name, isGenerated } of today) {
     const column = `${fullName(target)}.${name}`;
     if (!isGenerated || !setup.filters.columns.has(column)) continue;
     const isLogged = relation.columns.some((one) => one.name === name);
     if (isLogged === setup.isDebezium || (!setup.takesSnapshots && setup.signalTable === null && setup.signalConsumer === null)) continue;
     setup.warn(
-      `Only ${isLogged ? 'changes' : 'snapshots'} have the generated column ${column}, so a copy of it is incomplete. Put it in column.exclude.list, and compute it in the copy.`,
+      `Only ${isLogged ? 'changes' : 'snapshots'} have the generated column ${column}, so a copy of it is incomplete. ${generatedRemedy(session)}`,
     );
   }
 }
@@ -174,7 +194,8 @@ async function describe(
     (isDebezium ? index : names.filter((column) => index.includes(column)));
   const types = await findTypes(client, attributes);
   const columns = attributes.flatMap((attribute, place) => {
-    const isOptional = isDebezium ? !attribute.isRequired : !(index.includes(attribute.name) && key.includes(attribute.name));
+    const isRequired = attribute.isRequired && !(attribute.isGenerated && readsGenerated(session, name.oid));
+    const isOptional = isDebezium ? !isRequired : !(index.includes(attribute.name) && key.includes(attribute.name));
     // Without one of its columns, a key would stand for several rows.
     const given = key.includes(attribute.name) ? { ...options, 'include.unknown.datatypes': true } : options;
     const column = capturedColumn(

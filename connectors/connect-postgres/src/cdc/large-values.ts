@@ -11,11 +11,11 @@ import type { Session } from './session.js';
 import { waitUntilVisible } from './visibility.js';
 
 /** A placeholder is of no use under a new key, where consumers have no old value, or for a row that a snapshot may miss. Some types have none. */
-export function columnsToRead({ setup, progress }: Session, { table }: Described, before: Row | null, after: Row): string[] {
+export function columnsToRead({ setup, progress }: Session, { table, unlogged }: Described, before: Row | null, after: Row): string[] {
   const columns: string[] = [];
   for (const { name, placeholder } of table.members) {
     const value = after[name];
-    if (typeof value === 'string') continue;
+    if (typeof value === 'string' || unlogged.includes(name)) continue;
     const isNeeded =
       value === undefined &&
       (placeholder === null || table.changesKey(before, after) || progress.incremental.mayMove(fullName(table.name), before, after));

@@ -1,6 +1,7 @@
 /** Compares captured tables with their last known shapes, and has those read again whose values DDL has changed. */
 import { fullName, refreshTable } from '@millrace/connect-sql/internal';
 import { endOfLog, findKeys, select, type Table } from './catalog.js';
+import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
 import { awaitsAllRows, forgetShapes } from './reused-names.js';
 import type { Session } from './session.js';
@@ -10,6 +11,7 @@ import {
   successorOf,
   unloggedChanges,
   unloggedKeyChanges,
+  unreadGenerated,
   withFormerNames,
   type ColumnShape,
   type FormerKey,
@@ -61,7 +63,6 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
     const name = fullName(table);
     const last = shapes.of(oid);
     const { columns: defined, versions } = columns.get(oid)!;
-    warnOfOmittedColumns(session, table, defined);
     const key = stamp.index?.columns ?? [];
     const identifiers = identifiersOf(session, table, defined, key);
     const found: Shape = {
@@ -74,11 +75,13 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
       keyVersion: [...new Set(versions.filter((_version, index) => identifiers.includes(defined[index]!.name!)))].join(),
       hadIdentity: last?.hadIdentity === true || selection.hasIdentity(table),
       ...(setup.keepsCopiesEqual && table.isPartitioned && { partitions: stamp.partitions ?? [] }),
+      ...(setup.keepsCopiesEqual && !hasGeneratedKey(session, table, defined, key) && { readsGenerated: true }),
     };
     // A renamed table gets a snapshot for its new topic anyway.
     const earlier = last?.name === name ? last : found;
     const today = successorOf(earlier, found);
-    const causes = unloggedChanges(earlier, today, (column) => setup.filters.columns.has(`${name}.${column}`));
+    const isCaptured = (column: string): boolean => setup.filters.columns.has(`${name}.${column}`);
+    const causes = [...unloggedChanges(earlier, today, isCaptured), ...unreadGenerated(earlier, today, isCaptured)];
     // A table often loses its key for one statement of a migration, and would need a blocking snapshot then.
     const hasNewKey = key.length > 0 && (earlier.key ?? key).join() !== key.join() && !setup.filters.choosesKey(table);
     if (hasNewKey) causes.push(`its key has changed to (${keyNamesOf(today, key).join(', ')})`);
@@ -88,17 +91,25 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
     await refresh(session, table, [...new Set([...causes, ...lostKeys])], lostKeys.length > 0);
     shapes.set(oid, { ...today, formerKeys: await formerKeysOf(session, last, stamp) });
     stamps.set(oid, JSON.stringify(stamp));
+    warnOfOmittedColumns(session, table, defined);
   }
 }
 
+/** A row cannot be found by a value that the log lacks. */
+function hasGeneratedKey(session: Session, table: Table, columns: readonly ColumnShape[], key: readonly number[]): boolean {
+  const chosen = session.setup.filters.choosesKey(table) ? identifiersOf(session, table, columns, key) : [];
+  return columns.some(({ name, isGenerated }, index) => isGenerated === true && (key.includes(index + 1) || chosen.includes(name!)));
+}
+
 /** Debezium's class has generated columns in its snapshots, and warns when a change lacks them. */
-function warnOfOmittedColumns({ setup }: Session, table: Table, columns: readonly ColumnShape[]): void {
-  if (setup.isDebezium) return;
+function warnOfOmittedColumns(session: Session, table: Table, columns: readonly ColumnShape[]): void {
+  const { setup } = session;
+  if (setup.isDebezium || readsGenerated(session, table.oid)) return;
   for (const { name, isGenerated } of columns) {
     const column = `${fullName(table)}.${name}`;
     if (isGenerated !== true || !setup.filters.columns.has(column)) continue;
     setup.warn(
-      `Snapshots lack the generated column ${column}, and so do changes before PostgreSQL 18, so a copy of it is missing or out of date. Put it in column.exclude.list, and compute it in the copy.`,
+      `Snapshots lack the generated column ${column}, and so do changes before PostgreSQL 18, so a copy of it is missing or out of date. ${generatedRemedy(session)}`,
     );
   }
 }
@@ -130,7 +141,7 @@ export function formerKeyOf({ progress }: Session, oid: number, xid: number): Fo
 
 /**
  * Offsets of Debezium and of release 0.4 have no shapes. The slot knows which rows of the catalog are newer than its place, so the columns
- * that were changed since then stand in for the comparison.
+ * that were changed since then stand in for the comparison. Their topics also lack generated columns.
  */
 export async function trackUnseenMigrations(session: Session): Promise<void> {
   const { client, progress, selection, setup } = session;
@@ -143,9 +154,9 @@ export async function trackUnseenMigrations(session: Session): Promise<void> {
     client,
     `SELECT a.attrelid::int8 AS oid, array_agg(a.attname ORDER BY a.attnum) AS names
      FROM pg_attribute a JOIN pg_attribute born ON born.attrelid = a.attrelid AND born.attname = 'ctid', pg_replication_slots
-     WHERE a.attrelid = ANY ($1) AND a.attnum > 0 AND NOT a.attisdropped AND NOT a.xmin = born.xmin
-       AND slot_name = $2 AND age(a.xmin) BETWEEN 0 AND age(catalog_xmin) GROUP BY a.attrelid`,
-    [tables.map(({ oid }) => oid), setup.slot],
+     WHERE a.attrelid = ANY ($1) AND a.attnum > 0 AND NOT a.attisdropped AND slot_name = $2
+       AND ((NOT a.xmin = born.xmin AND age(a.xmin) BETWEEN 0 AND age(catalog_xmin)) OR ($3 AND a.attgenerated <> '')) GROUP BY a.attrelid`,
+    [tables.map(({ oid }) => oid), setup.slot, setup.keepsCopiesEqual],
   );
   for (const { oid, names } of changed) {
     const table = selection.tables.get(oid)!;
@@ -226,6 +237,7 @@ async function findColumns(session: Session, tables: readonly Table[]): Promise<
     `WITH filled AS (SELECT DISTINCT root, attname AS name FROM ${LEAVES} JOIN pg_attribute ON attrelid = leaf AND atthasmissing)
      SELECT attrelid::int8 AS oid, json_agg(CASE WHEN attisdropped THEN '{}' ELSE json_strip_nulls(json_build_object(
        'name', attname, 'type', format_type(atttypid, atttypmod), 'isGenerated', nullif(attgenerated <> '', false),
+       'expression', (SELECT oid::int8 FROM pg_attrdef WHERE attgenerated = 'v' AND adrelid = attrelid AND adnum = attnum),
        'isFilled', nullif(root IS NOT NULL, false),
        'labels', (SELECT array_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid IN (t.oid, t.typelem, t.typbasetype))
      )) END ORDER BY attnum) AS columns, array_agg(pg_attribute.xmin::text ORDER BY attnum) AS versions

@@ -11,6 +11,8 @@ interface Publication {
   readonly isViaRoot: boolean;
   /** The tables that were added by name. */
   readonly named: readonly number[];
+  /** Those of them with a column list. */
+  readonly listed: readonly number[];
 }
 
 /** A row of `pg_publication_tables`. PostgreSQL 15 has added the last two. */
@@ -38,7 +40,8 @@ export class Selection {
     const tables = await findTables(client, oid);
     const [publication = null] = await select<Publication>(
       client,
-      `SELECT puballtables AS "hasAllTables", pubviaroot AS "isViaRoot", array(SELECT prrelid::int8 FROM pg_publication_rel WHERE prpubid = p.oid) AS named
+      `SELECT puballtables AS "hasAllTables", pubviaroot AS "isViaRoot", array(SELECT prrelid::int8 FROM pg_publication_rel WHERE prpubid = p.oid) AS named,
+         array(SELECT prrelid::int8 FROM pg_publication_rel r WHERE prpubid = p.oid AND to_json(r)->>'prattrs' IS NOT NULL) AS listed
        FROM pg_publication p WHERE pubname = $1`,
       name,
     );
@@ -134,6 +137,11 @@ export class Selection {
     return [...this.tables.values()].filter(
       (table) => (this.captured.has(table) || fullName(table) === signals) && !this.isFullyPublished(table),
     );
+  }
+
+  hasColumnList(oid: number): boolean {
+    const isAbove = (upper: number, lower: number): boolean => this.ancestorsOf(lower).some((one) => one.oid === upper);
+    return this.publication?.listed.some((listed) => listed === oid || isAbove(listed, oid) || isAbove(oid, listed)) === true;
   }
 
   /** What the publication lets out of a table. A snapshot must not show more. */

@@ -30,6 +30,8 @@ export class Session {
   progress!: Progress;
   /** What the catalog last said about the age of each table's definition, by OID. It saves reading the columns again. */
   readonly stamps: Map<number, string> = new Map();
+  /** The last transaction that queries were found to see. It saves asking for each of its rows. */
+  visibleXid: number | null = null;
   readonly #clients = new Set<Client>();
   #isClosed = false;
 

@@ -12,6 +12,8 @@ export interface ColumnShape {
   readonly type: string | null;
   readonly labels?: readonly string[];
   readonly isGenerated?: boolean;
+  /** The OID of the expression of a virtual column, which changes values without rewriting rows. */
+  readonly expression?: number;
   /** Whether older rows got a default without being rewritten. */
   readonly isFilled?: boolean;
 }
@@ -34,6 +36,8 @@ export interface Shape {
   readonly partitions?: readonly number[];
   /** Whether it has had a replica identity since it was published. */
   readonly hadIdentity?: boolean;
+  /** Whether its generated columns are read from the table. */
+  readonly readsGenerated?: boolean;
   /** The keys of changes that may still wait in the slot, oldest first. */
   readonly formerKeys?: readonly FormerKey[];
 }
@@ -141,6 +145,16 @@ export function unloggedChanges(earlier: Shape, today: Shape, isCaptured: (colum
     else if (old.labels?.some((label) => !labels.includes(label)) === true) causes.push(`a label of the column ${name} was renamed`);
   }
   return isRewritten && causes.length === 0 ? ['ALTER TABLE has rewritten its rows'] : causes;
+}
+
+/** Says which generated values the topic lacks, although no row was rewritten. */
+export function unreadGenerated(earlier: Shape, today: Shape, isCaptured: (column: string) => boolean): string[] {
+  if (today.readsGenerated !== true) return [];
+  const isNew = ({ expression }: ColumnShape, index: number): boolean =>
+    earlier.readsGenerated !== true || expression !== earlier.columns[index]?.expression;
+  return today.columns
+    .filter((column, index) => column.isGenerated === true && isCaptured(column.name!) && isNew(column, index))
+    .map(({ name }) => `the generated column ${name} has values that the topic lacks`);
 }
 
 /** Says which values of the columns that identify rows may have changed, so that the topic has keys which the table lacks. */

@@ -1,10 +1,11 @@
 /** Turns the messages of a slot into records, and leaves out those that the progress has passed already. */
 import type { SourceRecord } from '@millrace/connect';
 import { completed, emptyRow, fullName, TransactionCounts, type Change, type Row, sizeOf } from '@millrace/connect-sql/internal';
-import { describeRelation, type Described } from './describe.js';
+import { describeRelation, type DescribedRelation } from './describe.js';
 import { transactionId, type Moment } from './envelope.js';
 import { trackProtectedColumns } from './former-names.js';
 import { possibleParentsOf, targetOf } from './former-partitions.js';
+import { withGenerated } from './generated-columns.js';
 import { columnsToRead, withValues } from './large-values.js';
 import { formerKeyOf, trackLoggedColumns, trackMigrations } from './migrations.js';
 import type { Relation, RowMessage, Tuple } from './pgoutput.js';
@@ -29,7 +30,7 @@ interface Open {
 interface Known {
   readonly relation: Relation;
   /** Null if the table is not captured. */
-  readonly described: Described | null;
+  readonly described: DescribedRelation | null;
   readonly hasSignals: boolean;
   /** Null if `described` has the key of today. */
   readonly former: { readonly oid: number; readonly key: FormerKey } | null;
@@ -179,6 +180,10 @@ export class Transactions {
     let after = message.after && rowOf(relation, message.after, false);
     if (after !== null) {
       if (before !== null && message.after!.includes(undefined)) after = completed(after, before);
+      if (described.generated !== null) {
+        after = await withGenerated(session, described.generated, after, this.#open!.place.xid);
+        this.bytesRead += sizeOf(after);
+      }
       const columns = columnsToRead(session, described, before, after);
       if (columns.length > 0) {
         after = await withValues(

@@ -7,8 +7,11 @@ const POLL_MS = 20;
 /** The commit may be waiting for this very connector, if it counts as a synchronous standby. */
 const MAX_POLLS = 250;
 
-export async function waitUntilVisible({ client, context }: Session, xid: number): Promise<void> {
-  for (let polls = 0; polls < MAX_POLLS && !(await areVisible(client, [xid])); polls++) await context.sleep(POLL_MS);
+export async function waitUntilVisible(session: Session, xid: number): Promise<void> {
+  for (let polls = 0; polls < MAX_POLLS && session.visibleXid !== xid; polls++) {
+    if (await areVisible(session.client, [xid])) session.visibleXid = xid;
+    else await session.context.sleep(POLL_MS);
+  }
 }
 
 /** Whether the next query sees these committed transactions. The log has only the low 32 bits of their IDs. */
