@@ -140,6 +140,41 @@ test.each([1, 2, 3])('doctor does not take node %i for running just after its cr
   expect(findings.find(({ check }) => check === 'nodes')).toMatchObject({ nodeIds: [id], advice: expect.stringMatching(/^Start it/) });
 });
 
+test.each(seeds({ short: 6, full: 120 }))('doctor names exactly the dedicated controllers that are dead: seed %i', async (seed) => {
+  const controllerIds = [11, 12, 13];
+  const cluster = new SimulatedCluster(seed, { ...clusterShapes.separate, firstVoters: seed % 4 < 2 ? null : controllerIds });
+  terminal.cluster = cluster;
+  const { random } = cluster;
+  cluster.hasAcls = random.below(2) === 0;
+  for (const id of cluster.ids) await cluster.start(id);
+  await cluster.wait(8_000);
+  await cluster.createWithRecords('orders', 3);
+  const doctor = async () => {
+    const { out, tookMs } = await cluster.run(`millrace doctor --json ${cluster.flags}`);
+    expect(tookMs).toBeLessThan(MAX_DOCTOR_MS);
+    return JSON.parse(out).findings;
+  };
+  const drawnId = controllerIds[random.below(3)];
+  const deadIds = seed % 2 === 0 ? [drawnId] : controllerIds.filter((id) => id !== drawnId);
+  const failure = ['crash', 'power failure', 'freeze'][seed % 3];
+  for (const id of deadIds) {
+    if (failure === 'freeze') cluster.machine(id).pause(3_600_000);
+    else cluster.machine(id).crash({ powerLost: failure === 'power failure' });
+  }
+  for (const delayMs of [random.below(5_000), SETTLE_MS]) {
+    await cluster.wait(delayMs);
+    const findings = await doctor();
+    const story = `${delayMs} ms after the ${failure} of ${deadIds.join()}: ${JSON.stringify(findings)}`;
+    const namedIds = findings.flatMap(({ nodeIds = [] }) => nodeIds).toSorted((left, right) => left - right);
+    expect(namedIds, story).toEqual(deadIds);
+    expect(findings[0], story).toMatchObject({ check: 'quorum', advice: expect.stringMatching(/start/i) });
+    for (const { detail, nodeIds = [] } of findings) for (const id of nodeIds) expect(detail, story).toContain(String(id));
+  }
+  for (const id of deadIds) await cluster.restart(id);
+  await cluster.wait(SETTLE_MS);
+  expect(await doctor()).toEqual([]);
+});
+
 test('a node that super.users lacks at its first start is the one finding, and stays a risk with an ACL', async () => {
   const cluster = new SimulatedCluster(1, clusterShapes.three);
   terminal.cluster = cluster;

@@ -10,7 +10,7 @@ import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { Certificates, hasOpenssl } from '@millrace/tests/end-to-end/certificates.js';
 import { freePort } from '@millrace/tests/processes/free-port.js';
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { tool } from './apply-suite.js';
 import { brokerWith, startPatientCluster, watched } from './test-cluster.js';
@@ -205,6 +205,43 @@ test.skipIf(!hasOpenssl)(expiryTitle, async () => {
     code: 1,
     out: expect.stringContaining(`Certificate kafka: expired ${end}`),
   });
+});
+
+test.skipIf(!hasOpenssl).each([
+  ['the root', 'SSL'],
+  ['an intermediate CA', 'SSL'],
+  ['an intermediate CA', 'PLAINTEXT'],
+])('reports an expiring root CA once if %s has issued the certificate, over %s', async (signer, securityProtocol) => {
+  const files = new Certificates();
+  onTestFinished(() => files.remove());
+  const validFromMs = Date.now() - 360 * DAY_MS;
+  const root = createCertificate({ commonName: 'root', issuer: null, validFromMs, validForDays: 365 });
+  const middle = createCertificate({ commonName: 'middle', issuer: null, validFromMs, validForDays: 1000 });
+  writeFileSync(files.path('root.pem'), root.key + root.cert);
+  writeFileSync(files.path('middle.crt'), middle.cert);
+  const signing = ['-CA', files.path('root.pem'), '-set_serial', '1', '-days', '500'];
+  files.openssl('x509', '-in', files.path('middle.crt'), ...signing, '-out', files.path('signed.crt'));
+  const issuer = signer === 'the root' ? root : middle;
+  const { key, cert } = createCertificate({ commonName: 'node', issuer, hosts: ['127.0.0.1'], validFromMs, validForDays: 1000 });
+  const ports = { PLAINTEXT: await freePort(), SSL: await freePort() };
+  const properties = {
+    listeners: `PLAINTEXT://127.0.0.1:${ports.PLAINTEXT},SSL://127.0.0.1:${ports.SSL},CONTROLLER://127.0.0.1:0`,
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.key': key,
+    'ssl.keystore.certificate.chain': issuer === root ? cert : cert + readFileSync(files.path('signed.crt'), 'utf8'),
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.certificates': root.cert,
+  };
+  const logged: string[] = [];
+  const broker = await startBroker({ platform: loggingTo(logged), properties });
+  onTestFinished(() => broker.stop());
+  expect(logged.join()).toContain('the certificate of CN=root expires');
+  const security = securityProtocol === 'SSL' ? { securityProtocol, ssl: { truststoreCertificates: root.cert } } : {};
+  await using admin = new Admin({ bootstrapServers: `127.0.0.1:${ports[securityProtocol]}`, ...security });
+  const { findings } = await new Doctor(admin, []).examine(Date.now());
+  expect(linesOf(findings)).toEqual([expect.stringMatching(/^warning: Certificate \S*root: expires on \S+; listener SSL of node 1$/)]);
+  expect(findings[0].advice).toContain('truststores of all nodes and clients');
 });
 
 test('the console reads certificates with its own, so that a listener that requires one logs no refusal', async () => {

@@ -13,6 +13,8 @@ export const BROKER_USERS_ENTRY = 'millrace.login.brokers';
 export const DENIED_NODES_ENTRY = 'millrace.login.denials';
 /** The brokers that respond to this one now. A response for the defaults of all brokers has it on request. */
 export const RESPONDING_BROKERS_ENTRY = 'millrace.responding.brokers';
+/** The dedicated controllers that do not respond to this broker now. A response has this entry only on request. */
+export const UNREACHABLE_CONTROLLERS_ENTRY = 'millrace.unreachable.controllers';
 /**
  * With the ID of a node after it: the reasons against a stop that only this node knows. The node has the entry on request. So has a response
  * for the defaults of all brokers, for which the broker asks the node.
@@ -68,6 +70,16 @@ export interface DeniedNode {
   readonly nodeId: number | null;
 }
 
+/** A CA on which the certificate of a listener depends. */
+export interface ListenerIssuer {
+  readonly listener: string;
+  readonly subject: string;
+  /** The SHA-256 hash of the certificate. */
+  readonly fingerprint: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 export interface LoginReport {
   readonly nodeId: number;
   /** It refuses connections, so the rest is empty. */
@@ -76,6 +88,8 @@ export interface LoginReport {
   readonly denials: readonly DeniedNode[];
   /** The check has found changed stores. */
   readonly hasNewStores: boolean;
+  /** A handshake need not show the root CA, which only the truststore has. */
+  readonly issuers?: readonly ListenerIssuer[];
 }
 
 type Entries = readonly { readonly name: string; readonly value: string | null }[];
@@ -98,6 +112,10 @@ export function reportedBrokerUsers(entries: Entries): BrokerUsers[] {
 
 export function reportedDeniedNodes(entries: Entries): DeniedNode[] {
   return listIn(entries, DENIED_NODES_ENTRY) as DeniedNode[];
+}
+
+export function reportedUnreachableControllers(entries: Entries): number[] {
+  return listIn(entries, UNREACHABLE_CONTROLLERS_ENTRY) as number[];
 }
 
 /** Null if the broker does not report them. */

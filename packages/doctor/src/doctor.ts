@@ -1,7 +1,13 @@
 /** Checks a whole cluster through Kafka's APIs, for `millrace doctor` and the overview. It changes nothing. */
 import type { Admin, ClusterDescription, QuorumDescription } from '@millrace/admin';
 import { planMoves } from '@millrace/balancer';
-import { LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins } from '@millrace/config/internal';
+import {
+  LOGIN_REPORT_ENTRY,
+  type LoginReport,
+  reportedLogins,
+  reportedUnreachableControllers,
+  UNREACHABLE_CONTROLLERS_ENTRY,
+} from '@millrace/config/internal';
 import { nodeTimers, type Timers, type Tls } from '@millrace/platform';
 import type { ReportedFinding } from '@millrace/rules';
 import { type Arguments, type ClusterFacts, findingsOf, incomplete, isUp, missingVoters, named, valueOf } from '@millrace/rules/internal';
@@ -11,6 +17,7 @@ import { hangingTransactions } from './hanging-transactions.js';
 import { within } from './limited-calls.js';
 import { type CertificateReading, readCertificates } from './read-certificates.js';
 import { ClusterReader, type ClusterReading, listBrokers, type Patience } from './read-cluster.js';
+import { withReportedIssuers } from './reported-issuers.js';
 
 export interface Diagnosis {
   readonly clusterId: string;
@@ -48,6 +55,8 @@ const TRANSACTIONS_INTERVAL_MS = 60_000;
 const LOGINS_INTERVAL_MS = 10_000;
 const CERTIFICATES_INTERVAL_MS = 900_000;
 const DEFAULT_MAX_TRANSACTION_MS = 900_000;
+/** The broker itself waits 1.5 seconds for the controllers. */
+const CONTROLLERS_LIMIT_MS = 2_500;
 const PATIENCE_MS = 4_000;
 /** A client tries frozen brokers one after the other. If two have cost their timeouts, the rest must still fit into ten seconds. */
 const SLOW_START_MS = 3_500;
@@ -62,6 +71,7 @@ export class Doctor {
   readonly #readStores: DoctorOptions['readStores'];
   #transactions: Recent<Transactions> | null = null;
   #logins: Recent<LoginReport[]> | null = null;
+  #controllers: Recent<number[]> | null = null;
   #certificates: Recent<CertificateReading> | null = null;
 
   /** @param connectionFlags are added to each command, so that it reaches the same cluster */
@@ -128,20 +138,25 @@ export class Doctor {
     // The checks can take seconds, and would delay the search for transactions on the same connections.
     const { result: searching } = this.#transactions;
     this.#logins = renewed(this.#logins, LOGINS_INTERVAL_MS, () => searching.then(() => this.#readLogins(admin, reading, patience())));
+    this.#controllers = renewed(this.#controllers, LOGINS_INTERVAL_MS, () => this.#readUnreachableControllers(reading));
     this.#certificates = renewed(this.#certificates, CERTIFICATES_INTERVAL_MS, () =>
       readCertificates(reading.brokers, quorum, missingIds, this.#readStores).catch((error: Error) => ({
         certificates: [],
         unreached: [error.message],
       })),
     );
-    const [transactions, loginReports, { certificates, unreached: all }] = await Promise.all([
+    const [transactions, loginReports, unreachableControllers, { certificates, unreached: all }] = await Promise.all([
       this.#transactions.result,
       this.#logins.result,
+      this.#controllers.result,
       this.#certificates.result,
     ]);
     // A controller that is down has a finding of its own.
     const downAddresses = (quorum?.nodes ?? [])
-      .filter((node) => loginReports.some(({ nodeId, isDown }) => isDown && nodeId === node.nodeId))
+      .filter(
+        (node) =>
+          unreachableControllers.includes(node.nodeId) || loginReports.some(({ nodeId, isDown }) => isDown && nodeId === node.nodeId),
+      )
       .flatMap(({ listeners }) => listeners.map(addressText));
     const unreached = all.filter((address) => !downAddresses.includes(address));
     const ofCertificates =
@@ -151,7 +166,8 @@ export class Doctor {
       ...reading,
       nowMs,
       loginReports,
-      certificates,
+      unreachableControllers,
+      certificates: withReportedIssuers(certificates, loginReports),
       hangingTransactions: transactions.hangingTransactions,
       gaps: [...transactions.gaps, ...ofCertificates, ...reading.gaps],
       canReach(goal) {
@@ -188,6 +204,21 @@ export class Doctor {
     };
     await within(this.#timers, patienceMs, askAll).catch(() => {});
     return [...reports];
+  }
+
+  /** It needs a client of its own, because requests for a missing controller block the connections of the other one. */
+  async #readUnreachableControllers({ brokers, quorum }: ClusterReading): Promise<number[]> {
+    const withAdminAt = this.#withAdminAt;
+    const broker = brokers.find(isUp);
+    if (withAdminAt === undefined || broker === undefined || quorum === null) return [];
+    const brokerIds = brokers.map(({ nodeId }) => nodeId);
+    if (!(quorum instanceof Error) && quorum.voters.every(({ replicaId }) => brokerIds.includes(replicaId))) return [];
+    const resource = { type: 'broker', name: String(broker.nodeId), names: [UNREACHABLE_CONTROLLERS_ENTRY] } as const;
+    const ask = async (admin: Admin): Promise<number[]> => {
+      const [described] = await within(this.#timers, CONTROLLERS_LIMIT_MS, (signal) => admin.describeConfigs([resource], { signal }));
+      return reportedUnreachableControllers(described?.configs ?? []);
+    };
+    return withAdminAt(addressText(broker), ask).catch(() => []);
   }
 
   async #readTransactions(admin: Admin, { brokers, partitions, quorum }: ClusterReading, nowMs: number): Promise<Transactions> {

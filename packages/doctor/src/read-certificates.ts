@@ -38,11 +38,14 @@ export async function readCertificates(
   const stores = listeners.length === 0 ? undefined : await readStores?.();
   const chains = await Promise.all(listeners.map((listener) => chainOf(listener, stores)));
   const byFingerprint = new Map(chains.flatMap((chain) => [...(chain ?? [])]));
+  const ownFingerprints = chains.map((chain) => chain?.keys().next().value);
   return {
     certificates: Array.from(byFingerprint, ([fingerprint, certificate]) => ({
       name: String(certificate.subject?.CN ?? certificate.serialNumber),
+      fingerprint,
       validFromMs: Date.parse(certificate.valid_from),
       validToMs: Date.parse(certificate.valid_to),
+      isIssuer: !ownFingerprints.includes(fingerprint),
       listeners: listeners.filter((_, index) => chains[index]?.has(fingerprint)),
     })),
     unreached: listeners

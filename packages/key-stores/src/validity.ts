@@ -6,6 +6,8 @@ import type { Tls } from './read-tls.js';
 
 export interface Validity {
   readonly subject: string;
+  /** The SHA-256 hash of the certificate. */
+  readonly fingerprint: string;
   readonly fromMs: number;
   readonly untilMs: number;
 }
@@ -24,6 +26,6 @@ export function chainValidity({ cert, ca = [] }: Pick<Tls, 'cert' | 'ca'>): Vali
   return chain;
 }
 
-function validityOf({ raw, validFrom, validTo }: X509Certificate): Validity {
-  return { subject: distinguishedName(raw), fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) };
+function validityOf({ raw, fingerprint256, validFrom, validTo }: X509Certificate): Validity {
+  return { subject: distinguishedName(raw), fingerprint: fingerprint256, fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) };
 }

@@ -52,8 +52,11 @@ export interface QuorumFacts {
 
 export interface CertificateFacts {
   readonly name: string;
+  readonly fingerprint: string;
   readonly validFromMs: number;
   readonly validToMs: number;
+  /** It is a CA, and no listener has it as its own certificate. */
+  readonly isIssuer?: boolean;
   /** The listeners that have it in their chain. */
   readonly listeners: readonly { readonly nodeId: number; readonly name: string }[];
 }
@@ -74,6 +77,8 @@ export interface ClusterFacts {
   readonly fetchingBrokers: readonly number[];
   /** The checks that the nodes have made on request, also dedicated controllers. */
   readonly loginReports?: readonly LoginReport[];
+  /** The dedicated controllers that have not responded to a broker during the reading. */
+  readonly unreachableControllers?: readonly number[];
   readonly partitions: readonly PartitionFacts[];
   /** Null if the controller does not say. */
   readonly isReassigning: boolean | null;

@@ -25,14 +25,17 @@ export function missingController(facts: ClusterFacts): Finding[] {
   const hint = down.length === 0 ? '' : ` Nodes that cannot be reached: ${named(down)}.`;
   const isRefused = loginsOf(facts).some(({ problems }) => problems.length > 0);
   const caveat = isRefused ? ' If they run, they may only be refusing the brokers: fix that finding first.' : '';
+  const nodeIds = stoppedControllerIds(facts);
+  const cause = nodeIds.length === 0 ? '' : `controller${nodeIds.length === 1 ? '' : 's'} ${named(nodeIds)} cannot be reached, so `;
   return [
     {
       check: 'quorum',
       severity: 'error',
       title: 'No active controller',
-      detail: 'no partition gets a new leader, and topics and settings cannot change',
+      detail: `${cause}no partition gets a new leader, and topics and settings cannot change`,
       error: facts.quorum.message,
       advice: `Start a majority of the controllers, and check that they reach each other.${caveat}${hint} No command can help until then.`,
+      ...(nodeIds.length > 0 && { nodeIds }),
     },
   ];
 }
@@ -89,16 +92,30 @@ export function laggingVoters(facts: ClusterFacts): Finding[] {
 /** The quorum misses a voter only after some seconds. Until then it is a warning, because a restart looks the same. */
 export function stoppedVoters(facts: ClusterFacts, earlier: readonly Finding[]): Finding[] {
   const isNamed = (id: number): boolean => earlier.some(({ check, nodeIds }) => check === 'quorum' && nodeIds?.includes(id) === true);
-  return (facts.loginReports ?? [])
-    .filter(({ nodeId, isDown }) => isDown && !isNamed(nodeId) && facts.brokers.every((broker) => broker.nodeId !== nodeId))
-    .map(({ nodeId }) => ({
-      check: 'quorum',
-      severity: 'warning',
-      title: `Controller ${nodeId}`,
-      detail: `node ${nodeId} refuses connections`,
-      advice: 'Start it. Stop no other controller until it has caught up.',
-      nodeIds: [nodeId],
-    }));
+  return stoppedControllerIds(facts)
+    .filter((nodeId) => !isNamed(nodeId))
+    .map((nodeId) => {
+      const isRefusing = refusingIds(facts).includes(nodeId);
+      return {
+        check: 'quorum',
+        severity: 'warning',
+        title: `Controller ${nodeId}`,
+        detail: `node ${nodeId} ${isRefusing ? 'refuses connections' : 'does not respond'}`,
+        advice: `${isRefusing ? 'Start it.' : CHECK_PROCESS} Stop no other controller until it has caught up.`,
+        nodeIds: [nodeId],
+      };
+    });
+}
+
+/** A controller that is also a broker, or that the ACLs deny, has another finding. */
+function stoppedControllerIds(facts: ClusterFacts): number[] {
+  const ids = new Set([...refusingIds(facts), ...(facts.unreachableControllers ?? [])]);
+  const brokerIds = [...facts.brokers.map(({ nodeId }) => nodeId), ...deadIds(facts)];
+  return [...ids].filter((id) => !brokerIds.includes(id) && !isDenied(facts, id));
+}
+
+function refusingIds({ loginReports = [] }: ClusterFacts): number[] {
+  return loginReports.filter(({ isDown }) => isDown).map(({ nodeId }) => nodeId);
 }
 
 /** Before Kafka 4.0, and after it was unregistered, a dead broker appears only among the replicas. */

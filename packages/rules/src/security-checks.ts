@@ -8,6 +8,8 @@ import { forgottenTruststore } from './forgotten-truststore.js';
 const WARNING_MS = 30 * DAY_MS;
 /** Automatic renewal usually begins when a third of the lifetime is left. A short-lived certificate is late only after that. */
 const WARNING_SHARE = 1 / 4;
+const RENEW_ISSUER =
+  'It is a CA. If the truststores of all nodes and clients have it, add its successor to them first. Then replace each keystore with one from the successor. Millrace reloads the files within seconds.';
 
 interface Cause {
   readonly problem: Pick<LoginProblem, 'kind' | 'listener' | 'user' | 'mechanism' | 'peer'>;
@@ -20,7 +22,7 @@ interface Cause {
 
 export function expiringCertificates(facts: ClusterFacts): Finding[] {
   const { nowMs } = facts;
-  return facts.certificates.flatMap(({ name: title, validFromMs, validToMs, listeners }): Finding[] => {
+  return facts.certificates.flatMap(({ name: title, validFromMs, validToMs, isIssuer, listeners }): Finding[] => {
     if (validToMs - nowMs > Math.min(WARNING_MS, (validToMs - validFromMs) * WARNING_SHARE)) return [];
     const users = listeners.map(({ name, nodeId }) => ({ name, id: machineOf(facts, nodeId) }));
     const places = new Map(users.map((user) => [`${user.name} of node ${user.id}`, user]));
@@ -37,7 +39,7 @@ export function expiringCertificates(facts: ClusterFacts): Finding[] {
         severity: hasExpired ? 'error' : 'warning',
         title: `Certificate ${title}`,
         detail: `${hasExpired ? 'expired' : 'expires'} on ${new Date(validToMs).toISOString().slice(0, 10)}; listener ${named([...places.keys()])}`,
-        advice: 'Renew it, and replace the keystore file. Millrace reloads that within seconds.',
+        advice: isIssuer ? RENEW_ISSUER : 'Renew it, and replace the keystore file. Millrace reloads that within seconds.',
         remedy: reloads.length === 0 ? undefined : remedy('For Apache Kafka, or to use another file:', ...reloads),
         nodeIds: [...new Set(users.map(({ id }) => id))],
       },

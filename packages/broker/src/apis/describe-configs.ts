@@ -20,6 +20,7 @@ import {
   RESPONDING_BROKERS_ENTRY,
   STOP_REASONS_PREFIX,
   UNDECIDED_TRANSACTIONS_ENTRY,
+  UNREACHABLE_CONTROLLERS_ENTRY,
   UNREPAIRABLE_OFFSETS_ENTRY,
   UNWRITABLE_PARTITIONS_ENTRY,
 } from '@millrace/config/internal';
@@ -43,6 +44,7 @@ import { checkResources } from './shared/config-refusals.js';
 import { brokerUsers, loginReports, ownLoginReport } from './shared/login-reports.js';
 import { withinLimit } from './shared/request-limits.js';
 import { answerOf, ownAnswer } from './shared/stop-reasons.js';
+import { unreachableControllers } from './shared/unreachable-controllers.js';
 
 /** Any name of a group or a subscription has settings, so their response is a thousand times as large as the request. */
 const MAX_DESCRIBED_RESOURCES = 10_000;
@@ -108,6 +110,10 @@ function asksOnlyFor(key: string, { resourceType, configurationKeys: keys }: Des
   return resourceType === ConfigResourceType.BROKER && keys?.length === 1 && keys[0] === key;
 }
 
+function asksOnlyForUnreachableControllers({ resourceType, configurationKeys: keys }: Resource): boolean {
+  return resourceType === ConfigResourceType.BROKER && keys?.length === 1 && keys[0] === UNREACHABLE_CONTROLLERS_ENTRY;
+}
+
 /** The node whose reasons against a stop are all that the resource asks for. */
 function askedStopId({ resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): number | null {
   if (resourceType !== ConfigResourceType.BROKER || keys?.length !== 1 || !keys[0]!.startsWith(STOP_REASONS_PREFIX)) return null;
@@ -127,6 +133,8 @@ function freshEntry(node: NodeServices, resources: readonly Resource[], listener
   }
   if (asksOnlyFor(BROKER_USERS_ENTRY, resource))
     return brokerUsers(node, listenerName).then((users) => jsonEntry(BROKER_USERS_ENTRY, users));
+  if (asksOnlyForUnreachableControllers(resource))
+    return unreachableControllers(node).then((ids) => jsonEntry(UNREACHABLE_CONTROLLERS_ENTRY, ids));
   const id = askedStopId(resource);
   if (id === null) return null;
   const entryOf = (answer: object): ConfigDescription => jsonEntry(`${STOP_REASONS_PREFIX}${id}`, answer);

@@ -1,5 +1,5 @@
 /** The parts of a node that the APIs use. The levels below the APIs name the few that they need in interfaces of their own. */
-import type { LoginProblem, NodeUser } from '@millrace/config/internal';
+import type { ListenerIssuer, LoginProblem, NodeUser } from '@millrace/config/internal';
 import type { Platform } from '@millrace/platform';
 import type { MetadataImage } from '@millrace/metadata';
 import type { LogManager } from '@millrace/storage';
@@ -46,6 +46,7 @@ export interface NodeLogins {
   /** Why the last check could not run. */
   readonly failure: string | null;
   readonly users: readonly NodeUser[];
+  readonly issuers: readonly ListenerIssuer[];
   /** What the heartbeats of brokers have reported while this node was the active controller. */
   readonly refusedBrokers: RefusedBrokers;
   readonly reportedUsers: ReportedUsers;

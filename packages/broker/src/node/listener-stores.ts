@@ -66,6 +66,10 @@ export class ListenerStores {
     return this.#inUse.tls;
   }
 
+  get issuers(): Validity[] {
+    return this.#inUse.chain.slice(1);
+  }
+
   /** A node that starts must reach the controllers before it can know its dynamic settings. */
   get tlsAfterRestart(): Tls {
     return (this.#name === this.#fixed.controllerListenerNames[0] ? this.#atStart : this.#latest).tls;

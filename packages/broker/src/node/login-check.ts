@@ -3,7 +3,7 @@
  * node logs in afresh to the controller and inter-broker listeners, as it would after a restart.
  */
 import { type BrokerConfig, interNodeLogin, type SaslLogin } from '@millrace/config';
-import { type LoginProblem, loginProblemText, type NodeUser } from '@millrace/config/internal';
+import { type ListenerIssuer, type LoginProblem, loginProblemText, type NodeUser } from '@millrace/config/internal';
 import type { MetadataUpdate } from '@millrace/metadata';
 import { addressText, openConnection } from '@millrace/network-client';
 import { NetworkError, type Platform, type Timer, type Tls, TLS_FAILED } from '@millrace/platform';
@@ -95,6 +95,10 @@ export class LoginCheck {
 
   get isNeeded(): boolean {
     return this.#security !== null || this.#routes.some(({ sasl }) => sasl !== null);
+  }
+
+  get issuers(): ListenerIssuer[] {
+    return this.#security?.issuers ?? [];
   }
 
   get storeChanges(): number {

@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { tlsListeners, type BrokerConfig } from '@millrace/config';
-import type { LoginProblem } from '@millrace/config/internal';
+import type { ListenerIssuer, LoginProblem } from '@millrace/config/internal';
 import { distinguishedName } from '@millrace/key-stores';
 import type { Connection, ListenerTls, Platform, Timer, Tls } from '@millrace/platform';
 import { ANONYMOUS } from '../network/client-connection.js';
@@ -96,6 +96,10 @@ export class NodeSecurity {
     return [...this.#listeners].flatMap(([listener, { problem }]) =>
       problem === null ? [] : { kind: 'stores', listener, reason: problem },
     );
+  }
+
+  get issuers(): ListenerIssuer[] {
+    return [...this.#listeners].flatMap(([listener, { issuers }]) => issuers.map((issuer) => ({ listener, ...issuer })));
   }
 
   /** Applies changed files and settings. */

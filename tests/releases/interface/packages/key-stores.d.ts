@@ -32,6 +32,7 @@ interface TlsVersions {
 }
 interface Validity {
   readonly subject: string;
+  readonly fingerprint: string;
   readonly fromMs: number;
   readonly untilMs: number;
 }

@@ -50,7 +50,7 @@ export async function ownLoginReport({ nodeId, logins, authorizer, platform }: N
   done.abort();
   const { problems } = logins;
   const denials = authorizer?.deniedNodes ?? [];
-  return { nodeId, isDown: false, problems, denials, hasNewStores: logins.storeChanges !== storeChanges };
+  return { nodeId, isDown: false, problems, denials, issuers: logins.issuers, hasNewStores: logins.storeChanges !== storeChanges };
 }
 
 /** A controller that has just been elected waits for the first heartbeats. */

@@ -1,0 +1,33 @@
+/** Clients cannot reach dedicated controllers, and without a leader nothing describes the quorum. So a broker tries them for `doctor`. */
+import { NetworkError, TLS_FAILED } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
+import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
+import type { NodeServices } from '../services.js';
+
+const TIMEOUT_MS = 1500;
+/** A connection of its own, so that the request waits behind no other. */
+const CHANNEL = 'liveness';
+const request = { clientSoftwareName: 'millrace', clientSoftwareVersion: 'liveness' };
+/** Node.js closes the connection without an alert if it does not trust the certificate of a client. */
+const refusedHandshakes: readonly string[] = [TLS_FAILED, 'ECONNRESET', 'EPIPE'];
+
+export async function unreachableControllers(node: NodeServices): Promise<number[]> {
+  const ids = node.quorum.voters.map(({ id }) => id).filter((id) => id !== node.nodeId && !node.image.brokers.has(id));
+  if (ids.length === 0) return [];
+  const done = new AbortController();
+  const timeout = sleep(node.platform.timers, TIMEOUT_MS, { signal: done.signal, keepAlive: false }).then(() => false);
+  const responses = await Promise.all(ids.map((id) => Promise.race([responds(node, id), timeout])));
+  done.abort();
+  return ids.filter((_, index) => responses[index] === false);
+}
+
+/** A controller that refuses the authentication is alive, and the login check reports it. */
+async function responds({ quorumPeers }: NodeServices, id: number): Promise<boolean> {
+  try {
+    const connection = await quorumPeers.connection(id, [], CHANNEL);
+    await connection.send(apiVersionsApi, request, { maxVersion: 4 });
+    return true;
+  } catch (error) {
+    return !(error instanceof NetworkError) || refusedHandshakes.includes(error.code);
+  }
+}
