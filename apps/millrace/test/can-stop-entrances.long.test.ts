@@ -180,6 +180,16 @@ test('a node that runs and cannot be asked must not stop, and one that is down m
   expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('it is down or cut off already') });
 });
 
+test('doctor warns if a node has only the result of an older check', async () => {
+  const cluster = await startedCluster(1, clusterShapes.three);
+  vi.spyOn(cluster.running.get(2).node.logins, 'check').mockReturnValue(new Promise(() => {}));
+  const { code, out } = await cluster.run(`millrace doctor --json ${cluster.flags}`);
+  expect(code).toBe(0);
+  expect(JSON.parse(out).findings).toMatchObject([
+    { title: 'Not checked: authentication between nodes', error: 'a node has not finished its check in time' },
+  ]);
+});
+
 test('an old bootstrap server hides no lockout, and an old node stops with a warning', async () => {
   const cluster = await startedCluster(1, clusterShapes.three);
   actAsOld(cluster.running.get(1));

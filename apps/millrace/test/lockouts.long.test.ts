@@ -195,9 +195,9 @@ test(
 test('doctor shows its client certificate to the listeners that require one', { timeout: 120_000 }, async () => {
   const cluster = await secureCluster({ hasClientCertificate: true });
   const warnings = nodeIds.map((id) => vi.spyOn(cluster.running.get(id).node.platform.logger, 'warn'));
-  const { findings } = JSON.parse((await cluster.run(doctorTool, ['--timeout', '30000', '--json'])).output);
-  // The nodes use the disk of this machine, however full it is.
-  expect(findings.filter(({ check }) => check !== 'disks')).toEqual([]);
+  const findings = async () => JSON.parse((await cluster.run(doctorTool, ['--timeout', '30000', '--json'])).output).findings;
+  // The nodes use the disk of this machine, however full it is. If it is busy, doctor asks for another run.
+  await expect.poll(async () => (await findings()).filter(({ check }) => check !== 'disks')).toEqual([]);
   await reporters(cluster);
   expect(warnings.flatMap(({ mock }) => mock.calls).filter(([line]) => line.startsWith('refusing'))).toEqual([]);
 });

@@ -86,6 +86,8 @@ export interface LoginReport {
   readonly isDown: boolean;
   readonly problems: readonly LoginProblem[];
   readonly denials: readonly DeniedNode[];
+  /** The new check took too long, so the problems are those of an older one. */
+  readonly isStale?: boolean;
   /** The check has found changed stores. */
   readonly hasNewStores: boolean;
   /** A handshake need not show the root CA, which only the truststore has. */

@@ -62,6 +62,10 @@ const PATIENCE_MS = 4_000;
 const SLOW_START_MS = 3_500;
 const PATIENCE_AFTER_SLOW_START_MS = 2_500;
 
+type Logins = Required<Pick<ClusterFacts, 'loginReports' | 'gaps'>>;
+
+const NO_LOGINS: Logins = { loginReports: [], gaps: [] };
+
 export class Doctor {
   readonly #admin: Admin;
   readonly #connectionFlags: readonly string[];
@@ -70,7 +74,7 @@ export class Doctor {
   readonly #withAdminAt: WithAdminAt | undefined;
   readonly #readStores: DoctorOptions['readStores'];
   #transactions: Recent<Transactions> | null = null;
-  #logins: Recent<LoginReport[]> | null = null;
+  #logins: Recent<Logins> | null = null;
   #controllers: Recent<number[]> | null = null;
   #certificates: Recent<CertificateReading> | null = null;
 
@@ -145,7 +149,7 @@ export class Doctor {
         unreached: [error.message],
       })),
     );
-    const [transactions, loginReports, unreachableControllers, { certificates, unreached: all }] = await Promise.all([
+    const [transactions, { loginReports, gaps: ofLogins }, unreachableControllers, { certificates, unreached: all }] = await Promise.all([
       this.#transactions.result,
       this.#logins.result,
       this.#controllers.result,
@@ -169,7 +173,7 @@ export class Doctor {
       unreachableControllers,
       certificates: withReportedIssuers(certificates, loginReports),
       hangingTransactions: transactions.hangingTransactions,
-      gaps: [...transactions.gaps, ...ofCertificates, ...reading.gaps],
+      gaps: [...transactions.gaps, ...ofCertificates, ...ofLogins, ...reading.gaps],
       canReach(goal) {
         const key = JSON.stringify(goal);
         if (!reachable.has(key)) {
@@ -188,9 +192,9 @@ export class Doctor {
   }
 
   /** Without a result, the rules use the last check of each broker. A silent broker or controller has cost enough time already. */
-  async #readLogins(admin: Admin, { brokers, quorum }: ClusterReading, patienceMs: number): Promise<LoginReport[]> {
-    if (brokers.some(({ failure }) => failure?.kind === 'silent')) return [];
-    if (quorum instanceof Error && brokers.some(isUp)) return [];
+  async #readLogins(admin: Admin, { brokers, quorum }: ClusterReading, patienceMs: number): Promise<Logins> {
+    if (brokers.some(({ failure }) => failure?.kind === 'silent')) return NO_LOGINS;
+    if (quorum instanceof Error && brokers.some(isUp)) return NO_LOGINS;
     const reports: LoginReport[] = [];
     const ask = async (name: string, signal: AbortSignal): Promise<void> => {
       const [described] = await admin.describeConfigs([{ type: 'broker', name, names: [LOGIN_REPORT_ENTRY] }], { signal });
@@ -202,8 +206,13 @@ export class Doctor {
       const missing = brokers.filter((broker) => isUp(broker) && reports.every(({ nodeId }) => nodeId !== broker.nodeId));
       await Promise.allSettled(missing.map(({ nodeId }) => ask(String(nodeId), signal)));
     };
-    await within(this.#timers, patienceMs, askAll).catch(() => {});
-    return [...reports];
+    // A refusal is no gap: the user may lack the permission, which another finding says.
+    const isLate = await within(this.#timers, patienceMs, (signal) => askAll(signal).catch(() => {})).then(
+      () => false,
+      () => true,
+    );
+    const isUnknown = (isLate || reports.some(({ isStale }) => isStale)) && reports.every(({ problems }) => problems.length === 0);
+    return { loginReports: [...reports], gaps: isUnknown ? [slowLogins()] : [] };
   }
 
   /** It needs a client of its own, because requests for a missing controller block the connections of the other one. */
@@ -258,4 +267,9 @@ function liveServers(servers: string, { brokers }: ClusterReading): string {
   const live = new Set(brokers.filter(isUp).map(addressText));
   const known = servers.split(',').filter((server) => live.has(server.trim()));
   return known.length === 0 ? servers : known.join();
+}
+
+function slowLogins(): ClusterFacts['gaps'][number] {
+  const error = new Error('a node has not finished its check in time');
+  return { ...incomplete('authentication between nodes', error), advice: 'Run the checks again before you restart a node.' };
 }

@@ -1,5 +1,6 @@
 /** How the clients wait for a change, and for a promise with a timeout. */
 import type { Timers } from '@millrace/platform';
+import { withTimeout } from '@millrace/platform/internal/waiting';
 import { abortable, onAbort } from './signals.js';
 
 /** Wakes waiting calls when something has changed, such as a `poll` when records have arrived. */
@@ -38,14 +39,6 @@ export class ChangeSignal {
       this.#waiters.set(resume, isDone);
     });
   }
-}
-
-/** The outcome of `work`, or that of `onTimeout` if it takes longer. The work itself goes on. */
-export function withTimeout<T>(timers: Timers, timeoutMs: number, work: Promise<T>, onTimeout: () => T | Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = timers.schedule(timeoutMs, () => resolve(onTimeout()));
-    work.finally(() => timer.cancel()).then(resolve, reject);
-  });
 }
 
 /** Resolves when `farewell` has ended, after `timeoutMs`, or when the signal is aborted. */

@@ -1,4 +1,4 @@
-/** Sleep and exponential backoff. They are no members of `Timers`, because programs implement that interface themselves. */
+/** Sleep, timeouts and exponential backoff. They are no members of `Timers`, because programs implement that interface themselves. */
 import type { Random } from './random.js';
 import type { Timers } from './timers.js';
 
@@ -15,6 +15,20 @@ export function sleep(timers: Timers, delayMs: number, options?: { signal?: Abor
     };
     const timer = timers.schedule(delayMs, end, options);
     signal.addEventListener('abort', end);
+  });
+}
+
+/** The outcome of `work`, or that of `onTimeout` if it takes longer. The work itself goes on. */
+export function withTimeout<T>(
+  timers: Timers,
+  timeoutMs: number,
+  work: Promise<T>,
+  onTimeout: () => T | Promise<T>,
+  options?: { keepAlive?: boolean },
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = timers.schedule(timeoutMs, () => resolve(onTimeout()), options);
+    work.finally(() => timer.cancel()).then(resolve, reject);
   });
 }
 

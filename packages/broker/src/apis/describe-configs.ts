@@ -110,10 +110,6 @@ function asksOnlyFor(key: string, { resourceType, configurationKeys: keys }: Des
   return resourceType === ConfigResourceType.BROKER && keys?.length === 1 && keys[0] === key;
 }
 
-function asksOnlyForUnreachableControllers({ resourceType, configurationKeys: keys }: Resource): boolean {
-  return resourceType === ConfigResourceType.BROKER && keys?.length === 1 && keys[0] === UNREACHABLE_CONTROLLERS_ENTRY;
-}
-
 /** The node whose reasons against a stop are all that the resource asks for. */
 function askedStopId({ resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): number | null {
   if (resourceType !== ConfigResourceType.BROKER || keys?.length !== 1 || !keys[0]!.startsWith(STOP_REASONS_PREFIX)) return null;
@@ -133,7 +129,7 @@ function freshEntry(node: NodeServices, resources: readonly Resource[], listener
   }
   if (asksOnlyFor(BROKER_USERS_ENTRY, resource))
     return brokerUsers(node, listenerName).then((users) => jsonEntry(BROKER_USERS_ENTRY, users));
-  if (asksOnlyForUnreachableControllers(resource))
+  if (asksOnlyFor(UNREACHABLE_CONTROLLERS_ENTRY, resource))
     return unreachableControllers(node).then((ids) => jsonEntry(UNREACHABLE_CONTROLLERS_ENTRY, ids));
   const id = askedStopId(resource);
   if (id === null) return null;

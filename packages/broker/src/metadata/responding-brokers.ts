@@ -5,7 +5,7 @@
 import type { LoginProblem } from '@millrace/config/internal';
 import type { MetadataImage } from '@millrace/metadata';
 import { NetworkError, type Platform, TLS_FAILED } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { withTimeout } from '@millrace/platform/internal/waiting';
 import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
 import type { BrokerPeers } from './broker-peers.js';
 
@@ -29,10 +29,9 @@ export async function respondingBrokers(node: AskingBroker): Promise<number[]> {
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
   };
   const ids = [...node.image.brokers.keys()].filter(isActive);
-  const done = new AbortController();
-  const timeout = sleep(node.platform.timers, TIMEOUT_MS, { signal: done.signal, keepAlive: false }).then(() => false);
-  const responses = await Promise.all(ids.map((id) => Promise.race([responds(node, id), timeout])));
-  done.abort();
+  const ask = (id: number): Promise<boolean> =>
+    withTimeout(node.platform.timers, TIMEOUT_MS, responds(node, id), () => false, { keepAlive: false });
+  const responses = await Promise.all(ids.map(ask));
   return ids.filter((id, index) => responses[index] === true && isActive(id));
 }
 

@@ -5,7 +5,7 @@
 import { type BrokerUsers, LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins } from '@millrace/config/internal';
 import { ConfigResourceType } from '@millrace/metadata';
 import { NetworkError } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep, withTimeout } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
 import { withCredentialsOf } from '../../metadata/broker-users.js';
@@ -22,35 +22,38 @@ type Entries = readonly { readonly name: string; readonly value: string | null }
 
 /** Leaves out the nodes that are too old for it or do not respond in time. A dedicated controller cannot ask brokers. */
 export async function loginReports(node: NodeServices): Promise<LoginReport[]> {
-  const done = new AbortController();
-  const timeout = sleep(node.platform.timers, REPORTS_LIMIT_MS, { signal: done.signal, keepAlive: false }).then(
-    () => null,
-    () => null,
-  );
+  const { clock, timers } = node.platform;
+  const deadlineMs = clock.monotonic() + REPORTS_LIMIT_MS;
   const askAll = async (): Promise<LoginReport[]> => {
-    const reports = await Promise.all(askedIds(node).map((id) => Promise.race([reportOf(node, id), timeout])));
+    const leftMs = Math.max(0, deadlineMs - clock.monotonic());
+    const ask = (id: number): Promise<LoginReport | null> =>
+      withTimeout(timers, leftMs, reportOf(node, id), () => null, { keepAlive: false });
+    const reports = await Promise.all(askedIds(node).map(ask));
     return reports.filter((report) => report !== null);
   };
-  try {
-    const first = await askAll();
-    if (!first.some(({ hasNewStores }) => hasNewStores)) return first;
-    // The other nodes may have connected before that one had read its files.
-    const second = await askAll();
-    return first.map((report) => second.find(({ nodeId }) => nodeId === report.nodeId) ?? report);
-  } finally {
-    done.abort();
-  }
+  const first = await askAll();
+  if (!first.some(({ hasNewStores }) => hasNewStores)) return first;
+  // The other nodes may have connected before that one had read its files.
+  const second = await askAll();
+  return first.map((report) => second.find(({ nodeId }) => nodeId === report.nodeId) ?? { ...report, isStale: true });
 }
 
 /** If the new check is slow, the report has the problems of the last one. A report that comes too late would hide them. */
 export async function ownLoginReport({ nodeId, logins, authorizer, platform }: NodeServices): Promise<LoginReport> {
   const { storeChanges } = logins;
-  const done = new AbortController();
-  await Promise.race([logins.check(), sleep(platform.timers, CHECK_LIMIT_MS, { signal: done.signal, keepAlive: false })]);
-  done.abort();
+  const checked = logins.check().then(() => true);
+  const isFresh = await withTimeout(platform.timers, CHECK_LIMIT_MS, checked, () => false, { keepAlive: false });
   const { problems } = logins;
   const denials = authorizer?.deniedNodes ?? [];
-  return { nodeId, isDown: false, problems, denials, issuers: logins.issuers, hasNewStores: logins.storeChanges !== storeChanges };
+  return {
+    nodeId,
+    isDown: false,
+    isStale: !isFresh,
+    problems,
+    denials,
+    issuers: logins.issuers,
+    hasNewStores: logins.storeChanges !== storeChanges,
+  };
 }
 
 /** A controller that has just been elected waits for the first heartbeats. */

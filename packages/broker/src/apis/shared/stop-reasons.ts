@@ -1,7 +1,7 @@
 /** The reasons against a stop that only the node itself knows: its logins, and the topics that a client may not see. */
 import { type LoginReport, loginProblemText, type NodeAnswer, reportedNodeAnswer, STOP_REASONS_PREFIX } from '@millrace/config/internal';
 import { machinesByBroker } from '@millrace/metadata';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { withTimeout } from '@millrace/platform/internal/waiting';
 import { type CheckedPartition, named, partitionReasons, type StopReason, withoutTopicNames } from '@millrace/rules/internal';
 import { type BrokerServices, isBroker, type NodeServices } from '../services.js';
 import { respondingBrokers } from '../../metadata/responding-brokers.js';
@@ -71,16 +71,11 @@ export async function ownAnswer(node: NodeServices): Promise<NodeAnswer<StopReas
 /** The tool cannot reach a dedicated controller, nor any other node from behind a tunnel, so its broker asks for it. */
 export async function answerOf(node: BrokerServices, id: number): Promise<NodeAnswer<StopReason>> {
   if (id === node.nodeId) return ownAnswer(node);
-  const done = new AbortController();
-  const timeout = sleep(node.platform.timers, TIMEOUT_MS, { signal: done.signal, keepAlive: false }).then(
-    () => ({ type: 'failed', error: `no response within ${TIMEOUT_MS} ms` }) as const,
-  );
+  const onTimeout = (): NodeAnswer<StopReason> => ({ type: 'failed', error: `no response within ${TIMEOUT_MS} ms` });
   try {
-    return await Promise.race([ask(node, id), timeout]);
+    return await withTimeout(node.platform.timers, TIMEOUT_MS, ask(node, id), onTimeout, { keepAlive: false });
   } catch (error) {
     return { type: 'failed', error: (error as Error).message };
-  } finally {
-    done.abort();
   }
 }
 

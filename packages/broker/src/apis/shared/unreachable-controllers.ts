@@ -1,6 +1,6 @@
 /** Clients cannot reach dedicated controllers, and without a leader nothing describes the quorum. So a broker tries them for `doctor`. */
 import { NetworkError, TLS_FAILED } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { withTimeout } from '@millrace/platform/internal/waiting';
 import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
 import type { NodeServices } from '../services.js';
 
@@ -13,11 +13,9 @@ const refusedHandshakes: readonly string[] = [TLS_FAILED, 'ECONNRESET', 'EPIPE']
 
 export async function unreachableControllers(node: NodeServices): Promise<number[]> {
   const ids = node.quorum.voters.map(({ id }) => id).filter((id) => id !== node.nodeId && !node.image.brokers.has(id));
-  if (ids.length === 0) return [];
-  const done = new AbortController();
-  const timeout = sleep(node.platform.timers, TIMEOUT_MS, { signal: done.signal, keepAlive: false }).then(() => false);
-  const responses = await Promise.all(ids.map((id) => Promise.race([responds(node, id), timeout])));
-  done.abort();
+  const ask = (id: number): Promise<boolean> =>
+    withTimeout(node.platform.timers, TIMEOUT_MS, responds(node, id), () => false, { keepAlive: false });
+  const responses = await Promise.all(ids.map(ask));
   return ids.filter((_, index) => responses[index] === false);
 }
 
