@@ -60,9 +60,10 @@ export async function describeTable(
 export async function describeRelation(session: Session, given: Relation, target: Target, hints: Hints): Promise<DescribedRelation> {
   const { client } = session;
   const [today, indexes] = [await findAttributes(client, target.oid), await findKeys(client, target.oid)];
+  const isLogged = (name: string): boolean => given.columns.some((column) => column.name === name);
   const sighted = sightedColumns(
     given.columns.map(({ name }) => name),
-    today.filter(({ isGenerated }) => !isGenerated),
+    today.filter(({ name, isGenerated }) => !isGenerated || isLogged(name)),
   );
   const successors = sighted.map(({ names }) => today.find(({ name }) => name === names.at(-1)));
   const relation = await withReplacedEnums(client, given, successors, hints.typeNames);
@@ -84,11 +85,10 @@ export async function describeRelation(session: Session, given: Relation, target
     return {
       ...column,
       isGenerated: false,
-      isRequired: known?.isRequired ?? logged.includes(column.name),
+      isRequired: known === undefined ? logged.includes(column.name) : known.isRequired && !(hasGenerated && known.isGenerated),
       expression: known?.typeOid === column.typeOid ? known.expression : null,
     };
   });
-  const isLogged = (name: string): boolean => relation.columns.some((column) => column.name === name);
   const unlogged = hasGenerated ? today.filter(({ name, isGenerated }) => isGenerated && !isLogged(name)) : [];
   const placeOf = (column: Attribute): number => today.findIndex(({ name }) => name === column.name);
   const isPartition = target.oid !== relation.oid;

@@ -11,6 +11,7 @@ import type { Session } from './session.js';
 const NOT_ALLOWED = '42501';
 const NO_SUCH_TABLE = '42P01';
 const NO_SUCH_OBJECT = '42704';
+const WITH_GENERATED = 'publish_generated_columns = stored';
 
 /** Notes which tables an offset without their states has followed, before the publication grows. */
 export function adoptTables({ selection, progress }: Session): void {
@@ -92,12 +93,11 @@ export async function publishTables(session: Session, isStart: boolean, hasSlot:
   const { selection } = session;
   reportMissing(session);
   for (const table of selection.captured)
-    if (selection.isFullyPublished(table) && !selection.hasIdentity(table))
+    if (selection.isFullyPublished(table) && (!selection.hasIdentity(table) || selection.unloggedIdentityOf(table).length > 0))
       setup.warn(
-        `PostgreSQL refuses to update and delete rows of ${fullName(table)} while it is published. Give it a primary key or a replica identity.`,
+        `PostgreSQL refuses to update and delete rows of ${fullName(table)} while it is published. ${identityRemedy(session, table)}.`,
       );
   for (const table of selection.captured) {
-    warnOfGeneratedIdentity(session, table);
     if (table.hasDeferrableKey && !setup.filters.choosesKey(table))
       setup.warn(
         `The primary key of ${fullName(table)} is deferrable. A statement that shifts or swaps keys then deletes rows in copies. Make it NOT DEFERRABLE, or choose another key with message.key.columns.`,
@@ -140,7 +140,7 @@ function reportMissing(session: Session): void {
     const addition = `ALTER PUBLICATION ${quoted(setup.publication)} ADD TABLE ${quoted(table.schema, table.table)}`;
     const remedy = selection.hasIdentity(table)
       ? `Run ${addition}, or exclude it.`
-      : `Give it a primary key or REPLICA IDENTITY FULL, or exclude it. If it only gets inserts, run ${addition}.`;
+      : `${identityRemedy(session, table)}, or exclude it. If it only gets inserts, run ${addition}.`;
     const lost = selection.isPublished(table) ? 'updates and deletes' : 'changes';
     const leftovers = selection.isPublished(table) ? ' Copies keep the rows that are deleted until then.' : '';
     const reason = `The publication ${setup.publication} lacks ${fullName(table)}, so its ${lost} are not captured. ${remedy}${leftovers}`;
@@ -157,10 +157,9 @@ async function publishInserts(session: Session): Promise<void> {
   const tables = selection.missing.filter((table) => !selection.isPublished(table) && !selection.hasIdentity(table));
   if (setup.autocreateMode !== 'filtered' || tables.length === 0) return;
   const name = quoted(setup.insertPublication);
-  const isViaRoot = selection.publication!.isViaRoot;
   const statement = selection.publicationNames.includes(setup.insertPublication)
     ? `ALTER PUBLICATION ${name} ADD TABLE ${listOf(tables)}`
-    : `CREATE PUBLICATION ${name} FOR TABLE ${listOf(tables)} WITH (publish = 'insert, truncate', publish_via_partition_root = ${isViaRoot})`;
+    : `CREATE PUBLICATION ${name} FOR TABLE ${listOf(tables)} WITH (publish = 'insert, truncate', ${parametersOf(selection.publication!)})`;
   await client.query(statement).catch((error: Error & { readonly code?: string }) => {
     if (error.code !== NOT_ALLOWED) throw error;
     setup.warn(`Cannot add tables to the publication ${setup.insertPublication}: ${error.message}`);
@@ -172,16 +171,22 @@ function listOf(tables: readonly Table[]): string {
   return tables.map(({ schema, table }) => `ONLY ${quoted(schema, table)}`).join(', ');
 }
 
-function warnOfGeneratedIdentity({ selection, setup }: Session, table: Table): void {
-  for (const leaf of selection.leavesOf(table))
-    for (const column of leaf.generatedIdentity)
-      if (!selection.limitsOf(leaf).hasColumn(column))
-        setup.warn(
-          `PostgreSQL refuses to update and delete rows of ${fullName(leaf)}, because its replica identity has the unpublished generated column ${column}. Choose another replica identity or, for a stored column, set publish_generated_columns=stored on the publication.`,
-        );
+function identityRemedy({ selection }: Session, table: Table): string {
+  const generated = selection.unloggedIdentityOf(table);
+  if (generated.length === 0) return 'Give it a primary key or REPLICA IDENTITY FULL';
+  const problem = `Its replica identity has the unpublished generated column ${generated[0]!.name}`;
+  const other = 'give it a primary key without that column and REPLICA IDENTITY DEFAULT';
+  if (generated.some(({ isStored }) => !isStored)) return `${problem}, so ${other}`;
+  const statements = selection.publicationNames.map((name) => `ALTER PUBLICATION ${quoted(name)} SET (${WITH_GENERATED})`);
+  return `${problem}. Run \`${statements.join('; ')}\`, or ${other}`;
 }
 
-function statementOf({ selection, setup }: Session, isStart: boolean): string | null {
+/** PostgreSQL cannot send a table that is in two publications with different parameters. */
+function parametersOf({ isViaRoot, hasGenerated }: { readonly isViaRoot: boolean; readonly hasGenerated: boolean }): string {
+  return [`publish_via_partition_root = ${isViaRoot}`, ...(hasGenerated ? [WITH_GENERATED] : [])].join(', ');
+}
+
+function statementOf({ selection, setup, server }: Session, isStart: boolean): string | null {
   const { options, publication: name, autocreateMode: mode } = setup;
   const { publication } = selection;
   // Publishing a table without a key makes its updates and deletes fail. That needs a request by name, and waits for a start because a
@@ -199,7 +204,9 @@ function statementOf({ selection, setup }: Session, isStart: boolean): string | 
       `publication.name=${name}: the publication does not exist. Create it, or restart with publication.autocreate.mode=filtered.`,
     );
   const tables = mode === 'all_tables' ? 'FOR ALL TABLES' : list && `FOR TABLE ${list}`;
-  return `CREATE PUBLICATION ${quoted(name)} ${tables} WITH (publish_via_partition_root = ${options['publish.via.partition.root']})`;
+  const hasGenerated = setup.keepsCopiesEqual && server.version >= 180_000;
+  const parameters = parametersOf({ isViaRoot: options['publish.via.partition.root'], hasGenerated });
+  return `CREATE PUBLICATION ${quoted(name)} ${tables} WITH (${parameters})`;
 }
 
 async function setIdentities(session: Session, isStart: boolean): Promise<void> {

@@ -9,6 +9,8 @@ import type { Setup } from './setup.js';
 interface Publication {
   readonly hasAllTables: boolean;
   readonly isViaRoot: boolean;
+  /** Whether it has stored generated columns, which PostgreSQL 18 has added. */
+  readonly hasGenerated: boolean;
   /** The tables that were added by name. */
   readonly named: readonly number[];
   /** Those of them with a column list. */
@@ -40,7 +42,8 @@ export class Selection {
     const tables = await findTables(client, oid);
     const [publication = null] = await select<Publication>(
       client,
-      `SELECT puballtables AS "hasAllTables", pubviaroot AS "isViaRoot", array(SELECT prrelid::int8 FROM pg_publication_rel WHERE prpubid = p.oid) AS named,
+      `SELECT puballtables AS "hasAllTables", pubviaroot AS "isViaRoot", to_jsonb(p) @> '{"pubgencols": "s"}' AS "hasGenerated",
+         array(SELECT prrelid::int8 FROM pg_publication_rel WHERE prpubid = p.oid) AS named,
          array(SELECT prrelid::int8 FROM pg_publication_rel r WHERE prpubid = p.oid AND to_json(r)->>'prattrs' IS NOT NULL) AS listed
        FROM pg_publication p WHERE pubname = $1`,
       name,
@@ -112,8 +115,18 @@ export class Selection {
 
   /** Whether the log can identify the rows of a table. Otherwise PostgreSQL refuses to change them while their changes are published. */
   hasIdentity(table: Table): boolean {
+    if (this.#setup.keepsCopiesEqual && this.unloggedIdentityOf(table).length > 0) return false;
     const leaves = this.leavesOf(table);
     return (leaves.length > 0 ? leaves : [table]).every(({ identity, identityIndex }) => identity === 'f' || identityIndex !== null);
+  }
+
+  /** The generated columns of the replica identity that the publication lacks, or would lack if it had the table. */
+  unloggedIdentityOf(table: Table): Table['generatedIdentity'] {
+    const hasStored = (leaf: Table, name: string): boolean =>
+      this.hasColumnList(leaf.oid) ? this.limitsOf(leaf).hasColumn(name) : (this.publication?.hasGenerated ?? this.#setup.keepsCopiesEqual);
+    return this.leavesOf(table).flatMap((leaf) =>
+      leaf.generatedIdentity.filter(({ name, isStored }) => !isStored || !hasStored(leaf, name)),
+    );
   }
 
   /** Whether the server sends at least the inserts of a table. One that has got a key counts only when it is fully published. */

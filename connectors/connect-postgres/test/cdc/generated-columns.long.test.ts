@@ -7,6 +7,8 @@ import { newDatabase, RunningCapture } from './running-capture.js';
 
 const TWICE = 'twice int NOT NULL GENERATED ALWAYS AS (2 * n) STORED';
 const TABLE = `CREATE TABLE t (id int PRIMARY KEY, ${TWICE}, n int)`;
+/** From PostgreSQL 18, a publication that the connector creates would log the values. */
+const PUBLICATION = 'CREATE PUBLICATION p FOR TABLE t';
 const sources = { own: postgresCdcSource, Debezium: debeziumPostgresSource };
 
 describe.skipIf(missingPostgres !== null)(titled('generated columns', missingPostgres), () => {
@@ -43,17 +45,25 @@ describe.skipIf(missingPostgres !== null)(titled('generated columns', missingPos
     );
 
     test('gives null for a row that is gone', async () => {
-      const { sql, rowOf } = await started(TABLE);
+      const { sql, rowOf } = await started(`${TABLE}; ${PUBLICATION}`);
       await sql('UPDATE t SET n = 4; DELETE FROM t');
       expect(await rowOf('t u1')).toEqual({ id: 1, twice: null, n: 4 });
     });
 
     test('finds a row without a key by all its values', async () => {
       const others = `j json DEFAULT '{}', b bool DEFAULT true, c char(3) DEFAULT 'a', z timestamptz DEFAULT now(), none text`;
-      const { sql, capture, rowOf } = await started(`CREATE TABLE t (id int, n int, ${TWICE}, ${others})`);
+      const { sql, capture, rowOf } = await started(`CREATE TABLE t (id int, n int, ${TWICE}, ${others}); ${PUBLICATION}`);
       await sql('INSERT INTO t (id, n) VALUES (1, 5)');
       expect(await rowOf('t c1')).toMatchObject({ n: 5, twice: 10 });
       expect(capture.warnings.join()).toContain('Each change of public.t scans the table for the generated column twice');
+    });
+
+    test('lets the application update a table that gets REPLICA IDENTITY FULL', async () => {
+      const { sql, rowOf } = await started(`CREATE TABLE t (id int, n int, ${TWICE})`, { 'publication.autocreate.mode': 'filtered' });
+      await sql('ALTER TABLE t REPLICA IDENTITY FULL');
+      await expect.poll(() => sql("SELECT 1 FROM pg_publication_tables WHERE pubname = 'p'")).toHaveLength(1);
+      await sql('UPDATE t SET n = 4');
+      expect(await rowOf('t u1')).toEqual({ id: 1, n: 4, twice: 8 });
     });
 
     test('keeps an excluded column hidden after a rename', async () => {
@@ -63,7 +73,7 @@ describe.skipIf(missingPostgres !== null)(titled('generated columns', missingPos
     });
 
     test('respects the column list of a publication', async () => {
-      const { sql, rowOf } = await started(`${TABLE}; CREATE PUBLICATION p FOR TABLE t (id)`);
+      const { sql, rowOf } = await started(`${TABLE}; ${PUBLICATION} (id)`);
       await sql('UPDATE t SET n = 4');
       expect([await rowOf('t r1'), await rowOf('t u1')]).toEqual([{ id: 1 }, { id: 1 }]);
     });
