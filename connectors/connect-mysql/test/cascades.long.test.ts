@@ -95,6 +95,14 @@ withEachServer('the actions of foreign keys in', (stack) => {
       expect(await eventsAfter(capture, 'DELETE FROM posts; DELETE FROM users WHERE id = 2')).toEqual(['posts d2', 'users d2']);
     });
 
+    test('reads a table of any size once if a migration has dropped its constraint', async () => {
+      const capture = await start('', { ...hidden, 'cascade.snapshot.max.rows': '0' });
+      await capture.stop();
+      await stack.sql('ALTER TABLE posts DROP FOREIGN KEY written; ALTER TABLE posts ADD FOREIGN KEY (author) REFERENCES users (id)');
+      void capture.start();
+      expect(await eventsAfter(capture, 'DO 0')).toEqual(['posts t', 'posts r1', 'posts r2']);
+    });
+
     test('only warns by default, and of an action for updates only when a key changes', async () => {
       const capture = await start('ON UPDATE CASCADE', {});
       await stack.settle(capture, "UPDATE users SET name = 'd' WHERE id = 1");

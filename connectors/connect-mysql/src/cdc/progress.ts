@@ -23,6 +23,8 @@ export interface StaleTable {
   readonly name: TableName;
   readonly cause: string;
   readonly truncates: boolean;
+  /** Whether a migration is the cause, so that the table is not read again and again. */
+  readonly isOnce?: boolean;
   /** Whether a snapshot has been planned since the last such change. */
   readonly isPlanned: boolean;
 }

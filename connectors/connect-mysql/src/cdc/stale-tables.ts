@@ -45,7 +45,7 @@ export class StaleTables {
     if (!isFollowed(this.#session, child)) return;
     const cause = `a foreign key with ${action} on (${columns.join(', ')})`;
     if (this.#session.setup.keepsCopiesEqual)
-      return this.#add(child, cause, action === 'ON DELETE CASCADE' || this.#mayIdentify(child, columns));
+      return this.#add({ name: child, cause, truncates: action === 'ON DELETE CASCADE' || this.#mayIdentify(child, columns) });
     if (this.#warned.has(fullName(child))) return;
     this.#warned.add(fullName(child));
     const problem = `${fullName(child)} has ${cause}. The server does not log the rows that this changes, so no record shows them`;
@@ -57,7 +57,7 @@ export class StaleTables {
 
   /** Nobody knows the actions of this key. */
   onDroppedKey(name: TableName, key: string): void {
-    if (isFollowed(this.#session, name)) this.#add(name, `the dropped constraint ${key}`, true);
+    if (isFollowed(this.#session, name)) this.#add({ name, cause: `the dropped constraint ${key}`, truncates: true, isOnce: true });
   }
 
   /** Starts the snapshots that are due. @throws Error if a table is too large */
@@ -82,13 +82,13 @@ export class StaleTables {
     if (!this.#session.setup.keepsCopiesEqual && progress.work.stale !== undefined) progress.setWork({ stale: [] });
   }
 
-  async #start({ name, cause, truncates }: StaleTable, nowMs: number): Promise<void> {
+  async #start({ name, cause, truncates, isOnce }: StaleTable, nowMs: number): Promise<void> {
     const { setup, progress } = this.#session;
     const table = fullName(name);
     const rows = setup.captures(name) ? await this.#countRows(name) : null;
     if (rows === null) return;
     const causes = [`${cause} may have changed rows`];
-    if (rows > setup.options[LIMIT])
+    if (isOnce !== true && rows > setup.options[LIMIT])
       throw new Error(
         `${table}: ${causes[0]}, which the server does not log. The table has ${rows} rows, too many to read it again each time (${LIMIT}=${setup.options[LIMIT]}). ` +
           `Remedy: set ${LIMIT}=${2 * rows} to read it again. To end these snapshots, remove the action and let the application change the rows, or use MySQL 9.6 or later.`,
@@ -107,10 +107,11 @@ export class StaleTables {
     }
   }
 
-  #add(name: TableName, cause: string, truncates: boolean): void {
+  #add(stale: Omit<StaleTable, 'isPlanned'>): void {
+    const { name, truncates } = stale;
     const known = this.#session.progress.work.stale?.find((one) => fullName(one.name) === fullName(name));
     const isCovered = known !== undefined && !known.isPlanned && (known.truncates || !truncates);
-    if (!isCovered) this.#replace(known, { name, cause, truncates, isPlanned: false });
+    if (!isCovered) this.#replace(known, { ...stale, isPlanned: false });
   }
 
   #replace(old: StaleTable | undefined, next: StaleTable | null): void {
