@@ -50,6 +50,21 @@ export function migrations(stack: Stack): void {
     }
   });
 
+  test.each([
+    ['a change', 'INSERT INTO t VALUES (2, 18000000000000000000, 4.29)'],
+    ['a snapshot after DDL', `${unlogged('INSERT INTO t VALUES (2, 18000000000000000000, 4.29)')}; ALTER TABLE t ADD n int DEFAULT 1`],
+  ])('sends a copy no substitute for a value in %s', async (_, statements) => {
+    const definition = 'CREATE TABLE t (id int PRIMARY KEY, hash bigint unsigned, price float(8, 2))';
+    const capture = await stack.capture(definition, { 'unlogged.changes.handling.mode': 'fail' });
+    await stack.settle(capture);
+    await sql(statements);
+    await expect(capture.until(() => false)).rejects.toThrow(/shop.t.hash: .* Set bigint.unsigned.handling.mode=precise/);
+    void capture.start({ 'bigint.unsigned.handling.mode': 'precise' });
+    const row = () => capture.values.find(({ after }) => after?.id === 2)?.after;
+    await capture.until(row);
+    expect(row()).toMatchObject({ hash: '18000000000000000000', price: 4.29 });
+  });
+
   test('truncates only a topic that may have other keys', async () => {
     const definitions =
       'CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (2), PARTITION q VALUES LESS THAN (9))';

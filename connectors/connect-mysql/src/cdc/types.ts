@@ -62,6 +62,9 @@ function valueTypeOf(column: Column, kind: Kind, options: CdcOptions): ValueType
       if (!isUnsigned(column)) return plain('int64', wholeNumber);
       return options['bigint.unsigned.handling.mode'] === 'long' ? plain('int64', unsignedLong) : decimalType(20, 0, 'precise');
     case 'float':
+      // Debezium gives a FLOAT(8,2) the digits of its binary value, so a copy would have 4.289999961853027 for 4.29.
+      if (scale !== undefined && options['unlogged.changes.handling.mode'] === 'fail')
+        return plain('float64', (text) => Number(Math.fround(Number(text)).toFixed(scale)));
       return plain(scale === undefined ? 'float32' : 'float64', (text) => Math.fround(Number(text)));
     case 'double':
       return plain('float64', Number);

@@ -222,8 +222,11 @@ export class CapturedTable<Moment> {
     } catch (error) {
       const mode = this.#rules.options['event.converting.failure.handling.mode'];
       const message = `${fullName(this.name)}.${member.name}: ${(error as Error).message}`;
-      if (!(error instanceof UnfitValue) || mode === 'fail') throw new DataError(message);
-      if (mode === 'warn') this.#rules.warn(`${message} Records have ${error.substitute === null ? 'null' : 'a substitute'} in its place.`);
+      if (!(error instanceof UnfitValue)) throw new DataError(message);
+      const substitute = error.substitute === null ? 'null' : 'a substitute';
+      if (mode === 'fail')
+        throw new DataError(`${message} To get ${substitute} in its place, set event.converting.failure.handling.mode=warn.`);
+      if (mode === 'warn') this.#rules.warn(`${message} Records have ${substitute} in its place.`);
       return error.substitute;
     }
   }

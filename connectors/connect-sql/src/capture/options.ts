@@ -66,7 +66,7 @@ export const captureOptions = {
     type: 'STRING',
     default: 'warn',
     check: '[warn, fail]',
-    doc: 'For changes that the log lacks. `fail` keeps copies equal: the task sends a truncate event and reads the table again, or fails if that cannot help. It makes `none` the default of `skipped.operations`.',
+    doc: 'For changes that the log lacks. `fail` keeps copies equal: the task sends a truncate event and reads the table again, or fails if that cannot help. It makes `none` the default of `skipped.operations`, and `fail` that of `event.converting.failure.handling.mode`.',
   },
   'ordered.partitions': {
     type: 'BOOLEAN',
@@ -103,6 +103,7 @@ export const captureOptions = {
   'event.converting.failure.handling.mode': {
     type: 'STRING',
     default: 'warn',
+    fallback: (config: Config): Text => (choiceIn(config, 'unlogged.changes.handling.mode') === 'fail' ? 'fail' : undefined),
     check: '[fail, warn, skip]',
     doc: 'For a value that its schema cannot hold, such as NaN in a decimal: fail, or write a substitute with or without a warning.',
   },
