@@ -24,7 +24,7 @@ export async function refusalOf(response: RegistryError, { topic, schema, latest
   const changes = latest === undefined ? [] : breakingChanges(latest, schema);
   const described = new Set(changes.map((change) => `${change.name} ${describeChange(change)}`));
   const problem = `the new schema is incompatible with the subject ${subject}: ${[...described].join(', ') || response.message}`;
-  const allowAll = `send \`PUT /config/${encodedSubject} {"compatibility":"NONE"}\` to the registry, if the consumers can read both schemas`;
+  const allowAll = `send \`PUT /config/${encodedSubject} {"compatibility":"NONE"}\` to the registry, if the consumers can read both schemas, and restart the task`;
   const isEvent = schema.name?.endsWith('.Envelope') === true;
   const needsOptional = isEvent && changes.length > 0 && changes.every(({ kind }) => kind === 'added' || kind === 'required');
   const remedy = needsOptional ? `set column.optional=true for the source, or ${allowAll}` : allowAll;

@@ -27,7 +27,8 @@ export function reportMissedRenames(reporter: Reporter, vacated: readonly Vacate
     const sinks = sinksOf(former).filter((sink) => !served.includes(sink));
     if (sinks.length === 0) continue;
     const problem = `it was renamed to ${name}, and the sink ${sinks.join(', ')} does not read the topic ${topicOf(name)}`;
-    reportUndelivered(reporter, former, `${problem}. Give the sink a topics.regex that matches all topics of this source.`);
+    const remedy = `Give the sink a topics.regex that matches all topics of this source. If it should not have the table, leave ${topicOf(former)} out too`;
+    reportUndelivered(reporter, former, `${problem}. ${remedy}.`);
     missedRenames.add(former);
     ended.delete(former);
   }
