@@ -27,6 +27,7 @@ const sink = defineSink({
       starts.push(count);
     }
     const errors = { bad: new Error('too bad'), table: new TableError({ table: 't', column: 'c', problem: 'is gone', remedy: 'add it' }) };
+    for (const column of ['left', 'right']) errors[column] = new Error(`refused by ${column}`, { cause: { column } });
     return {
       async put(records) {
         if (config['name'] === 'waiting' && !isTargetUp) throw new RetriableError('the database is not available');
@@ -107,6 +108,14 @@ test('shows a topic while all its records are skipped, and logs the first skip',
   expect(warnings.filter((line) => /^skipped a record.*"skipping".*too bad/.test(line))).toHaveLength(1);
   await send('skipping', 'good', 'bad');
   await expect.poll(() => taskOf('skipping')).toEqual(['RUNNING', undefined]);
+});
+
+test('logs the first skip for each column', async () => {
+  await send('columns', 'left', 'left', 'right');
+  await startSink('columns');
+  await expect
+    .poll(() => warnings.flatMap((line) => /^skipped a record.*refused by (\w+)/.exec(line)?.[1] ?? []))
+    .toEqual(['left', 'right']);
 });
 
 test('skips the failure of a table only if a dead-letter topic keeps the records', async () => {

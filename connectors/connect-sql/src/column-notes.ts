@@ -10,7 +10,7 @@ export type ColumnNote = {
   readonly fieldType: string;
   /** Whether the column has rounded a value of that first field. */
   readonly hasRounded: boolean;
-  /** Whether the field was ever required. */
+  /** Whether the field was ever required, or in the primary key. */
   readonly wasRequired: boolean;
 };
 

@@ -114,7 +114,8 @@ export class ColumnReview {
     if (column?.definition === undefined || column.definition.isComputed) return 'none';
     const { schema } = cell;
     const note = this.#noteOf(column);
-    if (schema !== null && (note?.columnType !== column.definition.type || (!schema.isOptional && !note.wasRequired))) return 'note';
+    if (schema !== null && (note?.columnType !== column.definition.type || (isRequired(column, schema) && !note.wasRequired)))
+      return 'note';
     const fit = this.#fit(field, cell);
     if (fit === 'exact') return 'none';
     if (schema !== null && !note!.hasRounded && note!.fieldType !== typeTextOf(schema)) return 'widen';
@@ -141,7 +142,7 @@ export class ColumnReview {
     const note = this.#noteOf(column);
     const columnType = column.definition!.type;
     const kept = note?.columnType === columnType ? note : { columnType, fieldType: typeTextOf(schema!), hasRounded: false };
-    this.#setNote(column, { ...kept, wasRequired: note?.wasRequired === true || !schema!.isOptional });
+    this.#setNote(column, { ...kept, wasRequired: note?.wasRequired === true || isRequired(column, schema!) });
   }
 
   #warn(field: string, { schema }: Cell, remedy: string): void {
@@ -241,6 +242,11 @@ export class ColumnReview {
   #errorOf(field: string, problem: string, remedy: string, isOfTable: boolean): Error {
     return this.#table.errorOf({ column: this.#table.columnOf(field)?.name ?? field, problem, remedy }, isOfTable);
   }
+}
+
+/** A column keeps NOT NULL after the primary key has moved away from it. */
+function isRequired({ definition }: TargetColumn, { isOptional }: Schema): boolean {
+  return !isOptional || definition?.isKey === true;
 }
 
 /** The cell itself, and then cells of the wider types of its family. */

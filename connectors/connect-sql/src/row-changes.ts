@@ -58,11 +58,32 @@ function keylessChange(record: SinkRecord, after: Cells | null, settings: SinkSe
   const fields = declaredKeysOf(record, settings).find((names) => names.every((name) => cells.has(name)));
   if (fields === undefined) {
     const entry = `${record.topic}:${[...cells.keys()].join('+')}`;
-    const remedy = `add \`${entry}\` to keyless.pk.fields, with only the columns that identify a row. Rows that are equal in them become one row`;
+    const remedy = `add \`${entry}\` to keyless.pk.fields, with only the columns that identify a row. Rows that are equal in them become one row. If no columns without nulls do that, ${skippingRemedy(record)}`;
     throw new TableError({ table: record.topic, isTopic: true, problem: 'pk.mode=record_key, but the record has no key', remedy });
   }
+  const nullField = fields.find((name) => cells.get(name)!.value === null);
+  if (nullField !== undefined) throw nullInDeclaredKey(record, nullField);
   const key = keyOf(record, cells, { ...settings, 'pk.mode': 'record_value', 'pk.fields': fields });
   return after === null ? { key, row: null, unchanged: [], isNew: false } : written(record, after, key, settings, true);
+}
+
+function nullInDeclaredKey(record: SinkRecord, column: string): TableError {
+  const problem = 'it is in keyless.pk.fields, but a row has null in it';
+  const remedy = `${skippingRemedy(record)}. Or remove the field from keyless.pk.fields, if the others identify a row`;
+  return new TableError({ table: record.topic, isTopic: true, column, problem, remedy });
+}
+
+/** The older records of the topic never get a key, so the sink must pass them. */
+export function skippingRemedy({ topic }: SinkRecord): string {
+  return `add \`${topic}\` to keyless.skip.topics, and give the source table a primary key. With unlogged.changes.handling.mode=fail, the source then sends all its rows again`;
+}
+
+/** Whether a change event or its tombstone identifies no row. A truncate event needs no key. */
+export function lacksKey(record: SinkRecord): boolean {
+  const { key, value } = record;
+  const event = eventOf(record);
+  if (value !== null && (event === null || event['op'] === 't')) return false;
+  return key === null || (isDataObject(key) && Object.values(key).includes(null));
 }
 
 function declaredKeysOf({ topic }: SinkRecord, settings: SinkSettings): string[][] {
@@ -171,7 +192,11 @@ function keyOf(record: SinkRecord, row: Cells, settings: SinkSettings): Cells {
   const absent = missing.find((name) => !cells.has(name));
   if (absent !== undefined && hasKeyInValue(settings) && record.valueSchema !== null && eventOf(record) !== null)
     throw missingKeyField(record, absent, settings);
-  if (missing.length > 0) throw new Error(`${terms.keyMode}=${mode}: the record has no value for the key field ${missing.join(', ')}`);
+  if (missing.length > 0) {
+    const canSkip = settings.flavor !== 'debezium' && mode === 'record_key' && eventOf(record) !== null && lacksKey(record);
+    const remedy = canSkip ? `. Remedy: ${skippingRemedy(record)}` : '';
+    throw new Error(`${terms.keyMode}=${mode}: the record has no value for the key field ${missing.join(', ')}${remedy}`);
+  }
   if (key.size === 0) throw missingKey(record, settings);
   return key;
 }

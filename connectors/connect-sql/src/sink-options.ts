@@ -35,6 +35,11 @@ export const sinkOptions = {
     default: '',
     doc: 'With `record_key`, the primary key for the change events of tables without one, as `topic:field+field`. The first entry whose fields a row has applies.',
   },
+  'keyless.skip.topics': {
+    type: 'LIST',
+    default: '',
+    doc: 'Topics whose change events are left out while they have no key, or a null in it. The status of the task names them.',
+  },
   'fields.whitelist': { type: 'LIST', default: '', doc: 'The fields of the value that are written besides the key. Default: all.' },
   'batch.size': { type: 'INT', default: 3000, check: '[0,...]', doc: 'The maximum number of rows in one statement.' },
   'delete.enabled': {

@@ -3,12 +3,13 @@ import { ConfigError, type SinkRecord } from '@millrace/connect';
 import { cutoffOf } from '@millrace/connect/internal';
 import { topicOf, type Step } from './key-changes.js';
 import type { OffsetsTable } from './offsets-table.js';
-import { changeOf, eventOf, hasKeyInValue, otherKeyOf, type RowChange } from './row-changes.js';
+import { changeOf, eventOf, hasKeyInValue, lacksKey, otherKeyOf, type RowChange } from './row-changes.js';
 import { statementsOf, type Statement, type TableChange } from './statements.js';
 import { checkTopic } from './table-topics.js';
 import { isInterruption, tableOf, TargetTable, type Target } from './target-table.js';
 
 const MAX_KNOWN_TABLES = 1_000;
+const SKIPPED_REASON = 'keyless.skip.topics leaves out its records until the source table has a primary key.';
 
 export type Outcome =
   | { readonly failure: Error }
@@ -178,6 +179,11 @@ export class SinkSession {
 
   #changeOf(record: SinkRecord): RowChange | null {
     const { notes, settings } = this.#target;
+    if (settings['keyless.skip.topics'].includes(record.topic)) {
+      const isSkipped = lacksKey(record);
+      this.#target.report(`rows of ${record.topic}`, isSkipped ? SKIPPED_REASON : null);
+      if (isSkipped) return null;
+    }
     const event = hasKeyInValue(settings) ? eventOf(record) : null;
     if (event === null) return changeOf(record, settings, false);
     // The event of a TRUNCATE never has a key.

@@ -14,7 +14,7 @@ import type { ColumnNotes } from './column-notes.js';
 import { ColumnReview } from './column-review.js';
 import { columnsOf, type Column, type Connection, type Dialect } from './dialect.js';
 import type { ColumnDefinition } from './evolution.js';
-import { eventOf, hasSchemas, type Cells } from './row-changes.js';
+import { eventOf, hasSchemas, skippingRemedy, type Cells } from './row-changes.js';
 import { fitted, modelOf } from './sink-cells.js';
 import type { SinkSettings } from './sink-options.js';
 import type { TableChange } from './statements.js';
@@ -29,7 +29,7 @@ export interface Target {
   /** Whether other tasks may empty a table while this one writes to it. */
   readonly isShared: boolean;
   layoutOf(topic: string): Promise<TopicLayout>;
-  report(subject: string, reason: string): void;
+  report(subject: string, reason: string | null): void;
   onDefined(statement: string): void;
 }
 
@@ -124,14 +124,27 @@ export class TargetTable {
   /** @param isOfTable false if other records of the table may not have the problem, so that `errors.tolerance=all` skips this one */
   errorOf(problem: Omit<TableProblem, 'table'>, isOfTable: boolean): Error {
     const error = new TableError({ table: this.name, ...problem });
-    return isOfTable ? error : new Error(error.message);
+    return isOfTable ? error : Object.assign(new Error(error.message), { column: problem.column });
   }
 
   /** Adds the column and a remedy to the refusal of a change. Null if the table was changed, so that it can be written now. */
   async explain(change: TableChange, failure: Error): Promise<Error | null> {
     await this.describe();
-    if (this.#review === null || !this.exists || failure instanceof TableError) return failure;
-    return (await this.key?.explain(change, failure)) ?? this.#review.explain(change, failure);
+    if (failure instanceof TableError) return failure;
+    const review = this.exists ? this.#review : null;
+    const explained = review === null ? failure : ((await this.key?.explain(change, failure)) ?? (await review.explain(change, failure)));
+    if (explained === null || !this.#refusesDeclaredKey(change, failure, explained)) return explained;
+    const problem = `the database refuses (${[...change.key.keys()].join(', ')}) as its primary key: ${failure.message}`;
+    return this.errorOf({ problem, remedy: `${skippingRemedy(change.origin)}. Or name other columns in keyless.pk.fields` }, true);
+  }
+
+  /** Columns of the user's choice may be too long for an index, or of a type that has none. */
+  #refusesDeclaredKey({ origin, key }: TableChange, failure: Error, { column }: Error & { readonly column?: string }): boolean {
+    const { settings, dialect } = this.#target;
+    const isDeclared = origin.key === null && key.size > 0 && settings['pk.mode'] === 'record_key';
+    if (!isDeclared || dialect.isSystemFailure?.(failure) === true) return false;
+    if (!this.exists || failure.message.includes('index row')) return true;
+    return failure.message.includes('too long') && this.keyColumns.some(({ name }) => name === column);
   }
 
   /** Creates the table or its missing columns, and widens columns. @throws Error if the options forbid that */

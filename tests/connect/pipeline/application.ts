@@ -3,6 +3,7 @@ import { seededRandom } from '@millrace/platform/simulated';
 import { useForeignKeys } from './foreign-keys.js';
 import { useGeneratedFields } from './generated-fields.js';
 import { createJoinTable, keyMigrations } from './key-migrations.js';
+import { useLogTable } from './log-table.js';
 import { tableMigrations } from './table-migrations.js';
 
 export type Dialect = 'postgres' | 'mysql';
@@ -112,6 +113,7 @@ export class Application {
     if (this.dialect === 'mysql' && this.#random.below(2) === 0) useForeignKeys(this);
     this.#backfill(model);
     if (this.#random.below(2) === 0) useGeneratedFields(this);
+    if (this.#random.below(3) === 0) useLogTable(this);
     const tableNames = [...this.#tableNames.keys()];
     const rekeyedNames = tableNames.filter((name) => this.rekeyed.has(this.#tableNames.get(name)));
     return { setup, steps: this.#steps, tableNames, rekeyedNames, columnNames: this.#columnNames, breaksAvro: this.#breaksAvro };

@@ -49,7 +49,7 @@ export function moveKey(app: Application, table: Table): void {
 }
 
 /** The database numbers the rows without logging them. */
-function addSerialKey(app: Application, table: Table): void {
+export function addSerialKey(app: Application, table: Table): void {
   const column = app.newIdentifier('serial');
   const isMysql = app.dialect === 'mysql';
   const numbered = `ADD COLUMN ${column.name} ${isMysql ? 'bigint NOT NULL AUTO_INCREMENT' : 'bigserial'}`;
@@ -110,7 +110,7 @@ export function switchIdentity(app: Application, table: Table): void {
   if (table.key.length > 0) setFullIdentity(app, table, !table.isFull);
 }
 
-function setFullIdentity(app: Application, table: Table, isFull: boolean): void {
+export function setFullIdentity(app: Application, table: Table, isFull: boolean): void {
   table.isFull = isFull;
   if (app.dialect === 'postgres') app.alter(table, `REPLICA IDENTITY ${isFull ? 'FULL' : 'DEFAULT'}`);
 }

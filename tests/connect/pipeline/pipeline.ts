@@ -193,16 +193,19 @@ export class Pipeline {
 
     const option = /Remedy: set (\S+)=([^\s,]+)/.exec(error);
     const keyless = /Remedy: add `(\S+):(\S+)` to keyless.pk.fields/.exec(error);
+    const skippedTopic = /Remedy: add `(\S+)` to keyless.skip.topics/.exec(error);
     const statement = /Remedy: run `(.+?)` in the target database/s.exec(error);
     const registryCall = /Remedy: send `PUT (\S+) (\{.*?\})` to the registry/.exec(error);
     const skipping = /move its offsets in this topic to the end\. Then run `(.+?)` in the target.*, topic (\S+), partition/s.exec(error);
+    const addTo = (list: string, entry: string) =>
+      this.#configure(connector, { ...config, [list]: [config[list] ?? [], entry].flat().join() });
     if (skipping !== null) return this.#copyFromEnd(skipping[2], skipping[1]);
     if (option !== null) return this.#configure(connector, { ...config, [option[1]]: option[2] });
     if (keyless !== null) {
-      // The operator knows which of the offered columns identify a row.
-      const entry = `${keyless[1]}:${keyless[2].match(/\b(?:id|key_\d+)\b/g).join('+')}`;
-      return this.#configure(connector, { ...config, 'keyless.pk.fields': [config['keyless.pk.fields'] ?? [], entry].flat().join() });
+      // The operator knows which of the offered columns identify a row, and otherwise tries all.
+      return addTo('keyless.pk.fields', `${keyless[1]}:${keyless[2].match(/\b(?:id|key_\d+)\b/g)?.join('+') ?? keyless[2]}`);
     }
+    if (skippedTopic !== null) return addTo('keyless.skip.topics', skippedTopic[1]);
     if (statement !== null) await this.#target.query(statement[1]);
     else if (registryCall !== null) await request(this.#services.registry, 'PUT', registryCall[1], JSON.parse(registryCall[2]));
     else expect.fail(`no remedy in: ${error}`);

@@ -119,8 +119,8 @@ export class RecordErrors<Original> {
   /** Messages quote values and offsets, so they cannot be part of a kind. */
   #logFirst(topic: string, error: Error): void {
     const { stage, className } = this.progress;
-    const cause = error.cause as { readonly name?: string; readonly code?: string | number } | null | undefined;
-    const kind = [topic, stage, className, error.name, cause?.name, cause?.code].join();
+    const cause = error.cause as { readonly name?: string; readonly code?: string | number; readonly column?: string } | null | undefined;
+    const kind = [topic, stage, className, error.name, cause?.name, cause?.code, cause?.column].join();
     if (this.#loggedKinds.has(kind)) return;
     if (this.#loggedKinds.size === MAX_LOGGED_KINDS) this.#loggedKinds.clear();
     this.#loggedKinds.add(kind);
