@@ -24,6 +24,23 @@ function testMigrations(start: () => Promise<Database>): void {
     checkMigrations(database, seed),
   );
 
+  test.each([
+    [3, 1],
+    [3, 2],
+    [4, 0],
+    [7, 3],
+    [15, 1],
+  ])('creates a table whose key has %i strings and %i numbers', async (strings, numbers) => {
+    const table = `wide_key_${strings}_${numbers}`;
+    const cells = Array.from({ length: strings + numbers }, (_, at) => [
+      `k${at}`,
+      at < strings ? [schemaOf('string'), 'a'] : [schemaOf('int64'), 1],
+    ]);
+    const sink = await driveSink(database, table, { 'pk.mode': 'record_value', 'pk.fields': cells.map(([name]) => name).join() });
+    await sink.put(...[1, 2].map((n) => typedRecord(n, { ...Object.fromEntries(cells), n: [int, n] })));
+    expect(await sql(database, `SELECT n FROM ${table}`)).toEqual(['2']);
+  });
+
   const named = (type, name: string) => schemaOf(type, { name: `io.debezium.${name}` });
   const bytes = Buffer.from([0xff, 0, 0xfe]);
 

@@ -53,14 +53,26 @@ const ownTypes: Partial<Record<StandardType, string>> = {
   timestamptz: 'datetime(6)',
 };
 
-/** An index needs a length. Three such columns fit into one. */
-const keyTypes: Partial<Record<StandardType, string>> = { text: 'varchar(255)', blob: 'varbinary(1020)' };
+const MAX_INDEX_BYTES = 3072;
+const CHARACTER_BYTES = 4;
+const MAX_KEY_LENGTH = 255;
+/** In an index. No other type of fixed size needs more than 8. */
+const fixedBytes: Partial<Record<StandardType, number>> = { boolean: 1, smallint: 2, date: 3, integer: 4, numeric: 30 };
 
-export function columnType(cell: Cell, isKey: boolean): string {
+export function columnType(cell: Cell, isKey: boolean, key: readonly Cell[] = [cell]): string {
   const type = standardType(cell);
   if (type === 'numeric')
     return `decimal(65, ${Math.max(0, Math.min(Number(cell.schema?.parameters?.['scale'] ?? MAX_SCALE), MAX_SCALE))})`;
-  return (isKey ? keyTypes[type] : undefined) ?? ownTypes[type] ?? type;
+  if (isKey && type === 'text') return `varchar(${keyLengthOf(key)})`;
+  if (isKey && type === 'blob') return `varbinary(${CHARACTER_BYTES * keyLengthOf(key)})`;
+  return ownTypes[type] ?? type;
+}
+
+/** An index needs a length for text and bytes. Those columns share what the others leave of it. */
+function keyLengthOf(key: readonly Cell[]): number {
+  const fixed = key.map(standardType).filter((type) => type !== 'text' && type !== 'blob');
+  const freeBytes = fixed.reduce((bytes, type) => bytes - (fixedBytes[type] ?? 8), MAX_INDEX_BYTES);
+  return Math.min(MAX_KEY_LENGTH, Math.floor(freeBytes / CHARACTER_BYTES / (key.length - fixed.length)));
 }
 
 /** The session reads a backslash as an escape. */

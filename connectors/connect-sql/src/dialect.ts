@@ -41,8 +41,8 @@ export interface Dialect {
   readonly primaryKey: string;
   /** A query that finds a row if triggers or cascades of a table run only at the end of a statement. Its parameter is the quoted name. */
   readonly lateEffects?: string;
-  /** The type of a new column for this cell. */
-  columnType(cell: Cell, isKey: boolean): string;
+  /** The type of a new column for this cell. @param key all cells of the key, which share the size of an index */
+  columnType(cell: Cell, isKey: boolean, key?: readonly Cell[]): string;
   /** The end of an INSERT that makes it update the other columns if the key exists. All names are quoted. */
   onConflict(keys: readonly string[], others: readonly string[]): string;
   /** Without it, the sink only adds columns, and does not notice one that rounds values. */

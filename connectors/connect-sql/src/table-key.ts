@@ -170,11 +170,14 @@ export class TableKey {
     const { connection, dialect, settings } = this.#target;
     const { keyColumns, name } = this.#table;
     const statements: string[] = [];
+    const keyModels = Array.from(key.values(), (cell) => modelOf(cell, settings));
     for (const [field, cell] of key) {
       // MySQL indexes only text with a length.
       const { definition } = this.#table.columnOf(field)!;
-      const model = [modelOf(cell, settings), anyText].find((one) => definition?.type === dialect.columnType(one, false));
-      const type = model === undefined ? undefined : dialect.columnType(model, true);
+      const model = [modelOf(cell, settings), anyText].find(
+        (one) => definition?.type === dialect.columnType(one, definition?.isKey === true),
+      );
+      const type = model === undefined ? undefined : dialect.columnType(model, true, keyModels);
       if (type !== undefined && type !== definition!.type)
         statements.push(...((await dialect.evolution!.changeType(connection, name, definition!, { type, isKey: true })) ?? []));
     }

@@ -169,7 +169,7 @@ export class TargetTable {
       );
     for (const [name, cell] of typed) {
       if (this.#has(name)) continue;
-      const statement = `ALTER TABLE ${this.name} ADD COLUMN ${this.#definition(name, cell, false)}`;
+      const statement = `ALTER TABLE ${this.name} ADD COLUMN ${this.#definition(name, cell, new Map())}`;
       if (!settings['auto.evolve']) {
         const remedy = `run \`${statement}\` in the target database, or set ${settings.terms.evolve}`;
         throw this.errorOf({ column: name, problem: `the table has no column ${name}`, remedy }, isOfTable);
@@ -225,7 +225,7 @@ export class TargetTable {
     const columns = new Map<string, string>();
     for (const [name, cell] of cells) {
       const isRequired = isJava && rows.every((row) => row.get(name)?.schema?.isOptional === false);
-      columns.set(dialect.folded(this.#nameOf(name)), this.#definition(name, cell, key.has(name)) + (isRequired ? ' NOT NULL' : ''));
+      columns.set(dialect.folded(this.#nameOf(name)), this.#definition(name, cell, key) + (isRequired ? ' NOT NULL' : ''));
     }
     const parts = [...columns.values()];
     // With a primary key, an insert that is repeated after a crash would fail the task.
@@ -234,10 +234,12 @@ export class TargetTable {
     await this.#define(`CREATE TABLE ${this.name} (${parts.join(', ')}) ${connection.tableOptions ?? ''}`, () => this.exists);
   }
 
-  #definition(name: string, cell: Cell, isKey: boolean): string {
+  #definition(name: string, cell: Cell, key: Cells): string {
     const { dialect, settings } = this.#target;
+    const isKey = key.has(name);
     const model = modelOf(cell, settings);
-    const definition = `${dialect.quoted(this.#nameOf(name))} ${dialect.columnType(model, isKey)}`;
+    const keyModels = Array.from(key.values(), (one) => modelOf(one, settings));
+    const definition = `${dialect.quoted(this.#nameOf(name))} ${dialect.columnType(model, isKey, keyModels)}`;
     const value = cell.schema?.defaultValue ?? null;
     if (settings.flavor === 'millrace' || isKey || (typeof value === 'object' && !(value instanceof Date))) return definition;
     const fallback = fitted({ schema: cell.schema, value }, { schema: model.schema! }, settings);
