@@ -166,3 +166,14 @@ test('keeps the notes of a sink until its offsets are reset', async () => {
   await call('PUT', 'noting/resume');
   await expect.poll(() => starts[0]).toBe(1);
 });
+
+test('names the option that waits out an outage of the converter, and shows the wait', async () => {
+  isRegistryUp = false;
+  const config = { 'connector.class': 'Partial', 'value.converter': remote.name };
+  await call('PUT', 'impatient/config', config);
+  await expect.poll(() => taskOf('impatient')).toEqual(['FAILED', expect.stringContaining('Remedy: set errors.retry.timeout=-1 ')]);
+  await call('PUT', 'impatient/config', { ...config, 'errors.retry.timeout': '-1' });
+  await expect.poll(() => taskOf('impatient')).toEqual(['RUNNING', expect.stringContaining('its converter is retrying')]);
+  isRegistryUp = true;
+  await expect.poll(() => taskOf('impatient')).toEqual(['RUNNING', 'Not delivered: public.links: it has no key']);
+});

@@ -110,7 +110,10 @@ export class RecordErrors<Original> {
         value === undefined ? [] : [`, ${name} ${value}`],
       );
       const step = `${stage.endsWith('_CONVERTER') ? `${stage.toLowerCase().replace('_', '.')}=` : ''}${className}`;
-      throw new Error(`Tolerance exceeded in error handler: ${error.message} (${step}${place.join('')})`, { cause: error });
+      const remedy = isRetriable(error)
+        ? '. Remedy: set errors.retry.timeout=-1 to wait out such outages, or restart the task afterwards'
+        : '';
+      throw new Error(`Tolerance exceeded in error handler: ${error.message} (${step}${place.join('')})${remedy}`, { cause: error });
     }
     this.#counts['total-records-skipped']++;
     this.#onSkipped(original, error);
@@ -135,8 +138,9 @@ export class RecordErrors<Original> {
   async #retry<Result>(original: Original, operation: () => Result, firstError: Error): Promise<Result | null> {
     const { retryTimeoutMs, retryDelayMaxMs } = this.#settings;
     const { clock } = this.#platform;
+    const isConverter = this.progress.stage.endsWith('_CONVERTER');
     // An outage of the schema registry hits every record, so skipping would lose them all.
-    const waitsOutOutage = this.#settings.isTolerant && this.#deadLetter === null && this.progress.stage.endsWith('_CONVERTER');
+    const waitsOutOutage = this.#settings.isTolerant && this.#deadLetter === null && isConverter;
     const deadlineMs = retryTimeoutMs < 0 || waitsOutOutage ? Infinity : clock.monotonic() + retryTimeoutMs;
     const place = `topic ${this.#originOf(original).topic}`;
     let isReported = false;
@@ -148,8 +152,8 @@ export class RecordErrors<Original> {
         if (loading === undefined) {
           this.#counts['total-record-failures']++;
           this.#counts['total-retries']++;
-          if (waitsOutOutage && !isReported) this.#undelivered.report(place, `its converter is retrying: ${error.message}`);
-          isReported = waitsOutOutage;
+          if (isConverter && !isReported) this.#undelivered.report(place, `its converter is retrying: ${error.message}`);
+          isReported = isConverter;
           const delayMs = backoffMs(++failures, FIRST_DELAY_MS, retryDelayMaxMs);
           await sleep(this.#platform.timers, Math.min(delayMs, deadlineMs - clock.monotonic()), { signal: this.#signal });
         } else await loading;
