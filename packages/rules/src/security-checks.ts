@@ -112,8 +112,10 @@ export function failedLogins(facts: ClusterFacts): Finding[] {
 /** A certificate from a wrong CA looks the same, and trusting that CA would be a mistake, so the other advice stays. */
 function withTruststoreAdvice(finding: Finding, nodeId: number): Finding {
   const otherwise = finding.advice.charAt(0).toLowerCase() + finding.advice.slice(1);
-  const advice = `If you are changing the CA, add the new one to the truststore of node ${nodeId}. Otherwise ${otherwise}`;
   const otherIds = (finding.nodeIds ?? []).filter((id) => id !== nodeId);
+  // A node that refuses only itself may just as well have the old keystore.
+  const keystore = otherIds.length === 0 ? ' If that has it, give the node a keystore from the new CA.' : '';
+  const advice = `If you are changing the CA, add the new one to the truststore of node ${nodeId}.${keystore} Otherwise ${otherwise}`;
   if (otherIds.length === 0) return { ...finding, advice };
   return { ...finding, title: `Node ${nodeId} does not trust ${nodesText('node', otherIds)}`, advice, nodeIds: [nodeId, ...otherIds] };
 }

@@ -118,7 +118,10 @@ export function partitionReasons({ stoppingIds, partitions, liveBrokers }: Parti
 
 /** For a user who may not see the topics. */
 export function withoutTopicNames({ kind }: StopReason): StopReason {
-  return { kind, text: `${BELOW_MINIMUM}, as the node itself reports. This user may lack Describe on their topics` };
+  return {
+    kind,
+    text: `${BELOW_MINIMUM}, as the node itself reports. Another broker may be slow to respond, or this user may lack Describe on their topics`,
+  };
 }
 
 function listed(names: readonly string[]): string {
