@@ -71,10 +71,28 @@ test.each(seeds({ short: 12, full: 200 }))('a change is refused if and only if i
   const { code, err } = await cluster.run(`millrace ${command}`);
   if (code !== 0) {
     expect(err, command).toContain('add --allow-lockout');
+    expect(err).not.toMatch(/ (\d+), \1\b/);
     expect(await problems()).toEqual([]);
     await cluster.run(`millrace ${command} --allow-lockout`);
   }
   await cluster.wait(1_000);
   const isDenied = nodes().some(({ authorizer }) => authorizer.deniedNodes.length > 0);
   expect(code !== 0, `${shape.name}: ${command}: ${err}`).toBe(isDenied || (await problems()).length > 0);
+});
+
+test.each(seeds({ short: 2, full: 20 }))('a wrong password can be corrected at once through a controller: seed %i', async (seed) => {
+  const cluster = new SimulatedCluster(seed, clusterShapes.separate);
+  terminal.cluster = cluster;
+  for (const id of cluster.ids) cluster.overrides.set(id, { 'broker.heartbeat.interval.ms': '2000', 'broker.session.timeout.ms': '9000' });
+  for (const id of cluster.ids) await cluster.start(id);
+  await cluster.wait(10_000 + cluster.random.below(2_000));
+  const set = (password: string, flag = '') =>
+    cluster.run(
+      `millrace configs --alter --user broker --add-config ${MECHANISM}=[password=${password}] --bootstrap-controller ${hostOf(11)}:9093 ${flag}`,
+    );
+  expect(await set('wrong')).toMatchObject({ code: 0, out: '', err: expect.stringContaining('stays as it is') });
+  await set('wrong', '--allow-lockout');
+  expect(await set('broker-secret')).toMatchObject({ code: 0, out: expect.stringContaining('Completed'), err: '' });
+  await cluster.wait(1_000);
+  expect(await cluster.simulation.complete(cluster.running.get(1).node.logins.check())).toEqual([]);
 });

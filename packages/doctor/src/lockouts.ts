@@ -53,7 +53,7 @@ export class Lockouts {
 }
 
 function named(nodes: readonly BrokerUsers[]): string {
-  const ids = nodes.map(({ nodeId }) => nodeId).toSorted((left, right) => left - right);
+  const ids = [...new Set(nodes.map(({ nodeId }) => nodeId))].toSorted((left, right) => left - right);
   return `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
 }
 

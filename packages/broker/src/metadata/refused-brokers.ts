@@ -50,6 +50,11 @@ export class RefusedBrokers {
     return this.#ticket;
   }
 
+  /** The latest one, or 0. */
+  get ticket(): number {
+    return this.#ticket;
+  }
+
   isDone(ticket: number, image: MetadataImage): boolean {
     return [...image.brokers].every(([brokerId, { fenced }]) => fenced || this.#hasChecked(brokerId, ticket));
   }

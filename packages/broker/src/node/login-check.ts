@@ -137,10 +137,14 @@ export class LoginCheck {
 
   /** Kafka's protocol cannot force a change, so the cluster accepts one that locks out its nodes, and they report it at once. */
   publish({ changes }: MetadataUpdate): void {
-    if (!this.#isRunning || changes.scram.length + changes.acls.length === 0) return;
-    const isChanged = ({ user, acls }: NodeUser): boolean =>
-      changes.scram.some((key) => key.endsWith(`:${user}`)) || (acls !== null && changes.acls.length > 0);
-    if (this.users.some(isChanged)) void this.check();
+    if (changes.scram.length + changes.acls.length === 0) return;
+    const hasNewCredential = ({ user }: NodeUser): boolean => changes.scram.some((key) => key.endsWith(`:${user}`));
+    const isChanged = (user: NodeUser): boolean => hasNewCredential(user) || (user.acls !== null && changes.acls.length > 0);
+    if (this.#isRunning && this.users.some(isChanged)) void this.check();
+    // Until the brokers have tried the new password, a tool would take its correction for a lockout.
+    const { quorum, platform } = this.#shared;
+    const brokers = this.reportedUsers.ofRunningBrokers(quorum.image);
+    if (brokers.some(({ users }) => users.some(hasNewCredential))) this.refusedBrokers.newTicket(platform.clock.now());
   }
 
   /** Returns the problems of a check that begins after this call. */

@@ -33,8 +33,10 @@ export async function runConfigs(options: ConfigsOptions, admin: Admin, io: Tool
   const { entities } = options;
   const [{ type, name }] = entities;
   const changes = changesOf(options, io);
-  if (type === 'users' || type === 'clients') await alterUsersAndClients(options, changes, admin, io);
-  else if (type === 'ips') await alterQuotas(entities, changes, admin);
+  if (type === 'users' || type === 'clients') {
+    const isComplete = await alterUsersAndClients(options, changes, admin, io);
+    if (!isComplete) return;
+  } else if (type === 'ips') await alterQuotas(entities, changes, admin);
   else await alterSettings(type, name ?? '', changes, admin);
   io.out(
     name === ''
@@ -59,7 +61,8 @@ async function describe(options: ConfigsOptions, admin: Admin, io: ToolIo): Prom
 }
 
 /** A user has quotas and credentials, which cannot be changed together. Other entities have only quotas. */
-async function alterUsersAndClients(options: ConfigsOptions, changes: readonly ConfigChange[], admin: Admin, io: ToolIo): Promise<void> {
+/** Returns false if a password stays as it is. */
+async function alterUsersAndClients(options: ConfigsOptions, changes: readonly ConfigChange[], admin: Admin, io: ToolIo): Promise<boolean> {
   const { entities } = options;
   const scram = changes.filter(({ name }) => isScram(name));
   const unknown = changes.filter(({ name }) => !isScram(name) && !isQuota(name));
@@ -67,12 +70,15 @@ async function alterUsersAndClients(options: ConfigsOptions, changes: readonly C
   const isOneUser = entities.length === 1 && type === 'users';
   if (!isOneUser) refuse([...unknown, ...scram], `Only quota configs can be added or deleted for 'clients'`);
   else refuse(unknown, `Only quota and SCRAM credential configs can be added or deleted for 'users'`);
-  if (scram.length === 0) return alterQuotas(entities, changes, admin);
+  if (scram.length === 0) {
+    await alterQuotas(entities, changes, admin);
+    return true;
+  }
   if (user === '' || user === null)
     throw new ToolError('The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials.');
   if (scram.length < changes.length)
     throw new ToolError("Cannot alter both quota and SCRAM credential configs simultaneously for 'users'.");
-  await alterCredentials(user, scram, options, admin, io);
+  return alterCredentials(user, scram, options, admin, io);
 }
 
 function isScram(name: string): boolean {

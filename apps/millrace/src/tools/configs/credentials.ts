@@ -29,14 +29,17 @@ export function printCredentials(described: readonly UserScramCredentials[], io:
   }
 }
 
-/** The name of a change is the mechanism, its value `[iterations=n,]password=text`. -1 iterations mean the default. */
+/**
+ * The name of a change is the mechanism, its value `[iterations=n,]password=text`. -1 iterations mean the default.
+ * Returns whether all changes were made.
+ */
 export async function alterCredentials(
   user: string,
   changes: readonly ConfigChange[],
   options: ConfigsOptions,
   admin: Admin,
   io: ToolIo,
-): Promise<void> {
+): Promise<boolean> {
   const wanted = changes.map(({ name, value }) => ({
     user,
     mechanism: name as ScramMechanism,
@@ -44,6 +47,7 @@ export async function alterCredentials(
   }));
   const alterations = options.allowLockout ? wanted : await withoutLockout(wanted, options, admin, io);
   if (alterations.length > 0) succeeded(await admin.alterUserScramCredentials(alterations));
+  return alterations.length === wanted.length;
 }
 
 /** @throws ToolError if an alteration is known to lock out the nodes */

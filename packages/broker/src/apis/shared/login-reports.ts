@@ -56,13 +56,16 @@ export async function ownLoginReport({ nodeId, logins, authorizer, platform }: N
   };
 }
 
-/** A controller that has just been elected waits for the first heartbeats. */
+/** A controller waits for the first heartbeats after its election, and for the checks that it has requested. */
 export async function brokerUsers(node: NodeServices, listenerName: string): Promise<BrokerUsers[]> {
   const { nodeId, logins, platform } = node;
   if (node.settings.listenerKind(listenerName) === 'broker') return [{ nodeId, users: withCredentialsOf(node.image, logins.users) }];
   if (node.quorum.leaderId !== nodeId) return [];
-  await waitForHeartbeats(node, () => logins.reportedUsers.isComplete(node.image), platform.clock.monotonic() + REPORTS_LIMIT_MS);
-  return logins.reportedUsers.ofRunningBrokers(node.image);
+  const { refusedBrokers, reportedUsers } = logins;
+  const { ticket } = refusedBrokers;
+  const haveArrived = (): boolean => reportedUsers.isComplete(node.image) && (ticket === 0 || refusedBrokers.isDone(ticket, node.image));
+  await waitForHeartbeats(node, haveArrived, platform.clock.monotonic() + REPORTS_LIMIT_MS);
+  return reportedUsers.ofRunningBrokers(node.image);
 }
 
 export async function waitForHeartbeats({ platform }: NodeServices, haveArrived: () => boolean, deadlineMs: number): Promise<void> {
