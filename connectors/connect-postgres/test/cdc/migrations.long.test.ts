@@ -1,4 +1,5 @@
 /** Which DDL starts a snapshot and which does not, and what a migration may do to publications, types and partitions. */
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
@@ -250,6 +251,21 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     await migrate('ALTER TABLE t ALTER twice DROP EXPRESSION');
     await capture.until(() => capture.events.filter((event) => event === 't r1').length === 2);
     expect(capture.values[capture.events.lastIndexOf('t r1')].after).toEqual({ id: 1, twice: 2 });
+  });
+
+  test.each([
+    ['', 'DROP CONSTRAINT t_pkey'],
+    ['', 'DROP COLUMN k'],
+    ['PARTITION BY RANGE (k); CREATE TABLE part PARTITION OF t DEFAULT', 'DROP CONSTRAINT t_pkey'],
+  ])('lets a migration change rows without their key, with the trigger of the guide: %s %s', async (partitions, clause) => {
+    const guide = readFileSync(new URL('../../../../docs/guides/change-data-capture.md', import.meta.url), 'utf8');
+    const trigger = /CREATE FUNCTION keep_replica_identity[^`]+/.exec(guide)[0];
+    const definitions = `${trigger} CREATE TABLE t (k int PRIMARY KEY, id int) ${partitions}; INSERT INTO t VALUES (1, 1), (2, 2)`;
+    const { sql, capture, migrate } = await started(definitions, strict, postgresCdcSource);
+    await migrate(`ALTER TABLE t ${clause}; DELETE FROM t WHERE id = 1`);
+    await capture.until(() => isIdle(capture));
+    expect(capture.copyOf('t')).toEqual([2]);
+    await sql('DROP TABLE t');
   });
 
   test('never makes the deletes of a table without a key fail, unless it is named', async () => {

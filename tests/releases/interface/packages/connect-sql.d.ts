@@ -80,7 +80,7 @@ interface Dialect {
   readonly catalog?: string;
   readonly primaryKey: string;
   readonly lateEffects?: string;
-  columnType(cell: Cell, isKey: boolean): string;
+  columnType(cell: Cell, isKey: boolean, key?: readonly Cell[]): string;
   onConflict(keys: readonly string[], others: readonly string[]): string;
   readonly evolution?: Evolution;
 }
