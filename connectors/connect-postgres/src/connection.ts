@@ -114,12 +114,15 @@ function readPem(path: string): string {
  */
 const temporaryStates = /^(?:08|25006|25P0[34]|40(?!002)|53|55006|55P03|57|58000|58030|72000)/;
 const PROTOCOL_VIOLATION = '08P01';
+const WRONG_STATE = '55000';
 
 /** Whether the same call may succeed later. */
 export function isTemporary(error: unknown): boolean {
   const { code, message, routine } = error as { readonly code?: unknown; readonly message?: unknown; readonly routine?: unknown };
   // The server refuses the same message every time. PgBouncer uses this code for outages, and names no routine.
   if (code === PROTOCOL_VIOLATION) return routine === undefined;
+  // The database is closed with ALLOW_CONNECTIONS false. Other errors with this code are permanent.
+  if (code === WRONG_STATE) return routine === 'CheckMyDatabase';
   if (typeof code === 'string') return temporaryStates.test(code) || isNetworkError(error);
   // The driver has no codes for connections that it lost itself. Only the start counts, because other messages can quote a record.
   return /^(?:connection (?:terminated|error|is closed|timeout)|client .* not queryable|timeout expired|query read timeout|there was an error establishing)/i.test(

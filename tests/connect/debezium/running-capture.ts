@@ -9,6 +9,8 @@ export class RunningCapture {
   readonly warnings: string[] = [];
   readonly config: Record<string, string>;
   offset: SourcePosition | null = null;
+  /** The last offset that the source had stored at once. A crash can lose all later ones. */
+  flushedOffset: SourcePosition | null = null;
   /** Called with the records of each batch that has some. The source waits for it. */
   onBatch: (records: SourceRecord[]) => unknown = () => {};
   readonly #connector: SourceConnector;
@@ -42,6 +44,7 @@ export class RunningCapture {
         const records = batch.filter(({ isOffsetOnly }) => !isOffsetOnly);
         this.records.push(...records);
         this.offset = JSON.parse(JSON.stringify(batch.at(-1)!.sourceOffset));
+        if (batch.at(-1)!.flushesOffsets) this.flushedOffset = this.offset;
         if (records.length === 0) continue;
         await this.onBatch(records);
         if (--maxBatches === 0) break;

@@ -33,8 +33,11 @@ export class Capture {
     for await (const records of reconnecting(context, setup.options, isTemporary, open, (session, onConnected) =>
       this.#run(session, onConnected),
     )) {
-      this.#offset = records.at(-1)!.sourceOffset;
-      yield records;
+      const last = records.at(-1)!;
+      // After a crash, only a stored shape shows that a migration has removed rows which the topic has.
+      const hasNewShapes = setup.keepsCopiesEqual && last.sourceOffset?.['table_shapes'] !== this.#offset?.['table_shapes'];
+      this.#offset = last.sourceOffset;
+      yield hasNewShapes ? records.with(-1, { ...last, flushesOffsets: true }) : records;
     }
   }
 

@@ -268,6 +268,36 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     await sql('DROP TABLE t');
   });
 
+  test.each([
+    ['DROP TABLE low', [12]],
+    ['ALTER TABLE t DETACH PARTITION low', [12]],
+    ['DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (3)', [3]],
+  ])('removes the rows of a new table after a crash: %s', async (statement, ids) => {
+    const { sql, capture, migrate } = await started('SELECT 1', { ...strict, 'lsn.flush.mode': 'manual' }, postgresCdcSource);
+    capture.flushedOffset = capture.offset;
+    await sql(`CREATE TABLE t (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE low PARTITION OF t FOR VALUES FROM (0) TO (10);
+      CREATE TABLE high PARTITION OF t DEFAULT; INSERT INTO t VALUES (1), (12)`);
+    await capture.untilEvent('t r12');
+    await capture.stop();
+    capture.offset = capture.flushedOffset;
+    await migrate(statement);
+    await capture.until(() => isIdle(capture));
+    expect(capture.copyOf('t')).toEqual(ids);
+  });
+
+  test('waits while its database is closed for maintenance', async () => {
+    const { sql, config, capture } = await started(TABLE);
+    const operator = await server.connect();
+    await capture.stop();
+    await operator.query(`ALTER DATABASE ${config.name} ALLOW_CONNECTIONS false`);
+    void capture.start();
+    await capture.until(() => capture.warnings.some((warning) => warning.includes('not currently accepting connections')));
+    await operator.query(`ALTER DATABASE ${config.name} ALLOW_CONNECTIONS true`);
+    await operator.end();
+    await sql('INSERT INTO t VALUES (2)');
+    expect(await capture.untilEvent('t c2')).toEqual(['t r1', 't c2']);
+  });
+
   test('never makes the deletes of a table without a key fail, unless it is named', async () => {
     const definitions = 'CREATE TABLE links (id int); CREATE TABLE old (id int); CREATE PUBLICATION p FOR TABLE old';
     const { sql, capture, migrate } = await started(definitions, {
