@@ -44,6 +44,15 @@ export function testTruncations(databaseOf: () => Database): void {
     expect(await ids()).toEqual([2]);
   });
 
+  test('forgets the refusal of a row that another task has truncated since', async () => {
+    const { database, open, ids } = setUp('forgiven');
+    await sql(database, 'CREATE TABLE forgiven (id int PRIMARY KEY CHECK (id > 1))');
+    const fast = await open();
+    const slow = await open({ sleep: () => fast.task.put([truncate(0, [0, 1]), row(0, 1, 2)]) });
+    await slow.task.put([row(1, 0, 1)]);
+    expect([slow.skipped, await ids()]).toEqual([[], [2]]);
+  });
+
   test('waits for the commit of a task that has looked for truncates just before', async ({ onTestFinished }) => {
     const { database, notes, open, ids } = setUp('awaited');
     const fast = await open();

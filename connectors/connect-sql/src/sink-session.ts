@@ -27,6 +27,8 @@ export class SinkSession {
   readonly #target: Target;
   readonly #offsets: OffsetsTable | null;
   readonly #tables = new Map<string, TargetTable>();
+  /** Whether the last write had any. If its step has none now, a truncate event has excluded it since. */
+  #hadChanges = false;
 
   constructor(target: Target, offsets: OffsetsTable | null) {
     this.#target = target;
@@ -44,6 +46,7 @@ export class SinkSession {
     if (this.#tables.size > MAX_KNOWN_TABLES) this.#tables.clear();
     try {
       const { changes, excluded } = this.#batchOf(steps);
+      this.#hadChanges = changes.some((own) => own.length > 0);
       await notes.save();
       for (const [table, topics] of excluded) for (const topic of topics) await table.cutoffs.forgetIfRecreated(topic);
       if ([...excluded.keys()].some((table) => table.cutoffs.isStale)) return this.#again();
@@ -74,11 +77,14 @@ export class SinkSession {
     }
   }
 
-  /** Names the column that has refused a step. Null if that column was changed, so that the step can be written now. */
+  /** Names the column that has refused a step. Null if the step must be tried again: that column was changed, or another task has emptied the table. */
   async explain(step: Step, failure: Error): Promise<Error | null> {
     try {
       const change = this.#changesOf(step).at(-1);
-      return change === undefined ? failure : await change.table.explain(change, failure);
+      if (change === undefined) return this.#hadChanges ? null : failure;
+      const explained = await change.table.explain(change, failure);
+      if (this.#target.isShared) await this.#target.notes.refreshOrRetry();
+      return change.table.cutoffs.isStale ? null : explained;
     } catch (error) {
       if (isInterruption(error, this.#target.dialect)) throw error;
       // The record is no row, or the table cannot be read. The failure says so already.
