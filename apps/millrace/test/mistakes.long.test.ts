@@ -94,27 +94,31 @@ test.each(seeds({ short: 3, full: 320 }))('doctor names a node at fault at once,
   expect(named, text).toEqual(expect.arrayContaining(wrongIds));
 });
 
-test.each(seeds({ short: 3, full: 60 }))('doctor names the truststore that a change of the CA has left out: seed %i', async (seed) => {
-  const { cluster } = await draw(seed);
-  const { ids, random } = cluster;
-  const forgottenId = ids[random.below(ids.length)];
-  for (const id of ids) if (id !== forgottenId) await trustNewCa(cluster, id);
-  await cluster.wait(11_000);
-  const waitingIds = [...ids];
-  while (waitingIds.length > 0) {
-    const [id] = waitingIds.splice(random.below(waitingIds.length), 1);
-    await useNewCa(cluster, id);
-    await cluster.wait(random.below(12_000));
-    const findings = await doctor(cluster);
-    const story = `forgot ${forgottenId}, old keystores on ${waitingIds.join()}: ${JSON.stringify(findings)}`;
-    const advice = expect.stringMatching(`^If you are changing the CA, add the new one to the truststore of node ${forgottenId}\\.`);
-    expect(findings, story).toMatchObject([{ title: expect.stringMatching(`^\\w+ ${forgottenId} `), advice }]);
-    expect(findings[0].nodeIds[0], story).toBe(forgottenId);
-  }
-  await trustNewCa(cluster, forgottenId);
-  await cluster.wait(20_000);
-  expect(await doctor(cluster)).toEqual([]);
-});
+// With seed 36, the broker that doctor asks cannot open a connection to the active controller.
+test.each([...new Set([...seeds({ short: 3, full: 60 }), 36])])(
+  'doctor names the truststore that a change of the CA has left out: seed %i',
+  async (seed) => {
+    const { cluster } = await draw(seed);
+    const { ids, random } = cluster;
+    const forgottenId = ids[random.below(ids.length)];
+    for (const id of ids) if (id !== forgottenId) await trustNewCa(cluster, id);
+    await cluster.wait(11_000);
+    const waitingIds = [...ids];
+    while (waitingIds.length > 0) {
+      const [id] = waitingIds.splice(random.below(waitingIds.length), 1);
+      await useNewCa(cluster, id);
+      await cluster.wait(random.below(12_000));
+      const findings = await doctor(cluster);
+      const story = `forgot ${forgottenId}, old keystores on ${waitingIds.join()}: ${JSON.stringify(findings)}`;
+      const advice = expect.stringMatching(`^If you are changing the CA, add the new one to the truststore of node ${forgottenId}\\.`);
+      expect(findings, story).toMatchObject([{ title: expect.stringMatching(`^\\w+ ${forgottenId} `), advice }]);
+      expect(findings[0].nodeIds[0], story).toBe(forgottenId);
+    }
+    await trustNewCa(cluster, forgottenId);
+    await cluster.wait(20_000);
+    expect(await doctor(cluster)).toEqual([]);
+  },
+);
 
 /** This seed has dedicated controllers. */
 const SEPARATE = 1;

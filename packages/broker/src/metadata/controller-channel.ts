@@ -13,7 +13,7 @@ import {
   Traffic,
   type Versioned,
 } from '@millrace/network-client';
-import { NetworkError, type Platform } from '@millrace/platform';
+import { NetworkError, type Platform, TLS_FAILED } from '@millrace/platform';
 import { decodeResponseHeader, ErrorCode, KafkaError, Reader } from '@millrace/protocol';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { envelopeApi } from '@millrace/protocol/messages/envelope';
@@ -63,6 +63,8 @@ const channels = {
   AlterPartition: 'alter-partition',
   AssignReplicasToDirs: 'directory-assignments',
 };
+/** Node.js closes the connection without an alert if it does not trust the certificate of a client. */
+export const refusedHandshakes: readonly string[] = [TLS_FAILED, 'ECONNRESET', 'EPIPE'];
 
 export class ControllerChannel {
   readonly #platform: Platform;
@@ -143,7 +145,7 @@ export class ControllerChannel {
       () => !this.#closed,
       async (remainingMs) => {
         if (this.#local?.isActive === true) return this.#unlessFull(this.decide(known, request, of.request.maxVersion, null), remainingMs);
-        const connection = await this.#connection(of.name);
+        const connection = await this.#connectionFor(of.name, of.key === describeQuorumApi.key);
         const response = await connection.send(of, request as Versioned<Request>, { timeoutMs: remainingMs, maxVersion });
         const { errorCode } = response as { errorCode?: number };
         if (errorCode === ErrorCode.NOT_CONTROLLER) throw new KafkaError(errorCode);
@@ -171,7 +173,8 @@ export class ControllerChannel {
           return this.#unlessFull(response, this.clientTimeoutMs);
         }
         // A request that waits for a handover must not delay those of other clients.
-        const connection = await this.#connection(known.movesLeaders === true ? 'Handover' : envelopeApi.name).catch((error: unknown) => {
+        const channel = known.movesLeaders === true ? 'Handover' : envelopeApi.name;
+        const connection = await this.#connectionFor(channel, known.isReadOnly === true).catch((error: unknown) => {
           // The client may repeat a request that no controller got. It would not do that after REQUEST_TIMED_OUT.
           throw error instanceof NetworkError && !wasSent
             ? new KafkaError(ErrorCode.NOT_CONTROLLER, error.message, { cause: error })
@@ -284,6 +287,17 @@ export class ControllerChannel {
     this.#closed = true;
     this.#pool.close();
     this.controllerChanged();
+  }
+
+  async #connectionFor(channel: string, isReadOnly: boolean): Promise<BrokerConnection> {
+    try {
+      return await this.#connection(channel);
+    } catch (error) {
+      const isRefused = error instanceof NetworkError && refusedHandshakes.includes(error.code);
+      if (!isRefused || !isReadOnly) throw error;
+      // After a mistake with certificates only open connections work, and `doctor` would conclude that no controller is active.
+      return this.#connection('BrokerHeartbeat');
+    }
   }
 
   /** The controller handles the requests of a connection one after another, so a heartbeat must not wait behind a creation of topics. */

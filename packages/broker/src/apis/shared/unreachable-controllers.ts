@@ -1,15 +1,14 @@
 /** Clients cannot reach dedicated controllers, and without a leader nothing describes the quorum. So a broker tries them for `doctor`. */
-import { NetworkError, TLS_FAILED } from '@millrace/platform';
+import { NetworkError } from '@millrace/platform';
 import { withTimeout } from '@millrace/platform/internal/waiting';
 import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
+import { refusedHandshakes } from '../../metadata/controller-channel.js';
 import type { NodeServices } from '../services.js';
 
 const TIMEOUT_MS = 1500;
 /** A connection of its own, so that the request waits behind no other. */
 const CHANNEL = 'liveness';
 const request = { clientSoftwareName: 'millrace', clientSoftwareVersion: 'liveness' };
-/** Node.js closes the connection without an alert if it does not trust the certificate of a client. */
-const refusedHandshakes: readonly string[] = [TLS_FAILED, 'ECONNRESET', 'EPIPE'];
 
 export async function unreachableControllers(node: NodeServices): Promise<number[]> {
   const ids = node.quorum.voters.map(({ id }) => id).filter((id) => id !== node.nodeId && !node.image.brokers.has(id));
