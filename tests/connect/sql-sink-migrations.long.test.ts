@@ -36,7 +36,10 @@ function testMigrations(start: () => Promise<Database>): void {
       `k${at}`,
       at < strings ? [schemaOf('string'), 'a'] : [schemaOf('int64'), 1],
     ]);
-    const sink = await driveSink(database, table, { 'pk.mode': 'record_value', 'pk.fields': cells.map(([name]) => name).join() });
+    const sink = await driveSink(database, table, {
+      'pk.mode': 'record_value',
+      'pk.fields': Object.keys(Object.fromEntries(cells)).join(),
+    });
     await sink.put(...[1, 2].map((n) => typedRecord(n, { ...Object.fromEntries(cells), n: [int, n] })));
     expect(await sql(database, `SELECT n FROM ${table}`)).toEqual(['2']);
   });
