@@ -322,6 +322,25 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
 describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () => {
   testMigrations(startMariadb);
 
+  test('advises sharing the index differently if a value is too long for a wide key', async () => {
+    const sink = await driveSink(database, 'long_key', { 'pk.mode': 'record_value', 'pk.fields': 'a,b,c,d' });
+    const row = () => event('c', 1, { a: 'x'.repeat(200), b: 'b', c: 'c', d: 'd' });
+    await sink.put(row());
+    expect(sink.skipped).toEqual([expect.stringMatching(/column a: .*Remedy: in one ALTER TABLE, give the columns of the key/)]);
+    await sql(database, 'ALTER TABLE long_key MODIFY a varchar(200), MODIFY b varchar(9), MODIFY c varchar(9), MODIFY d varchar(9)');
+    await sink.put(row());
+    expect(await sql(database, 'SELECT length(a) FROM long_key')).toEqual(['200']);
+  });
+
+  test('names a topic of keyless.skip.topics from its start until a record has a key', async () => {
+    const reasons = [];
+    const config = { 'connection.url': database.url, 'keyless.skip.topics': 'journal' };
+    const sink = await openSink(database.sink, config, Infinity, new Map(), { reportUndelivered: (_, reason) => reasons.push(reason) });
+    expect(reasons).toEqual([expect.stringContaining('keyless.skip.topics')]);
+    await sink.task.put([{ ...event('c', 1, { id: 1 }), topic: 'journal' }]);
+    expect(reasons.at(-1)).toBeNull();
+  });
+
   test('recommends no double for a float that became a decimal', () => checkMigrations(database, 122));
 
   // Release 0.4 has stored no field types, so the sink takes the column for one that was narrower from the start.

@@ -21,6 +21,8 @@ const anyDecimal = schemaOf('struct', { name: 'io.debezium.data.VariableScaleDec
 const zonedTimestamp = schemaOf('string', { name: 'io.debezium.time.ZonedTimestamp' });
 /** MySQL can index up to 768 characters, but no TEXT. */
 const varcharLengths = [255, 512, 768];
+/** The columns of a key share that length, so one can grow only if the others shrink. */
+const SHARE_INDEX = 'in one ALTER TABLE, give the columns of the key the lengths that their values need, at most 768 characters in all';
 const numberTypes = new Set(['smallint', 'integer', 'bigint', 'real', 'double precision', 'numeric']);
 
 export class ColumnReview {
@@ -75,7 +77,8 @@ export class ColumnReview {
       reason = await this.#table.alter(() => this.#lengthening(field, cell, isKey));
       if (this.#fit(field, cell) === 'exact') return null;
     }
-    return this.#errorOf(field, failure.message + reason, await this.#remedy(field, cell, isKey), false);
+    const remedy = isKey && reason.includes('key was too long') ? SHARE_INDEX : await this.#remedy(field, cell, isKey);
+    return this.#errorOf(field, failure.message + reason, remedy, false);
   }
 
   /** Types of one kind differ between databases at their ends, such as `infinity`, NaN and a time of 100 hours. */

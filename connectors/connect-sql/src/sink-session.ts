@@ -9,7 +9,7 @@ import { checkTopic } from './table-topics.js';
 import { isInterruption, tableOf, TargetTable, type Target } from './target-table.js';
 
 const MAX_KNOWN_TABLES = 1_000;
-const SKIPPED_REASON = 'keyless.skip.topics leaves out its records until the source table has a primary key.';
+export const SKIPPED_REASON = 'keyless.skip.topics leaves out its records until the source table has a primary key. Remove the entry then.';
 
 export type Outcome =
   | { readonly failure: Error }

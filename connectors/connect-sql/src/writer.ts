@@ -14,7 +14,7 @@ import type { Connection, Dialect } from './dialect.js';
 import { joinKeyChanges, placeOf, type Step } from './key-changes.js';
 import { OffsetsTable } from './offsets-table.js';
 import type { SinkSettings } from './sink-options.js';
-import { SinkSession } from './sink-session.js';
+import { SinkSession, SKIPPED_REASON } from './sink-session.js';
 import { isInterruption, tableOf, type Target } from './target-table.js';
 
 type Context = Omit<SinkContext<OptionTable>, 'options'>;
@@ -46,6 +46,8 @@ export class Writer implements SinkTask {
     this.#notes = new ColumnNotes(context.notes, context.logger);
     const table = settings['offsets.table'];
     this.#offsets = table === '' ? null : new OffsetsTable(table, context.config['name'] ?? '', dialect);
+    // A quiet table may send no record after a restart, and its copy is still missing.
+    for (const topic of settings['keyless.skip.topics']) context.reportUndelivered?.(`rows of ${topic}`, SKIPPED_REASON);
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
