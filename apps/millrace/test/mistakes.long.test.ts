@@ -15,11 +15,6 @@ vi.mock('@millrace/platform', async (importOriginal) => ({
   nodeTimers: () => terminal.cluster.platform.timers,
 }));
 
-// It opens real sockets, which the simulated hosts lack.
-vi.mock('../../../packages/doctor/src/read-certificates.js', () => ({
-  readCertificates: () => Promise.resolve({ certificates: [], unreached: [] }),
-}));
-
 beforeAll(async () => {
   await prepareTools();
   // A node loads this only if it has TLS.

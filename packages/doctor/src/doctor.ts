@@ -8,7 +8,7 @@ import {
   reportedUnreachableControllers,
   UNREACHABLE_CONTROLLERS_ENTRY,
 } from '@millrace/config/internal';
-import { nodeTimers, type Timers, type Tls } from '@millrace/platform';
+import { type Network, nodePlatform, nodeTimers, type Timers, type Tls } from '@millrace/platform';
 import type { ReportedFinding } from '@millrace/rules';
 import { type Arguments, type ClusterFacts, findingsOf, incomplete, isUp, missingVoters, named, valueOf } from '@millrace/rules/internal';
 import { shellWord } from '@millrace/text';
@@ -32,6 +32,8 @@ export interface DoctorOptions {
   /** After this time without a response, a broker or the controller counts as down. Default: 4 seconds, and less after a slow start. */
   readonly patienceMs?: number | undefined;
   readonly timers?: Timers;
+  /** For reading the certificates of the listeners. */
+  readonly network?: Network;
   /** Without it, a broker that is cut off from the controllers can make the whole cluster seem to have none. */
   readonly withAdminAt?: WithAdminAt;
   /** The stores of the client. Without its certificate, a listener that requires one logs a refused connection. */
@@ -71,6 +73,7 @@ export class Doctor {
   readonly #connectionFlags: readonly string[];
   readonly #patienceMs: number | undefined;
   readonly #timers: Timers;
+  readonly #network: Network;
   readonly #withAdminAt: WithAdminAt | undefined;
   readonly #readStores: DoctorOptions['readStores'];
   #transactions: Recent<Transactions> | null = null;
@@ -82,12 +85,13 @@ export class Doctor {
   constructor(
     admin: Admin,
     connectionFlags: readonly string[],
-    { patienceMs, timers = nodeTimers(), withAdminAt, readStores }: DoctorOptions = {},
+    { patienceMs, timers = nodeTimers(), network = nodePlatform().network, withAdminAt, readStores }: DoctorOptions = {},
   ) {
     this.#admin = admin;
     this.#connectionFlags = connectionFlags;
     this.#patienceMs = patienceMs;
     this.#timers = timers;
+    this.#network = network;
     this.#withAdminAt = withAdminAt;
     this.#readStores = readStores;
   }
@@ -144,7 +148,7 @@ export class Doctor {
     this.#logins = renewed(this.#logins, LOGINS_INTERVAL_MS, () => searching.then(() => this.#readLogins(admin, reading, patience())));
     this.#controllers = renewed(this.#controllers, LOGINS_INTERVAL_MS, () => this.#readUnreachableControllers(reading));
     this.#certificates = renewed(this.#certificates, CERTIFICATES_INTERVAL_MS, () =>
-      readCertificates(reading.brokers, quorum, missingIds, this.#readStores).catch((error: Error) => ({
+      readCertificates(this.#network, reading.brokers, quorum, missingIds, this.#readStores).catch((error: Error) => ({
         certificates: [],
         unreached: [error.message],
       })),

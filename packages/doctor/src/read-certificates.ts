@@ -1,9 +1,7 @@
 /** The certificates that the TLS listeners of the cluster present. */
-import { isIP } from 'node:net';
-import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { parseListeners, parseProtocolMap } from '@millrace/config';
 import type { QuorumDescription } from '@millrace/admin';
-import type { Tls } from '@millrace/platform';
+import { type Network, NetworkError, type PresentedCertificate, type Tls } from '@millrace/platform';
 import { type BrokerFacts, type CertificateFacts, isUp, valueOf } from '@millrace/rules/internal';
 import { addressText } from '@millrace/text/internal/address';
 
@@ -24,6 +22,7 @@ export interface CertificateReading {
 
 /** @param missingVoterIds have findings of their own. They are tried all the same, because a certificate can be the cause. */
 export async function readCertificates(
+  network: Network,
   brokers: readonly BrokerFacts[],
   quorum: QuorumDescription | null,
   missingVoterIds: readonly number[],
@@ -36,15 +35,12 @@ export async function readCertificates(
   const isDown = ({ nodeId }: TlsListener): boolean => brokers.some((broker) => broker.nodeId === nodeId && !isUp(broker));
   const listeners = [...tlsListeners(brokers, quorum?.nodes ?? []).filter((listener) => !isDown(listener)), ...failing];
   const stores = listeners.length === 0 ? undefined : await readStores?.();
-  const chains = await Promise.all(listeners.map((listener) => chainOf(listener, stores)));
+  const chains = await Promise.all(listeners.map((listener) => chainOf(network, listener, stores)));
   const byFingerprint = new Map(chains.flatMap((chain) => [...(chain ?? [])]));
   const ownFingerprints = chains.map((chain) => chain?.keys().next().value);
   return {
     certificates: Array.from(byFingerprint, ([fingerprint, certificate]) => ({
-      name: String(certificate.subject?.CN ?? certificate.serialNumber),
-      fingerprint,
-      validFromMs: Date.parse(certificate.valid_from),
-      validToMs: Date.parse(certificate.valid_to),
+      ...certificate,
       isIssuer: !ownFingerprints.includes(fingerprint),
       listeners: listeners.filter((_, index) => chains[index]?.has(fingerprint)),
     })),
@@ -73,23 +69,17 @@ function tlsListeners(brokers: readonly BrokerFacts[], nodes: QuorumDescription[
   return [...new Map(all.map((listener) => [addressText(listener), listener])).values()];
 }
 
-/**
- * By fingerprint, or null without a handshake. The network of the platform accepts only trusted and valid certificates, and this must
- * also see the expired ones and those of internal listeners. Nothing is sent over the connection.
- */
-function chainOf({ host, port }: TlsListener, stores: Tls | undefined): Promise<Map<string, DetailedPeerCertificate> | null> {
-  return new Promise((resolve) => {
-    const socket = connect(
-      { host, port, key: stores?.key, cert: stores?.cert, rejectUnauthorized: false, ...(isIP(host) === 0 && { servername: host }) },
-      () => {
-        const chain = new Map<string, DetailedPeerCertificate>();
-        for (let one = socket.getPeerCertificate(true); one?.fingerprint256 && !chain.has(one.fingerprint256); one = one.issuerCertificate)
-          chain.set(one.fingerprint256, one);
-        resolve(chain);
-        socket.end().resume();
-      },
-    );
-    socket.setTimeout(HANDSHAKE_TIMEOUT_MS, () => socket.destroy());
-    socket.on('error', () => resolve(null)).on('close', () => resolve(null));
-  });
+/** By fingerprint, or null without a handshake. */
+async function chainOf(
+  network: Network,
+  { host, port }: TlsListener,
+  tls: Tls | undefined,
+): Promise<Map<string, PresentedCertificate> | null> {
+  try {
+    const chain = await network.certificateChain?.({ host, port, timeoutMs: HANDSHAKE_TIMEOUT_MS, ...(tls !== undefined && { tls }) });
+    return chain === undefined ? null : new Map(chain.map((certificate) => [certificate.fingerprint, certificate]));
+  } catch (error) {
+    if (error instanceof NetworkError) return null;
+    throw error;
+  }
 }

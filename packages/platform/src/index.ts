@@ -12,7 +12,7 @@ export { countOf, Measurement, type Readings, sizeOf, sumOf } from './measuremen
 export type { Counter, Histogram, Meter, Metrics, MetricSample } from './metrics.js';
 export { metricsRegistry } from './metrics-registry.js';
 export type { Connection, ConnectionHandler, ConnectOptions, Listener, ListenerTls, ListenOptions, Network, Tls } from './network.js';
-export { NetworkError, TLS_FAILED, WRITE_HIGH_WATER_BYTES } from './network.js';
+export { NetworkError, type PresentedCertificate, TLS_FAILED, WRITE_HIGH_WATER_BYTES } from './network.js';
 export type { Platform } from './platform.js';
 export type { Random } from './random.js';
 export type { Timer, Timers } from './timers.js';

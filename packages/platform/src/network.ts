@@ -6,6 +6,20 @@ export interface Network {
   /** Port 0 picks a free port. `accept` is called for each connection and must call its `start`. */
   listen(options: ListenOptions, accept: (connection: Connection) => void): Promise<Listener>;
   connect(options: ConnectOptions): Promise<Connection>;
+  /**
+   * The certificate of a TLS listener, followed by those of its issuers. Unlike `connect`, it accepts expired and untrusted ones, so it
+   * sends nothing after the handshake. Of `tls`, it uses only the key and the certificate. Networks without TLS lack it.
+   */
+  certificateChain?(options: ConnectOptions & { timeoutMs: number }): Promise<PresentedCertificate[]>;
+}
+
+export interface PresentedCertificate {
+  /** The common name, or else the serial number. */
+  readonly name: string;
+  /** SHA-256, as hexadecimal bytes with colons. */
+  readonly fingerprint: string;
+  readonly validFromMs: number;
+  readonly validToMs: number;
 }
 
 export interface ListenOptions {

@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   type Connection,
   type ListenerTls,
@@ -282,5 +282,52 @@ describe('errors of accepting a connection', () => {
       await listenOn(await network.connect({ host: HOST, port: listener.port, ...(tls && { tls: trusting }) })).closed;
     await listener.close();
     expect(lines).toEqual(Array(2).fill(expect.stringMatching(/ERROR cannot accept a connection .*a bug\n +at /)));
+  });
+});
+
+describe('certificateChain', () => {
+  const where = (port: number) => ({ host: HOST, port, timeoutMs: 60_000 });
+
+  test.each([
+    ['server.pem', ['server.crt', 'ca.pem']],
+    ['expired.pem', ['expired.pem']],
+    ['stranger.pem', ['stranger.pem']],
+  ])('reads %s without trusting it', async (store, names) => {
+    const world = new World({ ...server, ...identity(store) });
+    const expected = names
+      .map((name) => new X509Certificate(pem(name)))
+      .map(({ subject, fingerprint256, validFrom, validTo }) => ({
+        name: /^CN=(.*)$/m.exec(subject)[1],
+        fingerprint: fingerprint256,
+        validFromMs: Date.parse(validFrom),
+        validToMs: Date.parse(validTo),
+      }));
+    await world.serve(async () => {
+      expect(await world.network.certificateChain(where(world.port))).toEqual(expected);
+    });
+  });
+
+  test('shows its own certificate to a listener that requires one', async () => {
+    const world = new World({ ...server, clientCertificates: 'required' });
+    await world.serve(async () => {
+      await world.network.certificateChain({ ...where(world.port), tls: server });
+      await expect.poll(() => world.accepted).toHaveLength(1);
+      expect(world.refused).toEqual([]);
+    });
+  });
+
+  test.each([
+    ['stays silent', 20, 'ETIMEDOUT'],
+    ['closes the connection', 60_000, 'ECONNRESET'],
+  ])('fails if the peer %s', async (_, timeoutMs, code) => {
+    const network = nodeNetwork(nodeTimers());
+    const listener = await network.listen({ host: HOST, port: 0 }, (connection) => {
+      const onBytes = () => {
+        if (code === 'ECONNRESET') connection.end();
+      };
+      connection.start({ onBytes, onDrain: () => {}, onClose: () => {} });
+    });
+    onTestFinished(() => listener.close());
+    await expect(network.certificateChain({ ...where(listener.port), timeoutMs })).rejects.toMatchObject({ name: 'NetworkError', code });
   });
 });

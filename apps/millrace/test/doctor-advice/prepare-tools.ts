@@ -1,3 +1,4 @@
+import { forbidRealWork } from '@millrace/tests/simulation/real-work.js';
 import { warmUp } from '@millrace/tests/simulation/warm-up.js';
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { vi } from 'vitest';
@@ -20,6 +21,7 @@ export async function prepareTools(): Promise<void> {
   await import('../../src/tools/topics/topic-risk.js');
   await import('@millrace/doctor');
   await import('@millrace/doctor/lockouts');
+  forbidRealWork();
   const salted = new Map();
   vi.spyOn(crypto.subtle, 'importKey').mockImplementation((_, bytes) => Promise.resolve(Buffer.from(bytes)));
   vi.spyOn(crypto.subtle, 'digest').mockImplementation((_, bytes) => Promise.resolve(createHash('sha256').update(bytes).digest()));

@@ -214,6 +214,8 @@ export class SimulatedCluster {
       (options.port === 9092 ? this.badCertificates.has(options.host) : this.refusals.get(id)?.includes(options.host))
         ? Promise.reject(new NetworkError(TLS_FAILED, 'the certificate of the peer has expired'))
         : platform.network.connect(options);
-    return { ...platform, network: { listen: (options, accept) => platform.network.listen(options, accept), connect } };
+    const listen = (options, accept) => platform.network.listen(options, accept);
+    const certificateChain = this.tls?.certificateChain.bind(this.tls, platform.network);
+    return { ...platform, network: { listen, connect, certificateChain } };
   }
 }

@@ -63,6 +63,14 @@ export class SimulatedTls {
   /** By the address of a listener and the host of a client: the stores of its connections that are on their way. */
   readonly #clients = new Map();
 
+  async certificateChain(network, options) {
+    const connection = await network.connect(options);
+    connection.destroy();
+    const { cert } = this.#listeners.get(`${connection.remoteHost}:${options.port}`).current();
+    const { subject, fingerprint256: fingerprint, validFrom, validTo } = parse(cert);
+    return [{ name: subject.replace('CN=', ''), fingerprint, validFromMs: Date.parse(validFrom), validToMs: Date.parse(validTo) }];
+  }
+
   networkOf(ownHost: string, { network, clock }) {
     const listen = async (options, accept) => {
       const listener = await network.listen(options, (connection) => {

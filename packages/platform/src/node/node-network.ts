@@ -190,5 +190,9 @@ export function nodeNetwork(timers: Timers, options: NodeNetworkOptions = {}): N
       const reason = where.tls.cert === undefined ? {} : { silenceReason: CERTIFICATE_REFUSED };
       return connected(timers, where, socket, 'secureConnect', () => ({ ...wireOf(socket, reuseBuffer), ...reason }));
     },
+    async certificateChain(where) {
+      const { certificateChain } = await import('./certificate-chain.js');
+      return certificateChain(timers, where);
+    },
   };
 }

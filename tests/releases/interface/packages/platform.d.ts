@@ -331,6 +331,9 @@ interface NameChange {
 interface Network {
   listen(options: ListenOptions, accept: (connection: Connection) => void): Promise<Listener>;
   connect(options: ConnectOptions): Promise<Connection>;
+  certificateChain?(options: ConnectOptions & {
+    timeoutMs: number;
+  }): Promise<PresentedCertificate[]>;
 }
 declare class NetworkError extends Error {
   readonly name = "NetworkError";
@@ -374,6 +377,12 @@ interface Platform {
   compute: Compute;
   logger: Logger;
   metrics: Metrics;
+}
+interface PresentedCertificate {
+  readonly name: string;
+  readonly fingerprint: string;
+  readonly validFromMs: number;
+  readonly validToMs: number;
 }
 interface Random {
   uint32(): number;
@@ -662,6 +671,7 @@ export type { NodeNetworkOptions };
 export type { NodePlatformOptions };
 export type { OpenMode };
 export type { Platform };
+export type { PresentedCertificate };
 export type { Random };
 export type { Readings };
 export type { Steps };
