@@ -96,14 +96,13 @@ export const describeConfigs: NodeHandler = nodeHandler(describeConfigsApi, {
 });
 
 /** The entry has nothing but the IDs of brokers, which every client may see. Commands with other permissions depend on it. */
-function asksOnlyForMachines({ resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): boolean {
-  return resourceType === ConfigResourceType.BROKER && keys?.length === 1 && keys[0] === MACHINES_ENTRY;
+function asksOnlyForMachines(resource: DescribeConfigsRequestDescribeConfigsResource): boolean {
+  return asksOnlyFor(MACHINES_ENTRY, resource);
 }
 
 /** `millrace health --can-stop` may reach only one broker, so that one asks the others. */
 function asksOnlyForRespondingBrokers(resource: DescribeConfigsRequestDescribeConfigsResource): boolean {
-  const { resourceType, resourceName, configurationKeys: keys } = resource;
-  return resourceType === ConfigResourceType.BROKER && resourceName === '' && keys?.length === 1 && keys[0] === RESPONDING_BROKERS_ENTRY;
+  return resource.resourceName === '' && asksOnlyFor(RESPONDING_BROKERS_ENTRY, resource);
 }
 
 function asksOnlyFor(key: string, { resourceType, configurationKeys: keys }: DescribeConfigsRequestDescribeConfigsResource): boolean {
