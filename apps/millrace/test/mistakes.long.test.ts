@@ -115,6 +115,20 @@ test.each([...new Set([...seeds({ short: 3, full: 60 }), 36])])(
   },
 );
 
+test('doctor names both nodes whose new CA the third one does not trust', async () => {
+  const { cluster, wrongIds, leaderId, inject } = await draw(277, {
+    mistake: 'CA that only its owners trust',
+    who: 'all standbys',
+    way: 'file',
+  });
+  await inject();
+  const findings = await doctor(cluster);
+  expect(findings).toMatchObject([
+    { title: `Node ${leaderId} does not trust nodes ${wrongIds.join(', ')}`, nodeIds: [leaderId, ...wrongIds] },
+  ]);
+  expect(findings[0].advice).not.toContain('give the node a keystore');
+});
+
 /** This seed has dedicated controllers. */
 const SEPARATE = 1;
 
@@ -126,7 +140,8 @@ test("the active controller must stay at once if its successors lose the brokers
   expect(await ask()).toMatchObject({ code: 0, err: '' });
   await inject();
   expect(await ask()).toMatchObject({ code: 1, err: expect.stringContaining('could refuse broker 1, 2, 3, 4') });
-  expect(await doctor(cluster)).toMatchObject([{ title: expect.stringMatching(`^Controller ${wrongIds[0]} and`), nodeIds: wrongIds }]);
+  const title = `Node ${wrongIds[0]} does not trust nodes 1, 2, 3, 4`;
+  expect(await doctor(cluster)).toMatchObject([{ title, nodeIds: [...wrongIds, 1, 2, 3, 4] }]);
 });
 
 test("doctor names a controller's half-written keystore, and a controller that has just died", async () => {

@@ -105,14 +105,15 @@ export function failedLogins(facts: ClusterFacts): Finding[] {
       facts,
       unexplained.filter((one) => one.problem.kind === problem.kind),
     );
-    return forgottenId === null ? finding : withTruststoreAdvice(finding, forgottenId);
+    return forgottenId === null ? finding : withTruststoreAdvice(finding, forgottenId, cause);
   });
 }
 
 /** A certificate from a wrong CA looks the same, and trusting that CA would be a mistake, so the other advice stays. */
-function withTruststoreAdvice(finding: Finding, nodeId: number): Finding {
+function withTruststoreAdvice(finding: Finding, nodeId: number, { links }: Cause): Finding {
   const otherwise = finding.advice.charAt(0).toLowerCase() + finding.advice.slice(1);
-  const otherIds = (finding.nodeIds ?? []).filter((id) => id !== nodeId);
+  const linkedIds = new Set(links.flatMap(({ from, to }) => [from, to]));
+  const otherIds = [...linkedIds].filter((id) => id !== nodeId).toSorted((left, right) => left - right);
   // A node that refuses only itself may just as well have the old keystore.
   const keystore = otherIds.length === 0 ? ' If that has it, give the node a keystore from the new CA.' : '';
   const advice = `If you are changing the CA, add the new one to the truststore of node ${nodeId}.${keystore} Otherwise ${otherwise}`;
