@@ -29,8 +29,8 @@ export function createCertificate({ commonName, issuer, hosts = [], validFromMs,
   });
   const certificate = forge.pki.createCertificate();
   certificate.publicKey = forge.pki.publicKeyFromPem(publicKey);
-  // The first bit would make the number negative.
-  certificate.serialNumber = `0${randomBytes(16).toString('hex').slice(1)}`;
+  // The first digit is fixed, because a leading 1 bit would make the number negative, and DER forbids leading zero bytes.
+  certificate.serialNumber = `4${randomBytes(16).toString('hex').slice(1)}`;
   certificate.validity.notBefore = new Date(validFromMs);
   certificate.validity.notAfter = new Date(validFromMs + validForDays * DAY_MS);
   const subject = [{ shortName: 'CN', value: commonName }];
