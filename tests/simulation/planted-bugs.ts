@@ -17,6 +17,8 @@ export interface PlantedBug {
   readonly plant: () => StoryOptions & { remove?: () => void };
   /** Only run it in the long tests. */
   readonly takesManySeeds?: boolean;
+  /** The seed to try first. It only saves time: if a change of timing makes it miss the bug, the other seeds follow. */
+  readonly likelySeed?: number;
 }
 
 export type RunSeed = (seed: number, options: StoryOptions) => Promise<unknown>;
@@ -24,7 +26,9 @@ export type RunSeed = (seed: number, options: StoryOptions) => Promise<unknown>;
 /** Runs seeds with the bug, and returns the message of the first one that fails as expected, or else of any. @throws if none fails */
 export async function firstFailure(bug: PlantedBug, run: RunSeed, maxSeeds: number): Promise<string> {
   let otherFailure: string | undefined;
-  for (let seed = 1; seed <= maxSeeds; seed++) {
+  const seeds = Array.from({ length: maxSeeds }, (_, index) => index + 1);
+  const likely = seeds.filter((seed) => seed === bug.likelySeed);
+  for (const seed of new Set([...likely, ...seeds])) {
     const { remove, ...options } = bug.plant();
     try {
       await run(seed, options);
@@ -184,6 +188,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: 'what is written during a sync counts as synced',
+    likelySeed: 21,
     found: /the log ends at \d+, and \d+ was (acknowledged|synced)|the disk has offset|the disk ends at|is not there|record batch/,
     plant: () =>
       replaced(
@@ -201,6 +206,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the metadata log is not synced',
+    likelySeed: 21,
     found: /was made, and is not there|was deleted, and is there again|was made with id|is not listed|had \d+ partitions/,
     plant: () => withLies({ syncs: (path) => path.includes('__cluster_metadata') && /(\.log|committed-offset)$/.test(path) }),
   },

@@ -85,6 +85,7 @@ const lostMetadata =
 export const plantedClusterBugs: readonly PlantedBug[] = [
   {
     name: 'the high watermark does not wait for followers',
+    likelySeed: 7,
     found: lost,
     plant: () =>
       inLeaders((replicas) => {
@@ -101,6 +102,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'followers keep a record too many where their log differs from that of the leader',
+    likelySeed: 3,
     found: /in sync are|had \d+ before|on the disk|was given out after|has fewer in-sync replicas/,
     plant: () =>
       inPartitions((partition) => {
@@ -111,6 +113,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'leaders count records as replicated when they send them',
+    likelySeed: 3,
     // A follower that is elected before it has written the records has a high watermark beyond them.
     found: new RegExp(`${lost.source}|offsets are not in order`),
     plant: () =>
@@ -168,6 +171,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'min.insync.replicas is ignored',
+    likelySeed: 41,
     found: lost,
     plant: () =>
       inPartitions(({ log }) => {
@@ -178,6 +182,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the controller elects leaders that are not in sync',
+    likelySeed: 5,
     // A leader without the latest records can also keep producers waiting before anybody reads the gap, or have a high watermark
     // beyond what it has written.
     found: new RegExp(`${lost.source}|not acknowledged within|offsets are not in order`),
@@ -219,6 +224,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the controller does not wait for the new replicas of a reassignment',
+    likelySeed: 4,
     found: lost,
     plant: () =>
       inControllers((controller) => {
@@ -245,6 +251,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'replicas join the in-sync set before they have all committed records',
+    likelySeed: 24,
     // A leader that was elected without the records takes the high watermark for its own.
     found: new RegExp(`${lost.source}|offsets are not in order`),
     plant: () =>
@@ -254,6 +261,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'voters elect a controller that lacks committed records',
+    likelySeed: 9,
     found: lostMetadata,
     plant: () => inVoters((request) => ({ ...request, lastEpoch: request.candidateEpoch - 1, logEndOffset: 2 ** 52 })),
   },

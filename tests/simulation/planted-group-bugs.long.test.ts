@@ -11,6 +11,7 @@ testThatTheseAreFound(
   [
     {
       name: 'the leader assigns partitions that their owners have not given up',
+      likelySeed: 14,
       found: /was read by/,
       plant: () =>
         replaced(assignors['cooperative-sticky'], 'assign', () => (members, counts) => {
@@ -29,6 +30,7 @@ testThatTheseAreFound(
   [
     {
       name: 'the coordinator forgets which partitions a member has yet to give up',
+      likelySeed: 5,
       found: /is owned by|a former owner could commit/,
       plant: () =>
         replaced(

@@ -64,6 +64,7 @@ export const plantedTransactionBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the coordinator takes a marker for written that the leader has refused',
+    likelySeed: 8,
     // Without its own marker, a transaction ends with the next one, which can be a commit or an abort.
     found: new RegExp(`${uncommitted.source}|${openForever.source}|is aborted, and its transaction was committed`),
     plant: () =>
@@ -108,6 +109,7 @@ export const plantedTransactionBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a restart loses the index of aborted transactions',
+    likelySeed: 5,
     found: uncommitted,
     plant: () =>
       inLoadedLogs(({ segments }) => {
@@ -142,6 +144,7 @@ export const plantedTransactionBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the group accepts offsets of a member that it has given up',
+    likelySeed: 13,
     found: twice,
     plant: () =>
       replaced(
