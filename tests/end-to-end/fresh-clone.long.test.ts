@@ -11,6 +11,7 @@ import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/co
 import { publint } from 'publint';
 import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startBroker } from '@millrace/broker';
+import { registryTrust } from '../settings/registry-trust.js';
 import { byForm } from '../settings/seeds.js';
 import { testAlias } from './kafkajs-alias/suite.js';
 import { blockWith } from './samples/page-samples.js';
@@ -47,6 +48,7 @@ const environment = {
   CI: '',
   MILLRACE_REPOSITORY: REPOSITORY,
   npm_config_before: PUBLISHED_BEFORE,
+  ...registryTrust(),
   ...noRegistry,
   ...buildCache,
 };
@@ -429,7 +431,7 @@ describe('the packages', { timeout: 1_800_000 }, () => {
     const prefix = join(home, 'jest');
     mkdirSync(prefix);
     await install('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--prefix', prefix, 'jest@29.7.0'], {
-      cwd: installed,
+      cwd: prefix,
       env: environment,
     });
     const [, sample = ''] = /```cjs\n([^]*?)```/.exec(readFileSync(join(root, 'docs/guides/testing.md'), 'utf8')) ?? [];

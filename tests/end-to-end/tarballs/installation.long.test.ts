@@ -45,3 +45,10 @@ test('an installation that keeps failing gives the cause of each attempt', async
   const failure = await installFrom((response) => response.writeHead(404).end('{}')).catch((error) => error.message);
   expect(failure.match(/code E404/g)).toHaveLength(3);
 });
+
+test('an attempt finds nothing of a killed one', async () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'millrace-installation-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const manager = '[ -e tried ] || { touch tried; mkdir -p node_modules/half; kill -9 $$; }; ls';
+  expect(await install('sh', ['-c', manager], { cwd, env: process.env, pauseMs: 0 })).toBe('tried\n');
+});
