@@ -1,12 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { needSources } from './tests/settings/need-sources.js';
 
-// All tests run on the sources, so they need no build.
 // `*.long.test.ts` (many seeds, crash rounds, third-party programs) run alone, and only under MILLRACE_LONG=1: `npm run test:long`.
 const long = process.env['MILLRACE_LONG'] === '1';
+// Tests run on the sources, unless `npm run test:long` has just built the packages.
+const isBuilt = process.env['MILLRACE_BUILT'] === '1';
 
 /** The directory with the tests of each name that `--project` accepts. */
 const directories = new Map([
@@ -51,16 +53,26 @@ const project = (name: string, include: string[], isolate: boolean, exclude: str
   },
 });
 
+/** Node.js itself loads what a test imports by a package's name. Vite's modules load more slowly, and call a getter for each imported name. */
+function builtProject(include: string[]): TestProjectInlineConfiguration {
+  const { test } = project('built', include, true, needSources);
+  return {
+    ssr: { resolve: { conditions: ['node'] } },
+    test: { ...test, server: { deps: { external: [/\/(packages|connectors|apps)\/[^/]+\/dist\//] } } },
+  };
+}
+
 /**
  * Each project costs a Vite server and its own workers, and loading the modules takes longer than most test files. So a package is a
  * project only if `--project` names it, and otherwise the short tests share their processes.
  */
-function projects(): ReturnType<typeof project>[] {
+function projects(): TestProjectInlineConfiguration[] {
   const { values } = parseArgs({ options: { project: { type: 'string', multiple: true } }, strict: false });
   const named = [...directories].filter(([name]) => values.project?.includes(name));
   if (named.length > 0) return named.map(([name, directory]) => project(name, [filesIn(directory)], long || name === 'tests'));
   const all = [...directories.values()].map(filesIn);
-  return long ? [project('long', all, true)] : [project('shared', all, false, isolated), project('isolated', isolated, true)];
+  if (!long) return [project('shared', all, false, isolated), project('isolated', isolated, true)];
+  return isBuilt ? [builtProject(all), project('sources', needSources, true)] : [project('long', all, true)];
 }
 
 /** These take longest. The seeds run in the background of all other long tests, with a low priority, so that no core is idle. */
@@ -69,7 +81,8 @@ const startFirst = /simulation\/seeds\.long|fresh-clone\.long|four-jobs/;
 /** Files run in the order of their paths, so that a run does not depend on the durations of the last one. */
 class ByPath extends BaseSequencer {
   override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const key = (file: TestSpecification): string => `${file.project.name} ${startFirst.test(file.moduleId) ? 0 : 1} ${file.moduleId}`;
+    const key = (file: TestSpecification): string =>
+      `${long ? '' : file.project.name} ${startFirst.test(file.moduleId) ? 0 : 1} ${file.moduleId}`;
     return Promise.resolve(files.toSorted((left, right) => (key(left) < key(right) ? -1 : 1)));
   }
 }
@@ -79,7 +92,7 @@ export default defineConfig({
     // Tests also wait for timers and other processes, and one long test only waits for the seeds.
     maxWorkers: long ? 4 : 3,
     sequence: { sequencer: ByPath },
-    globalSetup: [join(import.meta.dirname, 'tests/settings/run-directory.ts')],
+    globalSetup: ['run-directory.ts', 'registry-trust.ts'].map((file) => join(import.meta.dirname, 'tests/settings', file)),
     // Halves the CPU time of a run with few tests.
     experimental: { fsModuleCache: true },
     projects: projects(),

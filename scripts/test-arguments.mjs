@@ -39,15 +39,17 @@ export function readArguments(args) {
   const others = args.filter((_, index) => !own.includes(index));
   const selectsTests = others.some((one) => !one.startsWith('-') || one.startsWith('--project'));
   const byDefault = values.unit && !selectsTests ? unitPackages.map((name) => `packages/${name}/test/`) : [];
+  // Short tests run on the sources. Long ones load the built packages and start the built programs.
+  const builds = values.long && !values.watch;
   return {
     help: values.help,
     watch: values.watch,
-    // Short tests run on the sources. Some long ones start the built programs.
-    builds: values.long && !values.watch,
+    builds,
     limitMinutes: Number(values.minutes ?? (values.full || 'seeds' in values ? 720 : values.long ? 90 : 30)),
     vitestArguments: [...byDefault, ...others.flatMap((one) => (values.long && suites.includes(one) ? filesOfSuite(one) : [one]))],
     environment: {
       ...(values.long && { MILLRACE_LONG: '1' }),
+      ...(builds && { MILLRACE_BUILT: '1' }),
       ...(values.full && { MILLRACE_FULL: '1' }),
       ...('seed' in values && { MILLRACE_SEED: values.seed }),
       ...('first-seed' in values && { MILLRACE_FIRST_SEED: values['first-seed'] }),

@@ -9,6 +9,7 @@ import { root } from '../../scripts/prepare.mjs';
 import { readArguments } from '../../scripts/test-arguments.mjs';
 // @boundaries-ignore The scripts are not a package.
 import { suiteOf, suites } from '../../scripts/test-suites.mjs';
+import { needSources } from './need-sources.js';
 import { seeds } from './seeds.js';
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -47,6 +48,12 @@ test('rejects a count that is not a number', () => {
 
 test('only the long tests need a build', () => {
   expect([[], ['--long']].map((args) => readArguments(args).builds)).toEqual([false, true]);
+});
+
+test('a long test that replaces a module runs on the sources, because a built package would ignore the replacement', () => {
+  const search = ['grep', '-lE', '--untracked', 'vi\\.(mock|doMock)\\(', '--', '*.long.test.ts'];
+  const files = execFileSync('git', search, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+  expect(files.filter((file) => !needSources.includes(file))).toEqual([]);
 });
 
 test('test:unit runs any short test that is named, without a build', () => {
