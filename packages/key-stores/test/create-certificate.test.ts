@@ -2,7 +2,7 @@ import crypto, { X509Certificate } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { caseCount } from '../../../tests/settings/seeds.js';
+import { caseCount } from '@millrace/tests/settings/seeds.js';
 import { createCertificate } from '../src/index.js';
 
 beforeAll(() => {
