@@ -42,6 +42,9 @@ const REPOSITORY = 'https://git.example.com/owner/millrace';
 const noRegistry = { 'npm_config_@millrace:registry': 'http://127.0.0.1:1' };
 // Only the full form compiles the same sources again that `npm run test:long` has just built.
 const buildCache = { TURBO_CACHE_DIR: byForm({ short: join(root, '.turbo/cache'), full: join(home, 'build-cache') }) };
+/** The short form tries our own programs with npm. The full form adds all libraries, other package managers and third-party tools. */
+const isFull = byForm({ short: false, full: true });
+const triedTarballs = byForm({ short: /^millrace-((broker|client|streams|[a-z-]+-cli)-)?\d/, full: /\.tgz$/ });
 const environment = {
   ...process.env,
   NO_COLOR: '1',
@@ -227,10 +230,11 @@ describe('a fresh clone', { timeout: 1_800_000 }, () => {
     expect(existsSync(join(clone, 'packages/broker/dist'))).toBe(false);
   });
 
-  test('runs a benchmark, for which it installs the development tools', async () => {
-    const { code, out } = await run('npm', ['run', '-s', 'bench', '--', '--quick', '--only', 'latency'], clone);
-    expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^summary .*\n.*\nlatency p50.*\nlatency p99.* ms\n$/m) });
-  });
+  if (isFull)
+    test('runs a benchmark, for which it installs the development tools', async () => {
+      const { code, out } = await run('npm', ['run', '-s', 'bench', '--', '--quick', '--only', 'latency'], clone);
+      expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^summary .*\n.*\nlatency p50.*\nlatency p99.* ms\n$/m) });
+    });
 });
 
 describe('the packages', { timeout: 1_800_000 }, () => {
@@ -244,7 +248,9 @@ describe('the packages', { timeout: 1_800_000 }, () => {
     expect(readdirSync(packed)).toHaveLength(published.length);
     mkdirSync(installed);
     writeFileSync(join(installed, 'package.json'), '{"name":"empty","private":true,"type":"module"}');
-    const archives = readdirSync(packed).map((name) => join(packed, name));
+    const archives = readdirSync(packed)
+      .filter((name) => triedTarballs.test(name))
+      .map((name) => join(packed, name));
     await install('npm', ['install', '--no-audit', '--no-fund', ...archives], { cwd: installed, env: environment });
 
     const started = start('npx', ['millrace', ...startArgs(join(installed, 'data')).filter((argument) => argument !== '--')], installed);
@@ -401,12 +407,12 @@ describe('the packages', { timeout: 1_800_000 }, () => {
   });
 
   test('pass publint and attw', async () => {
-    for (const name of readdirSync(join(home, 'packed'))) {
+    for (const name of readdirSync(join(home, 'packed')).filter((file) => triedTarballs.test(file))) {
       const archive = new Uint8Array(readFileSync(join(home, 'packed', name)));
       const { messages } = await publint({ pack: { tarball: archive.buffer }, level: 'warning' });
       expect(messages, name).toEqual([]);
-      // Nobody imports a program. Each tarball has the types of its dependencies, so the short form checks only a few.
-      if (!byForm({ short: /^millrace-(broker|kafkajs|producer|serde|streams)-\d/, full: /^millrace-(?!.*cli)[a-z]/ }).test(name)) continue;
+      // Nobody imports a program. Each tarball has the types of its dependencies, so the short form checks only one.
+      if (!byForm({ short: /^millrace-client-\d/, full: /^millrace-(?!.*cli)[a-z]/ }).test(name)) continue;
       const analysis = await checkPackage(createPackageFromTarballData(archive));
       if (analysis.types === false) throw new Error(`${name} has no types`);
       // As the profile esm-only of attw: it does not know that Node.js can require ES modules.
@@ -416,6 +422,8 @@ describe('the packages', { timeout: 1_800_000 }, () => {
       expect(problems, name).toEqual([]);
     }
   });
+
+  if (!isFull) return;
 
   test('pack one by one, into a path with a space, where only a shell can start npm', () => {
     const env = { ...environment, NODE_OPTIONS: `--require "${join(import.meta.dirname, 'tarballs/programs/like-windows.cjs')}"` };
@@ -517,6 +525,8 @@ describe('one archive', () => {
       });
   });
 
+  if (!isFull) return;
+
   test('of the tools serves with pnpm', async () => {
     const project = new Project(home, 'tools', 'pnpm');
     await project.install({
@@ -530,7 +540,7 @@ describe('one archive', () => {
 });
 
 // It installs the development tools again, and npm packs the whole installation, which takes longer than any other test.
-if (byForm({ short: false, full: true }))
+if (isFull)
   test('a git URL installs the programs and the libraries with npm 12 and the commands of the docs', async () => {
     const git = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
     for (const command of ['init -q', 'add -A', 'commit -qm all']) execFileSync('git', [...git, ...command.split(' ')], { cwd: clone });

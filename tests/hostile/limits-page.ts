@@ -1,6 +1,7 @@
 /** The rows of docs/reference/limits.md, and the tests that `limit-tests.ts` names for them. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { byForm } from '../settings/seeds.js';
 import { limitTests } from './limit-tests.js';
 
 export const repository: string = join(import.meta.dirname, '../..');
@@ -23,6 +24,9 @@ export const namedTests = [...new Set(limitTests.flatMap(([, ...tests]) => tests
   return { name, file, title, pattern };
 });
 
+const setsItsHeap = (file: string): boolean => /^import .*\/small-heap\.js';$/m.test(sourceOf(file));
+
+/** A `.heap.ts` file runs nowhere else. The full form adds the tests that also run with the usual heap. */
 export const testsToRepeat = namedTests.filter(
-  ({ file }) => !/^import .*\/small-heap\.js';$/m.test(sourceOf(file)) || file.endsWith('.heap.ts'),
+  ({ file }) => file.endsWith('.heap.ts') || byForm({ short: false, full: !setsItsHeap(file) }),
 );

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { startBroker } from '@millrace/broker';
 import { startRegistry } from '@millrace/schema-registry';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { byForm } from '../../settings/seeds.js';
 import { blocksOf, blockWith } from '../samples/page-samples.js';
 import { install } from '../tarballs/installation.js';
 
@@ -72,23 +71,22 @@ export function testAlias(packed: string, home: string, env: NodeJS.ProcessEnv):
     expect(await run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
   });
 
-  if (byForm({ short: false, full: true }))
-    test('serve them in NestJS 12, which is made of ES modules', async () => {
-      const newer = join(home, 'orders-12');
-      cpSync(join(root, 'examples/nestjs'), newer, { recursive: true });
-      const inNewer = (...args: string[]) => promisify(execFile)('npm', args, { cwd: newer, env, timeout: 500_000 });
-      const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.6.3`);
-      await inNewer(
-        'install',
-        '--no-audit',
-        '--no-fund',
-        '--ignore-scripts',
-        `kafkajs@file:${archive('kafkajs')}`,
-        archive('broker'),
-        ...nest,
-      );
-      expect((await inNewer('test')).stdout).toMatch(/^\S+ pass 1$/m);
-    });
+  test('serve them in NestJS 12, which is made of ES modules', async () => {
+    const newer = join(home, 'orders-12');
+    cpSync(join(root, 'examples/nestjs'), newer, { recursive: true });
+    const inNewer = (...args: string[]) => promisify(execFile)('npm', args, { cwd: newer, env, timeout: 500_000 });
+    const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.6.3`);
+    await inNewer(
+      'install',
+      '--no-audit',
+      '--no-fund',
+      '--ignore-scripts',
+      `kafkajs@file:${archive('kafkajs')}`,
+      archive('broker'),
+      ...nest,
+    );
+    expect((await inNewer('test')).stdout).toMatch(/^\S+ pass 1$/m);
+  });
 
   test.each(['commonjs', 'nodenext'])('compile a program with TypeScript 5 and the module setting %s', async (module) => {
     const flags = ['--strict', '--noEmit', '--target', 'es2022', '--module', module, '--types', 'node'];

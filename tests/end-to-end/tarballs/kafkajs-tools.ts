@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startBroker } from '@millrace/broker';
 import { titled } from '../../compatibility/foreign-programs.js';
-import { byForm } from '../../settings/seeds.js';
 import { Project, tarballOf } from './project.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -90,7 +89,7 @@ export function testKafkajsTools(packed: string, renamed: string, home: string):
     });
   });
 
-  test.each(byForm({ short: ['29.7.0'], full: ['29.7.0', '30.5.2'] }))('runs inside the sandbox of Jest %s', async (jest) => {
+  test.each(['29.7.0', '30.5.2'])('runs inside the sandbox of Jest %s', async (jest) => {
     const project = await projectWith(`jest-${jest}`, { jest });
     cpSync(join(programs, 'sandbox.jest.cjs'), join(project.directory, 'second.jest.cjs'));
     const config = { testRegex: 'jest.cjs$', testTimeout: 100_000, cacheDirectory: '.cache', globals: { broker: broker.bootstrapServers } };
@@ -104,7 +103,7 @@ export function testKafkajsTools(packed: string, renamed: string, home: string):
       project = await projectWith('tracers', {
         'dd-trace': '5.134.0',
         '@sentry/node': '11.27.0',
-        ...byForm({ short: {}, full: { 'sentry-10': 'npm:@sentry/node@10.78.1' } }),
+        'sentry-10': 'npm:@sentry/node@10.78.1',
         '@msgpack/msgpack': '3.1.3',
         '@millrace/broker': `file:${tarballOf(packed, 'millrace-broker')}`,
       });
@@ -119,13 +118,12 @@ export function testKafkajsTools(packed: string, renamed: string, home: string):
       ['dd-trace', /^kafka.consume orders in kafka.produce orders: .*kafka.cluster_id=CLUSTER/m],
       ['@sentry/node', /^process orders in send orders: /m],
       // Sentry 10 puts the span around the call into the headers, not that of the send.
-      ...byForm({ short: [], full: [['sentry-10', /^process orders in request: /m]] }),
+      ['sentry-10', /^process orders in request: /m],
     ])('%s reports the same spans as for kafkajs', async (agent, span) => {
       const spansOf = (program: string) => project.run('unshare', ...isolated, process.execPath, 'collect-spans.mjs', program, agent);
       const expected = await spansOf('original/traced.cjs');
       expect(expected).toMatch(span);
-      for (const program of byForm({ short: ['traced.cjs'], full: ['traced.cjs', 'pnpm/traced.cjs'] }))
-        expect(await spansOf(program), program).toBe(expected);
+      for (const program of ['traced.cjs', 'pnpm/traced.cjs']) expect(await spansOf(program), program).toBe(expected);
     });
   });
 }
