@@ -412,7 +412,7 @@ describe('the packages', { timeout: 1_800_000 }, () => {
       const { messages } = await publint({ pack: { tarball: archive.buffer }, level: 'warning' });
       expect(messages, name).toEqual([]);
       // Nobody imports a program. Each tarball has the types of its dependencies, so the short form checks only one.
-      if (!byForm({ short: /^millrace-client-\d/, full: /^millrace-(?!.*cli)[a-z]/ }).test(name)) continue;
+      if (!byForm({ short: /^millrace-client-\d/, full: /^millrace-(?!.*-cli-)[a-z]/ }).test(name)) continue;
       const analysis = await checkPackage(createPackageFromTarballData(archive));
       if (analysis.types === false) throw new Error(`${name} has no types`);
       // As the profile esm-only of attw: it does not know that Node.js can require ES modules.
