@@ -114,7 +114,9 @@ export function platformaticSuite(recordsPerStep: number): void {
     });
 
     // On a busy machine a stream of this client sometimes never ends after `close`.
-    test('rebalances a group of three when members leave, join and return', { retry: 2, timeout: 200_000 }, async () => {
+    test('rebalances a group of three when members leave, join and return', { retry: 2, timeout: 200_000 }, async ({ onTestFinished }) => {
+      const attempt = new AbortController();
+      onTestFinished(() => attempt.abort());
       const topic = await newTopic(6);
       const groupId = fresh('platformatic-group');
       await groupOfThree(
@@ -128,7 +130,7 @@ export function platformaticSuite(recordsPerStep: number): void {
               .flatMap(({ partitions }) => partitions)
               .reduce((sum, { committedOffset }) => sum + Math.max(0, Number(committedOffset)), 0);
           },
-          join: (_, report) => joinGroup(newConsumer(groupId), topic, report),
+          join: (_, report) => joinGroup(newConsumer(groupId), topic, report, attempt.signal),
           produce: (from, count) => produce(topic, numberedRecords(from, count)),
         },
         recordsPerStep,
@@ -210,20 +212,31 @@ export function platformaticSuite(recordsPerStep: number): void {
   });
 }
 
-async function joinGroup(consumer: BufferConsumer, topic: string, report: MemberReport): Promise<Member> {
+async function joinGroup(consumer: BufferConsumer, topic: string, report: MemberReport, ended: AbortSignal): Promise<Member> {
+  ended.throwIfAborted();
+  // An error fails the attempt that it belongs to, when the member leaves.
+  const errors: unknown[] = [];
+  consumer.on('error', (error) => errors.push(error));
   consumer.on('consumer:group:rebalance', () => report.owned([]));
   consumer.on('consumer:group:join', ({ assignments }) => {
     report.owned((assignments ?? []).filter((one) => one.topic === topic).flatMap(({ partitions }) => partitions));
   });
   const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
-  const reading = readAll(stream, report);
+  const reading = readAll(stream, report).catch((error) => errors.push(error));
+  const kill = (): void => {
+    stream.destroy();
+    consumer.close(true).catch(() => {});
+  };
+  // The members of an attempt that timed out would otherwise run until the broker stops.
+  ended.addEventListener('abort', kill);
   return {
     leave: async () => {
       await stream.close();
       await reading;
       await consumer.close(true);
+      expect(errors).toEqual([]);
     },
-    kill: () => void consumer.close(true),
+    kill,
   };
 }
 
