@@ -178,7 +178,7 @@ export function migrations(stack: Stack): void {
   // Debian's version of the tools sends statements that MySQL 8.4 has removed.
   if (flavor === 'mariadb')
     test.skipIf(missing !== null)(titled('runs beside pt-online-schema-change and pt-table-checksum', missing), async () => {
-      const capture = await stack.capture(USERS, { ...rules, 'table.exclude.list': 'shop.checksums' });
+      const capture = await stack.capture(USERS, { ...rules, 'table.exclude.list': 'shop.checksums', 'snapshot.altered.tables': 'true' });
       const login = `h=127.0.0.1,P=${stack.server.port},u=app,p=secret`;
       const run = (tool: string, ...flags: string[]) =>
         promisify(execFile)(tool, ['--no-version-check', '--recursion-method=none', ...flags]);

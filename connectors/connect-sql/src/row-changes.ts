@@ -75,7 +75,7 @@ function nullInDeclaredKey(record: SinkRecord, column: string): TableError {
 
 /** The older records of the topic never get a key, so the sink must pass them. */
 export function skippingRemedy({ topic }: SinkRecord): string {
-  return `add \`${topic}\` to keyless.skip.topics, and give the source table a primary key. With unlogged.changes.handling.mode=fail, the source then sends all its rows again`;
+  return `add \`${topic}\` to keyless.skip.topics, and give the source table a primary key. With keep.copies.equal=true, the source then sends all its rows again`;
 }
 
 /** Whether a change event or its tombstone identifies no row. A truncate event needs no key. */

@@ -188,8 +188,7 @@ export class TableKey {
 
   #copyAgain(column: string, earlier: readonly string[], fields: readonly string[]): Error {
     const problem = `${changeText(earlier, fields)}, and the rows of the table lack its values`;
-    const refill =
-      "Millrace's CDC sources send all rows again after such a change, or warn that they cannot. Have any other source send them";
+    const refill = 'Have the source send all rows again, unless it has keep.copies.equal=true and does that itself';
     const remedy = `${this.#emptying(fields)}. Then restart the task. ${refill}. If the column was only renamed, you can rename it in the table instead`;
     return this.#table.errorOf({ column, problem, remedy }, true);
   }
@@ -197,7 +196,7 @@ export class TableKey {
   #copyFromEnd(column: string, earlier: readonly string[], fields: readonly string[]): Error {
     const problem = `${changeText(earlier, fields)}, and no truncate event says which records of the other partitions are older`;
     const skip = 'stop the sink with PUT /connectors/<name>/stop, and move its offsets in this topic to the end';
-    const prevention = 'unlogged.changes.handling.mode=fail in a CDC source and truncate.enabled=true in the sink prevent most such cases';
+    const prevention = 'keep.copies.equal=true in a CDC source and truncate.enabled=true in the sink prevent most such cases';
     const refill = 'have the source send all rows again: signal a snapshot, or stop it, delete its offsets and resume it';
     const remedy = `${skip}. Then ${this.#emptying(fields)}. Resume the sink, and ${refill}. ${prevention}`;
     return this.#table.errorOf({ column, problem, remedy }, true);

@@ -102,7 +102,7 @@ export class Capture {
     session.progress.setWork({ all: setup.takesSnapshots });
     const entries = await storeBaseline(session, snapshot.definitions);
     const captured = session.catalog.names.filter((name) => setup.captures(name));
-    if (this.#offset === null) truncateAfterGap(setup, session.progress.incremental, captured.map(fullName));
+    if (this.#offset === null) truncateAfterGap(session, captured.map(fullName));
     await warnOfUnusedPatterns(session);
     const moment = snapshotMoment(snapshot.place, session.nowMicros, 'true');
     // The offset is stored before the first row, so that the next attempt follows the log from here.

@@ -16,7 +16,7 @@ const widening = [
 
 /** Call it before the catalog has the change. */
 export function trackMigration(session: Session, { database, tables, movesRows, receiver }: Effect & { readonly kind: 'schema' }): void {
-  const { setup, catalog, progress } = session;
+  const { setup, catalog } = session;
   const dropped = database?.charset === null ? catalog.names.filter(({ schema }) => schema === catalog.folded(database.name)) : [];
   for (const change of tables) {
     const { type, name, previous = name, table } = change;
@@ -28,17 +28,16 @@ export function trackMigration(session: Session, { database, tables, movesRows, 
     // One statement can free a name and give it away, as a swap and CREATE OR REPLACE do.
     const isReused = catalog.isVacated(name) || ((isRenamed || type === 'CREATE') && catalog.tableOf(name) !== null);
     // A shadow table nearly always has the rows of its original, so it gets no warning.
-    if (isReused && (setup.keepsCopiesEqual || originalsOf(previous).length === 0))
-      handleReusedName(session, progress.incremental, fullName(name));
+    if (isReused && (setup.keepsCopiesEqual || originalsOf(previous).length === 0)) handleReusedName(session, fullName(name));
     if (type !== 'ALTER') continue;
     const hasKey = table === null || table.primaryKeyColumnNames.length > 0 || setup.filters.choosesKey(name);
     const lostKeys = setup.keepsCopiesEqual && !isRenamed ? unloggedDeletes(session, change, movesRows === true) : [];
     const causes = [...new Set([...unloggedChanges(session, change), ...lostKeys])];
-    refreshTable(setup, progress.incremental, { table: fullName(name), causes, hasKey, truncates: lostKeys.length > 0 });
+    refreshTable(session, { table: fullName(name), causes, hasKey, truncates: lostKeys.length > 0 });
   }
   if (receiver !== undefined && setup.keepsCopiesEqual && isFollowed(session, receiver)) {
     const causes = ['it has got the rows of a partition'];
-    refreshTable(setup, progress.incremental, { table: fullName(receiver), causes, hasKey: true, truncates: true });
+    refreshTable(session, { table: fullName(receiver), causes, hasKey: true, truncates: true });
   }
   for (const name of dropped)
     if (isFollowed(session, name)) setup.warn(`${fullName(name)} was dropped, and no record removes its rows from its topic.`);

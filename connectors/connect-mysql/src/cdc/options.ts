@@ -120,7 +120,7 @@ const mysqlOptions = {
     type: 'INT',
     default: 100_000,
     check: '[0,...]',
-    doc: 'With `unlogged.changes.handling.mode=fail`: the largest table that the task reads again when a foreign key may have changed its rows. A larger one fails the task.',
+    doc: 'With `keep.copies.equal=true`: the largest table that the task reads again when a foreign key may have changed its rows. A larger one fails the task.',
   },
   'decimal.handling.mode': {
     type: 'STRING',

@@ -1,5 +1,5 @@
 /**
- * The captured tables whose rows a foreign key may have changed. With `unlogged.changes.handling.mode=fail` they wait in the offset until
+ * The captured tables whose rows a foreign key may have changed. With `keep.copies.equal=true` they wait in the offset until
  * they are read again. Otherwise the status only names them.
  */
 import type { TableName } from '@millrace/connect-sql';
@@ -49,10 +49,7 @@ export class StaleTables {
     if (this.#warned.has(fullName(child))) return;
     this.#warned.add(fullName(child));
     const problem = `${fullName(child)} has ${cause}. The server does not log the rows that this changes, so no record shows them`;
-    this.#report(
-      fullName(child),
-      `${problem}. With unlogged.changes.handling.mode=fail, the task reads the table again after each such change.`,
-    );
+    this.#report(fullName(child), `${problem}. With keep.copies.equal=true, the task reads the table again after each such change.`);
   }
 
   /** Nobody knows the actions of this key. */
@@ -83,7 +80,7 @@ export class StaleTables {
   }
 
   async #start({ name, cause, truncates, isOnce }: StaleTable, nowMs: number): Promise<void> {
-    const { setup, progress } = this.#session;
+    const { setup } = this.#session;
     const table = fullName(name);
     const rows = setup.captures(name) ? await this.#countRows(name) : null;
     if (rows === null) return;
@@ -93,7 +90,7 @@ export class StaleTables {
         `${table}: ${causes[0]}, which the server does not log. The table has ${rows} rows, too many to read it again each time (${LIMIT}=${setup.options[LIMIT]}). ` +
           `Remedy: set ${LIMIT}=${2 * rows} to read it again. To end these snapshots, remove the action and let the application change the rows, or use MySQL 9.6 or later.`,
       );
-    refreshTable(setup, progress.incremental, { table, causes, hasKey: this.#keyOf(name).length > 0, truncates });
+    refreshTable(this.#session, { table, causes, hasKey: this.#keyOf(name).length > 0, truncates });
     this.#pausedUntilMs.set(table, nowMs + PAUSE_MS + rows * PAUSE_PER_ROW_MS);
   }
 

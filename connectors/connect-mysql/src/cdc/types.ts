@@ -63,7 +63,7 @@ function valueTypeOf(column: Column, kind: Kind, options: CdcOptions): ValueType
       return options['bigint.unsigned.handling.mode'] === 'long' ? plain('int64', unsignedLong) : decimalType(20, 0, 'precise');
     case 'float':
       // Debezium gives a FLOAT(8,2) the digits of its binary value, so a copy would have 4.289999961853027 for 4.29.
-      if (scale !== undefined && options['unlogged.changes.handling.mode'] === 'fail')
+      if (scale !== undefined && options['keep.copies.equal'])
         return plain('float64', (text) => Number(Math.fround(Number(text)).toFixed(scale)));
       return plain(scale === undefined ? 'float32' : 'float64', (text) => Math.fround(Number(text)));
     case 'double':

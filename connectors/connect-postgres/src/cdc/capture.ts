@@ -86,7 +86,7 @@ export class Capture {
         `${gap}. A new snapshot begins${setup.keepsCopiesEqual ? '' : ', which does not show the rows that were deleted meanwhile'}.`,
       );
       session.progress = session.progress.afterGap(log.identity);
-      truncateAfterGap(setup, session.progress.incremental, [...session.selection.captured].map(fullName));
+      truncateAfterGap(session, [...session.selection.captured].map(fullName));
     }
     const { progress } = session;
     progress.identity = log.identity;

@@ -32,7 +32,7 @@ export function readsGenerated({ setup, progress, selection }: Session, oid: num
 /** What to do about a generated column that records lack. */
 export function generatedRemedy({ setup }: Session): string {
   const exclusion = 'it in column.exclude.list, and compute it in the copy.';
-  return setup.keepsCopiesEqual ? `Put ${exclusion}` : `Set unlogged.changes.handling.mode=fail, or put ${exclusion}`;
+  return setup.keepsCopiesEqual ? `Put ${exclusion}` : `Set keep.copies.equal=true, or put ${exclusion}`;
 }
 
 /** @throws StartAgain if the table was altered after it was described */

@@ -148,7 +148,8 @@ export async function trackUnseenMigrations(session: Session): Promise<void> {
   const tables = [...selection.captured].filter(
     ({ oid }) => progress.tables.of(oid) === 'followed' && progress.shapes.of(oid) === undefined,
   );
-  if (tables.length === 0) return;
+  // This also finds harmless DDL, which must not show a table as out of date.
+  if (tables.length === 0 || (!setup.keepsCopiesEqual && setup.options['snapshot.altered.tables'] === null)) return;
   // The system columns have the transaction that created the table.
   const changed = await select<{ readonly oid: number; readonly names: string[] }>(
     client,
@@ -206,12 +207,12 @@ async function formerKeysOf({ client, progress }: Session, earlier: Shape | unde
 
 /** @param hasLostKeys whether the topic may have keys that the table lacks */
 async function refresh(session: Session, table: Table, causes: readonly string[], hasLostKeys: boolean): Promise<void> {
-  const { client, setup, progress } = session;
+  const { client, setup } = session;
   const truncates = hasLostKeys && setup.keepsCopiesEqual;
   if (causes.length === 0 || (awaitsAllRows(session, table) && !truncates)) return;
   const { primary, identity } = await findKeys(client, table.oid);
   const hasKey = primary.length > 0 || identity.length > 0 || setup.filters.choosesKey(table);
-  refreshTable(setup, progress.incremental, { table: fullName(table), causes, hasKey, truncates });
+  refreshTable(session, { table: fullName(table), causes, hasKey, truncates });
 }
 
 /** Every change of a row of the catalog gives it a new `xmin`. */

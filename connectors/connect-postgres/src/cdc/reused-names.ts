@@ -52,7 +52,7 @@ function trackReusedNames(session: Session): void {
 
 function replaceRows(session: Session, table: Table): void {
   const { progress, setup } = session;
-  handleReusedName(session, progress.incremental, fullName(table));
+  handleReusedName(session, fullName(table));
   // The rows of a blocking snapshot would only be truncated again.
   if (!setup.keepsCopiesEqual || !awaitsAllRows(session, table)) return;
   progress.tables.set(table.oid, 'followed');

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { debeziumPostgresSource, postgresCdcSource } from '../../src/index.js';
 import { newDatabase, RunningCapture } from './running-capture.js';
 
@@ -35,8 +36,9 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   const outbox = { transforms: 'other, outbox', 'transforms.outbox.type': 'io.debezium.transforms.outbox.EventRouter' };
 
   test.each([
-    [outbox, /because EventRouter would send old events again/],
-    [{ ...outbox, 'snapshot.added.tables': 'true' }, /because EventRouter/],
+    [{}, /set keep.copies.equal=true/],
+    [outbox, /because consumers would get all rows again/],
+    [{ ...outbox, 'snapshot.added.tables': 'true' }, /because consumers would get all rows again/],
     [{ 'snapshot.mode': 'no_data' }, /because snapshot.mode is no_data/],
   ])('only warns of DDL with %o', async (options, warning) => {
     const { migrate } = await started(TABLE, options);
@@ -77,7 +79,8 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
       expect(await migrate(...statements), statements.join()).toEqual(cause === null ? [] : [expect.stringContaining(cause)]);
   });
 
-  const strict = { 'unlogged.changes.handling.mode': 'fail' };
+  const strict = { 'keep.copies.equal': 'true' };
+  const rereading = { 'snapshot.altered.tables': 'true' };
   const isIdle = ({ offset }: RunningCapture) => offset['incremental'] === undefined && offset['tables_pending'] === '';
 
   /** Each case has statements, the IDs that they leave in `t`, and whether they need a truncate event. */
@@ -105,7 +108,11 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   test.each(['warn', 'fail'])('reads the rows again that were updated just before DDL, with the mode %s', async (mode) => {
     const definitions = 'CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t SELECT id, id FROM generate_series(1, 20) id';
     // With small batches, the task sees the DDL in the catalog while most of the updates still wait in the log.
-    const { sql, capture, migrate } = await started(definitions, { 'unlogged.changes.handling.mode': mode, 'max.batch.size': '2' });
+    const { sql, capture, migrate } = await started(definitions, {
+      ...rereading,
+      'unlogged.changes.handling.mode': mode,
+      'max.batch.size': '2',
+    });
     const update = 'UPDATE t SET n = n + 1';
     const migrations = [
       ['ALTER TABLE t ADD m int', 'UPDATE t SET m = n * 10', 'ALTER TABLE t DROP n', 'ALTER TABLE t RENAME m TO n'],
@@ -155,7 +162,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect(capture.copyOf('t')).toEqual([2, 3]);
   });
 
-  test.fails('the application can delete rows right after it has dropped their key', async () => {
+  knownBug('the application can delete rows right after it has dropped their key', 'does not have a replica identity', async () => {
     const { sql, capture } = await started(TABLE, { ...strict, 'publication.autocreate.mode': 'filtered' });
     await capture.stop();
     await sql('ALTER TABLE t DROP CONSTRAINT t_pkey');
@@ -193,7 +200,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   });
 
   test('continues an offset without shapes, and reads a table again after the next migration', async () => {
-    const { capture, migrate } = await started(TABLE);
+    const { capture, migrate } = await started(TABLE, rereading);
     await capture.stop();
     delete capture.offset['table_shapes'];
     await migrate();
@@ -204,7 +211,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   });
 
   test('reads a table again that got a column while its offset had no shapes', async () => {
-    const { capture, migrate } = await started(TABLE);
+    const { capture, migrate } = await started(TABLE, rereading);
     await capture.stop();
     delete capture.offset['table_shapes'];
     await migrate('ALTER TABLE t ADD vip bool DEFAULT true');
@@ -245,7 +252,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   test('reads a table again when a column stops being generated', async () => {
     const { capture, migrate } = await started(
       'CREATE TABLE t (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * id) STORED); INSERT INTO t VALUES (1)',
-      {},
+      rereading,
       postgresCdcSource,
     );
     await migrate('ALTER TABLE t ALTER twice DROP EXPRESSION');
@@ -316,9 +323,10 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     await capture.untilEvent('links r2');
   });
 
-  test.fails('the default publication of pgoutput lets the application delete rows without a key', async () => {
-    const { sql } = await started('CREATE TABLE links (id int); INSERT INTO links VALUES (1)');
-    expect(await sql('DELETE FROM links RETURNING id')).toEqual([{ id: 1 }]);
+  test("publishes all tables by Debezium's default, and warns that PostgreSQL then refuses deletes without a key", async () => {
+    const { sql, capture } = await started('CREATE TABLE links (id int); INSERT INTO links VALUES (1)');
+    expect(capture.warnings).toEqual([expect.stringContaining('PostgreSQL refuses to update and delete rows of public.links')]);
+    await expect(sql('DELETE FROM links')).rejects.toThrow('does not have a replica identity');
   });
 
   test('leaves the default publication to others if its plugin knows none, unless that exists', async () => {

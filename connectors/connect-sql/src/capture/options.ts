@@ -19,8 +19,22 @@ function sanitizesFields(config: Config): boolean {
   return isDebezium1(config) && ['key.converter', 'value.converter'].some((name) => config[name]?.trim().endsWith('AvroConverter'));
 }
 
+export function hasOlderCopyMode(config: Config): boolean {
+  return choiceIn(config, 'unlogged.changes.handling.mode') === 'fail';
+}
+
+function keepsCopiesEqual(config: Config): boolean {
+  return (choiceIn(config, 'keep.copies.equal') ?? String(hasOlderCopyMode(config))) === 'true';
+}
+
+/** Each row of an outbox is an event, which must not be sent again. */
+function routesOutbox(config: Config): boolean {
+  const aliases = (config['transforms'] ?? '').split(',');
+  return aliases.some((alias) => config[`transforms.${alias.trim()}.type`]?.trim().endsWith('EventRouter'));
+}
+
 function wantsTruncates(config: Config): boolean {
-  return choiceIn(config, 'truncate.handling.mode') === 'include' || choiceIn(config, 'unlogged.changes.handling.mode') === 'fail';
+  return choiceIn(config, 'truncate.handling.mode') === 'include' || keepsCopiesEqual(config);
 }
 
 export const captureOptions = {
@@ -62,17 +76,18 @@ export const captureOptions = {
     fallback: (config: Config): Text => (wantsTruncates(config) ? 'none' : undefined),
     doc: 'Operations to leave out: `c` (insert), `u` (update), `d` (delete), `t` (truncate), or `none`.',
   },
-  'unlogged.changes.handling.mode': {
-    type: 'STRING',
-    default: 'warn',
-    check: '[warn, fail]',
-    doc: 'For changes that the log lacks. `fail` keeps copies equal: the task sends a truncate event and reads the table again, or fails if that cannot help. It makes `none` the default of `skipped.operations`, and `fail` that of `event.converting.failure.handling.mode`.',
+  'keep.copies.equal': {
+    type: 'BOOLEAN',
+    default: false,
+    fallback: (config: Config): Text => (hasOlderCopyMode(config) ? 'true' : undefined),
+    doc: 'The copy mode. After a change that the log lacks, the task sends all rows of the table again, after a truncate event if keys are gone. It changes the defaults of `snapshot.altered.tables`, `ordered.partitions`, `skipped.operations` and `event.converting.failure.handling.mode`.',
   },
+  'unlogged.changes.handling.mode': { type: 'STRING', default: 'warn', check: '[warn, fail]', doc: '`fail` is `keep.copies.equal=true`.' },
   'ordered.partitions': {
     type: 'BOOLEAN',
     default: false,
-    fallback: (config: Config): Text => (choiceIn(config, 'unlogged.changes.handling.mode') === 'fail' ? 'true' : undefined),
-    doc: 'Keeps the order that a copy needs in topics with several partitions: keys are partitioned by their values, records without a key go to partition 0, and truncate events to every partition. On with `unlogged.changes.handling.mode=fail`.',
+    fallback: (config: Config): Text => (keepsCopiesEqual(config) ? 'true' : undefined),
+    doc: 'Keeps the order that a copy needs in topics with several partitions: keys are partitioned by their values, records without a key go to partition 0, and truncate events to every partition. On with `keep.copies.equal`.',
   },
   'skip.messages.without.change': {
     type: 'BOOLEAN',
@@ -103,7 +118,7 @@ export const captureOptions = {
   'event.converting.failure.handling.mode': {
     type: 'STRING',
     default: 'warn',
-    fallback: (config: Config): Text => (choiceIn(config, 'unlogged.changes.handling.mode') === 'fail' ? 'fail' : undefined),
+    fallback: (config: Config): Text => (keepsCopiesEqual(config) ? 'fail' : undefined),
     check: '[fail, warn, skip]',
     doc: 'For a value that its schema cannot hold, such as NaN in a decimal: fail, or write a substitute with or without a warning.',
   },
@@ -145,9 +160,10 @@ export const captureOptions = {
   },
   'snapshot.altered.tables': {
     type: 'BOOLEAN',
-    default: true,
-    fallback: (config: Config): Text => config['snapshot.added.tables'],
-    doc: 'Takes an incremental snapshot of a table after DDL has changed its values. With `EventRouter`, only if it is set. Otherwise the task warns. Debezium needs a signal for that.',
+    default: null,
+    fallback: (config: Config): Text =>
+      keepsCopiesEqual(config) && !routesOutbox(config) ? (config['snapshot.added.tables'] ?? 'true') : undefined,
+    doc: 'Whether all rows of a table are sent again after DDL has changed its values. If unset, the status names the table instead. On with `keep.copies.equal`, unless the connector has `EventRouter`.',
   },
   'snapshot.include.collection.list': {
     type: 'LIST',

@@ -1,5 +1,5 @@
 /**
- * DDL can change the values of a table without logging a row. The table is then read again. That snapshot is incremental if the table has a
+ * DDL can change the values of a table without logging a row. On request, it is then read again. That snapshot is incremental if the table has a
  * key, because the next statement of the migration would wait for a long lock, and the application behind it. A snapshot removes no rows, so
  * a truncate event comes first if the topic may have keys that the table lacks.
  */
@@ -14,30 +14,35 @@ export interface Refresh {
   /** What the DDL did, such as `the column a was renamed to b`. */
   readonly causes: readonly string[];
   readonly hasKey: boolean;
-  /** Whether the topic may have keys that the table lacks. It counts only with `unlogged.changes.handling.mode=fail`. */
+  /** Whether the topic may have keys that the table lacks. It counts only with `keep.copies.equal=true`. */
   readonly truncates?: boolean;
 }
 
-/** Plans the snapshot. If the table cannot have one, it warns or throws, as `unlogged.changes.handling.mode` says. */
-export function refreshTable(setup: CaptureSetup<CaptureOptions>, incremental: IncrementalSnapshot, refresh: Refresh): void {
+/** Plans the snapshot. If the table cannot have one, the copy mode throws, and any other task reports the table. */
+export function refreshTable(reporter: Reporter, refresh: Refresh): void {
+  const { setup, progress } = reporter;
   const { table, causes } = refresh;
   if (causes.length === 0) return;
   const problem = `${table}: ${causes.join(', ')}, and the log has no rows for that`;
   const truncates = setup.keepsCopiesEqual && refresh.truncates === true;
   let obstacle = obstacleOf(setup, refresh);
-  if (obstacle === null && !incremental.restart(table, truncates)) obstacle = 'too many snapshots wait';
+  if (obstacle === null && !progress.incremental.restart(table, truncates)) obstacle = 'too many snapshots wait';
   const snapshot = refresh.hasKey ? 'a snapshot' : 'a blocking snapshot';
-  if (obstacle === null) setup.logger?.info(`${problem}. A snapshot reads the table again${truncates ? ', after a truncate event' : ''}.`);
-  else if (setup.keepsCopiesEqual)
+  if (obstacle === null)
+    return setup.logger?.info(`${problem}. A snapshot reads the table again${truncates ? ', after a truncate event' : ''}.`);
+  if (setup.keepsCopiesEqual)
     throw new Error(
-      `${problem}. No snapshot can start, because ${obstacle}. Remedy: change that, or set unlogged.changes.handling.mode=warn to go on with copies that are out of date.`,
+      `${problem}. No snapshot can start, because ${obstacle}. Remedy: change that, or set keep.copies.equal=false to go on with copies that are out of date.`,
     );
-  else setup.warn(`${problem}. Its topic is out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}.`);
+  const message = `${problem}. Copies are out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}.`;
+  setup.warn(message);
+  if (setup.options['snapshot.altered.tables'] === null) reportUndelivered(reporter, `values in ${table}`, message);
 }
 
 export interface Reporter {
   readonly context: SourceContext<OptionTable>;
   readonly setup: CaptureSetup<CaptureOptions>;
+  readonly progress: { readonly incremental: IncrementalSnapshot };
 }
 
 /** Shows a reason in the status of the task, or removes it if it is null. A context without a status gets a warning. */
@@ -47,15 +52,15 @@ export function reportUndelivered({ context, setup }: Reporter, subject: string,
 }
 
 /** No record removes the rows of a table that is dropped or renamed, so a later table of that name shares its topic with them. */
-export function handleReusedName(reporter: Reporter, incremental: IncrementalSnapshot, table: string): void {
+export function handleReusedName(reporter: Reporter, table: string): void {
   if (reporter.setup.keepsCopiesEqual) {
     const causes = ['it has taken over a topic that may have other rows'];
-    refreshTable(reporter.setup, incremental, { table, causes, hasKey: true, truncates: true });
+    refreshTable(reporter, { table, causes, hasKey: true, truncates: true });
     return;
   }
   const problem = `${table} has the name of an earlier table, whose rows no record removes from the topic`;
   const remedy = 'In each copy, delete the rows that the table lacks, and restart this task to clear the message';
-  const prevention = 'With unlogged.changes.handling.mode=fail, the task repairs the next such case itself';
+  const prevention = 'With keep.copies.equal=true, the task repairs the next such case itself';
   reportUndelivered(reporter, `deletes in ${table}`, `${problem}. ${remedy}. ${prevention}.`);
 }
 
@@ -66,18 +71,19 @@ export function gapRemedyOf(setup: CaptureSetup<CaptureOptions>): string {
 }
 
 /** The snapshot after a gap does not remove the rows that were deleted meanwhile. */
-export function truncateAfterGap(setup: CaptureSetup<CaptureOptions>, incremental: IncrementalSnapshot, tables: readonly string[]): void {
-  for (const table of setup.keepsCopiesEqual ? tables : [])
-    refreshTable(setup, incremental, { table, causes: ['it may have changed in a gap'], hasKey: true, truncates: true });
+export function truncateAfterGap(reporter: Reporter, tables: readonly string[]): void {
+  for (const table of reporter.setup.keepsCopiesEqual ? tables : [])
+    refreshTable(reporter, { table, causes: ['it may have changed in a gap'], hasKey: true, truncates: true });
 }
 
 function obstacleOf(setup: CaptureSetup<CaptureOptions>, { table }: Refresh): string | null {
-  if (!setup.options['snapshot.altered.tables']) return 'snapshot.altered.tables is false';
+  if (setup.options['snapshot.altered.tables'] === false) return 'snapshot.altered.tables is false';
   const mode: string = setup.options['snapshot.mode'];
   if (!setup.takesSnapshots || mode.endsWith('recovery')) return `snapshot.mode is ${mode}`;
-  if (setup.protectsOutbox) return 'EventRouter would send old events again (snapshot.altered.tables=true allows that)';
   if (!setup.isInSnapshots(table)) return 'snapshot.include.collection.list leaves the table out';
   // Chunks would publish the rows that this query leaves out.
   if (setup.queries.has(table)) return 'the table is in snapshot.select.statement.overrides';
-  return null;
+  if (setup.options['snapshot.altered.tables'] === true) return null;
+  if (setup.keepsCopiesEqual) return 'EventRouter would send old events again (snapshot.altered.tables=true allows that)';
+  return 'consumers would get all rows again. To allow that after later migrations, set keep.copies.equal=true or snapshot.altered.tables=true. If no consumer keeps a copy, set snapshot.altered.tables=false';
 }

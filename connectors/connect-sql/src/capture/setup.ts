@@ -22,8 +22,6 @@ export class CaptureSetup<Options extends CaptureOptions> {
   readonly masks: Masks;
   readonly takesSnapshots: boolean;
   readonly isInSnapshots: Matcher;
-  /** Whether each row is an event that must not be sent again, and the configuration does not ask for that after DDL. */
-  readonly protectsOutbox: boolean;
   /** Whether the task repairs what the log lacks with a truncate event and a snapshot, and fails if it cannot. */
   readonly keepsCopiesEqual: boolean;
   /** The former names of the renamed tables that the status shows. */
@@ -46,7 +44,6 @@ export class CaptureSetup<Options extends CaptureOptions> {
     this.filters = new Filters(config, level);
     this.masks = new Masks(config);
     this.takesSnapshots = !['no_data', 'never', 'schema_only'].includes(options['snapshot.mode']);
-    this.protectsOutbox = routesOutbox(config) && config['snapshot.altered.tables'] === undefined;
     this.isInSnapshots = matcherOf('snapshot.include.collection.list', config['snapshot.include.collection.list']) ?? (() => true);
     this.queries = new Map(
       options['snapshot.select.statement.overrides'].map((table) => [table.replaceAll('"', ''), queryOf(table, config)]),
@@ -56,9 +53,8 @@ export class CaptureSetup<Options extends CaptureOptions> {
       if (!pattern.test(text)) throw new ConfigError(`${option}=${text}: expected ${expected}`);
     };
     demand('skipped.operations', /^(?:none|[cudt](?:,[cudt])*|)$/, 'none, or some of c, u, d and t');
-    this.keepsCopiesEqual = options['unlogged.changes.handling.mode'] === 'fail';
-    if (this.keepsCopiesEqual)
-      demand('skipped.operations', /^[^t]*$/, 'no t, because unlogged.changes.handling.mode=fail needs truncate events');
+    this.keepsCopiesEqual = options['keep.copies.equal'];
+    if (this.keepsCopiesEqual) demand('skipped.operations', /^[^t]*$/, 'no t, because keep.copies.equal=true needs truncate events');
     demand('unavailable.value.placeholder', /^(?!hex:)|^hex:(?:[\da-fA-F]{2})+$/, 'pairs of hexadecimal digits after hex:');
     demand('signal.data.collection', /^$|.\../, `${level}.table`);
     for (const [name, ...choices] of olderChoices)
@@ -95,11 +91,6 @@ export class CaptureSetup<Options extends CaptureOptions> {
     this.#warnings.add(message);
     this.logger?.warn(message);
   }
-}
-
-function routesOutbox(config: Config): boolean {
-  const aliases = (config['transforms'] ?? '').split(',');
-  return aliases.some((alias) => config[`transforms.${alias.trim()}.type`]?.trim().endsWith('EventRouter'));
 }
 
 function queryOf(table: string, config: Config): string {
