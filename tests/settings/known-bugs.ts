@@ -8,9 +8,9 @@ export interface ExpectedFailures {
 
 // A test that is always skipped hides a bug as well as one that is expected to fail.
 const anyExpectedFailure =
-  /(?:\b(?:test|it|describe)(?:\.\w+)*|\))\s*\.fails\b|\b(?:test|it|describe)(?:\.\w+)*\.(?:skip|todo)\b|['"`],\s*\{[^{}]*\b(?:fails|skip|todo): true[^{}]*\},\s*(?:async\b|\(|\w+\))/g;
+  /\bknownBug\(|(?:\b(?:test|it|describe)(?:\.\w+)*|\))\s*\.fails\b|\b(?:test|it|describe)(?:\.\w+)*\.(?:skip|todo)\b|['"`],\s*\{[^{}]*\b(?:fails|skip|todo): true[^{}]*\},\s*(?:async\b|\(|\w+\))/g;
 const commentLines = /^\s*(?:\/\/|\/?\*).*$/gm;
-const withPlainTitle = /\b(?:test|it)\.fails\(\s*(['"])((?:(?!\1).)+)\1/g;
+const withPlainTitle = /\bknownBug\(\s*(['"])((?:(?!\1).)+)\1/g;
 const listMarker = /^(?:[-*+]|\d+\.) /;
 const references = /Test: `[^`]+` in `[^`]+`|Seed: `[^`]+`/g;
 
@@ -24,7 +24,7 @@ export function knownBugProblems(page: string, { sources, seeds }: ExpectedFailu
     const source = text.replaceAll(commentLines, '');
     const titles = [...source.matchAll(withPlainTitle)].map((match) => match[2]);
     if ([...source.matchAll(anyExpectedFailure)].length > titles.length)
-      problems.push(`${path}: write a failing or skipped test as test.fails('a plain title', …)`);
+      problems.push(`${path}: write a failing or skipped test as knownBug('a plain title', 'its message', …)`);
     for (const title of titles) expected.push(`Test: \`${title}\` in \`${path}\``);
   }
   const listed: string[] = [];
@@ -42,5 +42,5 @@ export function knownBugProblems(page: string, { sources, seeds }: ExpectedFailu
 function entriesOf(section: string): string[] {
   const blocks = section.trim().split(/\n\n(?=\S)|\n(?=(?:[-*+]|\d+\.) )/);
   const items = blocks.filter((block, index) => index > 0 || listMarker.test(block));
-  return items.map((item) => item.replace(listMarker, '').trim().replaceAll(/\s+/g, ' '));
+  return items.filter((item) => !/^### .*$/.test(item)).map((item) => item.replace(listMarker, '').trim().replaceAll(/\s+/g, ' '));
 }
