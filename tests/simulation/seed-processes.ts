@@ -4,12 +4,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, getPriority, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { isCiList } from '../settings/seeds.js';
 import type { Job, Reply, ResultOf } from './seed-process.js';
 
 /** One process for each processor leaves none for threads of the garbage collector. With these flags the seeds need a fifth less time. */
 const v8Flags = ['--single-threaded-gc', '--max-semi-space-size=128'];
 /** Seeds run in virtual time, so they can wait while other tests need the processors. */
 const NICENESS = 7;
+/** In CI each core runs a test file already. */
+const maxProcesses = isCiList() ? 1 : availableParallelism();
 
 export class SeedProcesses {
   readonly #directory: string;
@@ -42,7 +45,7 @@ export class SeedProcesses {
   async run<J extends Job>(job: J, seed: number): Promise<ResultOf<J>> {
     const child =
       this.#idle.pop() ??
-      (this.#all.size < availableParallelism() ? this.#fork() : await new Promise<ChildProcess>((take) => this.#waiting.push(take)));
+      (this.#all.size < maxProcesses ? this.#fork() : await new Promise<ChildProcess>((take) => this.#waiting.push(take)));
     const reply = await new Promise<Reply>((resolve) => {
       const ended = (code: number | null, signal: string | null): void =>
         resolve({ failure: `${job}, seed ${seed}: the process ended with ${signal ?? code}` });

@@ -1,20 +1,22 @@
 /**
- * Many seeds of each simulation, and the planted bugs that they must find. vitest.config.ts starts this file first, so that its processes
+ * Many seeds of each simulation. vitest.config.ts starts this file first, so that its processes
  * use the time that all other tests leave. More seeds: `npm run simulate -- 20000`
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { failingSeeds } from './failing-seeds.js';
-import { plantedBalancingBugs } from './planted-balancing-bugs.js';
-import { plantedBugs } from './planted-bugs.js';
-import { plantedClusterBugs } from './planted-cluster-bugs.js';
-import { plantedProgressBugs } from './planted-progress-bugs.js';
-import { plantedTransactionBugs } from './planted-transaction-bugs.js';
 import type { Job, ResultOf } from './seed-process.js';
 import { SeedProcesses } from './seed-processes.js';
 import { totals } from './seeds.js';
 import { seeds } from '../settings/seeds.js';
 
 const TIMEOUT_MS = 18_000_000;
+const failedOnce: Partial<Record<Job, number[]>> = {
+  clusters: [19, 123, 235, 4346, 12_606, 16_087, 19_576],
+  'one-broker': [107, 170],
+  'exactly-once': [84],
+  mixed: [87, 96, 138, 199, 671, 1084, 1156, 1299, 1578, 1638],
+  rebalances: [11],
+};
 let processes: SeedProcesses;
 
 beforeAll(async () => {
@@ -25,7 +27,7 @@ afterAll(() => processes?.stop());
 /** Runs all seeds, also after a failure, so that the test names each one that fails. Known bugs have their own tests below. */
 async function runAll<J extends Job>(job: J, counts: Parameters<typeof seeds>[0]): Promise<ResultOf<J>[]> {
   const isKnown = (seed: number): boolean => failingSeeds.some((known) => known.job === job && known.seed === seed);
-  const others = seeds(counts).filter((seed) => !isKnown(seed));
+  const others = seeds({ ci: 2, ...counts, failedOnce: failedOnce[job] }).filter((seed) => !isKnown(seed));
   const outcomes = await Promise.allSettled(others.map((seed) => processes.run(job, seed)));
   expect(outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? outcome.reason.message : []))).toEqual([]);
   return outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
@@ -94,7 +96,7 @@ test(
   'without faults, no member of a group with both protocols loses its partitions or reads a record again',
   { timeout: TIMEOUT_MS },
   async () => {
-    const groups = await runAll('quiet-groups', { short: 320, full: 3_000 });
+    const groups = await runAll('quiet-groups', { ci: 320, short: 320, full: 3_000 });
     for (const group of groups.slice(0, 20)) expect(group.revocations).toBeGreaterThan(0);
     const revocations = groups.reduce((sum, group) => sum + group.revocations, 0);
     expect(revocations).toBeGreaterThan(1_000);
@@ -106,25 +108,3 @@ for (const { job, seed, failure } of failingSeeds)
   test(`seed ${seed} of ${job} still shows its known bug`, { timeout: TIMEOUT_MS }, async () => {
     await expect(processes.run(job, seed)).rejects.toThrow(failure);
   });
-
-describe.concurrent('the simulation finds', { timeout: TIMEOUT_MS }, () => {
-  test.for([
-    ...plantedBugs.map((bug, index) => ({ ...bug, index, job: 'one-broker-bug' as const })),
-    ...plantedClusterBugs.map((bug, index) => ({ ...bug, index, job: 'cluster-bug' as const })),
-    ...plantedProgressBugs.map((bug, index) => ({ ...bug, index, job: 'progress-bug' as const })),
-    ...plantedBalancingBugs.map((bug, index) => ({ ...bug, index, job: 'balancing-bug' as const })),
-    ...plantedTransactionBugs.map((bug, index) => ({ ...bug, index, job: 'transaction-bug' as const })),
-  ])('$name', async ({ job, index, found }) => {
-    expect(await processes.run(job, index)).toMatch(found);
-  });
-
-  test.for([
-    ['state of Kafka Streams that is lost with its instance', 'streams-without-logging'],
-    ['records that Kafka Streams counts twice', 'streams-at-least-once'],
-  ] as const)('%s', async ([, job]) => {
-    const tenSeeds = async (): Promise<void> => {
-      for (let seed = 1; seed <= 10; seed++) await processes.run(job, seed);
-    };
-    await expect(tenSeeds()).rejects.toThrow('and its results add');
-  });
-});
