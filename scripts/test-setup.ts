@@ -1,11 +1,17 @@
 /** Runs before each test file. */
 import { devNull } from 'node:os';
 import fc from 'fast-check';
-import { afterAll, vi } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, vi } from 'vitest';
+import { checkLoggedErrors, forgetExpectedErrors } from '../tests/settings/logged-errors.js';
 import { firstSeed } from '../tests/settings/seeds.js';
 import { holdOutput } from './test-output.js';
 
 holdOutput();
+
+forgetExpectedErrors();
+afterEach(() => checkLoggedErrors());
+process.env['TEST_NAME'] = expect.getState().testPath;
+beforeEach(({ task }) => void (process.env['TEST_NAME'] = `${task.file.filepath} > ${task.name}`));
 
 // Property tests get the same values in each run, so that only a change can make them fail. `MILLRACE_SEED=n` tries other values.
 fc.configureGlobal({ seed: firstSeed() });
@@ -27,4 +33,5 @@ afterAll(() => {
   vi.restoreAllMocks().unstubAllGlobals().unstubAllEnvs().useRealTimers();
   // After `shareMetrics`, all later brokers and clients would write to one registry.
   Reflect.deleteProperty(globalThis, Symbol.for('millrace.metrics'));
+  checkLoggedErrors();
 });

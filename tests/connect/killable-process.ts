@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { vi } from 'vitest';
+import { watchLog } from '../settings/logged-errors.js';
 
 export class KillableProcess {
   /** Both streams, since the last start. */
@@ -20,6 +21,7 @@ export class KillableProcess {
 
   async start(): Promise<void> {
     const child = spawn(this.#command, this.#arguments);
+    if (this.#command === process.execPath) watchLog(child);
     this.#child = child;
     this.output = '';
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text: string) => (this.output += text));

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { Program } from '../processes/program.js';
+import { watchLog } from '../settings/logged-errors.js';
 
 type Properties = Readonly<Record<string, string | number | boolean>>;
 
@@ -26,7 +27,9 @@ export function testDirectory(): string {
 
 export function startKillable(command: string, args: readonly string[]): Killable {
   const start = (): ChildProcess => {
-    const started = spawn(command, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    const started = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    if (command === process.execPath) watchLog(started);
+    started.stdout.resume();
     // The log goes through this process, which prints it only if the test fails.
     started.stderr.on('data', (bytes) => process.stderr.write(bytes));
     return started;

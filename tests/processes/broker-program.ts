@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { freePort } from './free-port.js';
 import type { Program } from './program.js';
+import { watchLog } from '../settings/logged-errors.js';
 
 const START_LIMIT_MS = 300_000;
 const OUTPUT_KEPT = 8000;
@@ -69,6 +70,7 @@ export class BrokerProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...(clusterId !== undefined && { CLUSTER_ID: clusterId }) },
     });
+    watchLog(child);
     let output = '';
     const errors: string[] = [];
     const note = (bytes: Buffer): void => {

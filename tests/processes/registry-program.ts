@@ -1,6 +1,7 @@
 /** Runs the program millrace-schema-registry. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Program } from './program.js';
+import { watchLog } from '../settings/logged-errors.js';
 
 /** A running registry. */
 export class RegistryProcess {
@@ -17,6 +18,7 @@ export class RegistryProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { PATH: process.env['PATH'], ...environment },
     });
+    watchLog(child);
     this.#child = child;
     child.stdout.setEncoding('utf8').on('data', (text: string) => (this.#out += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (this.#err += text));

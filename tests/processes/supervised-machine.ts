@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { onTestFailed, onTestFinished } from 'vitest';
 import { freePort } from './free-port.js';
 import type { Program } from './program.js';
+import { watchLog } from '../settings/logged-errors.js';
 
 const MOST_PROCESSES = 3;
 const OUTPUT_SHOWN = 6000;
@@ -98,6 +99,7 @@ export class Run {
   constructor(program: Program, args: readonly string[], environment: Record<string, string>) {
     // A group of its own, as in a terminal.
     const child = spawn(process.execPath, [program.path, ...args], { env: { ...process.env, ...environment }, detached: true });
+    watchLog(child);
     this.#child = child;
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text: string) => (this.output += text));
     this.ended = new Promise<number | null>((resolve) => child.once('close', resolve)).finally(() => (this.#isOver = true));

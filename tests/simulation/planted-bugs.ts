@@ -7,6 +7,7 @@ import { MetadataLoader } from '@millrace/metadata';
 import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { defaultLogConfig, Log, openLog } from '@millrace/storage';
+import { withCheckedLog } from '../settings/logged-errors.js';
 import { lying, type Lies } from './lying-files.js';
 import type { StoryOptions } from './one-broker.js';
 
@@ -31,7 +32,7 @@ export async function firstFailure(bug: PlantedBug, run: RunSeed, maxSeeds: numb
   for (const seed of new Set([...likely, ...seeds])) {
     const { remove, ...options } = bug.plant();
     try {
-      await run(seed, options);
+      await withCheckedLog(`seed ${seed}`, () => run(seed, options));
     } catch (error) {
       const { message } = error as Error;
       if (bug.found.test(message)) return message;

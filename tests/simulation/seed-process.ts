@@ -1,4 +1,5 @@
 /** Runs the jobs that `SeedProcesses` sends, one at a time. */
+import { forgetExpectedErrors, withCheckedLog } from '../settings/logged-errors.js';
 import { runBalancing } from './balancing.js';
 import { runClientCalls } from './client-calls/run.js';
 import { runCluster } from './cluster.js';
@@ -46,7 +47,9 @@ export type Reply = { readonly result: unknown } | { readonly failure: string };
 
 process.on('message', ([job, seed]: [Job, number]) => {
   const reply = (message: Reply): void => void process.send!(message);
-  jobs[job](seed).then(
+  forgetExpectedErrors();
+  process.env['TEST_NAME'] = `job ${job} > ${seed}`;
+  withCheckedLog<unknown>(`${job}, seed ${seed}`, () => jobs[job](seed)).then(
     (result) => reply({ result }),
     (error: Error) => reply({ failure: error.message }),
   );

@@ -1,5 +1,6 @@
 /** Named loggers whose levels change while the worker runs (KIP-495). A level applies to its name and to all names below it. */
 import type { Clock, LogFields, Logger, LogLevel } from '@millrace/platform';
+import { publishingErrors } from '@millrace/platform/internal';
 
 /** As the REST API shows it. `last_modified` is in milliseconds since the epoch, and null until somebody sets the level. */
 export interface LoggerLevel {
@@ -44,7 +45,7 @@ export class LogLevels {
 
   logger(name: string): Logger {
     this.#add(name);
-    return filtered(this.#output, () => ofLog4j[this.#levels.get(name)!.level]!);
+    return publishingErrors(filtered(this.#output, () => ofLog4j[this.#levels.get(name)!.level]!));
   }
 
   /** Returns the names whose level has changed, sorted. `level` must be one of Log4j. */

@@ -8,6 +8,7 @@ import { checkOptionNames, type OptionNames } from '@millrace/config/internal/op
 import type { ClientOptions } from '@millrace/network-client';
 import { securityOptions } from '@millrace/network-client/internal/properties';
 import { httpClient, nodePlatform, type LogLevel, type Platform } from '@millrace/platform';
+import { publishingErrors } from '@millrace/platform/internal';
 import { compatibilityLevel } from '@millrace/schema';
 import { addressText } from '@millrace/text/internal/address';
 import type { FastifyInstance } from 'fastify';
@@ -97,7 +98,8 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
   const loaded = loadSettings(withBrokers(options), options.platform?.files);
   const { settings, topicConfigs, warnings, errors } = loaded;
   if (errors.length > 0) throw new RegistryStartError(errors.map((problem) => problemText(problem)).join('\n'));
-  const platform = options.platform ?? nodePlatform({ log: { level: settings.string('millrace.log.level') as LogLevel } });
+  const machine = options.platform ?? nodePlatform({ log: { level: settings.string('millrace.log.level') as LogLevel } });
+  const platform = { ...machine, logger: publishingErrors(machine.logger) };
   for (const warning of warnings) platform.logger.warn(warning);
   const prepared = await prepare(loaded, platform);
   const exporterSecrets = new ExporterSecrets(settings.stringOrNull('password.encoder.secret'));

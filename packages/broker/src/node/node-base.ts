@@ -1,6 +1,7 @@
 /** What a node has before it touches its data: its settings, its loggers, its authorizer, and the means to stop. */
 import type { BrokerConfig } from '@millrace/config';
 import type { Logger, Platform } from '@millrace/platform';
+import { publishingErrors } from '@millrace/platform/internal';
 import { nodeAuthorizer } from '../access/node-authorizer.js';
 import type { NodeServices } from '../apis/services.js';
 import { DynamicConfig } from '../dynamic-config/dynamic-config.js';
@@ -22,7 +23,7 @@ export interface NodeBase extends Pick<NodeServices, 'platform' | 'clusterId' | 
 export function nodeBase(given: Platform, config: BrokerConfig, clusterId: string): NodeBase {
   const logLevels = new LogLevels(given.logger);
   const repeats = new RepeatedLines(given.timers);
-  const loggerOf = (name: string): Logger => repeats.logger(logLevels.logger(name));
+  const loggerOf = (name: string): Logger => publishingErrors(repeats.logger(logLevels.logger(name)));
   const logger = loggerOf(NODE_LOGGER);
   const platform = { ...given, logger };
   const health = new NodeHealth(logger, config.metadataLogDir);

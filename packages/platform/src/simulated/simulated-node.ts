@@ -3,6 +3,7 @@ import type { Task } from '../compute.js';
 import { runRegistered } from '../deprecated.js';
 import type { Files } from '../files.js';
 import { memoryLogger, type MemoryLogger } from '../memory/memory-logger.js';
+import { publishingErrors } from '../node/published-errors.js';
 import { metricsRegistry } from '../metrics-registry.js';
 import type { Platform } from '../platform.js';
 import type { Random } from '../random.js';
@@ -148,7 +149,7 @@ export class SimulatedNode {
             });
           }),
       },
-      logger: this.logger,
+      logger: { ...this.logger, ...publishingErrors(this.logger) },
       metrics: metricsRegistry(clock),
     };
   }

@@ -1,0 +1,68 @@
+/**
+ * An error in the log of a broker, a registry, a worker or a simulated node fails the test, unless the test expects it. Clients retry
+ * after a handler has thrown, so such a bug rarely changes a result.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { subscribe } from 'node:diagnostics_channel';
+import { appendFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+
+const MAX_LINES = 10;
+const errorPrefix = /^.{0,30}?\[\d{4}-[^\]]+\] ERROR /;
+/** These are bugs even inside an expected message, unless the expectation names them. */
+const programmingError = /\b(?:Type|Reference|Assertion)Error\b/;
+/** The code of a simulated node runs on for a moment after its crash. A real process would not have logged that. */
+const afterCrash = /\bECRASHED\b/;
+
+const expected = new Map<string, string | RegExp>();
+const unexpected = new Set<string>();
+
+subscribe('millrace:internal:logged-error', (line) => note(line as string));
+
+/** Each pattern is a part of a line. It holds until the end of the test file, because tests share servers, and a line can come late. */
+export function expectLoggedErrors(...patterns: (string | RegExp)[]): void {
+  for (const pattern of patterns) expected.set(String(pattern), pattern);
+}
+
+export function forgetExpectedErrors(): void {
+  expected.clear();
+}
+
+/** Includes the output of one of our programs in the check. */
+export function watchLog({ stdout, stderr }: ChildProcess): void {
+  for (const input of [stdout, stderr]) if (input !== null) createInterface({ input }).on('line', note);
+}
+
+/** @throws Error with the unexpected lines since the last check */
+export function checkLoggedErrors(where = 'a log'): void {
+  const lines = [...unexpected];
+  unexpected.clear();
+  if (lines.length > 0) throw new Error(`unexpected errors in ${where} (see expectLoggedErrors):\n${lines.join('\n')}`);
+}
+
+/** Runs one of several seeds, and checks its log at once, so that a failure names it. */
+export async function withCheckedLog<T>(name: string, run: () => Promise<T>): Promise<T> {
+  try {
+    const result = await run();
+    checkLoggedErrors(`the log of ${name}`);
+    return result;
+  } finally {
+    // The lines of a failed seed must not fail the next one.
+    unexpected.clear();
+  }
+}
+
+function note(line: string): void {
+  if (!errorPrefix.test(line) || afterCrash.test(line)) return;
+  const text = line.replace(errorPrefix, '');
+  if (isExpected(text)) return;
+  const inventory = process.env['MILLRACE_ERROR_INVENTORY'];
+  if (inventory !== undefined) appendFileSync(inventory, `${JSON.stringify([process.env['TEST_NAME'], text.slice(0, 700)])}\n`);
+  else if (unexpected.size < MAX_LINES) unexpected.add(text);
+}
+
+function isExpected(text: string): boolean {
+  const bug = programmingError.exec(text)?.[0] ?? '';
+  const matches = (pattern: string | RegExp): boolean => (typeof pattern === 'string' ? text.includes(pattern) : text.search(pattern) >= 0);
+  return [...expected].some(([source, pattern]) => source.includes(bug) && matches(pattern));
+}
