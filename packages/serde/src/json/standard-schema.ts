@@ -7,15 +7,15 @@ import { captured } from '../captured.js';
 import { andThen, mappedDeserializer, mappedSerializer } from '../mapped-serde.js';
 import { refusePromise, ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
-import { DeclaredDefaults } from './declared-defaults.js';
-import { inputRecords } from './input-record.js';
+import { DeclaredDefaults } from './record-search/declared-defaults.js';
+import { inputRecords } from './record-search/input-record.js';
 import { orderWatcher, sortedKey } from './key-order.js';
 import { isSameJson } from './output-differences.js';
 import { outputRecord } from './output-record.js';
 import { resultOf, type RecordRules, type Steps } from './read-back.js';
 import { outputOf, type StandardResult } from './standard-result.js';
-import { undeclaredKeys } from './undeclared-key.js';
-import { undeclaredRecords } from './undeclared-record.js';
+import { undeclaredKeys } from './record-search/undeclared-key.js';
+import { undeclaredRecords } from './record-search/undeclared-record.js';
 
 /** The part of Standard Schema version 1 that validates values and gives their types. */
 export interface StandardSchema<Input = unknown, Output = Input> {
@@ -71,7 +71,8 @@ export function standardSerializer(
 ): Serializer<unknown> {
   const standard = schema['~standard'];
   const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf };
-  const stepsOf = writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard), warn) : recordSteps(writes, part, rules, warn);
+  const stepsOf =
+    writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard), warn) : recordSteps(writes, part, rules, warn, mayWriteKeys);
   const recordOf = (input: unknown, output: unknown): unknown => (isSameJson(input, output) ? input : resultOf(stepsOf(input, output)));
   let isAsync = false;
   const convert = (given: unknown): unknown => {
@@ -96,9 +97,15 @@ export function standardDeserializer(schema: StandardSchema, inner: Deserializer
   return mappedDeserializer(inner, part, (value) => andThen(standard.validate(value), outputOf));
 }
 
-function recordSteps(writes: unknown, part: Part, rules: RecordRules, warn: Warn): (input: unknown, output: unknown) => Steps<unknown> {
+function recordSteps(
+  writes: unknown,
+  part: Part,
+  rules: RecordRules,
+  warn: Warn,
+  mayWriteKeys: boolean,
+): (input: unknown, output: unknown) => Steps<unknown> {
   if (writes === 'output') return (input, output) => outputRecord(input, output, rules, rejectOutput);
-  if (writes === undefined) return part === 'key' ? undeclaredKeys(rules, warn) : undeclaredRecords(rules, warn);
+  if (writes === undefined) return part === 'key' ? undeclaredKeys(rules, warn) : undeclaredRecords(rules, warn, mayWriteKeys);
   throw new TypeError(`writes: expected 'input' or 'output', got ${valueText(writes)}`);
 }
 

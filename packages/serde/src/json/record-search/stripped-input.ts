@@ -1,8 +1,8 @@
 /** Removes from an input the members that its schema never reads. */
 import { hasSameMembers, pathKey } from './field-changes.js';
-import { differences, mayHideData, partsOf } from './output-differences.js';
-import type { RecordRules, Steps } from './read-back.js';
-import { outputOf } from './standard-result.js';
+import { differences, mayHideData, partsOf } from '../output-differences.js';
+import type { RecordRules, Steps } from '../read-back.js';
+import { outputOf } from '../standard-result.js';
 import { WatchedInput, watchedObjects } from './watched-input.js';
 
 export interface KeptInput {

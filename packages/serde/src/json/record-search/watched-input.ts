@@ -3,7 +3,7 @@
  * transformation renames or wraps them. A library never reads a member that it strips, so it validates a copy that has getters.
  */
 import { hasMembers } from '@millrace/serialization/internal';
-import { hasToJson, isPlainObject, MAX_DEPTH } from './output-differences.js';
+import { hasToJson, isPlainObject, MAX_DEPTH } from '../output-differences.js';
 
 /** The objects that have getters. Each read makes a new one, so a walk through an input that contains itself must not enter them. */
 export const watchedObjects: WeakSet<object> = new WeakSet();

@@ -1,5 +1,5 @@
 /** The steps that lead from the input of a validation to its output, one for each field, and which of them a failed reading points to. */
-import { isPlainObject, isSameJson, MAX_DEPTH, partsOf, type Path } from './output-differences.js';
+import { isPlainObject, isSameJson, MAX_DEPTH, partsOf, type Path } from '../output-differences.js';
 
 export interface FieldChange {
   readonly path: Path;

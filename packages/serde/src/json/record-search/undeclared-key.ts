@@ -3,12 +3,12 @@
  * of the members. Only the members that the schema strips are left out.
  */
 import { hasMembers, pathText } from '@millrace/serialization/internal';
-import type { Warn } from '../warnings.js';
+import type { Warn } from '../../warnings.js';
 import { fieldChanges, pathKey, withChanges, type FieldChange } from './field-changes.js';
 import { neededInput } from './input-record.js';
-import { differences, hasToJson, isPlainObject, MAX_DEPTH, partsOf } from './output-differences.js';
-import { outputRecord } from './output-record.js';
-import { failuresOf, type RecordRules, type Steps } from './read-back.js';
+import { differences, hasToJson, isPlainObject, MAX_DEPTH, partsOf } from '../output-differences.js';
+import { outputRecord } from '../output-record.js';
+import { failuresOf, type RecordRules, type Steps } from '../read-back.js';
 import { strippedInput } from './stripped-input.js';
 
 /** A value that hardly any declared field accepts. */

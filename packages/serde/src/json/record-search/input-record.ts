@@ -2,13 +2,13 @@
  * The record of `writes: 'input'`: the input without the members that the schema strips, and with its defaults, because a reader may
  * compute others. No member of the input is replaced.
  */
-import { ValueError } from '../serde-error.js';
-import type { Warn } from '../warnings.js';
+import { ValueError } from '../../serde-error.js';
+import type { Warn } from '../../warnings.js';
 import { withReadableChanges } from './change-trials.js';
 import type { DeclaredDefaults } from './declared-defaults.js';
 import { fieldChanges, hasSameMembers, type FieldChange } from './field-changes.js';
-import { isPlainObject, MAX_DEPTH, type Path } from './output-differences.js';
-import { asJson, failuresOf, type RecordRules, type Steps } from './read-back.js';
+import { isPlainObject, MAX_DEPTH, type Path } from '../output-differences.js';
+import { asJson, failuresOf, type RecordRules, type Steps } from '../read-back.js';
 import { strippedInput, type KeptInput } from './stripped-input.js';
 
 const UNKNOWN_DEFAULTS =

@@ -1,6 +1,7 @@
 /** Finds the changes of an input with which a reader still gets the same output. */
+import { ValueError } from '../../serde-error.js';
 import { suspectsOf, withChanges, type FieldChange } from './field-changes.js';
-import { failuresOf, type RecordRules, type Steps } from './read-back.js';
+import { failuresOf, type RecordRules, type Steps } from '../read-back.js';
 import type { KeptInput } from './stripped-input.js';
 
 export interface ChangeLimits {
@@ -10,8 +11,9 @@ export interface ChangeLimits {
 }
 
 /** Each trial validates the whole value. Usually there are one or two, because one trial settles all fields that a failure names. */
-const MAX_TRIALS = 200;
+const MAX_TRIALS = 2_000;
 
+/** @throws ValueError at the limit, because a change that was not tried may be the one that strips or masks a secret */
 export function* withReadableChanges(
   { kept, varying }: KeptInput,
   wanted: readonly FieldChange[],
@@ -30,7 +32,12 @@ export function* withReadableChanges(
     reject(changes.filter(isBarred));
   };
   plan(wanted);
-  for (let count = 0; trials.length > 0 && count < MAX_TRIALS; count++) {
+  for (let count = 0; trials.length > 0; count++) {
+    if (count === MAX_TRIALS)
+      throw new ValueError(
+        [],
+        `${MAX_TRIALS} validations did not show which members the schema strips; transform the value before you write it, and set writes: 'output'`,
+      );
     const trial = trials.pop()!;
     const record = withChanges(kept, [...accepted, ...trial]);
     const { places, isRejected } = yield* failuresOf(record, output, rules);

@@ -1,0 +1,103 @@
+/**
+ * Keeps programs of Millrace 0.4 working, which do not set `writes` and write values whose output a reader would not get back. Each
+ * field holds its output if the record still reads back, and otherwise its input.
+ */
+import { hasMembers, pathText } from '@millrace/serialization/internal';
+import type { Warn } from '../../warnings.js';
+import { withReadableChanges } from './change-trials.js';
+import { fieldChanges, hasJsonOutput, withChanges, type FieldChange } from './field-changes.js';
+import { hasToJson, isPlainObject, isSameJson, MAX_DEPTH, type Path } from '../output-differences.js';
+import { outputRecord } from '../output-record.js';
+import type { RecordRules, Steps } from '../read-back.js';
+import { strippedInput } from './stripped-input.js';
+
+export function undeclaredRecords(
+  rules: RecordRules,
+  warn: Warn,
+  mayWriteKeys: boolean,
+): (input: unknown, output: unknown) => Steps<unknown> {
+  const warned = new Set<keyof typeof warnings>();
+  const warnOnce = (kind: keyof typeof warnings, place: string): void => {
+    if (!warned.has(kind)) warn(warnings[kind](place));
+    warned.add(kind);
+  };
+  return function* (input, output) {
+    // Releases differ in the text of a record only if the input side is registered.
+    const replaced = rules.misfitOf === undefined ? [] : replacedValues(input, output, [], []);
+    // Another text would move a key to another partition.
+    const dates = mayWriteKeys ? [] : replaced.filter(isParsedDate);
+    const spelling =
+      dates.length === 0
+        ? output
+        : withChanges(
+            output,
+            dates.map(({ path, given }) => ({ path, output: given, inner: () => [] })),
+          );
+    let isMixed = false;
+    const onUnreadable = (place: string): Steps<unknown> => {
+      isMixed = true;
+      warnOnce('unreadable', place);
+      return mixedRecord(input, output, rules);
+    };
+    const isAsGiven = dates.length > 0 && isSameJson(input, spelling) && rules.misfitOf?.(spelling) === undefined;
+    const record = isAsGiven ? spelling : yield* outputRecord(input, output, rules, onUnreadable, spelling);
+    if (isMixed) return record;
+    for (const one of replaced) {
+      const kind = !mayWriteKeys && isParsedDate(one) ? 'date' : 'output';
+      if (!warned.has(kind) && one.given !== (hasToJson(one.made) ? one.made.toJSON() : one.made)) warnOnce(kind, pathText(one.path));
+    }
+    return record;
+  };
+}
+
+const warnings = {
+  unreadable: (place: string) =>
+    `a reader would not get the output of the schema back at ${place}, so records hold the input there. ` +
+    "Set writes: 'input' to write the input of all fields, or writes: 'output' to reject such values",
+  date: (place: string) =>
+    `the schema turns the string at ${place} into a Date, and records hold the string as it was given. ` +
+    "Set writes: 'input' to write the input of all fields, or writes: 'output' to write the Date in UTC",
+  output: (place: string) =>
+    `the schema changes the value at ${place}, and records hold the changed value. ` +
+    "Set writes: 'output' to confirm this, or writes: 'input' to write values as they were given",
+};
+
+interface ReplacedValue {
+  readonly path: Path;
+  readonly given: unknown;
+  readonly made: unknown;
+}
+
+/** Adds the values of the input that the output has replaced to `found`. Defaults and stripped members do not count. */
+function replacedValues(given: unknown, made: unknown, path: (string | number)[], found: ReplacedValue[]): ReplacedValue[] {
+  if (given === made || given === undefined || made === undefined) return found;
+  const areLists = Array.isArray(given) && Array.isArray(made) && given.length === made.length;
+  if (path.length > MAX_DEPTH || !(areLists || (hasMembers(given) && isPlainObject(made)))) {
+    found.push({ path: [...path], given, made });
+    return found;
+  }
+  for (const step of areLists ? made.keys() : Object.keys(made)) {
+    path.push(step);
+    replacedValues(Reflect.get(given, step), Reflect.get(made, step), path, found);
+    path.pop();
+    // A walk through all cycles of a value would not end.
+    if ((found.at(-1)?.path.length ?? 0) > MAX_DEPTH) break;
+  }
+  return found;
+}
+
+/** The JSON of such a Date lacks the string's offset and microseconds. A Date that the schema has moved may be a mask, and is written. */
+function isParsedDate({ given, made }: ReplacedValue): boolean {
+  return made instanceof Date && typeof given === 'string' && Date.parse(given) === made.getTime();
+}
+
+function* mixedRecord(input: unknown, output: unknown, rules: RecordRules): Steps<unknown> {
+  const { misfitOf } = rules;
+  const start = yield* strippedInput(input, output, rules);
+  const { kept, varying, isOpaque } = start;
+  // If the input does not fit either, a later change may still make it fit.
+  const fits = (record: unknown): boolean => misfitOf?.(record) === undefined || misfitOf(kept) !== undefined;
+  const isBarred = (change: FieldChange): boolean =>
+    change.output === undefined ? isOpaque : (isOpaque || misfitOf !== undefined) && !hasJsonOutput(change);
+  return yield* withReadableChanges(start, fieldChanges(kept, output, varying), output, rules, { isBarred, fits });
+}
