@@ -1,0 +1,19 @@
+/** What a broker rightly logs when a test injects a fault of storage. Pass a list to `expectLoggedErrors`. None covers a request that throws. */
+
+const followerCannotAppend = /records of broker \d+ cannot be appended: KAFKA_STORAGE_ERROR/;
+
+export const ofFailedDisks: readonly RegExp[] = [
+  /^(log failed|log directory is offline|stopping:|cannot |\S+ is offline: its log cannot be opened).*\((EIO|EACCES|ENOSPC|EROFS)\)/,
+  /is offline: its log cannot be opened .*no log directory is online/,
+  followerCannotAppend,
+];
+
+export const ofFullDisks: readonly RegExp[] = [/^the disk of .* is full/, /^no room for quorum-state/, followerCannotAppend];
+
+export const ofDamagedLogs: readonly RegExp[] = [
+  /^found damaged records/,
+  /^a segment is missing/,
+  /^no replica has an intact copy/,
+  /^the oldest segments are missing on all replicas/,
+  /^\S+ has a damaged batch/,
+];
