@@ -1,4 +1,5 @@
-# Runs the steps of .ci/run as parallel jobs. The nightly run has the full forms with new seeds, and the tests with the clock ahead.
+# Runs the steps of .ci/run as parallel jobs. The nightly run and a release add all long suites in their full form, and the tests with the
+# clock ahead. Each night has new seeds.
 name: CI
 
 on:
@@ -13,6 +14,9 @@ on:
         description: Run the full forms
         type: boolean
   workflow_call:
+    inputs:
+      full:
+        type: boolean
 
 permissions:
   contents: read
@@ -25,10 +29,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       - run: npm run check
@@ -39,14 +43,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
       - run: npm install --global "$(node -p "require('./package.json').packageManager")"
@@ -71,21 +75,39 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       - run: npm test
 
+  listed:
+    name: the long tests of .ci/run
+    runs-on: ubuntu-latest
+    container:
+      image: node:24-bookworm
+      options: --init
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+          # The upgrade tests build earlier releases from the history.
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/install ci
+      - run: npm run test:long -- --ci
+
   long:
+    if: github.event_name == 'schedule' || inputs.full
     name: ${{ matrix.suite }}, Node.js ${{ matrix.node }}
     strategy:
       fail-fast: false
       matrix:
         suite: [kubernetes, windows, connectors, crash, compatibility, simulation, end-to-end]
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
     runs-on: ubuntu-latest
     # .ci/install installs Debian's packages. Some tests create network namespaces.
     container:
@@ -93,12 +115,12 @@ jobs:
       options: --init --privileged
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
           # The upgrade tests build earlier releases from the history.
           fetch-depth: 0
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -110,4 +132,4 @@ jobs:
           seed=$(.ci/nightly-seed)
           echo "To repeat this run: npm run test:long -- ${{ matrix.suite }} --full --first-seed $seed" | tee -a "$GITHUB_STEP_SUMMARY"
           echo "MILLRACE_FIRST_SEED=$seed" >>"$GITHUB_ENV"
-      - run: npm run test:long -- ${{ matrix.suite }} ${{ (github.event_name == 'schedule' || inputs.full) && '--full' || '' }}
+      - run: npm run test:long -- ${{ matrix.suite }} --full

@@ -13,23 +13,26 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/ci.yml
+    with:
+      full: true
 
   packages:
     needs: test
     runs-on: ubuntu-latest
     permissions:
       contents: read
-      # npm signs the provenance with this token.
+      # npm trusts this workflow by its short-lived token, and signs the provenance with it.
       id-token: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           registry-url: https://registry.npmjs.org
+          package-manager-cache: false
+      # Trusted publishing needs npm 11.5.1 or later.
+      - run: npm install --global "$(node -p "require('./package.json').packageManager")"
       - run: npm run release -- publish
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
 
   site:
     needs: packages
@@ -40,14 +43,14 @@ jobs:
       id-token: write
     environment: github-pages
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - uses: actions/configure-pages@v5
+      - uses: actions/configure-pages@v6
         id: pages
       - run: npm run docs -- --base '${{ steps.pages.outputs.base_path }}/'
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: docs/site/dist
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
