@@ -230,11 +230,10 @@ describe('a fresh clone', { timeout: 1_800_000 }, () => {
     expect(existsSync(join(clone, 'packages/broker/dist'))).toBe(false);
   });
 
-  if (isFull)
-    test('runs a benchmark, for which it installs the development tools', async () => {
-      const { code, out } = await run('npm', ['run', '-s', 'bench', '--', '--quick', '--only', 'latency'], clone);
-      expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^summary .*\n.*\nlatency p50.*\nlatency p99.* ms\n$/m) });
-    });
+  test.runIf(isFull)('runs a benchmark, for which it installs the development tools (needs --full)', async () => {
+    const { code, out } = await run('npm', ['run', '-s', 'bench', '--', '--quick', '--only', 'latency'], clone);
+    expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^summary .*\n.*\nlatency p50.*\nlatency p99.* ms\n$/m) });
+  });
 });
 
 describe('the packages', { timeout: 1_800_000 }, () => {
@@ -422,9 +421,9 @@ describe('the packages', { timeout: 1_800_000 }, () => {
       expect(problems, name).toEqual([]);
     }
   });
+});
 
-  if (!isFull) return;
-
+describe.runIf(isFull)('the packages with other tools (needs --full)', { timeout: 1_800_000 }, () => {
   test('pack one by one, into a path with a space, where only a shell can start npm', () => {
     const env = { ...environment, NODE_OPTIONS: `--require "${join(import.meta.dirname, 'tarballs/programs/like-windows.cjs')}"` };
     execFileSync('npm', ['run', 'pack', '--', renamed, 'kafkajs', '--as-kafkajs'], { cwd: clone, env, stdio: 'pipe' });
@@ -525,9 +524,7 @@ describe('one archive', () => {
       });
   });
 
-  if (!isFull) return;
-
-  test('of the tools serves with pnpm', async () => {
+  test.runIf(isFull)('of the tools serves with pnpm (needs --full)', async () => {
     const project = new Project(home, 'tools', 'pnpm');
     await project.install({
       dependencies: { millrace: `file:${archive('millrace')}`, '@millrace/client': `file:${archive('millrace-client')}` },
@@ -540,8 +537,9 @@ describe('one archive', () => {
 });
 
 // It installs the development tools again, and npm packs the whole installation, which takes longer than any other test.
-if (isFull)
-  test('a git URL installs the programs and the libraries with npm 12 and the commands of the docs', async () => {
+test.runIf(isFull)(
+  'a git URL installs the programs and the libraries with npm 12 and the commands of the docs (needs --full)',
+  async () => {
     const git = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
     for (const command of ['init -q', 'add -A', 'commit -qm all']) execFileSync('git', [...git, ...command.split(' ')], { cwd: clone });
     const npm12 = emptyProject('npm-12');
@@ -557,4 +555,6 @@ if (isFull)
     await tryTheGreeting(started, address, project);
     writeFileSync(join(project, 'codecs.js'), everyCodec('millrace-monorepo/client'));
     expect(await run(process.execPath, ['codecs.js', address, 'codecs'], project)).toMatchObject({ code: 0, out: CODECS });
-  }, 1_800_000);
+  },
+  1_800_000,
+);

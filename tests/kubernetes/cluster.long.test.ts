@@ -151,9 +151,7 @@ describe.skipIf(missing)(titled('the chart in Kubernetes', missing), { timeout: 
     await release.uninstall();
   });
 
-  if (!hasVariants) return;
-
-  test('runs separate roles with TLS, SCRAM, ACLs, the registry, Connect and the console', async () => {
+  test.runIf(hasVariants)('runs separate roles with TLS, SCRAM, ACLs, the registry, Connect and the console (needs --full)', async () => {
     const { ssl, renew } = await certificate('safe');
     await plane.setSecret('node', { password: ` ${ODD_TEXT} ` });
     await plane.setSecret('users', { admin: `${ODD_TEXT} `, parts: 'parts-secret' });
@@ -221,101 +219,107 @@ describe.skipIf(missing)(titled('the chart in Kubernetes', missing), { timeout: 
     await release.uninstall();
   });
 
-  test('gives the registry and Connect their ACLs, applies a file, and follows a new password and restored volumes', async () => {
-    const values = {
-      nameOverride: 'team',
-      clusterId: '4L6g3nShT-eMCtK--X86sw',
-      brokers: { replicas: 1 },
-      controllers: { replicas: 1 },
-      replicationFactor: 1,
-      minInSyncReplicas: 1,
-      sasl: { nodeSecret: 'team-node', usersSecret: 'team-users' },
-      acls: { enabled: true, superUsers: ['admin'] },
-      registry: { enabled: true, replicas: 1, user: 'registry' },
-      connect: { enabled: true, replicas: 1, user: 'connect' },
-      apply: { file: 'topics: [{ name: 007 }]\nschemas: [{ subject: a, file: in/a.avsc }]', files: { 'in/a.avsc': '"string"' } },
-    };
-    const login = { securityProtocol: 'SASL_PLAINTEXT', sasl: { mechanism: 'SCRAM-SHA-512', username: 'admin', password: 'a' } };
-    const release = new Release(plane, kubelet, 'team', values, login);
-    // As Argo CD does it: the hook runs before the Secrets exist.
-    const rendered = await plane.clients.helm(['template', 'team', chart], release.values);
-    const hook = rendered.split(/^---$/m).filter((text) => text.includes('helm.sh/hook: pre-upgrade'));
-    await plane.clients.kubectl(['create'], hook.join('---'));
-    await expect.poll(() => kubelet.pod('team-pre-upgrade').log).toContain('No cluster is installed yet.');
+  test.runIf(hasVariants)(
+    'gives the registry and Connect their ACLs, applies a file, and follows a new password and restored volumes (needs --full)',
+    async () => {
+      const values = {
+        nameOverride: 'team',
+        clusterId: '4L6g3nShT-eMCtK--X86sw',
+        brokers: { replicas: 1 },
+        controllers: { replicas: 1 },
+        replicationFactor: 1,
+        minInSyncReplicas: 1,
+        sasl: { nodeSecret: 'team-node', usersSecret: 'team-users' },
+        acls: { enabled: true, superUsers: ['admin'] },
+        registry: { enabled: true, replicas: 1, user: 'registry' },
+        connect: { enabled: true, replicas: 1, user: 'connect' },
+        apply: { file: 'topics: [{ name: 007 }]\nschemas: [{ subject: a, file: in/a.avsc }]', files: { 'in/a.avsc': '"string"' } },
+      };
+      const login = { securityProtocol: 'SASL_PLAINTEXT', sasl: { mechanism: 'SCRAM-SHA-512', username: 'admin', password: 'a' } };
+      const release = new Release(plane, kubelet, 'team', values, login);
+      // As Argo CD does it: the hook runs before the Secrets exist.
+      const rendered = await plane.clients.helm(['template', 'team', chart], release.values);
+      const hook = rendered.split(/^---$/m).filter((text) => text.includes('helm.sh/hook: pre-upgrade'));
+      await plane.clients.kubectl(['create'], hook.join('---'));
+      await expect.poll(() => kubelet.pod('team-pre-upgrade').log).toContain('No cluster is installed yet.');
 
-    await plane.setSecret('team-node', { password: 'n' });
-    await plane.setSecret('team-users', { admin: 'a', registry: 'r', connect: 'c' });
-    await release.install();
-    const [registry, worker] = [kubelet.pod('team-registry'), kubelet.pod('team-connect')];
-    const subjects = async () => (await fetch(`http://${registry.address}:8081/subjects`)).json();
-    expect(await subjects()).toEqual(['a']);
-    const connector = {
-      name: 'lines',
-      initial_state: 'STOPPED',
-      config: { 'connector.class': 'FileStreamSource', topic: 'lines', file: '/etc/passwd' },
-    };
-    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(connector) };
-    await expect
-      .poll(async () => (await fetch(`http://${worker.address}:8083/connectors`, request)).text(), { interval: 1000 })
-      .toContain('"name":"lines"');
+      await plane.setSecret('team-node', { password: 'n' });
+      await plane.setSecret('team-users', { admin: 'a', registry: 'r', connect: 'c' });
+      await release.install();
+      const [registry, worker] = [kubelet.pod('team-registry'), kubelet.pod('team-connect')];
+      const subjects = async () => (await fetch(`http://${registry.address}:8081/subjects`)).json();
+      expect(await subjects()).toEqual(['a']);
+      const connector = {
+        name: 'lines',
+        initial_state: 'STOPPED',
+        config: { 'connector.class': 'FileStreamSource', topic: 'lines', file: '/etc/passwd' },
+      };
+      const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(connector) };
+      await expect
+        .poll(async () => (await fetch(`http://${worker.address}:8083/connectors`, request)).text(), { interval: 1000 })
+        .toContain('"name":"lines"');
 
-    await plane.setSecret('team-users', { registry: 'rotated' });
-    await registry.updateVolumes();
-    expect(await registry.exec(['node', '/mnt/millrace/chart/prepare-client.mjs', '--check'])).toEqual({ code: 0, output: '' });
-    await release.upgrade({});
-    await release.expectRefusal({ clusterId: '' }, `clusterId cannot change from ${values.clusterId}`);
-    const properties = async () => (await registry.exec(['cat', '/mnt/millrace/generated/registry.properties'])).output;
-    await expect.poll(properties, { interval: 2000 }).toContain('rotated');
-    await expect.poll(subjects, { interval: 500 }).toEqual(['a']);
-    await release.uninstall();
+      await plane.setSecret('team-users', { registry: 'rotated' });
+      await registry.updateVolumes();
+      expect(await registry.exec(['node', '/mnt/millrace/chart/prepare-client.mjs', '--check'])).toEqual({ code: 0, output: '' });
+      await release.upgrade({});
+      await release.expectRefusal({ clusterId: '' }, `clusterId cannot change from ${values.clusterId}`);
+      const properties = async () => (await registry.exec(['cat', '/mnt/millrace/generated/registry.properties'])).output;
+      await expect.poll(properties, { interval: 2000 }).toContain('rotated');
+      await expect.poll(subjects, { interval: 500 }).toEqual(['a']);
+      await release.uninstall();
 
-    const bare = { ...values, clusterId: '', registry: {}, connect: {}, apply: {} };
-    const restored = new Release(plane, kubelet, 'team', bare, login);
-    await plane.clients.helm(['install', 'team', chart, '--no-hooks'], restored.values);
-    await expect.poll(() => kubelet.pod('team-broker-0').log).toContain(`Upgrade with clusterId=${values.clusterId}`);
-    await restored.upgrade({ clusterId: values.clusterId });
-    expect(await restored.admin.listTopics()).toContainEqual(expect.objectContaining({ topic: '007' }));
-    await restored.uninstall();
-  });
+      const bare = { ...values, clusterId: '', registry: {}, connect: {}, apply: {} };
+      const restored = new Release(plane, kubelet, 'team', bare, login);
+      await plane.clients.helm(['install', 'team', chart, '--no-hooks'], restored.values);
+      await expect.poll(() => kubelet.pod('team-broker-0').log).toContain(`Upgrade with clusterId=${values.clusterId}`);
+      await restored.upgrade({ clusterId: values.clusterId });
+      expect(await restored.admin.listTopics()).toContainEqual(expect.objectContaining({ topic: '007' }));
+      await restored.uninstall();
+    },
+  );
 
-  test('grows from one node, recovers from a wrong setting, and turns on PLAIN and client certificates', async () => {
-    const single = { brokers: { replicas: 1 }, controllers: { replicas: 1 }, replicationFactor: 1, minInSyncReplicas: 1 };
-    const open = new Release(plane, kubelet, 'small', { ...single, nameOverride: 'small', external: { allowAnonymous: true } });
-    await open.install();
-    const load = await open.load();
-    await open.upgrade({ brokers: { replicas: 3 }, controllers: { replicas: 3 } });
-    expect(await open.voters()).toEqual([0, 1, 2]);
-    await load.progress();
-    const written = await load.check();
+  test.runIf(hasVariants)(
+    'grows from one node, recovers from a wrong setting, and turns on PLAIN and client certificates (needs --full)',
+    async () => {
+      const single = { brokers: { replicas: 1 }, controllers: { replicas: 1 }, replicationFactor: 1, minInSyncReplicas: 1 };
+      const open = new Release(plane, kubelet, 'small', { ...single, nameOverride: 'small', external: { allowAnonymous: true } });
+      await open.install();
+      const load = await open.load();
+      await open.upgrade({ brokers: { replicas: 3 }, controllers: { replicas: 3 } });
+      expect(await open.voters()).toEqual([0, 1, 2]);
+      await load.progress();
+      const written = await load.check();
 
-    await open.upgrade({ config: { 'num.partitions': 'many' } }, ['--no-hooks']);
-    await expect.poll(() => kubelet.pod('small-broker-2').log).toContain('num.partitions=many');
-    await open.upgrade({ config: { 'num.partitions': 2 } });
-    expect(await open.settings(2)).toMatchObject({ 'num.partitions': '2' });
+      await open.upgrade({ config: { 'num.partitions': 'many' } }, ['--no-hooks']);
+      await expect.poll(() => kubelet.pod('small-broker-2').log).toContain('num.partitions=many');
+      await open.upgrade({ config: { 'num.partitions': 2 } });
+      expect(await open.settings(2)).toMatchObject({ 'num.partitions': '2' });
 
-    const { ssl, pem } = await certificate('small');
-    await plane.setSecret('small-node', { password: 'node-secret' });
-    await plane.setSecret('small-users', { 'a.b-c': ODD_TEXT });
-    const secured = {
-      tls: { secret: 'small-tls', clientAuth: 'required' },
-      sasl: { nodeSecret: 'small-node', usersSecret: 'small-users', mechanism: 'PLAIN' },
-    };
-    await open.expectRefusal(secured, 'tls cannot change from off to on');
-    await open.uninstall();
-    const login = { securityProtocol: 'SASL_SSL', sasl: { mechanism: 'PLAIN', username: 'a.b-c', password: ODD_TEXT } };
-    const values = merged(open.values, { ...secured, replicationFactor: 3, minInSyncReplicas: 2 });
-    const closed = new Release(plane, kubelet, 'small', values, { ...login, ssl: { ...ssl, keystoreLocation: pem } });
-    await closed.install();
-    await expect.poll(() => closed.settings(0)).toMatchObject({ 'min.insync.replicas': '2' });
-    const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: TOPIC, partition, at: 'latest' }));
-    expect((await closed.admin.listOffsets(partitions)).reduce((sum, { offset }) => sum + offset, 0)).toBe(written);
-    const withoutCertificate = closed.client({ ...login, ssl }).admin({ defaultApiTimeoutMs: 5000, requestTimeoutMs: 5000 });
-    await expect(withoutCertificate.listTopics()).rejects.toThrow(/certificate/);
-    await withoutCertificate.close();
-    const tool = ['millrace', 'topics', '--command-config', '/mnt/millrace/generated/admin.properties', '--list'];
-    expect(await kubelet.pod('small-broker-0').exec(tool)).toEqual({ code: 0, output: `${TOPIC}\n` });
-    await closed.uninstall();
-  });
+      const { ssl, pem } = await certificate('small');
+      await plane.setSecret('small-node', { password: 'node-secret' });
+      await plane.setSecret('small-users', { 'a.b-c': ODD_TEXT });
+      const secured = {
+        tls: { secret: 'small-tls', clientAuth: 'required' },
+        sasl: { nodeSecret: 'small-node', usersSecret: 'small-users', mechanism: 'PLAIN' },
+      };
+      await open.expectRefusal(secured, 'tls cannot change from off to on');
+      await open.uninstall();
+      const login = { securityProtocol: 'SASL_SSL', sasl: { mechanism: 'PLAIN', username: 'a.b-c', password: ODD_TEXT } };
+      const values = merged(open.values, { ...secured, replicationFactor: 3, minInSyncReplicas: 2 });
+      const closed = new Release(plane, kubelet, 'small', values, { ...login, ssl: { ...ssl, keystoreLocation: pem } });
+      await closed.install();
+      await expect.poll(() => closed.settings(0)).toMatchObject({ 'min.insync.replicas': '2' });
+      const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: TOPIC, partition, at: 'latest' }));
+      expect((await closed.admin.listOffsets(partitions)).reduce((sum, { offset }) => sum + offset, 0)).toBe(written);
+      const withoutCertificate = closed.client({ ...login, ssl }).admin({ defaultApiTimeoutMs: 5000, requestTimeoutMs: 5000 });
+      await expect(withoutCertificate.listTopics()).rejects.toThrow(/certificate/);
+      await withoutCertificate.close();
+      const tool = ['millrace', 'topics', '--command-config', '/mnt/millrace/generated/admin.properties', '--list'];
+      expect(await kubelet.pod('small-broker-0').exec(tool)).toEqual({ code: 0, output: `${TOPIC}\n` });
+      await closed.uninstall();
+    },
+  );
 });
 
 /** Makes the Secret `<name>-tls` with the names that docs/kubernetes.md lists. Only that of `safe` has the combined file. */

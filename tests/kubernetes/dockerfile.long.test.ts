@@ -16,32 +16,32 @@ test('the image has a numeric user, which runAsNonRoot requires', () => {
   expect(instructions().filter(([name]) => name === 'USER')).toEqual([['USER', '1000:1000']]);
 });
 
-if (byForm({ short: false, full: true }))
-  test.skipIf(missing)(titled('the image applies a file, and keeps its records through a restart, as user 1000', missing), async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'millrace-dockerfile-'));
-    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-    const image = await buildImage(directory);
-    const file = join(image.root, 'mnt/cluster.yaml');
-    const healthCheck = image.config.HEALTHCHECK.split(' CMD ')[1];
+const skipReason = byForm({ short: 'needs --full', full: missing });
 
-    writeFileSync(file, 'topics: [{ name: orders, partitons: 2 }]');
-    const first = await start(image, { MILLRACE_APPLY: '/mnt/cluster.yaml', MILLRACE_APPLY_OPTIONS: '--dev' });
-    await expect.poll(first.log).toContain('line 1: unknown key partitons');
-    await expect(first.exec(healthCheck)).rejects.toThrow('Command failed');
-    writeFileSync(file, 'topics: [{ name: orders, partitions: 2, replicationFactor: 3 }]');
-    await expect.poll(() => first.exec(healthCheck), { interval: 1000 }).toContain('healthy');
-    expect(first.log()).toContain('+ topic orders: partitions=2, replicationFactor=1');
-    await first.exec('echo hello | millrace console-producer --topic orders --compression-codec zstd');
-    expect(await first.stop()).toBe(0);
-    expect(statSync(join(image.root, image.config.VOLUME, 'data/meta.properties'))).toMatchObject({ uid: 1000, gid: 1000 });
+test.skipIf(skipReason)(titled('the image applies a file, and keeps its records through a restart, as user 1000', skipReason), async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'millrace-dockerfile-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const image = await buildImage(directory);
+  const file = join(image.root, 'mnt/cluster.yaml');
+  const healthCheck = image.config.HEALTHCHECK.split(' CMD ')[1];
 
-    const second = await start(image, {});
-    expect(await second.exec('id -u && millrace console-consumer --topic orders --from-beginning --max-messages 1')).toBe('1000\nhello\n');
-    expect(JSON.parse(await second.exec('millrace doctor --json'))).toMatchObject({ isHealthy: true, brokers: 1 });
-    for (const program of ['millrace-schema-registry', 'millrace-connect'])
-      expect(await second.exec(`${program} --help`)).toContain(program);
-    expect(await second.stop()).toBe(0);
-  });
+  writeFileSync(file, 'topics: [{ name: orders, partitons: 2 }]');
+  const first = await start(image, { MILLRACE_APPLY: '/mnt/cluster.yaml', MILLRACE_APPLY_OPTIONS: '--dev' });
+  await expect.poll(first.log).toContain('line 1: unknown key partitons');
+  await expect(first.exec(healthCheck)).rejects.toThrow('Command failed');
+  writeFileSync(file, 'topics: [{ name: orders, partitions: 2, replicationFactor: 3 }]');
+  await expect.poll(() => first.exec(healthCheck), { interval: 1000 }).toContain('healthy');
+  expect(first.log()).toContain('+ topic orders: partitions=2, replicationFactor=1');
+  await first.exec('echo hello | millrace console-producer --topic orders --compression-codec zstd');
+  expect(await first.stop()).toBe(0);
+  expect(statSync(join(image.root, image.config.VOLUME, 'data/meta.properties'))).toMatchObject({ uid: 1000, gid: 1000 });
+
+  const second = await start(image, {});
+  expect(await second.exec('id -u && millrace console-consumer --topic orders --from-beginning --max-messages 1')).toBe('1000\nhello\n');
+  expect(JSON.parse(await second.exec('millrace doctor --json'))).toMatchObject({ isHealthy: true, brokers: 1 });
+  for (const program of ['millrace-schema-registry', 'millrace-connect']) expect(await second.exec(`${program} --help`)).toContain(program);
+  expect(await second.stop()).toBe(0);
+});
 
 async function start(image: Stage, env: object) {
   const command = [...inside(image, {}), ...withEnvironment(image, env), ...JSON.parse(image.config.ENTRYPOINT)];
