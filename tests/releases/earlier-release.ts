@@ -19,6 +19,7 @@ export interface Release {
 export const comparedReleases: readonly Release[] = [
   { version: '0.3', commit: 'db212a05' },
   { version: '0.4', commit: '4be72aa1' },
+  { version: '0.5', commit: '96d88131' },
 ];
 export const LAST_RELEASE: Release = comparedReleases.at(-1)!;
 
@@ -26,6 +27,12 @@ export interface Libraries {
   readonly client: typeof import('@millrace/client');
   readonly serde: typeof import('@millrace/serde');
   readonly streams: typeof import('@millrace/streams');
+}
+
+export interface ConnectLibraries {
+  readonly connect: typeof import('@millrace/connect');
+  readonly platform: typeof import('@millrace/platform');
+  readonly postgres: typeof import('@millrace/connect-postgres');
 }
 
 const root = join(import.meta.dirname, '../..');
@@ -53,7 +60,16 @@ export function registryOf(version: string): Promise<typeof import('@millrace/sc
   return bundled('registry', version, "export * from '@millrace/schema-registry';");
 }
 
-function bundled<Exports>(name: string, version: string, contents: string): Promise<Exports> {
+export function connectOf(version: string): Promise<ConnectLibraries> {
+  const contents = `
+    export * as connect from '@millrace/connect';
+    export * as platform from '@millrace/platform';
+    export * as postgres from '@millrace/connect-postgres';`;
+  return bundled('connect', version, contents);
+}
+
+/** Bundles a module with these contents from the sources of a release, or of 'today'. */
+export function bundled<Exports>(name: string, version: string, contents: string): Promise<Exports> {
   const directory = sharedDirectory(`${name}-${version}`, (outdir) => {
     const release = comparedReleases.find((one) => one.version === version);
     const sources = release === undefined ? root : (builtDirectory(release) ?? sourcesOf(release));
@@ -90,12 +106,13 @@ function builtDirectory({ version }: Release): string | null {
 
 function sourcesOf({ commit }: Release): string {
   return sharedDirectory(`sources-${commit}`, (directory) => {
-    const paths = ['packages', 'apps/millrace-broker', 'scripts', 'tsconfig.base.json', ':!packages/*/test/*'];
+    const paths = ['packages', 'connectors', 'apps/millrace-broker', 'scripts', 'tsconfig.base.json', ':!*/test/*'];
     execFileSync('git', ['archive', `--output=${directory}/sources.tar`, commit, ...paths], { cwd: root });
     execFileSync('tar', ['-xf', 'sources.tar'], { cwd: directory });
     mkdirSync(join(directory, 'node_modules/@millrace'), { recursive: true });
     // The links are relative, because the directory is renamed when it is complete.
-    for (const name of readdirSync(join(directory, 'packages')))
-      symlinkSync(join('../../packages', name), join(directory, 'node_modules/@millrace', name));
+    for (const parent of ['packages', 'connectors'])
+      for (const name of readdirSync(join(directory, parent)))
+        symlinkSync(join('../..', parent, name), join(directory, 'node_modules/@millrace', name));
   });
 }
