@@ -11,11 +11,12 @@ import {
   type NetworkClient,
   type OffsetToCommit,
 } from '@millrace/network-client';
-import { TraceChannel } from '@millrace/network-client/internal';
+import { TraceChannel, type IdentifiedOffset } from '@millrace/network-client/internal';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';
 import { withoutFinished } from './run/finished-records.js';
+import { currentOffsets, isMissing, isUnknownTopic } from './topic-ids.js';
 
 /** The time-out of a commit that is not retried. */
 const ONCE = 0;
@@ -27,6 +28,8 @@ export interface CommitSource {
   membership(): GroupMembership | null;
   /** The positions after the records that are known to be processed. */
   consumed(): OffsetToCommit[];
+  /** The ID of the topic in which the consumer has read the partition with this key, if any. */
+  topicIdOf(key: string): string | null;
 }
 
 /** These errors concern single offsets, so they must not fail the other commits of a request. */
@@ -57,8 +60,8 @@ interface Waiting extends CommitCall {
 export class Commits {
   /** Whether this consumer keeps its offsets in the group. */
   isInUse: boolean;
-  /** The transactions of a run commit the offsets. An automatic commit could arrive after one of them, and undo it. */
-  isTransactional = false;
+  /** Sends the automatic commits of a run with transactions. An OffsetCommit could arrive after one of those, and undo it. */
+  transactions: { commitPositions(): Promise<void> } | null = null;
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
   readonly #source: CommitSource;
@@ -75,6 +78,10 @@ export class Commits {
     this.isInUse = settings.enableAutoCommit;
   }
 
+  get isTransactional(): boolean {
+    return this.transactions !== null;
+  }
+
   /** The member as its commits name it. */
   get committer(): Committer {
     return this.#source.membership()?.committer ?? withoutMember;
@@ -87,10 +94,11 @@ export class Commits {
 
   /** Commits if that is automatic, and if it is possible now. */
   async autoCommit(timeoutMs: number = this.#client.settings.requestTimeoutMs): Promise<void> {
-    if (!this.#settings.enableAutoCommit || this.isTransactional || this.#settings.groupId === null || this.mustWait) return;
+    if (!(this.#settings.enableAutoCommit || this.isTransactional) || this.#settings.groupId === null || this.mustWait) return;
     const { platform, settings } = this.#client;
     this.#nextAutoCommitMs = platform.clock.monotonic() + this.#settings.autoCommitIntervalMs;
-    await this.#commit(this.#source.consumed(), timeoutMs, true).catch((error: Error) => {
+    const committing = this.transactions?.commitPositions() ?? this.#commit(this.#source.consumed(), timeoutMs, true);
+    await committing.catch((error: Error) => {
       if (isRetriableFailure(error))
         this.#nextAutoCommitMs = Math.min(this.#nextAutoCommitMs, platform.clock.monotonic() + settings.retryBackoffMaxMs);
       platform.logger.warn('offsets could not be committed', { group: this.#settings.groupId, error: error.message });
@@ -107,6 +115,22 @@ export class Commits {
     void this.autoCommit(ONCE).finally(() => {
       this.#isAutoCommitting = false;
     });
+  }
+
+  makeDue(): void {
+    this.#nextAutoCommitMs = 0;
+  }
+
+  /** Adds the IDs of the topics in which these offsets were read. */
+  identify(offsets: readonly IdentifiedOffset[]): IdentifiedOffset[] {
+    return offsets.map(({ topic, partition, offset, leaderEpoch, metadata, ofTopicId }) => ({
+      topic,
+      partition,
+      offset,
+      leaderEpoch,
+      metadata,
+      ofTopicId: ofTopicId ?? this.#source.topicIdOf(partitionKey(topic, partition)),
+    }));
   }
 
   /** Resolves when all commits so far have ended. Their callers get their failures. */
@@ -132,7 +156,8 @@ export class Commits {
     const { groupId } = this.#settings;
     if (groupId === null) throw new TypeError('commit: the option groupId is required');
     if (offsets.length === 0) return this.flush();
-    const committing = this.enqueue({ offsets: () => offsets, timeoutMs, isAutomatic, signal });
+    const identified = this.identify(offsets);
+    const committing = this.enqueue({ offsets: () => identified, timeoutMs, isAutomatic, signal });
     const { clientId } = this.#client.settings;
     await (channel.isObserved ? channel.around({ clientId, groupId, offsets, isAutomatic }, () => committing) : committing);
   }
@@ -145,13 +170,19 @@ export class Commits {
     const groupId = this.#settings.groupId!;
     const client = this.#client.withSignal(calls.every((call) => call.signal === signal) ? signal : undefined);
     const lists = calls.map((call) => call.offsets());
+    const identified = lists.map((list) => this.identify(list));
     const attempt = async (): Promise<void> => {
-      const wanted = lists.filter((_, index) => calls[index]!.signal?.aborted !== true).flat();
-      const offsets = [...new Map(wanted.map((one) => [partitionKey(one.topic, one.partition), one])).values()];
+      const wanted = identified.filter((_, index) => calls[index]!.signal?.aborted !== true).flat();
+      const latest = [...new Map(wanted.map((one) => [partitionKey(one.topic, one.partition), one])).values()];
+      // A deleted topic may be back, and older brokers take offsets by its name.
+      if (latest.some(({ topic }) => isMissing(client.metadata.view, topic))) await client.metadata.refresh();
+      const offsets = currentOffsets(client.metadata.view, latest);
       if (offsets.length === 0) return;
       await this.#commitOnce(client, groupId, committer, offsets).catch((error: unknown) => {
+        if (!isUnknownTopic(error)) throw error;
+        client.metadata.refresh().catch(() => {}); // the next attempt reports it
         // The offsets of the other partitions are committed. Retrying for a deleted partition would delay the whole group.
-        if (isAutomatic !== true || !(error instanceof KafkaError) || error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw error;
+        if (isAutomatic !== true) throw error;
         platform.logger.warn('an offset could not be committed', { group: groupId, error: error.message });
       });
     };

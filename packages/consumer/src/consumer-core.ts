@@ -13,7 +13,7 @@ import { ConsumerGroupMembership } from './group/consumer-group-membership.js';
 import type { GroupMembership, MembershipOwner } from './group/group-membership.js';
 import { RebalanceTrace } from './group/rebalance-trace.js';
 import { StreamsGroupMembership } from './group/streams-group-membership.js';
-import { HandedOut } from './handed-out.js';
+import { HandedOut, type Place } from './handed-out.js';
 import type { PartitionState } from './partition-state.js';
 import { Poller } from './poller.js';
 import { Positions } from './positions.js';
@@ -64,7 +64,8 @@ export class ConsumerCore {
     this.subscription = new SubscriptionState(client, settings, this.assigned, this.changed, () => this.membership);
     const { retryTopics } = this.subscription;
     const membership = (): GroupMembership | null => (this.subscription.kind === 'partitions' ? null : this.membership);
-    this.commits = new Commits(client, settings, { membership, consumed: () => this.consumed() });
+    const topicIdOf = (key: string): string | null => (this.assigned.get(key) ?? this.departure.former.get(key))?.topicId ?? null;
+    this.commits = new Commits(client, settings, { membership, topicIdOf, consumed: () => this.consumed() });
     this.metrics = new ClientMetrics(client, 'consumer');
     this.fetcher = new Fetcher(client, settings, this.assigned, this.changed, this.metrics, retryTopics);
     const { clock } = client.platform;
@@ -88,6 +89,7 @@ export class ConsumerCore {
     // Without commits, each new owner of an added partition would read it from its start again.
     const isAdded = (state: PartitionState): boolean => this.commits.isInUse && this.subscription.isAdded(state);
     this.positions = new Positions(client, settings, this.assigned, this.changed, membership, retryTopics, isAdded);
+    this.positions.onStartChosen = () => this.commits.makeDue();
     this.membership = this.#newMembership();
     const { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace } = this;
     const state = { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace };
@@ -100,19 +102,22 @@ export class ConsumerCore {
     this.departure = new Departure({ ...parts, assigned, poller, membership: subscribed });
   }
 
-  /** The positions after the records that are known to be processed. */
-  consumed(): OffsetToCommit[] {
+  /** The positions after the records that are known to be processed. Every commit that the application does not spell out has these. */
+  consumed(states: Iterable<PartitionState> = this.assigned.values()): OffsetToCommit[] {
     const unprocessed = this.handed.unprocessed();
-    return [...this.assigned.values()]
+    return [...states]
       .filter((state) => state.hasPosition)
       .map((state) => {
-        const { topic, partition, position, positionEpoch } = state;
-        const next = this.runs.runner?.unprocessed(state) ?? unprocessed.get(state);
-        const { offset, leaderEpoch } =
-          next === undefined || next.offset >= position ? { offset: position, leaderEpoch: positionEpoch } : next;
-        const commit = { topic, partition, offset, leaderEpoch };
+        const { offset, leaderEpoch } = this.processedUntil(state, unprocessed.get(state));
+        const commit = { topic: state.topic, partition: state.partition, offset, leaderEpoch };
         return state.finished?.addTo(commit) ?? commit;
       });
+  }
+
+  /** The first record of a partition that is not processed. The offset is -1 without a position. */
+  processedUntil(state: PartitionState, handedOut?: Place): Place {
+    const next = this.runs.runner?.unprocessed(state) ?? handedOut;
+    return next === undefined || next.offset >= state.position ? { offset: state.position, leaderEpoch: state.positionEpoch } : next;
   }
 
   /** The topics for the group; null outside of it. */

@@ -234,7 +234,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const parts = { settings, consumerSettings: this.#settings, consumer: this, platform: this.#client.platform };
     const polls = { timeoutMs: LONGEST_SLEEP_MS, maxRecords: this.#settings.maxPollRecords, signal: settings.signal };
     try {
-      await this.#core.runs.run(recordStrategy(this.#core, parts), polls);
+      await this.#core.runs.run(recordStrategy(this.#core, this.#client, parts), polls);
     } finally {
       // Programs stop their broker, or exit, after this: the offsets must be committed by then.
       await this.#closing;
@@ -384,12 +384,13 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     return this.#awaitEnd(this.#closing);
   }
 
-  /** Whether a broker responds, no run has ended, and a consumer with a subscription is a member of its group. Resolves also if not. */
+  /** Whether a broker responds, no run has ended or is stuck in retries, and a consumer with a subscription is a member of its group. Resolves also if not. */
   health(options: HealthOptions = {}): Promise<Health> {
     return checkHealth(this.#client, options, () => {
       if (this.#core.departure.hasRunEnded) return [RUN_HAS_ENDED];
       const isOutside = this.#core.groupTopics() !== null && this.#core.membership!.generation < 0;
-      return isOutside ? [`the consumer is not a member of group '${this.#settings.groupId}'`] : [];
+      if (isOutside) return [`the consumer is not a member of group '${this.#settings.groupId}'`];
+      return [...(this.#core.runs.runner?.lanes.values() ?? [])].flatMap((lane) => lane.problem?.() ?? []);
     });
   }
 
@@ -438,7 +439,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   #readOn(): void {
     this.#core.departure.onRead();
-    this.#core.commits.isTransactional = false;
+    this.#core.commits.transactions = null;
     this.#core.spans.endAll();
     const doubt = this.#core.handed.readOn();
     if (doubt === undefined || this.#hasWarnedOfDoubt || !this.#settings.enableAutoCommit) return;

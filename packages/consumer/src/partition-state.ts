@@ -29,7 +29,7 @@ export class PartitionState {
   isValidating = false;
   /** Where this consumer met each of its recent leader epochs. */
   epochStarts: { readonly epoch: number; readonly offset: number }[] = [];
-  /** The ID of the topic that the position belongs to; null before the first response. */
+  /** The ID of the topic that the position belongs to; null while it is not known. */
   topicId: string | null = null;
   /** Where to begin if the position is not known; null: at the committed offset. */
   reset: AutoOffsetReset | null = null;
@@ -39,6 +39,10 @@ export class PartitionState {
   ownReset: 'earliest' | 'latest' | null = null;
   /** The position comes from an offset that the group has committed, and has not been reset since. */
   beganAtCommitted = false;
+  /** The group's offset when it was last looked up, or sent in a transaction of `run`; -1 if there is none. */
+  committedOffset = -1;
+  /** A run has records of this partition that it has not finished. */
+  hasLane = false;
   /** The records after the position that a run by key need not process again. */
   finished: FinishedRecords | null = null;
   /** The next fetch must wait until then, after a failure. */
@@ -149,5 +153,6 @@ export class PartitionState {
     this.seek(-1);
     this.reset = reset;
     this.beganAtCommitted = false;
+    this.committedOffset = -1;
   }
 }

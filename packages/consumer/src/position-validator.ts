@@ -2,11 +2,12 @@
  * Finds out whether a new leader has the records before a position (KIP-320). After an unclean election it may have others at the same
  * offsets, and a consumer that went on would skip them.
  */
-import { byTopic, partitionKey, partitionText, ZERO_TOPIC_ID, type NetworkClient } from '@millrace/network-client';
+import { byTopic, partitionKey, partitionText, type NetworkClient } from '@millrace/network-client';
 import { ErrorCode } from '@millrace/protocol';
 import { offsetForLeaderEpochApi } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import type { AutoOffsetReset } from './consumer-options.js';
 import type { PartitionState } from './partition-state.js';
+import { isRecreated } from './topic-ids.js';
 
 /** Earlier versions are only for brokers. */
 const FIRST_VERSION_FOR_CLIENTS = 3;
@@ -42,7 +43,7 @@ export class PositionValidator {
   isValid(state: PartitionState): boolean {
     const topic = this.#client.metadata.view.topics.get(state.topic);
     const current = topic?.partitions[state.partition]?.leaderEpoch ?? -1;
-    if (isOtherTopic(state, topic?.topicId)) return false;
+    if (isRecreated(this.#client.metadata.view, state.topic, state.topicId)) return false;
     return state.positionEpoch < 0 || current < 0 || current === state.positionEpoch || current === state.validatedEpoch;
   }
 
@@ -50,7 +51,9 @@ export class PositionValidator {
     const { view } = this.#client.metadata;
     const byLeader = new Map<number, Question[]>();
     for (const state of states) {
-      if (isOtherTopic(state, view.topics.get(state.topic)?.topicId)) {
+      if (isRecreated(view, state.topic, state.topicId)) {
+        // The offsets of the records in progress must not count for the new topic.
+        if (state.hasLane) continue;
         this.#moveOn(state, `the topic was deleted and created again after offset ${state.position}`, () => state.resetTo('earliest'));
         continue;
       }
@@ -117,8 +120,4 @@ export class PositionValidator {
     // The poll that called `validate` does not wait yet.
     this.#client.platform.timers.soon(() => this.#owner.onChange());
   }
-}
-
-function isOtherTopic({ topicId: known }: PartitionState, topicId: string = ZERO_TOPIC_ID): boolean {
-  return known !== null && known !== topicId && known !== ZERO_TOPIC_ID && topicId !== ZERO_TOPIC_ID;
 }

@@ -6,18 +6,26 @@ import {
   offsetTimestamps,
   partitionKey,
   partitionText,
+  type ClusterView,
   type CommittedOffset,
   type NetworkClient,
 } from '@millrace/network-client';
-import type { ChangeSignal } from '@millrace/network-client/internal';
+import { withTimeout, type ChangeSignal } from '@millrace/network-client/internal';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Assignment } from './assignment.js';
 import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';
 import type { PartitionState } from './partition-state.js';
 import { FinishedRecords } from './run/finished-records.js';
+import { topicIdIn } from './topic-ids.js';
+
+/** A lookup of committed offsets ends after this long, so that it can say what it waits for. The next poll repeats it. */
+const LOOKUP_MS = 10_000;
+const METADATA_WAIT_MS = 1_000;
 
 export class Positions {
+  /** Called for a position that the next owner of its partition would not find again, such as the end. */
+  onStartChosen: () => void = () => {};
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
   readonly #assigned: Assignment;
@@ -27,6 +35,7 @@ export class Positions {
   readonly #isAdded: (state: PartitionState) => boolean;
   readonly #inLookup = new Set<PartitionState>();
   readonly #former = new WeakSet<PartitionState>();
+  readonly #warnedOf = new WeakSet<PartitionState>();
   #failure: Error | null = null;
 
   constructor(
@@ -83,7 +92,10 @@ export class Positions {
 
   async #startAtCommitted(states: PartitionState[]): Promise<void> {
     const { groupId, autoOffsetReset } = this.#settings;
+    // Old metadata would hide that a topic was created again.
+    const refreshing = this.#membership() === null ? null : this.#freshView();
     const found = groupId === null ? [] : await this.#committed(groupId, states);
+    const view = await refreshing;
     const committed = new Map(found.map((offset) => [partitionKey(offset.topic, offset.partition), offset]));
     let without: PartitionState | null = null;
     for (const state of states) {
@@ -102,13 +114,22 @@ export class Positions {
       else if (autoOffsetReset === 'latest' && this.#isAdded(state)) state.resetTo('earliest');
       else if (autoOffsetReset !== 'none') state.resetTo(state.ownReset ?? autoOffsetReset);
       else without ??= state;
-      if (offset !== undefined) state.finished = FinishedRecords.of(offset);
+      if (offset === undefined) continue;
+      state.finished = FinishedRecords.of(offset);
+      state.committedOffset = offset.offset;
+      state.topicId = view === null ? null : topicIdIn(view, state.topic);
     }
     if (without !== null)
       throw new KafkaError(
         ErrorCode.OFFSET_OUT_OF_RANGE,
         `${partitionText(without)} has no committed offset, and autoOffsetReset is 'none'`,
       );
+  }
+
+  /** Null after a failure. A broker that hangs must not hold up the partitions of the others. */
+  #freshView(): Promise<ClusterView | null> {
+    const { metadata, platform } = this.#client;
+    return withTimeout(platform.timers, METADATA_WAIT_MS, metadata.refresh(), () => null).catch(() => null);
   }
 
   /** Another member or a reset may have changed the offset since the last run. Only manual commits can lag behind a run. */
@@ -122,12 +143,22 @@ export class Positions {
     const membership = groupProtocol === 'consumer' ? this.#membership() : null;
     const member = membership?.committer ?? null;
     try {
-      return await fetchCommitted(this.#client, groupId, states, defaultApiTimeoutMs, member);
+      return await fetchCommitted(this.#client, groupId, states, Math.min(defaultApiTimeoutMs, LOOKUP_MS), member);
     } catch (error) {
+      if (error instanceof KafkaError && error.code === ErrorCode.UNSTABLE_OFFSET_COMMIT) this.#warnOfPending(states, error);
       // Wait for the current epoch before the next attempt.
       if (error instanceof KafkaError && member !== null) await membership?.onOffsetError(error.code, member);
       throw error;
     }
+  }
+
+  #warnOfPending(states: readonly PartitionState[], error: KafkaError): void {
+    if (states.every((state) => this.#warnedOf.has(state))) return;
+    for (const state of states) this.#warnedOf.add(state);
+    this.#client.platform.logger.warn(
+      'the consumer waits for an open transaction that has offsets of its group. If that producer has crashed, start it again with the same transactionalId, or wait for its transactionTimeoutMs',
+      { group: this.#settings.groupId, error: error.message },
+    );
   }
 
   /** Uses each response when it comes, so that a partition without one does not delay the others. */
@@ -151,6 +182,7 @@ export class Positions {
           else state.resetTo('latest'); // no record is that recent: begin with the next one
           // The offset comes from the leader itself. Checking it there could only reset it again and again.
           state.validatedEpoch = askedEpoch ?? this.#leaderEpochOf(state) ?? -1;
+          if (reset !== 'earliest') this.onStartChosen();
         }
         this.#endLookup([state]);
       },

@@ -7,7 +7,11 @@ import type { GroupMembership } from './group/group-membership.js';
 import type { PartitionState } from './partition-state.js';
 import type { RunSettings } from './run/run-options.js';
 import { ensureTopics, matchingTopics, subscribedTopics, type Subscription, type TopicPattern } from './subscription.js';
+import { isRecreated, topicIdIn } from './topic-ids.js';
 import { TopicRefresher } from './topic-refresher.js';
+
+/** A pattern can match ever new topics, so only this many deleted ones are remembered. */
+const MAX_DELETED_TOPICS = 1_000;
 
 export class SubscriptionState {
   /** The part of the subscription that `run` has added. */
@@ -18,8 +22,8 @@ export class SubscriptionState {
   readonly #assigned: Assignment;
   readonly #changed: ChangeSignal;
   readonly #membership: () => GroupMembership | null;
-  /** The number of partitions of each subscribed topic when this consumer first saw it. */
-  #firstCounts = new Map<string, number>();
+  /** Each subscribed topic as this consumer first saw it. */
+  readonly #firstSeen = new Map<string, { readonly topicId: string | null; readonly partitions: number }>();
   #current: Subscription = { kind: 'none' };
 
   constructor(
@@ -71,15 +75,23 @@ export class SubscriptionState {
     this.#current = { kind: 'topics', topics };
   }
 
-  /** Whether the topic got this partition while the consumer was subscribed to it. */
+  /** Whether the topic got this partition, or was created again, while the consumer was subscribed to it. */
   isAdded({ topic, partition }: PartitionState): boolean {
-    return partition >= (this.#firstCounts.get(topic) || Infinity);
+    const first = this.#firstSeen.get(topic);
+    return first !== undefined && (partition >= first.partitions || isRecreated(this.#client.metadata.view, topic, first.topicId));
   }
 
   countPartitions(): void {
-    const { topics } = this.#client.metadata.view;
-    const names = this.kind === 'remote pattern' ? [...topics.keys()] : this.topics;
-    this.#firstCounts = new Map(names.map((name) => [name, this.#firstCounts.get(name) || (topics.get(name)?.partitions.length ?? 0)]));
+    const { view } = this.#client.metadata;
+    const names = new Set(this.kind === 'remote pattern' ? view.topics.keys() : this.topics);
+    for (const name of this.#firstSeen.keys()) {
+      const mayReturn = this.kind !== 'topics' && !view.topics.has(name) && this.#firstSeen.size <= names.size + MAX_DELETED_TOPICS;
+      if (!names.has(name) && !mayReturn) this.#firstSeen.delete(name);
+    }
+    for (const name of names) {
+      const partitions = view.topics.get(name)?.partitions.length ?? 0;
+      if (partitions > 0 && !this.#firstSeen.has(name)) this.#firstSeen.set(name, { topicId: topicIdIn(view, name), partitions });
+    }
   }
 
   /** Replaces the retry topics of the previous run. They stay after a stop, so that the next run needs no rebalance. */
@@ -102,7 +114,7 @@ export class SubscriptionState {
   /** Ends the subscription, in favour of chosen partitions or of nothing. */
   replaceBy(kind: 'none' | 'partitions'): void {
     this.#current = { kind };
-    this.#firstCounts.clear();
+    this.#firstSeen.clear();
     this.retryTopics.clear();
   }
 
@@ -128,7 +140,6 @@ export class SubscriptionState {
       if (isChanged) this.#membership()?.onSubscriptionChange('the topics that match have changed');
     }
     this.countPartitions();
-    this.#membership()?.onMetadata(view);
     this.#changed.raise();
   }
 

@@ -1,8 +1,9 @@
 /** Reads and writes the committed offsets of a group. */
 import { checkedNumber, valueText } from '@millrace/config/internal/options';
-import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
-import { offsetCommitApi, type OffsetCommitRequest } from '@millrace/protocol/messages/offset-commit';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { offsetCommitApi, type OffsetCommitRequest, type OffsetCommitResponse } from '@millrace/protocol/messages/offset-commit';
 import { offsetFetchApi, type OffsetFetchRequest } from '@millrace/protocol/messages/offset-fetch';
+import { ZERO_TOPIC_ID } from './cluster-view.js';
 import type { ChannelOptions, NetworkClient } from './network-client.js';
 import { byTopic, checkPartitions, partitionText, type TopicPartition } from './topic-partition.js';
 
@@ -21,6 +22,46 @@ export interface OffsetToCommit extends TopicPartition {
   readonly offset: number;
   readonly leaderEpoch?: number | undefined;
   readonly metadata?: string | undefined;
+}
+
+/** An offset with the ID of the topic in which it was read. The broker refuses it for another topic of the same name. */
+export interface IdentifiedOffset extends OffsetToCommit {
+  readonly ofTopicId?: string | null | undefined;
+}
+
+/** The topics of OffsetCommit and TxnOffsetCommit. */
+export class CommitTopics {
+  readonly topics: OffsetCommitRequest['topics'];
+  /** Otherwise the request needs a version with names. */
+  readonly hasIds: boolean;
+
+  constructor(offsets: readonly IdentifiedOffset[]) {
+    this.topics = [...byTopic(offsets)].map(([name, partitions]) => ({
+      name,
+      topicId: partitions[0]!.ofTopicId ?? ZERO_TOPIC_ID,
+      partitions: partitions.map(({ partition, offset, leaderEpoch, metadata }) => ({
+        partitionIndex: partition,
+        committedOffset: offset,
+        committedLeaderEpoch: leaderEpoch ?? -1,
+        committedMetadata: metadata ?? '',
+      })),
+    }));
+    this.hasIds = this.topics.every(({ topicId }) => topicId !== ZERO_TOPIC_ID);
+  }
+
+  /** The first refused partition. A deleted topic has the same error in all versions. */
+  refusalIn({ topics }: Decoded<OffsetCommitResponse>): (TopicPartition & { readonly errorCode: number }) | undefined {
+    for (const { name, topicId, partitions } of topics) {
+      const refused = partitions.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+      if (refused === undefined) continue;
+      return {
+        topic: name || (this.topics.find((topic) => topic.topicId === topicId)?.name ?? topicId),
+        partition: refused.partitionIndex,
+        errorCode: refused.errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : refused.errorCode,
+      };
+    }
+    return undefined;
+  }
 }
 
 /** Checks offsets that an application passes to the method `caller`. @throws TypeError or RangeError naming what is wrong */
@@ -48,30 +89,20 @@ export async function commitOffsets(
   offsets: readonly OffsetToCommit[],
   options: ChannelOptions = {},
 ): Promise<void> {
+  const commit = new CommitTopics(offsets);
   const message = (version: number): OffsetCommitRequest => ({
     groupId,
     memberId: committer.memberId,
     generationIdOrMemberEpoch: committer.generation,
     ...(version >= 7 ? { groupInstanceId: committer.groupInstanceId } : {}),
-    topics: [...byTopic(offsets)].map(([name, partitions]) => ({
-      name,
-      partitions: partitions.map(({ partition, offset, leaderEpoch, metadata }) => ({
-        partitionIndex: partition,
-        committedOffset: offset,
-        committedLeaderEpoch: leaderEpoch ?? -1,
-        committedMetadata: metadata ?? '',
-      })),
-    })),
+    topics: commit.topics,
   });
   const response = await client.sendToCoordinator('group', groupId, offsetCommitApi, message, {
     ...options,
-    maxVersion: LAST_VERSION_BY_NAME,
+    ...(!commit.hasIds && { maxVersion: LAST_VERSION_BY_NAME }),
   });
-  for (const { name: topic, partitions } of response.topics) {
-    for (const { partitionIndex: partition, errorCode } of partitions) {
-      throwIfRefused(client, groupId, errorCode, `OffsetCommit of ${partitionText({ topic, partition })}`);
-    }
-  }
+  const refused = commit.refusalIn(response);
+  if (refused !== undefined) throwIfRefused(client, groupId, refused.errorCode, `OffsetCommit of ${partitionText(refused)}`);
 }
 
 /**

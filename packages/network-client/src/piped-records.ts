@@ -13,3 +13,6 @@ export const recordOutputs: WeakMap<object, RecordOutputs> = new WeakMap();
 
 /** Runs a function in the trace context of a record. It is empty without a tracer. */
 export const recordScopes: WeakMap<object, { runInAsyncScope<T>(run: () => T): T }> = new WeakMap();
+
+/** A record with this property is the copy of a consumed one, so the producer's serializers leave it as it is. */
+export const serialized: unique symbol = Symbol.for('millrace.serialized');

@@ -23,7 +23,9 @@ export interface TransactionRecords {
 }
 
 /** Calls `send` with the consumer's current member, and again if a rebalance has changed that and the consumer has kept its partition. */
-export type AsMember = (send: (member: Omit<ConsumerGroupMetadata, 'groupId'>) => Promise<void>) => Promise<void>;
+export type AsMember = (
+  send: (member: Omit<ConsumerGroupMetadata, 'groupId'>, withTopicIds?: readonly OffsetToCommit[]) => Promise<void>,
+) => Promise<void>;
 
 type State = 'open' | 'committing' | 'aborting' | 'ended';
 
@@ -48,6 +50,10 @@ export class OpenTransaction {
 
   get transactionalId(): string {
     return this.#requests.settings.transactionalId;
+  }
+
+  get timeoutMs(): number {
+    return this.#requests.settings.transactionTimeoutMs;
   }
 
   get usesVersion2(): boolean {
@@ -119,7 +125,7 @@ export class OpenTransaction {
         if (!this.#requests.usesVersion2) await this.#requests.addGroup(group.groupId);
         this.#isStarted = true;
         if (asMember === null) await this.#requests.commitOffsets(group, offsets);
-        else await asMember((member) => this.#requests.commitOffsets({ ...member, groupId: group.groupId }, offsets));
+        else await asMember((member, sent = offsets) => this.#requests.commitOffsets({ ...member, groupId: group.groupId }, sent));
       } catch (error) {
         this.#noteStart(error);
         throw this.#fail(coordinatorFailure(error as Error, this.transactionalId));

@@ -11,7 +11,7 @@ import {
   type SignalOptions,
   type TracedRecord,
 } from '@millrace/network-client';
-import { abortable, checkHealth, checkSignal, onAbort, signalOf } from '@millrace/network-client/internal';
+import { abortable, checkHealth, checkSignal, onAbort, serialized, signalOf } from '@millrace/network-client/internal';
 import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol';
 import type { BlockedRecords } from './blocked-records.js';
 import { IgnoredMembers } from './ignored-members.js';
@@ -319,7 +319,8 @@ export class Producer<K = Data, V = Data> {
     const headers = withTraceHeaders(record.headers ?? [], traced);
     // A spread would lose the key and value of a consumed record, which are getters.
     const { topic, partition, key, value, timestamp } = record;
-    return this.#takeTraced({ topic, partition, key, value, headers, timestamp }, transaction, traced, signal);
+    const copy = { topic, partition, key, value, headers, timestamp, ...(serialized in record && { [serialized]: true }) };
+    return this.#takeTraced(copy, transaction, traced, signal);
   }
 
   #tombstone({ topic, partition, key, headers, timestamp }: ProducerRecord<unknown, unknown>): ProducerRecord<unknown, unknown> {

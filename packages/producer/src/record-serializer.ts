@@ -1,4 +1,5 @@
 /** Turns the keys and values of records into bytes, with the serializers that the producer was given. */
+import { serialized } from '@millrace/network-client/internal';
 import { isPromise } from '@millrace/platform/internal/value-kinds';
 import type { Serde, Serializer } from '@millrace/serialization';
 import { ensureData, headerEntries, isHeaderMap, type Data, type ProducerRecord } from './producer-record.js';
@@ -18,6 +19,7 @@ export class RecordSerializer {
   /** Returns a promise only if a serializer does, as those do that must first ask a schema registry. @throws what a serializer throws */
   serialize(record: ProducerRecord<unknown, unknown>): ProducerRecord | Promise<ProducerRecord> {
     if (this.#key === null && this.#value === null) return checked(record, record.key, record.value);
+    if (serialized in record) return checked(record, record.key, record.value);
     return this.#applySerializers(record);
   }
 

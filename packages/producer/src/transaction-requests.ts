@@ -15,17 +15,14 @@ import {
   type TopicPartition,
   type Versioned,
 } from '@millrace/network-client';
+import { CommitTopics } from '@millrace/network-client/internal';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import { addOffsetsToTxnApi } from '@millrace/protocol/messages/add-offsets-to-txn';
 import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { endTxnApi } from '@millrace/protocol/messages/end-txn';
 import { initProducerIdApi, type InitProducerIdRequest } from '@millrace/protocol/messages/init-producer-id';
-import {
-  txnOffsetCommitApi,
-  type TxnOffsetCommitRequest,
-  type TxnOffsetCommitResponse,
-} from '@millrace/protocol/messages/txn-offset-commit';
+import { txnOffsetCommitApi, type TxnOffsetCommitRequest } from '@millrace/protocol/messages/txn-offset-commit';
 import { INIT_PRODUCER_ID_MAX_VERSION, type ProducerIdentity } from './producer-identity.js';
 
 /** The last versions that belong to version 1 of transactions. */
@@ -33,7 +30,7 @@ const lastVersion1 = { endTxn: 4, txnOffsetCommit: 4 };
 /** Later versions are for brokers. */
 const ADD_PARTITIONS_MAX_VERSION = 3;
 /** Later versions name topics by ID only. */
-const TXN_OFFSET_COMMIT_MAX_VERSION = 5;
+const LAST_COMMIT_VERSION_BY_NAME = 5;
 /** From this version on, TxnOffsetCommit has the consumer's generation, and InitProducerId raises the epoch of a known producer. */
 const KAFKA25 = 3;
 /** The coordinator writes the end of the previous transaction. That takes milliseconds, so the waits double from 1 ms up to this. */
@@ -120,6 +117,7 @@ export class TransactionRequests {
 
   async commitOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void> {
     const { groupId, memberId = '', generation = -1, groupInstanceId = null } = group;
+    const commit = new CommitTopics(offsets);
     const request = (version: number): TxnOffsetCommitRequest => {
       if (version < KAFKA25 && memberId !== '')
         throw new KafkaError(
@@ -130,25 +128,14 @@ export class TransactionRequests {
         ...this.#producer(),
         groupId,
         ...(version < KAFKA25 ? {} : { memberId, generationIdOrMemberEpoch: generation, groupInstanceId }),
-        topics: [...byTopic(offsets)].map(([name, partitions]) => ({
-          name,
-          partitions: partitions.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
-            partitionIndex: partition,
-            committedOffset: offset,
-            committedLeaderEpoch: leaderEpoch,
-            committedMetadata: metadata,
-          })),
-        })),
+        topics: commit.topics,
       };
     };
-    const maxVersion = this.#usesVersion2 ? TXN_OFFSET_COMMIT_MAX_VERSION : lastVersion1.txnOffsetCommit;
-    const refusal = ({ topics }: Decoded<TxnOffsetCommitResponse>): Refusal | undefined =>
-      topics
-        .flatMap(({ name: topic, partitions }) =>
-          partitions.map(({ partitionIndex: partition, errorCode }) => ({ topic, partition, errorCode })),
-        )
-        .find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-    await this.#timed('send-offsets', () => this.#send('group', groupId, txnOffsetCommitApi, request, maxVersion, refusal));
+    const newest = commit.hasIds ? txnOffsetCommitApi.request.maxVersion : LAST_COMMIT_VERSION_BY_NAME;
+    const maxVersion = this.#usesVersion2 ? newest : lastVersion1.txnOffsetCommit;
+    await this.#timed('send-offsets', () =>
+      this.#send('group', groupId, txnOffsetCommitApi, request, maxVersion, (response) => commit.refusalIn(response)),
+    );
   }
 
   /** Commits or aborts. */

@@ -31,6 +31,11 @@ export class Transaction<K = Data, V = Data> {
     this.#records = records;
   }
 
+  /** The producer's `transactionTimeoutMs`. It counts from the first record or offset. */
+  get timeoutMs(): number {
+    return this.#open.timeoutMs;
+  }
+
   /** False after `commit` or `abort`, and after an error that is fatal. */
   get isOpen(): boolean {
     return !this.#open.hasEnded;

@@ -61,6 +61,8 @@ export class ClassicMembership implements GroupMembership {
   #last: { readonly partitions: readonly TopicPartition[]; readonly generation: number } = { partitions: [], generation: -1 };
   /** On the leader: the partition counts of the group's topics at the last assignment. A change needs a new assignment. */
   #assignedCounts: ReadonlyMap<string, number> = new Map();
+  /** The last metadata that had these counts. Each poll would otherwise compare all topics. */
+  #matchingView: ClusterView | null = null;
 
   constructor({ client, settings, groupId, assigned, changed, owner }: MembershipParts, foreign: ForeignAssignors | null = null) {
     this.#foreign = foreign;
@@ -126,6 +128,7 @@ export class ClassicMembership implements GroupMembership {
       // The member may have left the generation before this poll.
       if (outcome.kind === 'joined' && outcome.result.generation === this.#member.generation) await this.#takeAssignment(outcome.result);
     }
+    if (!this.#member.needsJoin) this.#compareTopics();
     if (!this.#canJoin()) return;
     this.#owner.metrics.begin();
     await this.#prepareJoin();
@@ -135,12 +138,6 @@ export class ClassicMembership implements GroupMembership {
 
   onSubscriptionChange(reason: string): void {
     this.#member.requestJoin(reason);
-  }
-
-  onMetadata(view: ClusterView): void {
-    for (const [topic, count] of this.#assignedCounts) {
-      if ((view.topics.get(topic)?.partitions.length ?? 0) !== count) this.#member.requestJoin(`topic '${topic}' has changed`);
-    }
   }
 
   needsTopic(topic: string): boolean {
@@ -174,6 +171,16 @@ export class ClassicMembership implements GroupMembership {
 
   stop(): void {
     this.#member.stop();
+  }
+
+  /** A step compares, because the end of a join in flight would clear a request that was made when the metadata arrived. */
+  #compareTopics(): void {
+    const { view } = this.#client.metadata;
+    if (view === this.#matchingView) return;
+    for (const [topic, count] of this.#assignedCounts) {
+      if ((view.topics.get(topic)?.partitions.length ?? 0) !== count) return this.#member.requestJoin(`topic '${topic}' has changed`);
+    }
+    this.#matchingView = view;
   }
 
   #takeLost(): boolean {
@@ -216,6 +223,7 @@ export class ClassicMembership implements GroupMembership {
   #startJoin(): void {
     const topics = this.#topics();
     this.#joinedTopics = topics;
+    this.#matchingView = null;
     const { partitions: last, generation } = this.#last;
     const subscription = { topics, last, owned: this.#partitions.names(), generation, rack: this.#settings.clientRack };
     const protocols =

@@ -2,7 +2,7 @@
  * The consumer's membership in its group, whatever the group's protocol. `step` runs inside `poll`: partitions come and go,
  * and the rebalance listener is called, only there and in `release`.
  */
-import type { ClusterView, Committer, NetworkClient } from '@millrace/network-client';
+import type { Committer, NetworkClient } from '@millrace/network-client';
 import type { ChangeSignal } from '@millrace/network-client/internal';
 import type { RebalanceMetrics } from '../consumer-metrics.js';
 import type { ConsumerSettings } from '../consumer-options.js';
@@ -24,8 +24,6 @@ export interface GroupMembership {
   step(): Promise<void>;
   /** The member wants other topics than before. */
   onSubscriptionChange(reason: string): void;
-  /** The metadata changed; the member may have to react to new partitions. */
-  onMetadata(view: ClusterView): void;
   /** The metadata of this topic is needed for the group, even if this consumer does not read it. */
   needsTopic(topic: string): boolean;
   /** The member as the next attempt of a commit must name it. Null if its partitions may belong to another member by now. */

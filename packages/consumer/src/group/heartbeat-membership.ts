@@ -73,8 +73,6 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
   }
 
   /** The coordinator watches the topics. */
-  onMetadata(): void {}
-
   needsTopic(): boolean {
     return false;
   }

@@ -1,6 +1,5 @@
 /** What the error of a handler says about its record, for `run` of consumers and of share consumers. */
-import { KafkaError } from '@millrace/protocol';
-import { isTooLarge } from '../send-what-fits.js';
+import { ErrorCode, KafkaError } from '@millrace/protocol';
 
 /**
  * - `retry`: the record may be fine, and gets another attempt after a backoff.
@@ -9,7 +8,28 @@ import { isTooLarge } from '../send-what-fits.js';
  */
 export type Verdict = 'retry' | 'bad record' | 'fatal';
 
+/**
+ * What the error codes of Kafka clients are about. All others are temporary, whatever `retriable` says about their request: a missing
+ * permission or a closed producer fails good records too. The producer itself says which errors end it, and those end the run.
+ * - `record`: the result of this record can never be written.
+ * - `batch`: the same for some record of the producer's batch, which fails as a whole. A good record gets through in a later batch.
+ * - `timeout`: the transaction may have taken too long, and then only a smaller one can succeed.
+ */
+const causes: ReadonlyMap<unknown, 'record' | 'batch' | 'timeout'> = new Map([
+  [ErrorCode.MESSAGE_TOO_LARGE, 'record'],
+  [ErrorCode.RECORD_LIST_TOO_LARGE, 'record'],
+  [ErrorCode.INVALID_TOPIC_EXCEPTION, 'record'],
+  [ErrorCode.INVALID_RECORD, 'batch'],
+  [ErrorCode.INVALID_TIMESTAMP, 'batch'],
+  [ErrorCode.INVALID_PRODUCER_EPOCH, 'timeout'],
+  [ErrorCode.INVALID_TXN_STATE, 'timeout'],
+  [ErrorCode.PRODUCER_FENCED, 'timeout'],
+  [ErrorCode.TRANSACTION_ABORTABLE, 'timeout'],
+] as const);
+const ATTEMPTS_IN_REFUSED_BATCHES = 5;
+
 interface DeclaredError {
+  readonly code?: unknown;
   readonly name?: unknown;
   readonly retriable?: unknown;
   readonly isFatal?: unknown;
@@ -17,14 +37,21 @@ interface DeclaredError {
 }
 
 /** Do not call it while the run stops or after the partition is lost: the error may then come from the shutdown itself. */
-export function verdictOn(error: unknown): Verdict {
-  const { name, retriable, isFatal, isBadRecord } = Object(error) as DeclaredError;
-  if (retriable !== false) return 'retry';
+export function verdictOn(error: unknown, failures: number = 1): Verdict {
+  const { name, code, retriable, isFatal, isBadRecord } = Object(error) as DeclaredError;
   if (error instanceof KafkaError && isFatal === true) return 'fatal';
-  // In the errors of a Kafka client, `retriable` is about the request: a missing permission or a closed producer fails good records too.
-  if (error instanceof KafkaError || isOfKafkajs(name)) return isTooLarge(error) ? 'bad record' : 'retry';
+  // A transaction wraps the failure of a record that nobody has awaited.
+  if (error instanceof KafkaError && isFatal === false && error.cause !== undefined) return verdictOn(error.cause, failures);
+  if (error instanceof KafkaError || isOfKafkajs(name)) {
+    const cause = causes.get(code);
+    return cause === 'record' || (cause === 'batch' && failures >= ATTEMPTS_IN_REFUSED_BATCHES) ? 'bad record' : 'retry';
+  }
   // A SerdeError knows whether the record or the schema is at fault.
-  return isBadRecord === false ? 'retry' : 'bad record';
+  return retriable === false && isBadRecord !== false ? 'bad record' : 'retry';
+}
+
+export function hasTimeoutCode(error: unknown): error is KafkaError {
+  return error instanceof KafkaError && causes.get(error.code) === 'timeout';
 }
 
 /** Applications throw `KafkaJSNonRetriableError` themselves, to mark a record. */

@@ -13,6 +13,7 @@ import type { ConsumerSettings } from '../consumer-options.js';
 import type { GroupMembership } from '../group/group-membership.js';
 import type { PartitionState } from '../partition-state.js';
 import { LONGEST_SLEEP_MS } from '../poller.js';
+import { currentOffsets, isMissing, isRecreated, isUnknownTopic } from '../topic-ids.js';
 import { HandlerCalls } from './handler-calls.js';
 
 /** The records of one partition that a handler has got. A partition that is assigned again has another `state`. */
@@ -24,7 +25,8 @@ export interface HandlerCall {
 }
 
 /** Sends offsets as the current member, and again as its successor if a rebalance came in between. */
-export type AsMember = (send: (member: Committer) => Promise<void>) => Promise<void>;
+export type AsMember = (send: SendOffsets) => Promise<void>;
+type SendOffsets = (member: Committer, withTopicIds?: readonly OffsetToCommit[]) => Promise<void>;
 
 export interface HandlerOffsetsParts {
   readonly client: NetworkClient;
@@ -59,6 +61,12 @@ export class HandlerOffsets {
     return isAbandoned || !state.isAssigned || this.#parts.membership()?.isLost === true;
   }
 
+  /** The offsets of a deleted topic can never be committed, so a retry would be in vain. */
+  isTopicGone({ state }: HandlerCall, error: unknown): boolean {
+    const { view } = this.#parts.client.metadata;
+    return isUnknownTopic(error) && (isMissing(view, state.topic) || isRecreated(view, state.topic, state.topicId));
+  }
+
   /** Without a call, this is an ordinary commit. */
   commit(call: HandlerCall | undefined, offsets: readonly OffsetToCommit[], signal?: AbortSignal): Promise<void> {
     const { assigned, commits } = this.#parts;
@@ -88,7 +96,8 @@ export class HandlerOffsets {
     const suspect = caller !== undefined && isOf(caller) ? undefined : this.calls.running.find((one) => isOf(one) && this.isLost(one));
     const call = suspect ?? caller;
     if (call === undefined) return null;
-    return (send) => this.#whileAssigned(call, undefined, () => this.#sendAsMember(send));
+    const identified = this.#parts.commits.identify(offsets);
+    return (send) => this.#whileAssigned(call, undefined, () => this.#sendAsMember(send, identified));
   }
 
   /** In a browser, or behind a queue, the caller is not known. It can as well be a rebalance listener, so its commit must not be rejected. */
@@ -104,11 +113,16 @@ export class HandlerOffsets {
     }
   }
 
-  async #sendAsMember(send: (member: Committer) => Promise<void>): Promise<void> {
+  async #sendAsMember(send: SendOffsets, offsets: readonly OffsetToCommit[]): Promise<void> {
+    const { metadata } = this.#parts.client;
     const member = this.#parts.commits.committer;
+    const current = currentOffsets(metadata.view, offsets);
+    if (current.length < offsets.length || offsets.some(({ topic }) => isMissing(metadata.view, topic)))
+      throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'the offsets are not committed: their topic was deleted');
     try {
-      await send(member);
+      await send(member, current);
     } catch (error) {
+      if (isUnknownTopic(error)) await metadata.refresh().catch(() => {}); // the caller gets the first error
       if (error instanceof KafkaError && generationCodes.has(error.code)) await this.#onRefused(error.code, member);
       throw error;
     }

@@ -43,6 +43,9 @@ export abstract class Lane {
   /** How long the lane has no use for its records, so that their memory can be freed. Null if it needs them. */
   idleMs?(): number | null;
 
+  /** Why the lane makes no progress, for `health`. */
+  problem?(): string | null;
+
   get isStopping(): boolean {
     return this.stopOffset < Infinity;
   }

@@ -55,14 +55,15 @@ export class OrderedLane extends RecordLane {
   async #eachBatch(call: LaneCall): Promise<void> {
     const { topic, partition } = this.state;
     const { eachBatch } = this.run.settings;
-    const messages = this.#records.slice(this.#next);
+    const end = Math.min(this.#records.length, this.#next + (this.run.transactions?.batchLimit.maxRecords ?? Infinity));
+    const messages = this.#records.slice(this.#next, end);
     const resolveOffset = (offset: number): void => {
       if (this.run.transactions !== null)
         throw new TypeError('resolveOffset: cannot be used with transaction, which commits the whole batch or nothing');
       while (this.firstUnprocessed !== undefined && this.firstUnprocessed.offset <= offset) this.#next++;
     };
     const processing = { topic, partition, signal: call.signal, pause: this.pause, messages, resolveOffset };
-    await this.run.spans.around(messages, () => this.callHandler(call, this.#records.at(-1)!, eachBatch!, processing));
-    this.#next = this.#records.length;
+    await this.run.spans.around(messages, () => this.callHandler(call, messages, eachBatch!, processing));
+    this.#next = end;
   }
 }

@@ -1,6 +1,6 @@
 /** Calls the application for records of one partition, and decides what follows a failure: a retry, another topic, or the end of the run. */
-import type { Committer } from '@millrace/network-client';
-import type { TimeSlice } from '@millrace/network-client/internal';
+import { partitionText, type Committer } from '@millrace/network-client';
+import { serialized, type TimeSlice } from '@millrace/network-client/internal';
 import type { LogFields, Platform } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/internal/waiting';
 import type { Commits } from '../commits.js';
@@ -17,6 +17,9 @@ import { HandlerRetries, Lane, type Task } from './lane.js';
 import type { RunSettings } from './run-options.js';
 import type { HandlerTransaction, RunTransactions } from './run-transactions.js';
 import type { Runner } from './runner.js';
+
+/** `health` reports a record that has outlasted the default retries. */
+const STUCK_AFTER_FAILURES = 5;
 
 /** What the lanes of one `consumer.run` share. */
 export interface RunParts {
@@ -57,6 +60,7 @@ export abstract class RecordLane extends Lane {
   /** The index of the topic in `retryTopics`; -1 for other topics. */
   readonly #stage: number;
   readonly #member: Committer;
+  #stuck: { readonly offset: number; readonly problem: string } | null = null;
   protected readonly pause: () => () => void;
 
   constructor(run: RunParts, state: PartitionState) {
@@ -79,6 +83,10 @@ export abstract class RecordLane extends Lane {
     return first === undefined || first.offset < this.highestBegun ? null : Math.max(0, this.#dueInMs(first));
   }
 
+  override problem(): string | null {
+    return this.#stuck !== null && this.#stuck.offset === this.firstUnprocessed?.offset ? this.#stuck.problem : null;
+  }
+
   /** Returns true if a record of a retry topic has to wait. Such a topic has one delay, so the records after it are not due either. */
   protected postponeUntilDue(record: ConsumerRecord): boolean {
     const leftMs = this.#dueInMs(record);
@@ -91,16 +99,16 @@ export abstract class RecordLane extends Lane {
     return () => this.run.offsets.calls.run(call, () => process(call));
   }
 
-  /** Calls the application for records that end with `last`, in a transaction if the run has them. */
+  /** Calls the application for a record or a batch, in a transaction if the run has them. */
   protected callHandler<Given extends object>(
     call: LaneCall,
-    last: ConsumerRecord,
+    records: ConsumerRecord | ConsumerRecord[],
     handler: (given: Given) => unknown,
     given: Given,
   ): unknown {
     const { transactions } = this.run;
     if (transactions === null) return handler(given);
-    return transactions.around(call, last, call.signal, (transaction) => handler({ ...given, transaction }));
+    return transactions.around(call, [records].flat(), (transaction) => handler({ ...given, transaction }));
   }
 
   protected newRetries(): HandlerRetries {
@@ -127,21 +135,25 @@ export abstract class RecordLane extends Lane {
    */
   protected async recover(record: ConsumerRecord, retries: HandlerRetries, error: unknown, call: LaneCall): Promise<boolean> {
     const { offset } = record;
-    const isEnding = (): boolean => this.isStopping || this.run.offsets.isLost(call);
+    const isEnding = (): boolean => this.isStopping || this.run.offsets.isLost(call) || this.run.offsets.isTopicGone(call, error);
     if (!isEnding()) {
       const waitMs = retries.fail(offset);
       const failures = retries.failuresAt(offset);
-      if (waitMs === null || verdictOn(error) !== 'retry') {
+      if (waitMs === null || verdictOn(error, failures) !== 'retry') {
         try {
           await this.#giveUp(record, error, failures, call);
           return true;
         } catch (failure) {
           // The next owner of a lost partition gets the record again.
-          const isLost = this.run.offsets.isLost(call);
+          const isLost = this.run.offsets.isLost(call) || this.run.offsets.isTopicGone(call, failure);
           this.runner.stop(this, offset);
           if (isLost) return false;
           throw failure;
         }
+      }
+      if (failures > STUCK_AFTER_FAILURES && offset === this.firstUnprocessed?.offset) {
+        const problem = `${partitionText(record)} is stuck at offset ${offset}, which has failed ${failures} times`;
+        this.#stuck = { offset, problem };
       }
       this.run.platform.logger.warn('processing a record failed, trying again', fieldsOf(record, error, failures));
       await this.runner.stopped.until(() => this.isStopping, waitMs);
@@ -161,7 +173,7 @@ export abstract class RecordLane extends Lane {
     const { deadLetter, retryTopics } = this.run.settings;
     const { logger, clock } = this.run.platform;
     const fields = fieldsOf(record, error, failures);
-    const verdict = verdictOn(error);
+    const verdict = verdictOn(error, failures);
     // A dead letter that is written to its own topic would come back without end.
     if (deadLetter === undefined || deadLetter.topic === record.topic || verdict === 'fatal') {
       logger.error('a record could not be processed', fields);
@@ -197,8 +209,8 @@ export abstract class RecordLane extends Lane {
     const { producer } = settings.deadLetter!;
     const send = (): Promise<unknown> => (typeof producer === 'function' ? producer(copy) : producer.send(copy));
     if (transactions === null) return send();
-    const sendIn = (transaction: HandlerTransaction): Promise<unknown> => transaction.send(copy as never);
-    return transactions.around(call, original, call.signal, Object.is(producer, settings.transaction) ? sendIn : send);
+    const sendIn = (transaction: HandlerTransaction): Promise<unknown> => transaction.send({ ...copy, [serialized]: true } as never);
+    return transactions.around(call, [original], Object.is(producer, settings.transaction) ? sendIn : send);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The strategy of `consumer.run`: puts polled records into lanes that keep the order of each partition, or of each key. */
-import { partitionKey } from '@millrace/network-client';
+import { partitionKey, type NetworkClient } from '@millrace/network-client';
 import type { ConsumerCore } from '../consumer-core.js';
 import { KeyLane } from './key-lane.js';
 import { HeldMemory } from './key-queue.js';
@@ -11,22 +11,25 @@ import { Runner } from './runner.js';
 
 export function recordStrategy(
   core: ConsumerCore,
+  client: NetworkClient,
   parts: Pick<RunParts, 'settings' | 'consumerSettings' | 'consumer' | 'platform'>,
 ): RunStrategy {
-  const { recordsConcurrentlyProcessed, partitionsConcurrentlyProcessed, stopTimeoutMs, transaction } = parts.settings;
+  const { recordsConcurrentlyProcessed, partitionsConcurrentlyProcessed, stopTimeoutMs, transaction: producer } = parts.settings;
   const isByKey = recordsConcurrentlyProcessed > 1;
   const runner = new Runner(parts.platform, isByKey ? recordsConcurrentlyProcessed : partitionsConcurrentlyProcessed, stopTimeoutMs);
   if (isByKey) runner.heldByKey = new HeldMemory();
   const { slice, spans, commits, departure, handlerOffsets: offsets } = core;
-  const transactions = transaction === undefined ? null : new RunTransactions(transaction, offsets, parts.consumerSettings.groupId);
-  commits.isTransactional = transactions !== null;
-  commits.isInUse ||= commits.isTransactional;
-  transactions?.fencePredecessor().catch((error: unknown) => {
+  const onFatal = (error: unknown): void => {
     // A shutdown may have closed the producer.
-    if (core.runs.isEnding) return;
+    if (core.runs.runner !== runner || core.runs.isEnding) return;
     runner.failure = { error };
     runner.onProgress();
-  });
+  };
+  const { groupId } = parts.consumerSettings;
+  const transactions = producer === undefined ? null : new RunTransactions({ producer, core, client, groupId, stopTimeoutMs, onFatal });
+  commits.transactions = transactions;
+  commits.isInUse ||= commits.isTransactional;
+  transactions?.fencePredecessor();
   const run: RunParts = { ...parts, runner, slice, spans, commits, departure, offsets, transactions };
   return {
     runner,

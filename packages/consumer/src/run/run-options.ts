@@ -44,6 +44,11 @@ export type InTransaction<Transaction extends RunTransaction> = [Transaction] ex
   ? unknown
   : { readonly transaction: HandlerTransaction<Transaction> };
 
+/** The producer of `transaction` may have serializers. Dead letters and retries bypass them. */
+type TransactionalDeadLetters<Transaction extends RunTransaction> = [Transaction] extends [never]
+  ? never
+  : { readonly topic: string; readonly producer: TransactionalProducer<Transaction> };
+
 /** Either `eachMessage` or `eachBatch` is required. Defaults and meanings are in `runOptionTable`. */
 export interface RunOptions<Transaction extends RunTransaction = never> {
   eachMessage?: (processing: MessageProcessing & InTransaction<Transaction>) => unknown;
@@ -66,7 +71,7 @@ export interface RunOptions<Transaction extends RunTransaction = never> {
   stopTimeoutMs?: number;
   /** Needs `deadLetter`, whose producer writes to these topics too. See docs/guides/retries.md. */
   retryTopics?: readonly RetryTopic[];
-  deadLetter?: DeadLetterOptions;
+  deadLetter?: DeadLetterOptions | TransactionalDeadLetters<Transaction>;
   /** Ends the run as `stop` does. */
   signal?: AbortSignal | undefined;
 }

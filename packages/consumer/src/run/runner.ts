@@ -41,6 +41,7 @@ export class Runner implements MemoryUser {
   /** Takes a lane that has got records. Polls return no others of its partition until it ends or admits them. Call `start` next. */
   add(lane: Lane): void {
     lane.state.isProcessing = true;
+    lane.state.hasLane = true;
     this.lanes.set(lane.state, lane);
     this.#offering.add(lane);
   }
@@ -177,6 +178,7 @@ export class Runner implements MemoryUser {
     this.#offering.delete(lane);
     this.running -= lane.running;
     lane.onEnd();
+    lane.state.hasLane = false;
     lane.state.isProcessing = false;
     this.stopped.raise();
     this.onProgress();
