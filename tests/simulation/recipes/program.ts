@@ -23,6 +23,7 @@ const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) =
 export class Program {
   readonly node: SimulatedNode;
   readonly printed: string[] = [];
+  readonly consumers: client.Consumer[] = [];
   readonly ended: Promise<void>;
   readonly #onTerminate: (() => unknown)[] = [];
 
@@ -30,7 +31,7 @@ export class Program {
     this.node = node;
     const globals = {
       ...client,
-      Kafka: kafkaOn(node, surroundings),
+      Kafka: kafkaOn(node, surroundings, this.consumers),
       process: { once: (signal: string, listener: () => unknown) => signal === 'SIGTERM' && this.#onTerminate.push(listener) },
       console: { log: (...values: unknown[]) => this.printed.push(format(...values)) },
       setTimeout: (delayMs: number) => pause(node.platform, delayMs),
@@ -47,7 +48,7 @@ export class Program {
   }
 }
 
-function kafkaOn(node: SimulatedNode, surroundings: Surroundings): typeof client.Kafka {
+function kafkaOn(node: SimulatedNode, surroundings: Surroundings, consumers: client.Consumer[]): typeof client.Kafka {
   return class extends client.Kafka {
     constructor({ brokers: _, ...options }: client.ClientOptions) {
       super({ ...options, bootstrapServers: surroundings.bootstrapServers, platform: node.platform, clientId: node.name });
@@ -59,7 +60,9 @@ function kafkaOn(node: SimulatedNode, surroundings: Surroundings): typeof client
     }
 
     override consumer(options: Partial<client.ConsumerOptions> = {}): client.Consumer {
-      return observed(super.consumer({ ...options, ...surroundings.consumerOptions }), surroundings);
+      const consumer = super.consumer({ ...options, ...surroundings.consumerOptions });
+      consumers.push(consumer);
+      return observed(consumer, surroundings);
     }
 
     override shareConsumer(options: client.ShareConsumerOptions): client.ShareConsumer {
