@@ -3,6 +3,7 @@ import type { RunningBroker } from '@millrace/broker';
 import { Kafka, type Consumer, type ConsumerOptions, type ShareConsumer } from '@millrace/client';
 import type { Simulation } from '@millrace/platform/simulated';
 import { describe, expect, test } from 'vitest';
+import { knownBug } from '../settings/known-bug.js';
 import { bootstrapServers, protocols, withBroker } from './recipes/deployment.js';
 
 const first = { topic: 't', partition: 0 };
@@ -110,9 +111,9 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
     }),
   );
 
-  test('commit, seek, pause, position and poll work long after a run', () =>
+  test.each([300_000, 4_000])('commit, seek, pause, position and poll work long after a run: maxPollIntervalMs=%i', (maxPollIntervalMs) =>
     inScene(protocol, async (scene) => {
-      const consumer = scene.consumer({ enableAutoCommit: false });
+      const consumer = scene.consumer({ enableAutoCommit: false, maxPollIntervalMs });
       const runAndWait = async (last: number): Promise<number[]> => {
         const offsets = await scene.runUntil(consumer, last);
         await scene.wait(7_000);
@@ -131,14 +132,15 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
       consumer.resume([first]);
       expect((await consumer.poll()).records.map(({ offset }) => offset)).toEqual([17, 18, 19]);
       expect((await consumer.health()).isHealthy).toBe(true);
-    }));
+    }),
+  );
 
   test('a late commit of new offsets says why a group with other members refuses it', () =>
     inScene(protocol, async (scene) => {
       const consumer = scene.consumer({ enableAutoCommit: false });
       await scene.runUntil(consumer, 9);
       void scene.consumer({ enableAutoCommit: false }).run({ eachMessage: () => {} });
-      await scene.wait(12_000);
+      await scene.wait(25_000);
       await expect(consumer.commit()).rejects.toThrow("this consumer left group 'g' when its run ended");
     }));
 
@@ -146,10 +148,50 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
     inScene(protocol, async (scene) => {
       const consumer = scene.consumer({ enableAutoCommit: false });
       await scene.runUntil(consumer, 9);
-      await scene.wait(7_000);
+      await scene.wait(305_000);
       const late = scene.kafka.producer({ transactionalId: 'p' }).transaction((txn) => txn.sendOffsets(consumer));
       await expect(late).rejects.toThrow('the transaction can only be aborted');
     }));
+
+  test('hands its partition on as soon as a late flush has committed', () =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit: false });
+      await scene.runUntil(consumer, 9);
+      await scene.wait(60_000);
+      const next = scene.runUntil(scene.consumer(), 19);
+      await scene.wait(5_000);
+      await consumer.commit();
+      const committedMs = scene.simulation.timeMs;
+      expect(await next).toEqual(numbers(10, 20));
+      expect(scene.simulation.timeMs - committedMs).toBeLessThan(6_000);
+    }));
+
+  test.each([true, false])('the next run follows a reset of the offsets: enableAutoCommit=%s', (enableAutoCommit) =>
+    inScene(protocol, async (scene) => {
+      const consumer = scene.consumer({ enableAutoCommit });
+      await scene.runUntil(consumer, 9);
+      await consumer.commit();
+      await scene.wait(6_000);
+      await scene.kafka.admin().alterConsumerGroupOffsets('g', [{ ...first, offset: 2 }]);
+      expect(await scene.runUntil(consumer, 12)).toEqual(numbers(2, 13));
+    }),
+  );
+
+  test.each(['close', 'stop'] as const)('%s commits after a handler that outlasts maxPollIntervalMs', (method) =>
+    inScene({ ...protocol, maxPollIntervalMs: 3_000 }, async (scene) => {
+      const other = scene.consumer();
+      other.subscribe('out');
+      void other.run({ eachMessage: () => {} });
+      const consumer = scene.consumer();
+      await consumer.run({
+        eachMessage: async ({ message }) => {
+          if (message.offset === 1) void consumer[method]();
+          await scene.wait(10_000);
+        },
+      });
+      expect(await scene.committed()).toBe(2);
+    }),
+  );
 
   test('a member leaves its group although the coordinator has moved', () =>
     inScene(protocol, async (scene) => {
@@ -264,7 +306,7 @@ test.each([1, 10])('commit() in a handler leaves out its record, which it may on
   }),
 );
 
-test.fails('a consumer commits in a group with other members long after its run has ended', () =>
+test('a consumer commits in a group with other members long after its run has ended', () =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer({ enableAutoCommit: false });
     await scene.runUntil(consumer, 9);
@@ -274,7 +316,7 @@ test.fails('a consumer commits in a group with other members long after its run 
     expect(await scene.committed()).toBe(10);
   }));
 
-test('a consumer commits past a failed record in a group with other members', () =>
+test.each([0, 10_000])('a consumer commits past a failed record in a group with other members, after %i ms', (delayMs) =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer();
     const other = scene.consumer();
@@ -282,12 +324,14 @@ test('a consumer commits past a failed record in a group with other members', ()
     void other.run({ eachMessage: () => {} });
     await scene.wait(5_000);
     await consumer.run({ retries: 0, eachMessage: () => Promise.reject(new Error('bad record')) }).catch(() => {});
+    await scene.wait(delayMs);
     consumer.seek(first, 1);
     await consumer.commit();
     expect(await scene.committed()).toBe(1);
-  }));
+  }),
+);
 
-test.fails('a transaction commits the offsets of a run that ended long before', () =>
+test('a transaction commits the offsets of a run that ended long before', () =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer({ enableAutoCommit: false });
     await scene.runUntil(consumer, 9);
@@ -325,6 +369,112 @@ test.each(['close', 'stop'] as const)('a handler can await %s, and its record is
   }),
 );
 
+/** The handler of offset 0 starts work that it does not await. Returns whether the slow handler was still running after the end. */
+async function endFromTimer(scene: Scene, method: 'close' | 'stop', slowOffset: number): Promise<boolean> {
+  const consumer = scene.consumer();
+  let isRunning = false;
+  let ended!: Promise<boolean>;
+  await consumer.run({
+    eachMessage: async ({ message }) => {
+      ended ??= scene.wait(1_000).then(() => consumer[method]().then(() => isRunning));
+      isRunning = true;
+      if (message.offset === slowOffset) await scene.wait(6_000);
+      isRunning = false;
+    },
+  });
+  return ended;
+}
+
+test.each(['close', 'stop'] as const)('%s from the timer of an earlier record waits for the handler', (method) =>
+  inScene({}, async (scene) => expect(await endFromTimer(scene, method, 1)).toBe(false)),
+);
+
+knownBug('close from a timer of the running handler waits for that handler', 'the handler still runs', () =>
+  inScene({}, async (scene) => expect(await endFromTimer(scene, 'close', 0), 'the handler still runs').toBe(false)),
+);
+
+test('a run waits for the one that is stopping', () =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer();
+    void consumer.run({ eachMessage: () => scene.wait(6_000) });
+    await scene.wait(3_000);
+    void consumer.stop();
+    expect(await scene.runUntil(consumer, 3)).toEqual([1, 2, 3]);
+  }));
+
+test.each([false, true])('runs that are shorter than a join get their records: with transactions %s', (isTransactional) =>
+  inScene({ isolationLevel: 'read_committed' }, async (scene) => {
+    scene.broker.faults.inject({ api: 'SyncGroup', delayMs: 3_000 });
+    const consumer = scene.consumer();
+    const options = isTransactional ? { transaction: scene.kafka.producer({ transactionalId: 'p' }) } : {};
+    const counts = [0, 0, 0, 0];
+    for (const round of counts.keys()) {
+      void scene.wait(2_000).then(() => consumer.stop());
+      await consumer.run({ ...options, eachBatch: ({ messages }) => void (counts[round]! += messages.length) });
+      await scene.kafka.producer().send({ topic: 't', value: 'more' });
+      await scene.wait(8_000);
+    }
+    expect(counts).toEqual([0, 0, 22, 1]);
+  }),
+);
+
+test.each([
+  [3_000, false, 'committed'],
+  [9_000, false, 'committed'],
+  [3_000, true, 'ILLEGAL_GENERATION'],
+])('a handler commits %i ms after the stop has abandoned it; with a run in between %s: %s', (lateMs, runsAgain, expected) =>
+  inScene({ enableAutoCommit: false }, async (scene) => {
+    const consumer = scene.consumer();
+    let outcome = '';
+    await consumer.run({
+      eachMessage: async () => {
+        void consumer.stop();
+        await scene.wait(15_000 + lateMs);
+        outcome = await consumer.commit([{ ...first, offset: 1 }]).then(
+          () => 'committed',
+          (error: Error) => error.name,
+        );
+      },
+    });
+    if (runsAgain) await scene.runUntil(consumer, 5);
+    await scene.until(() => outcome !== '');
+    expect([outcome, await scene.committed()]).toEqual([expected, runsAgain ? undefined : 1]);
+  }),
+);
+
+test('health reports a partition while it is stuck in retries', () =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer();
+    let attempts = 0;
+    void consumer.run({
+      retries: 1_000,
+      eachMessage: async ({ message }) => {
+        if (message.offset === 3 && ++attempts < 7) throw new Error('no');
+        await scene.wait(500);
+      },
+    });
+    for (const [count, problems] of [
+      [5, []],
+      [6, ['t-0 is stuck at offset 3, which has failed 6 times']],
+      [7, []],
+    ] as const) {
+      await scene.until(() => attempts === count);
+      await scene.wait(1_000);
+      expect((await consumer.health()).problems).toEqual(problems);
+    }
+  }));
+
+test('warns once while an open transaction has offsets of the group', () =>
+  inScene({}, async (scene) => {
+    const open = await scene.kafka.producer({ transactionalId: 'p' }).beginTransaction();
+    await open.sendOffsets({ groupId: 'g' }, [{ ...first, offset: 18 }]);
+    const running = scene.runUntil(scene.consumer(), 19);
+    await scene.wait(30_000);
+    expect(scene.log.filter((line) => line.includes('WARN'))).toEqual([expect.stringMatching(/waits for an open transaction.*t-0/)]);
+    await open.commit();
+    expect(await running).toEqual([18, 19]);
+  }));
+
 test('a retry that is too large for all its headers keeps its attempts, and is logged', () =>
   inScene({}, async (scene) => {
     await scene.kafka.producer().send({ topic: 't', value: 'x'.repeat(1_000) });
@@ -359,6 +509,48 @@ describe('the option transaction', () => {
       });
       await scene.broker.waitForConsumed({ groupId: 'g', topic: 't' });
       expect([await scene.values('out'), await scene.values('dead')]).toEqual([twenty.slice(0, 19), ['19']]);
+    }));
+
+  test('writes the original bytes of a record whose result is refused, although the producer has a serializer', () =>
+    inScene(committedOnly, async (scene) => {
+      await scene.kafka.admin().createTopics([{ topic: 'table', partitions: 1, configs: { 'cleanup.policy': 'compact' } }]);
+      const valueSerializer = { serialize: (_topic: string, value: unknown) => Buffer.from(JSON.stringify(value)) };
+      const producer = scene.kafka.producer({ transactionalId: 'p', valueSerializer });
+      void scene.consumer().run({
+        transaction: producer,
+        retries: 1_000,
+        deadLetter: { topic: 'dead', producer },
+        eachMessage: ({ message: { offset }, transaction }) =>
+          void transaction.send({ topic: 'table', key: offset === 0 ? null : `k${offset}`, value: [offset] }),
+      });
+      await scene.wait(10_000);
+      expect([await scene.values('table'), await scene.values('dead')]).toEqual([twenty.slice(1).map((text) => `[${text}]`), ['0']]);
+    }));
+
+  test('retries a batch that has timed out with fewer records, and lets quick batches grow again', () =>
+    inScene(committedOnly, async (scene) => {
+      const sizes: number[] = [];
+      void scene.consumer().run({
+        transaction: scene.kafka.producer({ transactionalId: 'p', transactionTimeoutMs: 5_000 }),
+        eachBatch: async ({ messages, transaction }) => {
+          sizes.push(messages.length);
+          for (const { value } of messages) {
+            void transaction.send({ topic: 'out', value });
+            if (sizes.length === 1) await scene.wait(1_000);
+          }
+        },
+      });
+      await scene.wait(30_000);
+      expect([sizes, await scene.values('out')]).toEqual([[20, 2, 4, 8, 6], twenty]);
+    }));
+
+  test('names the remedy if a timeout has ended the producer', () =>
+    inScene(committedOnly, async (scene) => {
+      const running = scene.consumer().run({
+        transaction: scene.kafka.producer({ transactionalId: 'p', transactionTimeoutMs: 5_000 }),
+        eachBatch: ({ transaction }) => transaction.send({ topic: 'out', value: 'x' }).then(() => scene.wait(20_000)),
+      });
+      await expect(running).rejects.toThrow('longer than transactionTimeoutMs=5000: raise it, or lower maxPollRecords to 2');
     }));
 
   test('ends the run without a dead letter when the producer is fenced', () =>

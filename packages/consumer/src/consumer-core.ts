@@ -99,7 +99,7 @@ export class ConsumerCore {
     const { assigned, poller } = this;
     this.handlerOffsets = new HandlerOffsets({ ...parts, assigned });
     const subscribed = (): GroupMembership | null => (subscription.kind === 'none' ? null : membership());
-    this.departure = new Departure({ ...parts, assigned, poller, membership: subscribed });
+    this.departure = new Departure({ ...parts, assigned, poller, membership: subscribed, consumed: (states) => this.consumed(states) });
   }
 
   /** The positions after the records that are known to be processed. Every commit that the application does not spell out has these. */
@@ -153,6 +153,7 @@ export class ConsumerCore {
     const owner: MembershipOwner = {
       topics: () => this.groupTopics(),
       pattern: () => this.subscription.remotePattern,
+      isFinishing: () => this.#api.isClosing() || this.runs.isStopping || this.departure.state === 'staying',
       partitionCounts: (topics) => this.#partitionCounts(topics),
       onAssigned: (states) => this.departure.onAssigned(states),
       beforeRevoke: async (states) => {

@@ -53,6 +53,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   readonly #hurry = new AbortController();
   #closing: Promise<void> | null = null;
   #hasWarnedOfDoubt = false;
+  #stops = 0;
 
   /** Connects on first use. @throws TypeError or RangeError naming the wrong option */
   constructor(options: ConsumerOptions) {
@@ -218,12 +219,18 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /**
    * Calls `eachMessage` or `eachBatch` for the records, until `stop`, `close` or its signal. The records of a partition are processed in
    * order, or with `recordsConcurrentlyProcessed` those of a key. Only processed records are committed. Heartbeats and rebalances go on.
-   * At the end the consumer leaves its group.
+   * At the end the consumer leaves its group, once the processed records are committed.
    * @returns a promise that resolves after the stop. It rejects if a record fails for good and there is no dead-letter topic
    */
   async run<Transaction extends RunTransaction = never>(options: RunOptions<Transaction>): Promise<void> {
     this.#ensureOpen('run');
     const settings = runSettings(options as unknown as RunOptions); // only the lanes add `transaction` to the argument of a handler
+    if (this.#core.runs.isStopping) {
+      const stops = this.#stops;
+      await this.#core.runs.stop();
+      // A stop or a close during this wait is meant for this run too.
+      if (this.#stops > stops || this.#closing !== null) return this.#closing ?? undefined;
+    }
     if (this.#core.runs.runner !== null) throw new TypeError('run: this consumer is running already');
     if (this.#core.subscription.kind === 'none') throw new TypeError('run: subscribe to topics or assign partitions first');
     if (settings.transaction !== undefined) this.#ensureExactlyOnce();
@@ -244,6 +251,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** Ends `run`: resolves when the records in progress are processed, or abandoned after `stopTimeoutMs`. */
   async stop(options?: SignalOptions): Promise<void> {
     const signal = signalOf('stop', options);
+    this.#stops++;
     await abortable(signal, this.#awaitEnd(this.#core.runs.stop()));
   }
 
@@ -269,7 +277,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const { commits, departure, handlerOffsets, runs } = this.#core;
     if (commits.isTransactional && runs.runner !== null) throw new TypeError('commit: the transactions of this run commit the offsets');
     const call = handlerOffsets.calls.current;
-    if (call === undefined && departure.hasLeft) return abortable(signal, departure.commit(offsets, signal));
+    if (departure.acceptsCommitOf(call)) return abortable(signal, departure.commit(offsets, signal));
     await abortable(signal, handlerOffsets.commit(call, offsets ?? this.#acceptedOffsets(), signal));
   }
 
@@ -387,7 +395,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** Whether a broker responds, no run has ended or is stuck in retries, and a consumer with a subscription is a member of its group. Resolves also if not. */
   health(options: HealthOptions = {}): Promise<Health> {
     return checkHealth(this.#client, options, () => {
-      if (this.#core.departure.hasRunEnded) return [RUN_HAS_ENDED];
+      if (this.#core.departure.state !== 'reading') return [RUN_HAS_ENDED];
       const isOutside = this.#core.groupTopics() !== null && this.#core.membership!.generation < 0;
       if (isOutside) return [`the consumer is not a member of group '${this.#settings.groupId}'`];
       return [...(this.#core.runs.runner?.lanes.values() ?? [])].flatMap((lane) => lane.problem?.() ?? []);

@@ -41,6 +41,8 @@ export class PartitionState {
   beganAtCommitted = false;
   /** The group's offset when it was last looked up, or sent in a transaction of `run`; -1 if there is none. */
   committedOffset = -1;
+  /** The offset after the last record that a handler has got. Markers can move the position further. */
+  handledUntil = 0;
   /** A run has records of this partition that it has not finished. */
   hasLane = false;
   /** The records after the position that a run by key need not process again. */

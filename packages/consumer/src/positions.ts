@@ -103,8 +103,9 @@ export class Positions {
       const offset = committed.get(state.key);
       const { former } = state;
       state.former = null;
-      if (former !== null && this.#isCurrent(former.position, offset)) {
+      if (former !== null && this.#isCurrent(former, offset)) {
         state.continueFrom(former);
+        state.committedOffset = offset?.offset ?? -1;
         continue;
       }
       if (offset !== undefined) state.startAtCommitted(offset.offset, offset.leaderEpoch);
@@ -133,9 +134,9 @@ export class Positions {
   }
 
   /** Another member or a reset may have changed the offset since the last run. Only manual commits can lag behind a run. */
-  #isCurrent(position: number, committed: CommittedOffset | undefined): boolean {
-    if (committed === undefined) return true;
-    return this.#settings.enableAutoCommit ? committed.offset === position : committed.offset <= position;
+  #isCurrent({ position, committedOffset }: PartitionState, committed: CommittedOffset | undefined): boolean {
+    const offset = committed?.offset ?? -1;
+    return offset === position || (offset < position && offset === (this.#settings.enableAutoCommit ? -1 : committedOffset));
   }
 
   async #committed(groupId: string, states: PartitionState[]): Promise<CommittedOffset[]> {

@@ -5,6 +5,8 @@ import { failureContext } from '../src/run/dead-letter.js';
 import { verdictOn } from '../src/run/failure-policy.js';
 
 const withFields = (fields: object, error: Error = new Error('no')): Error => Object.assign(error, fields);
+const inTransaction = (cause: Error): Error =>
+  withFields({ isFatal: false, retriable: true, cause }, new KafkaError(ErrorCode.INVALID_RECORD));
 
 test.each<[string, unknown, string]>([
   ['a plain error', new Error('no'), 'retry'],
@@ -20,6 +22,14 @@ test.each<[string, unknown, string]>([
   ['the mark of kafkajs', withFields({ retriable: false, name: 'KafkaJSNonRetriableError' }), 'bad record'],
 ])('judges %s', (_what, error, verdict) => {
   expect(verdictOn(error)).toBe(verdict);
+});
+
+test.each<[string, Error, string[]]>([
+  ['a refused batch', new KafkaError(ErrorCode.INVALID_RECORD), ['retry', 'bad record']],
+  ['a result that is too large', new KafkaError(ErrorCode.MESSAGE_TOO_LARGE), ['bad record', 'bad record']],
+  ['a serializer whose registry is down', new Error('no'), ['retry', 'retry']],
+])('judges %s at its fourth and fifth failure, also behind the error of a transaction', (_what, error, verdicts) => {
+  for (const thrown of [error, inTransaction(error)]) expect([4, 5].map((failures) => verdictOn(thrown, failures))).toEqual(verdicts);
 });
 
 test('a dead letter describes an error of another vm context, as Jest has them', () => {

@@ -110,8 +110,9 @@ export class GroupWorld {
       const errorCode = this.fate();
       return {
         throttleTimeMs: 0,
-        topics: topics.map(({ name, partitions }) => ({
+        topics: topics.map(({ name, topicId, partitions }) => ({
           name,
+          topicId,
           partitions: partitions.map(({ partitionIndex, committedOffset: offset }) => {
             this.onCommit(partitionIndex, offset);
             if (errorCode === 0) this.commits.push({ partition: partitionIndex, offset, generation });

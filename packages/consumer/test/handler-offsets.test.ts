@@ -1,4 +1,5 @@
 import { nodePlatform } from '@millrace/platform';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expect, test, vi } from 'vitest';
 import { outsideHandler } from '../src/run/handler-calls.js';
 import { HandlerOffsets } from '../src/run/handler-offsets.js';
@@ -21,6 +22,6 @@ test('warns once of commits that may come from a handler that has lost its parti
   expect((await commitWithoutContext(false)).warnings).toEqual([expect.stringContaining('t-0 is not fenced')]);
 });
 
-test.fails('fences the commit of a handler without its context', async () => {
+knownBug('fences the commit of a handler without its context', 'expected 2 to be +0', async () => {
   expect((await commitWithoutContext(false)).commits).toBe(0);
 });

@@ -11,7 +11,7 @@ export { TraceChannel, type TraceOutcome } from './trace-channels.js';
 export { RetryPolicy, type RetryRule } from './retry.js';
 export { authenticatorOf, callProvider, type Authenticator, type SaslExchange } from './sasl-login.js';
 export { recordOutputs, recordScopes, serialized, type RecordOutputs } from './piped-records.js';
-export { ChangeSignal, waitForFarewell } from './waits.js';
+export { beforeExit, ChangeSignal, waitForFarewell } from './waits.js';
 export { withTimeout } from '@millrace/platform/internal/waiting';
 export { leaveGroup } from './leave-group.js';
 export { pacedRefresh } from './paced-refresh.js';

@@ -21,6 +21,11 @@ export class CallContext {
     return this.#storage.run(token, work);
   }
 
+  /** Gives a part of a call that has begun its own token. */
+  within<Result>(token: object, work: () => Result): Result {
+    return this.#storage.run(token, work);
+  }
+
   end(): void {
     this.#calls--;
     if (this.#calls > 0 || this.#isReleasing) return;

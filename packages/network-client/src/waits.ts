@@ -1,6 +1,7 @@
 /** How the clients wait for a change, and for a promise with a timeout. */
 import type { Timers } from '@millrace/platform';
 import { withTimeout } from '@millrace/platform/internal/waiting';
+import { runtime } from '#runtime';
 import { abortable, onAbort } from './signals.js';
 
 /** Wakes waiting calls when something has changed, such as a `poll` when records have arrived. */
@@ -46,4 +47,9 @@ export function waitForFarewell(timers: Timers, farewell: Promise<void>, timeout
   return withTimeout(timers, timeoutMs, abortable(signal, farewell), () => {}).catch((error: unknown) => {
     if (signal?.aborted !== true) throw error;
   });
+}
+
+/** Runs `work` if the process has nothing left to do. The result cancels that. */
+export function beforeExit(work: () => void): () => void {
+  return runtime.beforeExit(work);
 }

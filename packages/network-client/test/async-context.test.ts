@@ -1,4 +1,5 @@
 /** The producer uses this context to see that `onError` itself has called `flush` or `close`. */
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expect, test } from 'vitest';
 import { runtime as browser } from '../src/runtime/browser.js';
 
@@ -8,7 +9,7 @@ test('a browser knows the caller up to its first await', () => {
   expect(context.getStore()).toBeUndefined();
 });
 
-test.fails('a browser recognizes a flush that onError calls after an await', async () => {
+knownBug('a browser recognizes a flush that onError calls after an await', "expected undefined to be 'onError'", async () => {
   const context = browser.asyncContext();
   const caller = await context.run('onError', async () => {
     await Promise.resolve();

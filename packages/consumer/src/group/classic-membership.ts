@@ -56,6 +56,8 @@ export class ClassicMembership implements GroupMembership {
   #outcome: JoinOutcome | null = null;
   #isReleasing = false;
   #isLost = false;
+  /** Only the leader learns the number. */
+  #members = 0;
   #joinedTopics: readonly string[] = [];
   /** The last assignment. Sticky assignors need it even after its partitions were given up for a rebalance. */
   #last: { readonly partitions: readonly TopicPartition[]; readonly generation: number } = { partitions: [], generation: -1 };
@@ -110,6 +112,14 @@ export class ClassicMembership implements GroupMembership {
 
   get isReleasing(): boolean {
     return this.#isReleasing;
+  }
+
+  get isAwaited(): boolean {
+    return this.#member.needsJoin;
+  }
+
+  get isAlone(): boolean {
+    return this.#members === 1 && !this.isAwaited;
   }
 
   async step(): Promise<void> {
@@ -190,6 +200,7 @@ export class ClassicMembership implements GroupMembership {
   }
 
   #isPolled(): boolean {
+    if (this.#owner.isFinishing()) this.#lastPollMs = this.#client.platform.clock.monotonic();
     const { maxPollIntervalMs } = this.#settings;
     if (this.#client.platform.clock.monotonic() - this.#lastPollMs <= maxPollIntervalMs) return true;
     const fields = { group: this.#groupId, maxPollIntervalMs };
@@ -224,6 +235,7 @@ export class ClassicMembership implements GroupMembership {
     const topics = this.#topics();
     this.#joinedTopics = topics;
     this.#matchingView = null;
+    this.#members = 0;
     const { partitions: last, generation } = this.#last;
     const subscription = { topics, last, owned: this.#partitions.names(), generation, rack: this.#settings.clientRack };
     const protocols =
@@ -249,6 +261,7 @@ export class ClassicMembership implements GroupMembership {
 
   /** On the leader: the assignment of every member. */
   async #assignAll(joined: Decoded<JoinGroupResponse>): Promise<MemberAssignment[]> {
+    this.#members = joined.members.length;
     if (this.#foreign !== null) {
       this.#assignedCounts = await this.#owner.partitionCounts(this.#joinedTopics);
       return this.#foreign.assign(joined);

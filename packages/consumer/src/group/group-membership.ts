@@ -20,6 +20,10 @@ export interface GroupMembership {
   readonly isLost: boolean;
   /** `release` is under way. The partitions are still this member's, even if it is joining. */
   readonly isReleasing: boolean;
+  /** The group waits for the next `step` of this member. */
+  readonly isAwaited: boolean;
+  /** The group is known to have no other member. */
+  readonly isAlone: boolean;
   /** Does what can be done now. Call again when something has changed. @throws KafkaError, and what the rebalance listener throws */
   step(): Promise<void>;
   /** The member wants other topics than before. */
@@ -55,6 +59,8 @@ export interface MembershipOwner {
   topics(): readonly string[] | null;
   /** The pattern for which the coordinator looks for topics; null without one. */
   pattern(): string | null;
+  /** The consumer closes or ends a run. That has its own time limits, so it needs no polls to stay a member. */
+  isFinishing(): boolean;
   /** How many partitions these topics have now. */
   partitionCounts(topics: readonly string[]): Promise<ReadonlyMap<string, number>>;
   /** Called for new partitions, before the rebalance listener. */

@@ -37,6 +37,8 @@ export interface HeartbeatMemberOptions<Assignment> {
   readonly maxPollIntervalMs: number;
   /** Sends a heartbeat with this epoch. */
   send(memberId: string, epoch: number): Promise<HeartbeatResponse<Assignment>>;
+  /** While it returns true, the member stays without polls. */
+  isFinishing?(): boolean;
   /** Called when the next `poll` has something to do. */
   onChange(): void;
 }
@@ -144,6 +146,7 @@ export class HeartbeatMember<Assignment> {
     this.#timer?.cancel();
     const { clock, logger, timers } = this.#client.platform;
     const { groupId, maxPollIntervalMs } = this.#options;
+    if (this.#options.isFinishing?.() === true) this.#lastPollMs = clock.monotonic();
     if (clock.monotonic() - this.#lastPollMs > maxPollIntervalMs) {
       logger.warn('no poll within maxPollIntervalMs: this consumer leaves its group', { group: groupId, maxPollIntervalMs });
       this.#isLost = true;

@@ -11,6 +11,7 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
   /** The coordinator responds to heartbeats at once, so commits never wait. */
   readonly isJoining = false;
   readonly isReleasing = false;
+  readonly isAlone = false;
   protected readonly client: NetworkClient;
   protected readonly settings: ConsumerSettings;
   protected readonly groupId: string;
@@ -19,6 +20,8 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
   protected readonly member: HeartbeatMember<Assignment>;
   /** The first epoch since the member joined. */
   #joinedEpoch = -1;
+  /** The assignment at the end of the last step. */
+  #stepped: Assignment | null = null;
 
   constructor({ client, settings, groupId, assigned, changed, owner }: MembershipParts) {
     this.client = client;
@@ -35,6 +38,7 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
         if (response.errorCode === ErrorCode.NONE && epoch === 0) this.#joinedEpoch = response.memberEpoch;
         return response;
       },
+      isFinishing: () => owner.isFinishing(),
       onChange: () => changed.raise(),
     });
   }
@@ -52,6 +56,10 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
     return this.generation < 0;
   }
 
+  get isAwaited(): boolean {
+    return this.member.assignment !== this.#stepped;
+  }
+
   get committer(): Committer {
     const { generation } = this;
     return { memberId: generation < 0 ? '' : this.memberId, generation, groupInstanceId: this.settings.groupInstanceId };
@@ -66,6 +74,7 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
     if (topics === null || (topics.length === 0 && this.owner.pattern() === null && this.generation < 0)) return;
     this.member.join();
     await this.follow();
+    this.#stepped = this.member.assignment;
   }
 
   onSubscriptionChange(): void {

@@ -1,10 +1,9 @@
 /**
- * A run owns its membership: when it has ended, the consumer leaves its group and lets its connections close. The application can still
- * commit, seek and pause, so the partitions of the run are remembered until the consumer has joined again.
+ * The end of a run. The consumer stays in its group while the application may have something to commit (`stay.ts`), and then leaves. It
+ * remembers the partitions of the run until it has joined again. The README of this package has the table of calls for each state.
  */
 import { fetchCommitted, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
 import { waitForFarewell } from '@millrace/network-client/internal';
-import type { Timer } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Assignment } from '../assignment.js';
 import type { Commits } from '../commits.js';
@@ -13,16 +12,18 @@ import type { GroupMembership } from '../group/group-membership.js';
 import type { RebalanceTrace } from '../group/rebalance-trace.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Poller } from '../poller.js';
+import type { HandlerCall } from './handler-offsets.js';
+import { Stay, type RunEnd } from './stay.js';
 
-/** How long a member stays after its run if the application may still need the membership. */
-export const LEAVE_DELAY_MS = 5_000;
-/** With automatic commits there is nothing to flush, but the application may commit past a failed record, or run again. */
-const SHORT_LEAVE_DELAY_MS = 1_000;
+export { LEAVE_DELAY_MS } from './stay.js';
+
 /** After a run, a connection closes when it has been idle for this long. */
 export const IDLE_AFTER_RUN_MS = 200;
 export const RUN_HAS_ENDED = 'the run has ended';
 /** Without a response, the session ends by itself. */
 const LEAVE_WAIT_MS = 3_000;
+/** One run that ends before it has joined is an early shutdown. This many in a row belong to a program that reads in short runs. */
+const SHORT_RUNS = 2;
 
 export interface DepartureParts {
   readonly client: NetworkClient;
@@ -33,11 +34,11 @@ export interface DepartureParts {
   readonly rebalanceTrace: RebalanceTrace;
   /** Null unless the consumer has a subscription. */
   membership(): GroupMembership | null;
+  consumed(states?: Iterable<PartitionState>): OffsetToCommit[];
 }
 
 export class Departure {
-  /** Until the consumer reads again. */
-  hasRunEnded = false;
+  state: 'reading' | 'staying' | 'left' = 'reading';
   readonly #parts: DepartureParts;
   /** The partitions that the member had when it left, by their keys. */
   readonly #former = new Map<string, PartitionState>();
@@ -47,7 +48,12 @@ export class Departure {
   #hasRejoined = false;
   /** The outcome of the last transaction may be unknown, so only the committed offsets say where to go on. */
   #wasTransactional = false;
-  #timer: Timer | null = null;
+  #stay: Stay | null = null;
+  /** The calls that have outlasted the stop. Nothing else in this consumer has their records until it reads again. */
+  #lastCalls = new WeakSet<HandlerCall>();
+  #hasJoined = false;
+  /** How many runs in a row have ended before the join. It stays at `SHORT_RUNS`. */
+  #shortRuns = 0;
   #leaving: Promise<void> | null = null;
 
   constructor(parts: DepartureParts) {
@@ -60,12 +66,12 @@ export class Departure {
   }
 
   get hasLeft(): boolean {
-    return this.hasRunEnded && this.former.size > 0;
+    return this.state !== 'reading' && this.former.size > 0;
   }
 
   /** Where the run ended in the former partitions. */
   positions(): OffsetToCommit[] {
-    return positionsOf(this.#former.values());
+    return this.#parts.consumed(this.#former.values());
   }
 
   /** Whether the partition is still the application's to resume, although the member may have left and joined meanwhile. */
@@ -75,32 +81,42 @@ export class Departure {
   }
 
   /** Commits, if that is automatic. Never rejects. */
-  async afterRun(): Promise<void> {
-    const { client, settings, commits } = this.#parts;
+  async afterRun(end: RunEnd, calls: readonly HandlerCall[]): Promise<void> {
+    const { client, assigned, commits } = this.#parts;
     const membership = this.#parts.membership();
-    this.hasRunEnded = true;
+    this.state = membership === null ? 'left' : 'staying';
     this.#wasTransactional = commits.isTransactional;
-    if (membership !== null && commits.isTransactional) return this.#leave(membership);
-    // Only a member can commit to a group that has others, and only `close` says whether a static member leaves for good.
-    const delayMs = settings.enableAutoCommit && settings.groupInstanceId === null ? SHORT_LEAVE_DELAY_MS : LEAVE_DELAY_MS;
+    this.#lastCalls = new WeakSet(membership?.isLost === true ? [] : calls.filter(({ state }) => state.isAssigned));
     if (membership === null) client.pool.limitIdleTime(IDLE_AFTER_RUN_MS);
-    else this.#timer = client.platform.timers.schedule(delayMs, () => void this.#leave(membership));
+    else {
+      if (this.#shortRuns < SHORT_RUNS) this.#shortRuns = this.#hasJoined || end.hasFailed ? 0 : this.#shortRuns + 1;
+      const runsAgain = this.#shortRuns === SHORT_RUNS && !end.hasFailed;
+      if (commits.isTransactional && !runsAgain) return this.#leave(membership);
+      this.#stay = new Stay({ ...this.#parts, ...end, membership, runsAgain, leave: () => void this.#leave(membership) });
+    }
     await commits.autoCommit();
     await commits.flush();
+    if (this.#wasTransactional) for (const state of assigned.values()) state.seek(-1);
+  }
+
+  /** Whether `commit` of this class takes the offsets of this handler, or without one, those of the application. */
+  acceptsCommitOf(call: HandlerCall | undefined): boolean {
+    return this.state !== 'reading' && (call === undefined || (this.#lastCalls.has(call) && !this.#wasTransactional));
   }
 
   /** The consumer reads again. Its next poll joins the group, if it has left. */
   onRead(): void {
-    if (!this.hasRunEnded) return;
-    this.hasRunEnded = false;
-    this.#timer?.cancel();
+    if (this.state === 'reading') return;
+    this.state = 'reading';
+    this.#stay?.end();
     if (this.#former.size === 0) this.#sought.clear();
     this.#parts.client.pool.limitIdleTime(null);
   }
 
   /** For `close` and `unsubscribe`, which leave the group themselves. Returns the departure under way, if any. */
   cancel(): Promise<void> | null {
-    this.#timer?.cancel();
+    this.#stay?.end();
+    if (this.state === 'staying') this.state = 'left';
     return this.#leaving;
   }
 
@@ -110,12 +126,13 @@ export class Departure {
   }
 
   onSeek(state: PartitionState): void {
-    if (this.hasRunEnded || !state.isAssigned) this.#sought.add(state);
+    if (this.state !== 'reading' || !state.isAssigned) this.#sought.add(state);
   }
 
   /** Hands on what the application has done to the former partitions. With KIP-848, the first assignment of a member can be empty. */
   onAssigned(states: readonly PartitionState[]): void {
     this.#hasRejoined = true;
+    this.#hasJoined ||= states.length > 0 || this.#parts.settings.groupProtocol === 'classic';
     for (const state of states) {
       const former = this.#former.get(state.key);
       if (former === undefined) continue;
@@ -128,8 +145,15 @@ export class Departure {
     if (states.length > 0) this.forget();
   }
 
-  /** Commits these offsets, or the former positions, without a member. Only an empty group accepts that, so only news are sent. */
+  /** Commits these offsets, or the positions at the end of the run. */
   async commit(given: readonly OffsetToCommit[] | undefined, signal?: AbortSignal): Promise<void> {
+    if (this.hasLeft) return this.#commitWithoutMember(given, signal);
+    await this.#parts.commits.commit(given ?? this.#parts.consumed(), signal);
+    this.#stay?.onCommit();
+  }
+
+  /** Only an empty group accepts this, so only offsets that have changed are sent. */
+  async #commitWithoutMember(given: readonly OffsetToCommit[] | undefined, signal?: AbortSignal): Promise<void> {
     const { client, settings, commits } = this.#parts;
     const groupId = settings.groupId!;
     const wanted = given ?? this.positions();
@@ -147,7 +171,7 @@ export class Departure {
     });
     await commits.commit(news, signal).catch((error: unknown) => {
       if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNKNOWN_MEMBER_ID) throw error;
-      const message = `commit: this consumer left group '${groupId}' when its run ended, and the group has other members`;
+      const message = `commit: this consumer left group '${groupId}' when its run ended, and the group has other members. Commit earlier, or raise stopTimeoutMs`;
       throw new KafkaError(error.code, message, { cause: error });
     });
   }
@@ -156,25 +180,28 @@ export class Departure {
   async commitSought(): Promise<void> {
     const { client, settings } = this.#parts;
     if (!this.hasLeft || !settings.enableAutoCommit) return;
-    await this.commit(positionsOf(this.#sought)).catch((error: Error) =>
+    await this.commit(this.#parts.consumed(this.#sought)).catch((error: Error) =>
       client.platform.logger.warn('offsets could not be committed', { group: settings.groupId, error: error.message }),
     );
   }
 
   #leave(membership: GroupMembership): Promise<void> {
     const { client, poller } = this.#parts;
+    this.state = 'left';
+    this.#hasJoined = false;
     this.#leaving = poller
       .betweenSteps(() => this.#release(membership))
       .finally(() => {
         this.#leaving = null;
-        if (this.hasRunEnded) client.pool.limitIdleTime(IDLE_AFTER_RUN_MS);
+        if (this.state !== 'reading') client.pool.limitIdleTime(IDLE_AFTER_RUN_MS);
       });
     return this.#leaving;
   }
 
   async #release(membership: GroupMembership): Promise<void> {
     const { client, assigned, commits, rebalanceTrace } = this.#parts;
-    const states = membership.isLost ? [] : [...assigned.values()];
+    // Lost partitions count too, or a late commit would have no offsets, and succeed.
+    const states = [...assigned.values()];
     try {
       await membership.release();
     } catch (error) {
@@ -189,13 +216,4 @@ export class Departure {
     rebalanceTrace.leave();
     await waitForFarewell(client.platform.timers, membership.leave(RUN_HAS_ENDED), LEAVE_WAIT_MS);
   }
-}
-
-function positionsOf(states: Iterable<PartitionState>): OffsetToCommit[] {
-  return [...states]
-    .filter(({ hasPosition }) => hasPosition)
-    .map(({ topic, partition, position, positionEpoch, finished }) => {
-      const commit = { topic, partition, offset: position, leaderEpoch: positionEpoch };
-      return finished?.addTo(commit) ?? commit;
-    });
 }

@@ -2,7 +2,7 @@
  * Knows which handler is calling the consumer. A handler passes the consumer itself to `commit`, `sendOffsets` and `close`, so only its
  * asynchronous context can tell.
  */
-import { CallContext, RunningCalls } from '@millrace/network-client/internal';
+import { CallContext } from '@millrace/network-client/internal';
 import type { Timers } from '@millrace/platform';
 
 /** How long a handler that ends its own run is given to return, in case that it does not await the end. */
@@ -11,9 +11,25 @@ const RETURN_WAIT_MS = 1_000;
 /** One for all consumers, because each context has its cost. */
 const context = new CallContext();
 
+/** A timer or socket that a handler has opened keeps its token in memory, so that refers to no records. */
+interface Token {
+  readonly scope: Scope;
+}
+
+/** One for each call, which can invoke its handler for many records in a row. */
+export class Scope {
+  /** That of the latest invocation. Code with an earlier token was started by a handler that has returned, and cannot wait for it. */
+  token: Token = { scope: this };
+
+  invoke<Given>(handler: (given: Given) => unknown, given: Given): unknown {
+    this.token = { scope: this };
+    return context.within(this.token, () => handler(given));
+  }
+}
+
 export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   readonly #timers: Timers;
-  readonly #running = new RunningCalls<Call>(context);
+  readonly #running = new Map<Scope | undefined, Call>();
   readonly #ending = new WeakSet<Call>();
 
   constructor(timers: Timers) {
@@ -21,20 +37,21 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   }
 
   get current(): Call | undefined {
-    return this.#running.current;
+    return this.#running.size === 0 ? undefined : this.#running.get(currentToken()?.scope);
   }
 
   /** Includes the abandoned calls that have not returned. */
   get running(): Call[] {
-    return this.#running.all;
+    return [...this.#running.values()];
   }
 
-  async run<Result>(call: Call, work: () => Promise<Result>): Promise<Result> {
-    const token = {};
+  async run<Result>(call: Call, work: () => Promise<Result>, scope: Scope = new Scope()): Promise<Result> {
+    this.#running.set(scope, call);
     try {
-      return await this.#running.begin(token, call, work);
+      return await context.begin(scope.token, work);
     } finally {
-      this.#running.end(token);
+      this.#running.delete(scope);
+      context.end();
     }
   }
 
@@ -44,13 +61,14 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
    */
   awaitEnd(ended: Promise<void>, beforeResume: () => Promise<unknown>): Promise<void> {
     const call = this.current;
-    if (call === undefined) return ended;
+    const token = currentToken();
+    if (call === undefined || token !== token?.scope.token) return ended;
     this.#ending.add(call);
     return new Promise((resolve, reject) => {
       ended.then(resolve, reject);
       const check = (): void => {
         const awaited = this.running.filter(({ isAbandoned }) => !isAbandoned);
-        if (!awaited.includes(call)) return;
+        if (!awaited.includes(call) || token !== token?.scope.token) return;
         if (awaited.every((one) => this.#ending.has(one))) beforeResume().then(() => resolve(), reject);
         else this.#timers.schedule(RETURN_WAIT_MS, check, { keepAlive: false });
       };
@@ -62,4 +80,8 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
 /** For work that a handler only triggers. A rebalance listener in `close` must not count as the handler that has called `close`. */
 export function outsideHandler<Result>(work: () => Result): Result {
   return context.outside(work);
+}
+
+function currentToken(): Token | undefined {
+  return context.token as Token | undefined; // only this file gives tokens to the context
 }

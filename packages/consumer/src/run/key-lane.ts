@@ -50,6 +50,7 @@ export class KeyLane extends RecordLane {
     const rest = this.isMoved ? undefined : this.firstUnprocessed;
     const finished = rest === undefined ? this.state.finished : this.#finishedBehind(rest);
     super.onEnd();
+    if (this.highestBegun >= 0) this.state.handledUntil = this.highestBegun + 1;
     this.state.finished = finished;
     this.#freeing(() => this.#queue.drop());
     for (const abort of this.#aborts) abort.abort();

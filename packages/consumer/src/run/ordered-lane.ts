@@ -29,6 +29,7 @@ export class OrderedLane extends RecordLane {
 
   override onEnd(): void {
     super.onEnd();
+    if (this.#next > 0) this.state.handledUntil = this.#records[this.#next - 1]!.offset + 1;
     if (this.firstUnprocessed !== undefined) this.#abort.abort();
   }
 

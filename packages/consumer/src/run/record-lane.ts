@@ -12,6 +12,7 @@ import { sendWhatFits } from '../send-what-fits.js';
 import { errorText, failureContext, historyOf, HEADER_PREFIX, type DeadLetterRecord } from './dead-letter.js';
 import type { Departure } from './departure.js';
 import { verdictOn } from './failure-policy.js';
+import { Scope } from './handler-calls.js';
 import type { HandlerCall, HandlerOffsets } from './handler-offsets.js';
 import { HandlerRetries, Lane, type Task } from './lane.js';
 import type { RunSettings } from './run-options.js';
@@ -20,6 +21,7 @@ import type { Runner } from './runner.js';
 
 /** `health` reports a record that has outlasted the default retries. */
 const STUCK_AFTER_FAILURES = 5;
+const resolved = Promise.resolve();
 
 /** What the lanes of one `consumer.run` share. */
 export interface RunParts {
@@ -41,6 +43,7 @@ export class LaneCall implements HandlerCall {
   readonly state: PartitionState;
   readonly member: Committer;
   readonly signal: AbortSignal;
+  readonly scope: Scope = new Scope();
   readonly #lane: Lane;
 
   constructor(lane: Lane, member: Committer, signal: AbortSignal) {
@@ -96,7 +99,7 @@ export abstract class RecordLane extends Lane {
 
   protected taskOf(abort: AbortController, process: (call: LaneCall) => Promise<void>): Task {
     const call = new LaneCall(this, this.#member, abort.signal);
-    return () => this.run.offsets.calls.run(call, () => process(call));
+    return () => this.run.offsets.calls.run(call, () => process(call), call.scope);
   }
 
   /** Calls the application for a record or a batch, in a transaction if the run has them. */
@@ -107,8 +110,9 @@ export abstract class RecordLane extends Lane {
     given: Given,
   ): unknown {
     const { transactions } = this.run;
-    if (transactions === null) return handler(given);
-    return transactions.around(call, [records].flat(), (transaction) => handler({ ...given, transaction }));
+    // To await `undefined` would make a promise for each record, and promises are slow in an asynchronous context.
+    if (transactions === null) return call.scope.invoke(handler, given) ?? resolved;
+    return transactions.around(call, [records].flat(), (transaction) => call.scope.invoke(handler, { ...given, transaction }));
   }
 
   protected newRetries(): HandlerRetries {

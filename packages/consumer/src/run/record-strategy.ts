@@ -30,6 +30,7 @@ export function recordStrategy(
   commits.transactions = transactions;
   commits.isInUse ||= commits.isTransactional;
   transactions?.fencePredecessor();
+  const earlierCalls = new WeakSet(offsets.calls.running);
   const run: RunParts = { ...parts, runner, slice, spans, commits, departure, offsets, transactions };
   return {
     runner,
@@ -50,6 +51,10 @@ export function recordStrategy(
     onEnding() {
       for (const lane of runner.lanes.values()) runner.stop(lane, lane.highestBegun);
     },
-    onEnded: () => departure.afterRun(),
+    onEnded: () =>
+      departure.afterRun(
+        { hasFailed: runner.failure !== null, stopTimeoutMs },
+        offsets.calls.running.filter((call) => !earlierCalls.has(call)),
+      ),
   };
 }

@@ -49,6 +49,11 @@ export class RunLoop {
     return (this.#strategy?.isDone ?? this.runner?.failure !== null) || this.#isStopping || this.#parts.isClosing();
   }
 
+  /** A run waits for its last handlers, or for its last commit. */
+  get isStopping(): boolean {
+    return this.#strategy !== null && this.isEnding;
+  }
+
   /** @throws the failure of the runner, or of a poll */
   run(strategy: RunStrategy, settings: PollSettings): Promise<void> {
     const { fetcher, changed } = this.#parts;

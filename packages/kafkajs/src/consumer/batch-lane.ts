@@ -218,7 +218,10 @@ export class BatchLane extends Lane {
   #settleAt(resolved: number, position: number): void {
     this.#parts.commits.noteResolved(this.state, resolved);
     if (resolved === position) return;
+    // The resolved offset still belongs to the topic of its batch.
+    const { topicId } = this.state;
     this.state.seek(resolved);
+    this.state.topicId = topicId;
     this.runner.onProgress();
   }
 

@@ -12,6 +12,7 @@ export const runtime: Runtime = {
   channel: () => ({ hasSubscribers: false, publish: () => {}, runStores: (_context, run) => run() }),
   asyncContext: synchronousContext,
   afterTurn: (work) => work(),
+  beforeExit: () => () => {},
   textWriter: (memory) => (text) => utf8.encodeInto(text, memory).written,
   pathOfUrl: (fileUrl) => fileUrl,
   pbkdf2,

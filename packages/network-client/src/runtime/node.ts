@@ -8,6 +8,9 @@ import { nodeLogger, nodePlatform } from '@millrace/platform';
 import { scramMechanisms } from '@millrace/protocol/sasl-clients';
 import type { Runtime } from './runtime.js';
 
+/** They share one listener, because Node.js warns of a leak at eleven. */
+const lastWorks = new Set<() => void>();
+
 export const runtime: Runtime = {
   hasTcp: true,
   platform: nodePlatform,
@@ -16,6 +19,14 @@ export const runtime: Runtime = {
   channel,
   asyncContext: () => new AsyncLocalStorage(),
   afterTurn: (work) => void setImmediate(work),
+  beforeExit(work) {
+    if (lastWorks.size === 0) process.once('beforeExit', runLastWorks);
+    lastWorks.add(work);
+    return () => {
+      lastWorks.delete(work);
+      if (lastWorks.size === 0) process.off('beforeExit', runLastWorks);
+    };
+  },
   // `encodeInto` returns a new object each time.
   textWriter(memory) {
     const buffer = Buffer.from(memory.buffer, memory.byteOffset, memory.length);
@@ -34,3 +45,9 @@ export const runtime: Runtime = {
     return jwt.sign(createPrivateKey(key));
   },
 };
+
+function runLastWorks(): void {
+  const works = [...lastWorks];
+  lastWorks.clear();
+  for (const work of works) work();
+}

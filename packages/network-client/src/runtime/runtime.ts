@@ -28,6 +28,8 @@ export interface Runtime {
   asyncContext<T>(): AsyncContext<T>;
   /** In Node.js, runs `work` at the end of this turn of the real event loop. It is only for work that changes no behaviour. */
   afterTurn(work: () => void): void;
+  /** Runs `work` once if the process has nothing left to do, and lets it finish. The result cancels that. */
+  beforeExit(work: () => void): () => void;
   /** The result writes a text as UTF-8 to the start of `memory`, which must be large enough, and returns the number of bytes. */
   textWriter(memory: Uint8Array): (text: string) => number;
   pathOfUrl(fileUrl: string): string;

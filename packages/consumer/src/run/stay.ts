@@ -1,0 +1,128 @@
+/**
+ * How long a member stays in its group after its run. Only a member can commit to a group that has others, but nobody reads its partitions
+ * meanwhile. After a short delay it leaves, unless it has one of these reasons:
+ *
+ * | reason        | the application may still            | limit                                                           |
+ * | ------------- | ------------------------------------ | --------------------------------------------------------------- |
+ * | `short runs`  | run again, too briefly for a join    | `maxPollIntervalMs`                                             |
+ * | `uncommitted` | flush and commit its handled records | `maxPollIntervalMs`, and `stopTimeoutMs` once the group waits   |
+ * | `failure`     | commit past the failed record        | `stopTimeoutMs`                                                 |
+ *
+ * A reason never keeps the process alive: when that has nothing else to do, no commit can follow, and the member leaves.
+ */
+import { fetchCommitted, partitionKey, type NetworkClient } from '@millrace/network-client';
+import { beforeExit } from '@millrace/network-client/internal';
+import type { Timer } from '@millrace/platform';
+import type { Assignment } from '../assignment.js';
+import type { ConsumerSettings } from '../consumer-options.js';
+import type { GroupMembership } from '../group/group-membership.js';
+
+/** Time for a commit of any offsets, and for the `close` that says whether a static member leaves for good. */
+export const LEAVE_DELAY_MS = 5_000;
+/** With automatic commits, it only saves a rebalance if the next call follows at once. */
+const SHORT_LEAVE_DELAY_MS = 1_000;
+const REVIEW_INTERVAL_MS = 2_000;
+/** Connections keep the process alive, so they must close between two heartbeats. */
+const IDLE_MS = 25;
+
+type Reason = 'short runs' | 'uncommitted' | 'failure';
+
+export interface RunEnd {
+  readonly hasFailed: boolean;
+  readonly stopTimeoutMs: number;
+}
+
+export interface StayParts extends RunEnd {
+  readonly client: NetworkClient;
+  readonly settings: ConsumerSettings;
+  readonly assigned: Assignment;
+  readonly membership: GroupMembership;
+  readonly runsAgain: boolean;
+  leave(): void;
+}
+
+export class Stay {
+  readonly #parts: StayParts;
+  readonly #sinceMs: number;
+  readonly #forgetExit: () => void;
+  /** Null after the end. */
+  #timer: Timer | null;
+  #reason: Reason | null = null;
+  #awaitedSinceMs = Infinity;
+  #hasCommitted = false;
+
+  constructor(parts: StayParts) {
+    const { clock, timers } = parts.client.platform;
+    const { enableAutoCommit, groupInstanceId } = parts.settings;
+    const delayMs = enableAutoCommit && groupInstanceId === null ? SHORT_LEAVE_DELAY_MS : LEAVE_DELAY_MS;
+    this.#parts = parts;
+    this.#sinceMs = clock.monotonic();
+    this.#timer = timers.schedule(delayMs, () => void this.#review());
+    this.#forgetExit = beforeExit(() => this.#leave());
+  }
+
+  onCommit(): void {
+    this.#hasCommitted = true;
+  }
+
+  /** Ends without leaving. */
+  end(): void {
+    this.#timer?.cancel();
+    this.#timer = null;
+    this.#forgetExit();
+  }
+
+  async #review(): Promise<void> {
+    const { client, settings, membership, hasFailed } = this.#parts;
+    const { clock, timers, logger } = client.platform;
+    if (!settings.enableAutoCommit) await this.#lookUpCommitted().catch(() => {}); // the next review tries again
+    if (this.#timer === null) return;
+    // Many services only log a failed run, and the other members must then go on without it.
+    const isAwaited = membership.isAwaited || (hasFailed && !membership.isAlone);
+    if (isAwaited) this.#awaitedSinceMs = Math.min(this.#awaitedSinceMs, clock.monotonic());
+    const reason = this.#findReason();
+    if (reason === null || clock.monotonic() >= this.#deadlineMs(reason)) return this.#leave();
+    if (reason === 'uncommitted' && this.#reason === null)
+      logger.warn(
+        'the run has ended with uncommitted records, so the consumer keeps its partitions for up to maxPollIntervalMs. Call commit, unsubscribe or close to hand them on',
+        { group: settings.groupId },
+      );
+    this.#reason = reason;
+    client.pool.limitIdleTime(IDLE_MS);
+    this.#timer = timers.schedule(REVIEW_INTERVAL_MS, () => void this.#review(), { keepAlive: false });
+  }
+
+  #findReason(): Reason | null {
+    const { settings, assigned, membership, runsAgain, hasFailed } = this.#parts;
+    if (runsAgain) return 'short runs';
+    if (membership.isLost) return null;
+    const isBehind = [...assigned.values()].some(
+      (state) => Math.min(state.handledUntil, state.position) > Math.max(0, state.committedOffset),
+    );
+    if (isBehind && !settings.enableAutoCommit) return 'uncommitted';
+    return hasFailed && !this.#hasCommitted && !membership.isAlone ? 'failure' : null;
+  }
+
+  #deadlineMs(reason: Reason): number {
+    const { settings, stopTimeoutMs } = this.#parts;
+    const waitedForSinceMs = reason === 'short runs' ? Infinity : this.#awaitedSinceMs;
+    return Math.min(this.#sinceMs + settings.maxPollIntervalMs, waitedForSinceMs + stopTimeoutMs);
+  }
+
+  /** Only the coordinator knows what the application has committed in its own transactions. */
+  async #lookUpCommitted(): Promise<void> {
+    const { client, settings, assigned, membership } = this.#parts;
+    if (assigned.size === 0 || membership.isLost || membership.isJoining) return;
+    const committed = await fetchCommitted(client, settings.groupId!, [...assigned.values()], 0);
+    if (this.#timer === null) return;
+    for (const { topic, partition, offset } of committed) {
+      const state = assigned.get(partitionKey(topic, partition));
+      if (state !== undefined) state.committedOffset = offset;
+    }
+  }
+
+  #leave(): void {
+    this.end();
+    this.#parts.leave();
+  }
+}
