@@ -136,11 +136,11 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
   );
 
   test('a late commit of new offsets says why a group with other members refuses it', () =>
-    inScene(protocol, async (scene) => {
+    inScene({ ...protocol, maxPollIntervalMs: 6_000 }, async (scene) => {
       const consumer = scene.consumer({ enableAutoCommit: false });
       await scene.runUntil(consumer, 9);
       void scene.consumer({ enableAutoCommit: false }).run({ eachMessage: () => {} });
-      await scene.wait(25_000);
+      await scene.wait(12_000);
       await expect(consumer.commit()).rejects.toThrow("this consumer left group 'g' when its run ended");
     }));
 
@@ -151,6 +151,16 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
       await scene.wait(305_000);
       const late = scene.kafka.producer({ transactionalId: 'p' }).transaction((txn) => txn.sendOffsets(consumer));
       await expect(late).rejects.toThrow('the transaction can only be aborted');
+    }));
+
+  test('a rebalance waits for uncommitted records only for stopTimeoutMs', () =>
+    inScene(protocol, async (scene) => {
+      const [consumer, next] = [scene.consumer({ enableAutoCommit: false }), scene.consumer()];
+      for (const member of [consumer, next]) member.subscribe(['t', 'out']);
+      await scene.runUntil(consumer, 9);
+      const endedMs = scene.simulation.timeMs;
+      expect(await scene.runUntil(next, 1)).toEqual([0, 1]);
+      expect(scene.simulation.timeMs - endedMs).toBeLessThan(25_000);
     }));
 
   test('hands its partition on as soon as a late flush has committed', () =>

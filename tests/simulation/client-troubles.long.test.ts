@@ -5,9 +5,10 @@ import { replaced } from './planted-bugs.js';
 import { seeds as seedRange } from '../settings/seeds.js';
 
 const OFFSET_FOR_LEADER_EPOCH = 23;
-const seeds = seedRange({ short: 3, full: 50, first: 10 });
+const seedsOf = (trouble: string): number[] =>
+  seedRange({ ci: 1, short: 3, full: 50, first: 10, failedOnce: trouble === 'unclean election' ? [17, 20] : [] });
 
-test.each(troubles.flatMap((trouble) => seeds.map((seed) => [trouble, seed] as const)))(
+test.each(troubles.flatMap((trouble) => seedsOf(trouble).map((seed) => [trouble, seed] as const)))(
   'the group processes the whole log despite %s: seed %i',
   (trouble, seed) => runTrouble(seed, trouble),
 );

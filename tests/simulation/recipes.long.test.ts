@@ -5,7 +5,7 @@ import { protocols, runRecipe, runUnawaitedSends } from './recipes/deployment.js
 import { recipes } from './recipes/recipes.js';
 
 const names = Object.keys(protocols) as (keyof typeof protocols)[];
-const all = seeds({ short: recipes.length * names.length, full: 1_000 });
+const all = seeds({ ci: recipes.length, short: recipes.length * names.length, full: 1_000, failedOnce: [384] });
 const cases = all.map((seed) => {
   const recipe = recipes[seed % recipes.length]!;
   const protocol = names[Math.floor(seed / recipes.length) % names.length]!;
