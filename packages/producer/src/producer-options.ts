@@ -15,7 +15,7 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   acks?: 'all' | -1 | 0 | 1;
   /** Writes each record exactly once and in order, also when requests are retried. Requires acks 'all'. Default true. */
   enableIdempotence?: boolean;
-  /** How long a batch waits for more records. Default 5. */
+  /** How long a batch waits for more records. Its request then takes along the younger batches for the same broker. Default 5. */
   lingerMs?: number;
   /** The size of a batch before compression, in bytes. A larger record gets a batch of its own. Default 16384. */
   batchSize?: number;

@@ -168,18 +168,19 @@ export class Sender {
       return;
     }
     const byLeader = new Map<number, PartitionQueue[]>();
+    const lingering: PartitionQueue[] = [];
     for (const queue of this.#accumulator.active) {
       this.#expire(queue, nowMs);
       this.#expireInFlight(queue, nowMs);
       if (queue.isIdle) this.#accumulator.active.delete(queue);
-      else this.#addToLeader(queue, nowMs, byLeader);
+      else this.#addToLeader(queue, nowMs, byLeader, lingering);
     }
     this.#compressor.beginTurn();
-    for (const [nodeId, queues] of byLeader) this.#sendTo(nodeId, queues, nowMs);
+    for (const [nodeId, queues] of byLeader) this.#sendTo(nodeId, queues, lingering, nowMs);
   }
 
   /** Adds the queue to those of its leader if its next batch can be sent now. Otherwise makes sure that the sender runs again in time. */
-  #addToLeader(queue: PartitionQueue, nowMs: number, byLeader: Map<number, PartitionQueue[]>): void {
+  #addToLeader(queue: PartitionQueue, nowMs: number, byLeader: Map<number, PartitionQueue[]>, lingering: PartitionQueue[]): void {
     const head = queue.waiting[0];
     if (head === undefined) return;
     this.wakeIn(this.#deadlineMs(head) - nowMs);
@@ -188,10 +189,11 @@ export class Sender {
       return this.wakeIn(queue.notBeforeMs - nowMs);
     }
     const dueInMs = this.#dueInMs(queue, nowMs);
-    if (dueInMs > 0) return this.wakeIn(dueInMs);
-    if (queue.next() === undefined || this.#listener.transaction()?.admits(queue) === false) return;
-    // The limit holds for each broker. Without sequences, a batch for a new leader would overtake the one that the old leader refuses.
-    if (this.#identity === null && this.#settings.maxInFlightRequests === 1 && queue.inFlight.length > 0) return;
+    if (dueInMs > 0) {
+      lingering.push(queue);
+      return this.wakeIn(dueInMs);
+    }
+    if (!this.#maySend(queue)) return;
     const { view } = this.#client.metadata;
     const leader = view.leader(queue.topic, queue.partition);
     if (leader === undefined)
@@ -201,19 +203,27 @@ export class Sender {
     else queues.push(queue);
   }
 
+  #maySend(queue: PartitionQueue): boolean {
+    if (queue.next() === undefined || this.#listener.transaction()?.admits(queue) === false) return false;
+    // The limit holds for each broker. Without sequences, a batch for a new leader would overtake the one that the old leader refuses.
+    return this.#identity !== null || this.#settings.maxInFlightRequests > 1 || queue.inFlight.length === 0;
+  }
+
   #hasNewLeader(queue: PartitionQueue, head: ProducerBatch): boolean {
     const known = this.#client.metadata.view.partition(queue.topic, queue.partition);
     return known !== undefined && known.leaderId >= 0 && known.leaderEpoch > head.sentLeaderEpoch;
   }
 
   #dueInMs(queue: PartitionQueue, nowMs: number): number {
-    const head = queue.waiting[0]!;
-    const isReady =
-      head.attempts > 0 || head.isClosed || queue.waiting.length > 1 || this.#isFlushing || head.sizeInBytes >= this.#settings.batchSize;
-    return isReady ? 0 : head.createdMs + this.#settings.lingerMs - nowMs;
+    return this.#skipsLinger(queue) ? 0 : queue.waiting[0]!.createdMs + this.#settings.lingerMs - nowMs;
   }
 
-  #sendTo(nodeId: number, queues: PartitionQueue[], nowMs: number): void {
+  #skipsLinger({ waiting }: PartitionQueue): boolean {
+    const head = waiting[0]!;
+    return head.attempts > 0 || head.isClosed || waiting.length > 1 || this.#isFlushing || head.sizeInBytes >= this.#settings.batchSize;
+  }
+
+  #sendTo(nodeId: number, queues: PartitionQueue[], lingering: readonly PartitionQueue[], nowMs: number): void {
     const node = this.#client.metadata.view.brokers.get(nodeId);
     if (node === undefined) return;
     const connection = this.#client.pool.openedConnection(node, CHANNEL);
@@ -222,13 +232,24 @@ export class Sender {
     if (connection.throttledMs > 0) return this.wakeIn(connection.throttledMs);
     while ((this.#requestsInFlight.get(nodeId) ?? 0) < this.#settings.maxInFlightRequests) {
       const due = this.#dueBatches(queues, nowMs);
-      if (due.length === 0 || !this.#compressor.prepare(due.map(({ batch }) => batch))) break;
+      if (due.length === 0) break;
+      // A full batch shows that the others are about to fill up. Sending them early would lower the peak throughput.
+      if (!due.some(({ queue }) => this.#skipsLinger(queue))) this.#takeAlong(due, nodeId, lingering);
+      if (!this.#compressor.prepare(due.map(({ batch }) => batch))) break;
       void this.#send(connection, nodeId, this.#takeBatches(due));
     }
     this.#listener.onBacklog?.(
       connection,
       queues.reduce((most, { waiting }) => Math.max(most, waiting.length), 0),
     );
+  }
+
+  /** Adds the broker's other open batches to a request. Otherwise each would need a request of its own when its linger ends. */
+  #takeAlong(due: OutgoingBatch[], nodeId: number, lingering: readonly PartitionQueue[]): void {
+    const { view } = this.#client.metadata;
+    for (const queue of lingering) {
+      if (view.leader(queue.topic, queue.partition)?.nodeId === nodeId && this.#maySend(queue)) due.push({ queue, batch: queue.next()! });
+    }
   }
 
   /** Batches stay in their queues until the connection is open. Another broker can lead the partitions by then. */

@@ -256,3 +256,41 @@ test('sends the rest of the records after lingerMs, although the batch before it
   // The broker begins with the last request after its response to the one before.
   expect(durations[2]).toBeGreaterThan(1900);
 });
+
+test.each([
+  [1, 'none'],
+  [2, 'none'],
+  [1, 'gzip'],
+] as const)('sends one request for each linger to each of %i brokers, with compression %s', async (brokers, compression) => {
+  const world = new ProducerWorld(4, 40);
+  for (let partition = 0; partition < 40; partition++) world.topic.leaderIds[partition] = 1 + (partition % brokers);
+  world.fault = (_bytes, partition, _topicId, nodeId) =>
+    nodeId === world.topic.leaderIds[partition] ? undefined : ErrorCode.INVALID_RECORD;
+  const producer = world.producer({ lingerMs: 20, compression });
+  await world.run(async () => {
+    await world.addBroker();
+    await Promise.all([0, 1].map((partition) => producer.send({ topic: 't', partition, value: 'connected' })));
+    world.requests = 0;
+    const sent = [];
+    // Seven records fall into each linger.
+    for (let index = 0; index < 70; index++) {
+      for (let broker = 0; broker < brokers; broker++)
+        sent.push(producer.send({ topic: 't', partition: (2 * index + broker) % 40, value: 'x' }));
+      await new Promise<void>((resolve) => world.simulation.after(3, resolve));
+    }
+    await Promise.all(sent);
+  });
+  expect(world.requests).toBe(10 * brokers);
+});
+
+test('lets the other batches fill up when a full one is sent', async () => {
+  const world = new ProducerWorld(4, 2);
+  const producer = world.producer({ lingerMs: 1_000, batchSize: 200 });
+  await world.run(async () => {
+    const small = producer.send({ topic: 't', partition: 0, value: 'small' });
+    await producer.send({ topic: 't', partition: 1, value: 'x'.repeat(300) });
+    expect(world.logs[0]!.values).toEqual([]);
+    await small;
+  });
+  expect(world.requests).toBe(2);
+});
