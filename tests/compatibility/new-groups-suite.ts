@@ -245,6 +245,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>): void {
     const calls = new Map<string, number>();
     const ended = member.run({
       recordsConcurrentlyProcessed: 4,
+      retryBackoffMs: 600,
       eachMessage: async ({ message }) => {
         const text = message.valueText!;
         calls.set(text, (calls.get(text) ?? 0) + 1);

@@ -6,6 +6,7 @@ import { RecordBatchBuilder, type Decoded } from '@millrace/protocol';
 import { shareAcknowledgeApi, type ShareAcknowledgeRequest } from '@millrace/protocol/messages/share-acknowledge';
 import { shareFetchApi, type ShareFetchRequest } from '@millrace/protocol/messages/share-fetch';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatRequest } from '@millrace/protocol/messages/share-group-heartbeat';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { describe, expect, test } from 'vitest';
 import { Consumer, ShareConsumer, type AcknowledgementResult, type ConsumerRecord, type ShareConsumerOptions } from '../src/index.js';
@@ -305,7 +306,7 @@ test('rejects the records of a damaged batch, and returns those around it', asyn
 
 test('run renews the locks of records that are processed for long, and of those that wait', async () => {
   const world = new ShareWorld(5, 1, 5);
-  const consumer = world.consumer({ logLevel: 'silent' });
+  const consumer = world.consumer({ logLevel: 'silent', shareAcquireMode: 'batch_optimized' });
   await world.run(async () => {
     const seen: number[] = [];
     const running = consumer.run({
@@ -567,7 +568,7 @@ describe.each([
   });
 });
 
-test.fails('accepts no record that a stream has only read ahead', async () => {
+knownBug('accepts no record that a stream has only read ahead', 'accepted records: expected 5 to be +0', async () => {
   const world = new ShareWorld(1, 1, 5);
   const consumer = world.consumer();
   await world.run(async () => {
@@ -575,5 +576,5 @@ test.fails('accepts no record that a stream has only read ahead', async () => {
     await world.wait(5_000);
     await consumer.close();
   });
-  expect(world.count('accepted')).toBe(0);
+  expect(world.count('accepted'), 'accepted records').toBe(0);
 });

@@ -2,6 +2,7 @@
  * The records of one partition that the broker has locked for this consumer. A byte for each offset says what has become of it: its
  * acknowledgement as the protocol writes it, or one of the negative states below.
  */
+import { partitionKey } from '@millrace/network-client';
 import type { Deliveries } from '../fetched-records.js';
 
 export const acknowledgeTypes = { accept: 1, release: 2, reject: 3, renew: 4 } as const;
@@ -38,6 +39,8 @@ export class AcquiredRecords implements Deliveries {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
+  /** The `partitionKey` with the topic ID. */
+  readonly key: string;
   readonly #ranges: readonly Range[];
   /** The range that `deliver` has reached, and the next offset in it. */
   #at = 0;
@@ -46,6 +49,8 @@ export class AcquiredRecords implements Deliveries {
   unacknowledged = 0;
   /** The broker has given the locks to others: its share session has ended. */
   isLost = false;
+  /** False after the broker has refused to extend the locks. */
+  isRenewable = true;
   /** Some acknowledgements wait to be sent, … */
   hasNews = false;
   /** … and among them are renewals. */
@@ -62,6 +67,7 @@ export class AcquiredRecords implements Deliveries {
     this.topic = topic;
     this.topicId = topicId;
     this.partition = partition;
+    this.key = partitionKey(topicId, partition);
     this.#ranges = acquired.map(({ firstOffset, lastOffset, deliveryCount }) => ({
       firstOffset,
       lastOffset,
@@ -78,6 +84,11 @@ export class AcquiredRecords implements Deliveries {
   /** The number of offsets that the broker has locked. */
   get offsetCount(): number {
     return this.#ranges.reduce((sum, { states }) => sum + states.length, 0);
+  }
+
+  /** The highest delivery count of the records that were not returned yet. */
+  get unreadDeliveryCount(): number {
+    return this.#ranges.reduce((most, range) => (range.lastOffset < this.#next ? most : Math.max(most, range.deliveryCount)), 0);
   }
 
   /** Call for each record, in order. Offsets that were left out have no record. */

@@ -3,7 +3,7 @@ import type { NetworkClient } from '@millrace/network-client';
 import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
 
 /** Kafka's default. It is assumed if the config cannot be read, for example without the permission DescribeConfigs. */
-const DEFAULT_LIMIT = 5;
+export const DEFAULT_LIMIT = 5;
 const GROUP_RESOURCE = 32;
 const TIMEOUT_MS = 2_000;
 

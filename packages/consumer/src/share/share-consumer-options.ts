@@ -13,7 +13,7 @@ export interface ShareConsumerOptions extends ClientOptions {
   groupId: string;
   /** Default 'implicit'. */
   shareAcknowledgementMode?: ShareAcknowledgementMode;
-  /** Default 'batch_optimized'. */
+  /** Default 'batch_optimized'. Without it, `run` locks only the records that it can begin soon. */
   shareAcquireMode?: ShareAcquireMode;
   /** Called with the outcome of acknowledgements. */
   acknowledgementCommitCallback?: (results: readonly AcknowledgementResult[]) => void;
@@ -37,7 +37,8 @@ export interface ShareConsumerOptions extends ClientOptions {
 export interface ShareConsumerSettings {
   groupId: string;
   isExplicit: boolean;
-  shareAcquireMode: ShareAcquireMode;
+  /** Null if the option is not set. */
+  shareAcquireMode: ShareAcquireMode | null;
   acknowledgementCommitCallback: (results: readonly AcknowledgementResult[]) => void;
   maxPollRecords: number;
   maxPollIntervalMs: number;
@@ -60,7 +61,8 @@ export const shareConsumerOptionTable: OptionTable<ShareConsumerOptions> = {
   shareAcquireMode: {
     type: "'batch_optimized' | 'record_limit'",
     default: 'batch_optimized',
-    about: "'record_limit': the broker locks at most `maxPollRecords` for this consumer, and not whole batches.",
+    about:
+      "'record_limit': the broker locks at most `maxPollRecords` for this consumer, and not whole batches. If it is not set, `run` locks only the records that it can begin soon.",
   },
   acknowledgementCommitCallback: {
     type: '(results) => void',
@@ -109,7 +111,7 @@ export function shareConsumerSettings(options: ShareConsumerOptions): ShareConsu
   checkSharedOptions('new ShareConsumer()', options, shareConsumerOptionTable, ['producer', 'admin']);
   const number = (name: keyof ShareConsumerOptions): number => numberOption(shareConsumerOptionTable, options, name);
   const boolean = (name: keyof ShareConsumerOptions): boolean => booleanOption(shareConsumerOptionTable, options, name);
-  const { groupId, acknowledgementCommitCallback = () => {} } = options;
+  const { groupId, shareAcquireMode = null, acknowledgementCommitCallback = () => {} } = options;
   if (typeof groupId !== 'string' || groupId === '')
     throw new TypeError(`groupId=${valueText(groupId)}: expected the name of a share group`);
   if (typeof acknowledgementCommitCallback !== 'function')
@@ -117,7 +119,8 @@ export function shareConsumerSettings(options: ShareConsumerOptions): ShareConsu
   return {
     groupId,
     isExplicit: oneOf('shareAcknowledgementMode', options.shareAcknowledgementMode ?? 'implicit', ['implicit', 'explicit']) === 'explicit',
-    shareAcquireMode: oneOf('shareAcquireMode', options.shareAcquireMode ?? 'batch_optimized', ['batch_optimized', 'record_limit']),
+    shareAcquireMode:
+      shareAcquireMode === null ? null : oneOf<ShareAcquireMode>('shareAcquireMode', shareAcquireMode, ['batch_optimized', 'record_limit']),
     acknowledgementCommitCallback,
     maxPollRecords: number('maxPollRecords'),
     maxPollIntervalMs: number('maxPollIntervalMs'),

@@ -40,7 +40,7 @@ import { isCalledByStream } from '../stream-caller.js';
 import { ensureTopics } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
-import { deliveryLimit } from './delivery-limit.js';
+import { DEFAULT_LIMIT, deliveryLimit } from './delivery-limit.js';
 import { shareConsumerSettings, type ShareConsumerOptions, type ShareConsumerSettings } from './share-consumer-options.js';
 import { ShareFetcher, type Delivery } from './share-fetcher.js';
 import { ShareRunner, type ShareCall, type ShareRunOptions } from './share-runner.js';
@@ -50,6 +50,8 @@ import type { AcknowledgementResult } from './share-source.js';
 const LONGEST_SLEEP_MS = 1_000;
 /** While records are processed one by one, their acknowledgements are sent this often. */
 const SEND_INTERVAL_MS = 1_000;
+/** `run` gives a record back that it has fetched and could not begin for this long. */
+const LONGEST_WAIT_FOR_SLOT_MS = 5_000;
 const READ_AHEAD =
   'pipeline or Readable.from reads this share consumer. Records are accepted when they are read ahead, so a failure can lose them: use run';
 
@@ -459,8 +461,9 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
         this.#step();
         for (let delivery = next(); delivery !== undefined; delivery = next()) runner.start(delivery);
         if (runner.isEnding) break;
-        if (runner.isFull) this.#sendSometimes();
-        else this.#fetcher.fetch();
+        runner.postponed.releaseDue();
+        this.#fetchFor(runner);
+        this.#sendSometimes();
         this.#renewSometimes();
         await (this.#slice.isOver ? this.#slice.next() : this.#changed.wait(Math.min(LONGEST_SLEEP_MS, this.#renewalIntervalMs)));
       }
@@ -476,6 +479,22 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       await this.#fetcher.send();
     }
     if (runner.failure !== null) throw runner.failure.error;
+  }
+
+  #fetchFor(runner: ShareRunner): void {
+    if (this.#settings.shareAcquireMode !== null) {
+      if (!runner.isFull) this.#fetcher.fetch();
+    } else if (!runner.isFull) {
+      this.#fetcher.fetchOnly(runner.freeSlots, runner.pace.calls);
+    } else if (this.#fetcher.waitedMs >= LONGEST_WAIT_FOR_SLOT_MS) {
+      void this.#passOnWaiting(runner);
+    }
+  }
+
+  /** A release uses up a delivery, so a record is only passed on at its first one, and only if its group has deliveries to spare. */
+  async #passOnWaiting(runner: ShareRunner): Promise<void> {
+    const limit = await runner.deliveryLimit();
+    if (limit >= DEFAULT_LIMIT && this.#fetcher.waitedMs >= LONGEST_WAIT_FOR_SLOT_MS) this.#fetcher.releaseUnread(1);
   }
 
   /** Records that wait for their turn are renewed too. */

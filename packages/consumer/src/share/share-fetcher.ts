@@ -12,9 +12,14 @@ import type { ShareConsumerSettings } from './share-consumer-options.js';
 import type { SharePartition } from './share-session.js';
 import { ShareSource, type AcknowledgementResult, type SourceOwner } from './share-source.js';
 
+/** A broker that does not respond delays the fetches from the others by this much. */
+const LONGEST_TURN_MS = 500;
+const WHOLE_BATCHES_FROM = 2_000;
+
 /** The records of one partition that were fetched and not returned yet. */
 interface Buffered {
   readonly acquired: AcquiredRecords;
+  readonly fetchedMs: number;
   bytes: Uint8Array;
   records: FetchedRecords;
 }
@@ -41,6 +46,10 @@ export class ShareFetcher {
   #current: AcquiredRecords | null = null;
   /** Chooses the broker if only one may be fetched from. */
   #turn = 0;
+  /** The brokers that have had their turn since the last records came. */
+  readonly #tried = new Set<number>();
+  /** The broker whose turn it is, until it responds. */
+  #inTurn: { readonly source: ShareSource; readonly untilMs: number } | null = null;
 
   constructor(
     client: NetworkClient,
@@ -56,7 +65,9 @@ export class ShareFetcher {
       refreshMetadata,
       onRecords: (acquired, bytes) => {
         onFetched(acquired.offsetCount, bytes.length);
-        this.#buffer.push({ acquired, bytes, records: this.#open(acquired, bytes, acquired.firstOffset) });
+        this.#tried.clear();
+        const fetchedMs = client.platform.clock.monotonic();
+        this.#buffer.push({ acquired, fetchedMs, bytes, records: this.#open(acquired, bytes, acquired.firstOffset) });
       },
       onLockTimeout: (lockTimeoutMs) => {
         this.lockTimeoutMs = lockTimeoutMs;
@@ -81,7 +92,42 @@ export class ShareFetcher {
     const isStrict = this.#settings.shareAcquireMode === 'record_limit';
     if (isStrict && [...this.#sources.values()].some(({ isBusy }) => isBusy)) return;
     const chosen = isStrict && ready.length > 0 ? [ready[this.#turn++ % ready.length]!] : ready;
-    for (const [node, partitions] of chosen) void this.#source(node.nodeId).fetch(node, partitions);
+    const limits = { maxRecords: this.#settings.maxPollRecords, isStrict, maxWaitMs: this.#settings.fetchMaxWaitMs };
+    for (const [node, partitions] of chosen) void this.#source(node.nodeId).fetch(node, partitions, limits);
+  }
+
+  /**
+   * As `fetch`, for `needed` records that can begin now and `ahead` that can begin soon. Several brokers together could return too many, so
+   * they take turns and do not wait. All are asked at once if none had records, or if each can get a part of `ahead`.
+   */
+  fetchOnly(needed: number, ahead: number): void {
+    const nowMs = this.#client.platform.clock.monotonic();
+    if (this.#buffer.length > 0 || (this.#inTurn?.source.isBusy === true && nowMs < this.#inTurn.untilMs)) return;
+    this.#inTurn = null;
+    const { maxPollRecords, fetchMaxWaitMs, fetchMinBytes } = this.#settings;
+    const leaders = [...this.#byLeader()];
+    const ready = leaders.filter(([{ nodeId }]) => this.#source(nodeId).isReady);
+    const untried = ready.filter(([{ nodeId }]) => !this.#tried.has(nodeId));
+    const takesTurns = leaders.length > Math.max(1, ahead) && untried.length > 0 && fetchMinBytes <= 1;
+    if (takesTurns) {
+      const [node, partitions] = untried[this.#turn++ % untried.length]!;
+      const source = this.#source(node.nodeId);
+      this.#tried.add(node.nodeId);
+      this.#inTurn = { source, untilMs: nowMs + LONGEST_TURN_MS };
+      void source.fetch(node, partitions, { maxRecords: Math.min(maxPollRecords, needed + ahead), isStrict: true, maxWaitMs: 0 });
+      return;
+    }
+    const part = Math.ceil((needed + ahead) / leaders.length);
+    // A broker sends a batch again for each part of it, so the quickest workers take whole batches.
+    const isStrict = ahead < WHOLE_BATCHES_FROM;
+    const limits = { maxRecords: Math.min(maxPollRecords, part), isStrict, maxWaitMs: fetchMaxWaitMs };
+    for (const [node, partitions] of ready) void this.#source(node.nodeId).fetch(node, partitions, limits);
+  }
+
+  /** How long the next record has waited here. */
+  get waitedMs(): number {
+    const [first] = this.#buffer;
+    return first === undefined ? 0 : this.#client.platform.clock.monotonic() - first.fetchedMs;
   }
 
   /** Returns the next record that is here, if any. @throws a failure that a retry would not cure, and once for each damaged batch */
@@ -150,9 +196,12 @@ export class ShareFetcher {
     for (const acquired of this.#held()) acquired.releaseUnsent();
   }
 
-  /** Gives back the records that were not returned yet. */
-  releaseUnread(): void {
-    for (const { acquired } of this.#buffer.splice(0)) acquired.skipTo(Infinity, acknowledgeTypes.release);
+  /** Gives back the records that were not returned yet, except those that were delivered more often than `maxDeliveryCount`. */
+  releaseUnread(maxDeliveryCount: number = Infinity): void {
+    for (const buffered of this.#buffer.splice(0)) {
+      if (buffered.acquired.unreadDeliveryCount > maxDeliveryCount) this.#buffer.push(buffered);
+      else buffered.acquired.skipTo(Infinity, acknowledgeTypes.release);
+    }
   }
 
   /** Those of the records whose locks were extended. They must be acknowledged again. */

@@ -9,6 +9,8 @@ import { errorText } from '../run/dead-letter.js';
 import { verdictOn } from '../run/failure-policy.js';
 import type { HandlerCalls } from '../run/handler-calls.js';
 import type { AcknowledgeType } from './acquired-records.js';
+import { Pace } from './pace.js';
+import { longestWaitMs, PostponedRecords } from './postponed-records.js';
 import type { Delivery } from './share-fetcher.js';
 
 export interface ShareProcessing {
@@ -22,7 +24,7 @@ export interface ShareRunOptions {
   eachMessage: (processing: ShareProcessing) => unknown;
   /** Default 1. */
   recordsConcurrentlyProcessed?: number;
-  /** Default 600. */
+  /** Default 600. Without it and `retryBackoffMaxMs`, a record also waits up to five minutes before each of its last two deliveries. */
   retryBackoffMs?: number;
   /** Default 30000. */
   retryBackoffMaxMs?: number;
@@ -41,7 +43,8 @@ export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   retryBackoffMs: {
     type: 'number',
     default: 600,
-    about: 'How long a failed record is held before its release. It doubles with each delivery.',
+    about:
+      'How long a failed record is held before its release. It doubles with each delivery. Setting it or its maximum turns off the long waits for outages.',
   },
   retryBackoffMaxMs: { type: 'number', default: 30_000, about: 'The maximum of this exponential backoff.' },
   stopTimeoutMs: {
@@ -69,12 +72,17 @@ export interface ShareRunParts {
   isStopping(): boolean;
 }
 
+type Outcome = AcknowledgeType | 'postponed';
+
 /** A limit that was read is used for this long. */
 const LIMIT_MAX_AGE_MS = 60_000;
 
 export class ShareRunner {
   /** The error that has ended the run. */
   failure: { readonly error: unknown } | null = null;
+  readonly pace: Pace;
+  readonly postponed: PostponedRecords;
+  readonly #hasOwnBackoff: boolean;
   readonly #eachMessage: ShareRunOptions['eachMessage'];
   readonly #limit: number;
   readonly #stopTimeoutMs: number;
@@ -95,6 +103,9 @@ export class ShareRunner {
     this.#stopTimeoutMs = number('stopTimeoutMs');
     this.#backoff = new Backoff(parts.platform.random, number('retryBackoffMs'), number('retryBackoffMaxMs'));
     this.#parts = parts;
+    this.#hasOwnBackoff = options.retryBackoffMs !== undefined || options.retryBackoffMaxMs !== undefined;
+    this.pace = new Pace(parts.platform.clock);
+    this.postponed = new PostponedRecords(parts.platform.clock);
   }
 
   get isIdle(): boolean {
@@ -103,6 +114,10 @@ export class ShareRunner {
 
   get isFull(): boolean {
     return this.#running.size >= this.#limit;
+  }
+
+  get freeSlots(): number {
+    return this.#limit - this.#running.size;
   }
 
   get isEnding(): boolean {
@@ -118,6 +133,7 @@ export class ShareRunner {
   /** Waits for the calls in progress, at most `stopTimeoutMs`, and releases the records of the others. */
   async stop(): Promise<void> {
     this.#hasStopped = true;
+    this.postponed.releaseAll();
     this.#parts.changed.raise();
     await this.#parts.changed.until(() => this.isIdle, this.#stopTimeoutMs);
     for (const call of [...this.#running]) {
@@ -127,50 +143,68 @@ export class ShareRunner {
     }
   }
 
-  async #process({ record, abort }: ShareCall): Promise<AcknowledgeType> {
+  async #process(call: ShareCall): Promise<Outcome> {
+    const { record, abort } = call;
+    const beganMs = this.#parts.platform.clock.monotonic();
+    let outcome: Outcome;
     try {
       const result = await this.#parts.spans.around([record], () => this.#eachMessage({ message: record, signal: abort.signal }));
-      if (result !== 'release') return result === 'reject' ? result : 'accept';
-      await this.#beforeRelease(record, null);
+      if (result === 'release') outcome = await this.#backOff(call, null);
+      else outcome = result === 'reject' ? result : 'accept';
     } catch (error) {
-      const verdict = this.isEnding ? 'retry' : verdictOn(error);
-      if (verdict === 'bad record') {
-        this.#parts.platform.logger.error('a record could not be processed, rejecting it', fieldsOf(record, errorText(error)));
-        return 'reject';
-      }
-      if (verdict === 'fatal') this.failure = { error };
-      await this.#beforeRelease(record, errorText(error));
+      outcome = await this.#onError(call, error);
     }
-    return 'release';
+    if (outcome === 'accept') this.postponed.onSuccess(call, beganMs);
+    // Redelivered records are not passed on if they have to wait, so they are no reason to fetch ahead.
+    if (record.deliveryCount === 1 && outcome !== 'release') this.pace.onEnded(beganMs);
+    return outcome;
+  }
+
+  async #onError(call: ShareCall, error: unknown): Promise<Outcome> {
+    const verdict = this.isEnding ? 'retry' : verdictOn(error);
+    if (verdict === 'bad record') {
+      this.#parts.platform.logger.error('a record could not be processed, rejecting it', fieldsOf(call.record, errorText(error)));
+      return 'reject';
+    }
+    if (verdict === 'fatal') this.failure = { error };
+    return this.#backOff(call, errorText(error));
   }
 
   /** The call keeps its place among the running ones during the backoff, so an outage does not use up the deliveries of all other records. */
-  async #beforeRelease(record: ConsumerRecord, error: string | null): Promise<void> {
+  async #backOff(call: ShareCall, error: string | null): Promise<Outcome> {
     const { platform, changed } = this.#parts;
-    const deliveryCount = record.deliveryCount!;
-    const fields = fieldsOf(record, error);
+    const failedMs = platform.clock.monotonic();
+    const deliveryCount = call.record.deliveryCount!;
+    const fields = fieldsOf(call.record, error);
+    this.postponed.onFailure(call);
     // Kafka allows no limit below two.
-    if (deliveryCount > 1 && deliveryCount >= (await this.#readDeliveryLimit())) {
+    const deliveriesLeft = deliveryCount === 1 ? Infinity : (await this.deliveryLimit()) - deliveryCount;
+    if (deliveriesLeft <= 0) {
       platform.logger.error(
         'a record failed at its last delivery, so the broker discards it or writes it to the dead-letter queue',
         fields,
       );
-      return;
+      return 'release';
     }
-    if (error !== null) platform.logger.warn('processing a record failed, releasing it', fields);
+    const waitMs = this.#hasOwnBackoff ? 0 : longestWaitMs(deliveriesLeft);
+    const delay = waitMs === 0 ? '' : ` within ${waitMs / 1000} s; set retryBackoffMs to choose the wait`;
+    if (error !== null || waitMs > 0) platform.logger.warn(`processing a record failed, releasing it${delay}`, fields);
     await changed.until(() => this.isEnding, this.#backoff.afterFailures(deliveryCount));
+    if (waitMs === 0 || this.isEnding) return 'release';
+    this.postponed.add(call, failedMs, deliveriesLeft);
+    return 'postponed';
   }
 
-  #readDeliveryLimit(): Promise<number> {
+  deliveryLimit(): Promise<number> {
     const nowMs = this.#parts.platform.clock.monotonic();
     if (this.#deliveryLimit === null || nowMs >= this.#deliveryLimit.untilMs)
       this.#deliveryLimit = { value: this.#parts.deliveryLimit(), untilMs: nowMs + LIMIT_MAX_AGE_MS };
     return this.#deliveryLimit.value;
   }
 
-  #end(call: ShareCall, type: AcknowledgeType): void {
+  #end(call: ShareCall, type: Outcome): void {
     if (!this.#running.delete(call)) return;
-    call.acquired.acknowledge(call.record.offset, type);
+    if (type !== 'postponed') call.acquired.acknowledge(call.record.offset, type);
     this.#parts.changed.raise();
   }
 }

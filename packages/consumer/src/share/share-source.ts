@@ -33,6 +33,13 @@ export interface SourceOwner {
   refreshMetadata(): void;
 }
 
+export interface FetchLimits {
+  readonly maxRecords: number;
+  /** The broker must not exceed `maxRecords` to complete a batch. */
+  readonly isStrict: boolean;
+  readonly maxWaitMs: number;
+}
+
 /** The acknowledgements of a request. */
 interface Sent {
   readonly acquired: AcquiredRecords;
@@ -84,8 +91,8 @@ export class ShareSource {
   }
 
   /** Fetches records of exactly these partitions, by `partitionKey` of their topic IDs. Never rejects. */
-  fetch(node: BrokerNode, wanted: ReadonlyMap<string, SharePartition>): Promise<void> {
-    return this.#enqueue(() => this.#fetch(node, wanted));
+  fetch(node: BrokerNode, wanted: ReadonlyMap<string, SharePartition>, limits: FetchLimits): Promise<void> {
+    return this.#enqueue(() => this.#fetch(node, wanted, limits));
   }
 
   /** Sends the acknowledgements that wait. Never rejects: the results have the errors. */
@@ -120,13 +127,13 @@ export class ShareSource {
     return this.#last;
   }
 
-  async #fetch(node: BrokerNode, wanted: ReadonlyMap<string, SharePartition>): Promise<void> {
+  async #fetch(node: BrokerNode, wanted: ReadonlyMap<string, SharePartition>, limits: FetchLimits): Promise<void> {
     // A fetch takes along neither renewals nor acknowledgements of partitions that it does not fetch.
-    const isForFetch = ({ isLost, hasRenewals, topicId, partition }: AcquiredRecords): boolean =>
-      this.#session.isOpen && !isLost && !hasRenewals && wanted.has(partitionKey(topicId, partition));
+    const isForFetch = ({ isLost, hasRenewals, key }: AcquiredRecords): boolean =>
+      this.#session.isOpen && !isLost && !hasRenewals && wanted.has(key);
     if (this.held.some((acquired) => acquired.hasNews && !isForFetch(acquired))) await this.#acknowledge(false);
     const connection = await this.#client.connection(node, CHANNEL);
-    const { fetchMaxWaitMs, maxPollRecords } = this.#settings;
+    const { maxRecords, isStrict, maxWaitMs } = limits;
     const sent = this.#takeAcknowledgements(isForFetch);
     const shareSessionEpoch = this.#session.epoch;
     const { added, forgotten } = this.#session.change(wanted);
@@ -134,12 +141,12 @@ export class ShareSource {
       groupId: this.#settings.groupId,
       memberId: this.#owner.memberId,
       shareSessionEpoch,
-      maxWaitMs: fetchMaxWaitMs,
+      maxWaitMs,
       minBytes: this.#settings.fetchMinBytes,
       maxBytes: this.#settings.fetchMaxBytes,
-      maxRecords: maxPollRecords,
-      batchSize: maxPollRecords,
-      shareAcquireMode: this.#settings.shareAcquireMode === 'record_limit' ? 1 : 0,
+      maxRecords,
+      batchSize: maxRecords,
+      shareAcquireMode: isStrict ? 1 : 0,
       topics: topicsOf(added, sent),
       forgottenTopicsData: topicsOf(forgotten, []).map(({ topicId, partitions }) => ({
         topicId,
@@ -147,7 +154,7 @@ export class ShareSource {
       })),
     };
     const response = await connection
-      .send(shareFetchApi, request, { timeoutMs: this.#client.settings.requestTimeoutMs + fetchMaxWaitMs })
+      .send(shareFetchApi, request, { timeoutMs: this.#client.settings.requestTimeoutMs + maxWaitMs })
       .catch((error: Error) => this.#onNoResponse(sent, error));
     if (!this.#continues(response)) {
       this.#report(sent, () => ({ code: response.errorCode, message: response.errorMessage }));
@@ -208,8 +215,9 @@ export class ShareSource {
       if (!(error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION)) this.#loseAll([], error);
       return null;
     });
-    if (response === null || !this.#continues(response)) return;
-    for (const [partition, { code, message }] of refusedIn(response))
+    const refused = response !== null && this.#continues(response) ? refusedIn(response) : null;
+    for (const { acquired } of sent) acquired.isRenewable = refused !== null && !refused.has(acquired.key);
+    for (const [partition, { code, message }] of refused ?? [])
       this.#client.platform.logger.warn('the locks of records could not be extended', { partition, error: message ?? errorMessage(code) });
   }
 
@@ -289,8 +297,8 @@ export class ShareSource {
   #report(sent: readonly Sent[], refusalOf: (key: string) => Refusal | undefined): AcknowledgementResult[] {
     const results: AcknowledgementResult[] = [];
     for (const { acquired, batches, hasRenewals } of sent) {
-      const { topic, topicId, partition } = acquired;
-      const refusal = refusalOf(partitionKey(topicId, partition));
+      const { topic, partition } = acquired;
+      const refusal = refusalOf(acquired.key);
       if (hasRenewals) acquired.onRenewed(refusal === undefined);
       const offsets = batches.filter(({ acknowledgeTypes }) => acknowledgeTypes.some((type) => type !== 0));
       if (offsets.length === 0) continue;

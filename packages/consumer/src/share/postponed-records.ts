@@ -1,0 +1,71 @@
+/**
+ * Failed records that wait for the end of an outage. The broker counts each attempt as a delivery and discards a record after a few, so
+ * `run` keeps their locks for minutes. They have no slot meanwhile, or one bad record would stop a worker for that long.
+ */
+import type { Clock } from '@millrace/platform';
+import type { AcquiredRecords } from './acquired-records.js';
+import type { Delivery } from './share-fetcher.js';
+
+/** By the number of deliveries that are left. There are two long waits, because a restart of the worker ends one of them. */
+const waitsMs: Readonly<Record<number, number>> = { 3: 10_000, 2: 300_000, 1: 300_000 };
+/** Half the default of `share.partition.max.record.locks`. A partition delivers nothing beyond that limit from its oldest open record. */
+const MAX_LEAD = 1_000;
+
+interface Postponed {
+  readonly acquired: AcquiredRecords;
+  readonly offset: number;
+  readonly failedMs: number;
+  readonly deliveriesLeft: number;
+}
+
+export function longestWaitMs(deliveriesLeft: number): number {
+  return waitsMs[deliveriesLeft] ?? 0;
+}
+
+export class PostponedRecords {
+  readonly #clock: Clock;
+  /** Each has spent its backoff in a slot, which limits their number. They hold no keys or values. */
+  readonly #records = new Set<Postponed>();
+  /** For each partition, the offset of the new record that has ended last, if that one has succeeded. */
+  readonly #succeeded = new Map<string, number>();
+  #lastSuccessBeganMs = -Infinity;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  add({ acquired, record }: Delivery, failedMs: number, deliveriesLeft: number): void {
+    this.#records.add({ acquired, offset: record.offset, failedMs, deliveriesLeft });
+  }
+
+  onSuccess({ record, acquired }: Delivery, beganMs: number): void {
+    this.#lastSuccessBeganMs = Math.max(this.#lastSuccessBeganMs, beganMs);
+    if (record.deliveryCount === 1) this.#succeeded.set(acquired.key, record.offset);
+  }
+
+  onFailure({ record, acquired }: Delivery): void {
+    if (record.deliveryCount === 1) this.#succeeded.delete(acquired.key);
+  }
+
+  releaseDue(): void {
+    for (const postponed of this.#records) if (this.#isDue(postponed)) this.#release(postponed);
+  }
+
+  releaseAll(): void {
+    for (const postponed of this.#records) this.#release(postponed);
+  }
+
+  #isDue({ acquired, offset, failedMs, deliveriesLeft }: Postponed): boolean {
+    if (acquired.isLost || !acquired.isRenewable) return true;
+    // This is no outage, and the record would soon block its partition.
+    if ((this.#succeeded.get(acquired.key) ?? 0) - offset >= MAX_LEAD) return true;
+    // The outage may be over. The last delivery is not risked on that, because some records may not need the service that is down.
+    if (deliveriesLeft > 1 && this.#lastSuccessBeganMs > failedMs) return true;
+    return this.#clock.monotonic() - failedMs >= longestWaitMs(deliveriesLeft);
+  }
+
+  #release(postponed: Postponed): void {
+    this.#records.delete(postponed);
+    postponed.acquired.acknowledge(postponed.offset, 'release');
+  }
+}

@@ -1,0 +1,106 @@
+import { Simulation } from '@millrace/platform/simulated';
+import { seeds } from '@millrace/tests/settings/seeds.js';
+import { expect, test } from 'vitest';
+import { runShareWorkers, withQueue, type Job, type JobQueue, type QueueShape } from './share-workers.js';
+
+const inQueue = <T>(shape: QueueShape, story: (queue: JobQueue) => Promise<T>): Promise<T> => withQueue(new Simulation(1), shape, story);
+
+/** The virtual time from the first attempt of these jobs to the last one. */
+function spanMs(jobs: readonly Job[]): number {
+  const timesMs = jobs.flatMap(({ attempts }) => attempts.map(({ atMs }) => atMs));
+  return Math.max(...timesMs) - Math.min(...timesMs);
+}
+
+test.each(seeds({ ci: 2, short: 16, full: 1_000, failedOnce: [2, 12, 14] }))(
+  'seed %i: workers with default options share all jobs and lose none',
+  runShareWorkers,
+);
+
+test.each([1, 3])('quick jobs are fetched in large parts from %i brokers', async (brokers) => {
+  const drainMs = (consumerOptions: object): Promise<number> =>
+    inQueue({ brokers, partitions: 3 }, async (queue) => {
+      queue.consumerOptions = consumerOptions;
+      await queue.add(6_000, (index) => ({ partition: index % 3, durationMs: 1 }));
+      queue.start();
+      await queue.finish();
+      return spanMs(queue.jobs);
+    });
+  expect((await drainMs({})) / (await drainMs({ shareAcquireMode: 'batch_optimized' }))).toBeLessThan(1.1);
+});
+
+test('brokers without jobs delay neither a backlog nor a new job', () =>
+  inQueue({ brokers: 3, partitions: 3 }, async (queue) => {
+    await queue.add(20, () => ({ durationMs: 1_500 }));
+    queue.start();
+    await queue.finish();
+    expect(spanMs(queue.jobs)).toBeLessThan(20 * 1_500);
+    for (const partition of [0, 1, 2]) {
+      await queue.wait(3_100);
+      const [job] = await queue.add(1, () => ({ partition }));
+      await queue.wait(50);
+      expect(job!.successes).toBe(1);
+    }
+  }));
+
+test('a backlog of slow jobs on three brokers uses one delivery for each job', () =>
+  inQueue({ brokers: 3, partitions: 3 }, async (queue) => {
+    await queue.add(18, (index) => ({ partition: index % 3, durationMs: 10_000 }));
+    queue.start();
+    await queue.finish();
+    // An idle worker waits at all brokers, so each partition's first job can be fetched too early.
+    expect(queue.jobs.slice(3).map(({ attempts }) => attempts[0]!.deliveryCount)).toEqual(Array(15).fill(1));
+  }));
+
+test.each([{ retryBackoffMs: 600 }, { retryBackoffMaxMs: 30_000 }])('%j gives a bad job up after its backoffs', (runOptions) =>
+  inQueue({}, async (queue) => {
+    queue.runOptions = runOptions;
+    await queue.add(1, () => ({ isBad: true }));
+    queue.start();
+    await queue.finish();
+    expect(queue.jobs[0]!.attempts.map(({ deliveryCount }) => deliveryCount)).toEqual([1, 2, 3, 4, 5]);
+    expect(spanMs(queue.jobs)).toBeLessThan(12_000);
+  }),
+);
+
+test.each([100, 5_000])('a bad job does not hold up the %i jobs behind it for minutes', (count) =>
+  inQueue({}, async (queue) => {
+    await queue.add(1, () => ({ isBad: true }));
+    const good = await queue.add(count);
+    queue.start();
+    await queue.finish();
+    expect(spanMs(good)).toBeLessThan(15_000);
+  }),
+);
+
+test('an outage in the middle of a large backlog loses no job', () =>
+  inQueue({}, async (queue) => {
+    const jobs = await queue.add(6_000, () => ({ durationMs: 1 }));
+    for (let count = 0; count < 3; count++) queue.start();
+    while (jobs[3_000]!.successes === 0) await queue.wait(10);
+    queue.outageEndsMs = queue.simulation.timeMs + 300_000;
+    await queue.wait(300_000);
+    await queue.finish();
+    expect(jobs.filter(({ successes }) => successes === 1)).toHaveLength(6_000);
+  }));
+
+test('releases a failed job before its lock expires if the group allows no renewals', () =>
+  inQueue({ groupConfigs: { 'share.renew.acknowledge.enable': 'false' } }, async (queue) => {
+    await queue.add(1, () => ({ isBad: true }));
+    queue.start();
+    await queue.finish();
+    expect(spanMs(queue.jobs)).toBeLessThan(30_000);
+  }));
+
+test.each<[QueueShape, object]>([
+  [{ groupConfigs: { 'share.delivery.count.limit': '2' } }, {}],
+  [{}, { shareAcquireMode: 'batch_optimized' }],
+  [{}, { shareAcquireMode: 'record_limit' }],
+])('keeps the jobs behind a long one with %j and %j', (shape, consumerOptions) =>
+  inQueue(shape, async (queue) => {
+    queue.consumerOptions = consumerOptions;
+    await queue.add(60, (index) => ({ durationMs: index === 40 ? 40_000 : 0 }));
+    queue.start();
+    await queue.finish();
+    expect(queue.jobs.map(({ attempts }) => attempts[0]!.deliveryCount)).toEqual(Array(60).fill(1));
+  }),
+);

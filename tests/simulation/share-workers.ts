@@ -1,0 +1,209 @@
+/**
+ * Workers of a share group that call `run` with default options, in virtual time. The seed chooses the brokers, the workers, their jobs,
+ * an outage of the service behind their handlers, and restarts. No good job may be lost, and none may wait while a worker is idle.
+ */
+import { format, memberProperties, startNode } from '@millrace/broker';
+import { Kafka, type ConsumerRecord, type Producer, type ShareConsumer } from '@millrace/client';
+import { loadBrokerConfig } from '@millrace/config';
+import { Simulation } from '@millrace/platform/simulated';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { expect } from 'vitest';
+import { warmUp } from './warm-up.js';
+
+const TOPIC = 'jobs';
+const GROUP = 'workers';
+const BOOTSTRAP_SERVERS = 'n1:9092';
+const DELIVERY_LIMIT = 5;
+const LONGEST_OUTAGE_MS = 300_000;
+/** Longer than the waits between all deliveries of a job. */
+const LONGEST_SILENCE_MS = 330_000;
+/** It allows for a rebalance, and for the time that a worker keeps a job which it has fetched ahead. */
+const LONGEST_IDLE_MS = 20_000;
+
+export interface Job {
+  readonly partition: number;
+  readonly durationMs: number;
+  /** Each attempt fails. */
+  readonly isBad: boolean;
+  readonly attempts: { readonly atMs: number; readonly deliveryCount: number }[];
+  successes: number;
+}
+
+interface Worker {
+  readonly consumer: ShareConsumer;
+  calls: number;
+  /** Since when it has had no call although a job of its partitions was not begun. */
+  idleSinceMs: number;
+}
+
+export class JobQueue {
+  readonly simulation: Simulation;
+  readonly jobs: Job[] = [];
+  readonly workers: Worker[] = [];
+  consumerOptions: object = {};
+  runOptions: object = {};
+  outageEndsMs = 0;
+  readonly #producer: Producer;
+  #lastCallMs = 0;
+
+  constructor(simulation: Simulation, producer: Producer) {
+    this.simulation = simulation;
+    this.#producer = producer;
+  }
+
+  async add(count: number, describe: (index: number) => Partial<Job> = () => ({})): Promise<Job[]> {
+    const plain = { partition: 0, durationMs: 0, isBad: false, successes: 0 };
+    const jobs: Job[] = Array.from({ length: count }, (_, index) => ({ ...plain, attempts: [], ...describe(index) }));
+    const records = jobs.map(({ partition }, index) => ({ partition, value: String(this.jobs.length + index) }));
+    this.jobs.push(...jobs);
+    await this.#producer.sendBatch(TOPIC, records);
+    return jobs;
+  }
+
+  start(): void {
+    const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform: this.simulation.node('workers').platform });
+    const consumer = kafka.shareConsumer({ groupId: GROUP, ...this.consumerOptions });
+    const worker = { consumer, calls: 0, idleSinceMs: this.simulation.timeMs };
+    this.workers.push(worker);
+    consumer.subscribe(TOPIC);
+    void consumer.run({ ...this.runOptions, eachMessage: ({ message }) => this.#handle(worker, message) });
+  }
+
+  async restartOldest(): Promise<void> {
+    await this.workers.shift()!.consumer.close();
+    this.start();
+  }
+
+  wait(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.simulation.after(delayMs, resolve));
+  }
+
+  /** Waits until each job has succeeded or used up its deliveries. Checks progress meanwhile, and loss at the end. */
+  async finish(): Promise<void> {
+    const isOpen = (job: Job): boolean => job.successes === 0 && job.attempts.at(-1)?.deliveryCount !== DELIVERY_LIMIT;
+    const isBusy = (): boolean => this.jobs.some(isOpen) || this.workers.some(({ calls }) => calls > 0);
+    for (const worker of this.workers) worker.idleSinceMs = this.simulation.timeMs;
+    while (isBusy() && this.simulation.timeMs - this.#lastCallMs < LONGEST_SILENCE_MS) {
+      this.#checkProgress();
+      await this.wait(250);
+    }
+    expect(this.jobs.filter((job) => !job.isBad && job.successes === 0).length, 'good jobs that are lost').toBe(0);
+    expect(this.jobs.filter((job) => job.successes > 1).length, 'jobs that were done twice').toBe(0);
+    expect(this.jobs.filter(isOpen).length, 'bad jobs that were never given up').toBe(0);
+  }
+
+  #checkProgress(): void {
+    const nowMs = this.simulation.timeMs;
+    const waiting = new Set(this.jobs.filter(({ attempts }) => attempts.length === 0).map(({ partition }) => partition));
+    for (const worker of this.workers) {
+      const couldBegin = worker.consumer.assignment().some(({ partition }) => waiting.has(partition));
+      if (worker.calls > 0 || !couldBegin) worker.idleSinceMs = nowMs;
+      if (nowMs - worker.idleSinceMs > LONGEST_IDLE_MS) throw new Error('jobs wait while a worker is idle');
+    }
+  }
+
+  async #handle(worker: Worker, message: ConsumerRecord): Promise<void> {
+    const job = this.jobs[Number(message.valueText)]!;
+    this.#lastCallMs = this.simulation.timeMs;
+    worker.idleSinceMs = this.#lastCallMs;
+    job.attempts.push({ atMs: this.#lastCallMs, deliveryCount: message.deliveryCount! });
+    if (job.isBad) throw new Error('a bad job');
+    if (this.simulation.timeMs < this.outageEndsMs) throw new Error('connect ECONNREFUSED');
+    worker.calls++;
+    if (job.durationMs > 0) await this.wait(job.durationMs);
+    worker.calls--;
+    job.successes++;
+  }
+}
+
+export interface QueueShape {
+  readonly brokers?: number;
+  readonly partitions?: number;
+  readonly groupConfigs?: Readonly<Record<string, string>>;
+}
+
+export async function withQueue<T>(simulation: Simulation, shape: QueueShape, story: (queue: JobQueue) => Promise<T>): Promise<T> {
+  const { brokers = 1, partitions = 1, groupConfigs } = shape;
+  expectLoggedErrors('a bad job');
+  await warmUp();
+  const run = async (): Promise<T> => {
+    await startBrokers(simulation, brokers);
+    const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform: simulation.node('office').platform });
+    const admin = kafka.admin();
+    const changes = Object.entries({ 'share.auto.offset.reset': 'earliest', ...groupConfigs }).map(([name, value]) => ({ name, value }));
+    expect(await admin.createTopics([{ topic: TOPIC, partitions, replicationFactor: 1 }])).toMatchObject([{ error: null }]);
+    expect(await admin.alterConfigs([{ type: 'group', name: GROUP, changes }])).toMatchObject([{ error: null }]);
+    return story(new JobQueue(simulation, kafka.producer()));
+  };
+  return simulation.complete(run(), { maxTimeMs: 7_200_000 });
+}
+
+/** No broker fails, so one replica and rare heartbeats keep the long waits cheap. */
+async function startBrokers(simulation: Simulation, count: number): Promise<void> {
+  const members = [1, 2, 3].slice(0, count).map((id) => ({ id, host: `n${id}`, brokerPort: 9092, controllerPort: id === 1 ? 9093 : null }));
+  const started = members.map((member) => {
+    const { platform } = simulation.node(member.host);
+    const properties = {
+      ...memberProperties(member, members.slice(0, 1)),
+      'log.dirs': '/data',
+      'offsets.topic.num.partitions': '1',
+      'share.coordinator.state.topic.num.partitions': '1',
+      'broker.heartbeat.interval.ms': '2000',
+      'broker.session.timeout.ms': '9000',
+      'controller.quorum.fetch.timeout.ms': '2000',
+      'metadata.max.idle.interval.ms': '0',
+    };
+    const { config } = loadBrokerConfig({ properties, overrides: [] });
+    format(platform, config, { clusterId: 'AAAAAAAAAAAAAAAAAAAAAA', initialVoters: 'none' });
+    return startNode(platform, config, { preloadHandlers: true });
+  });
+  await Promise.all(started);
+}
+
+export function runShareWorkers(seed: number): Promise<void> {
+  const simulation = new Simulation(seed);
+  const { random } = simulation;
+  const oneOf = <T>(...choices: T[]): T => choices[random.below(choices.length)]!;
+  const partitions = oneOf(1, 3, 6);
+  const brokers = oneOf(1, 1, 3);
+  const workers = oneOf(1, 2, 4);
+  const runOptions = oneOf({}, {}, { recordsConcurrentlyProcessed: 3 }, { recordsConcurrentlyProcessed: 10 });
+  const usualMs = oneOf(0, 20, 500, 4_000);
+  const trouble = oneOf('outage', 'restarts', 'long jobs');
+  const hasBadJobs = random.below(5) === 0;
+  const describe = (): Partial<Job> => ({
+    partition: random.below(partitions),
+    durationMs: trouble === 'long jobs' && random.below(25) === 0 ? 60_000 : random.below(2 * usualMs + 1),
+    isBad: hasBadJobs && random.below(40) === 0,
+  });
+  return withQueue(simulation, { brokers, partitions }, async (queue) => {
+    queue.runOptions = runOptions;
+    await queue.add(oneOf(1, 60), describe);
+    for (let count = 0; count < workers; count++) queue.start();
+    await queue.wait(random.below(15_000));
+    await queue.add(oneOf(5, 50), describe);
+    if (trouble === 'restarts') {
+      for (let count = 0; count < 7; count++) {
+        await queue.wait(random.below(3_000));
+        await queue.restartOldest();
+      }
+    }
+    if (trouble === 'outage') {
+      await queue.wait(random.below(200));
+      const outageMs = oneOf(2_000, 40_000, LONGEST_OUTAGE_MS);
+      const restartStep = random.below(20);
+      queue.outageEndsMs = simulation.timeMs + outageMs;
+      for (let step = 0; step < 10; step++) {
+        await queue.add(2, describe);
+        if (step === restartStep) await queue.restartOldest();
+        await queue.wait(outageMs / 10);
+      }
+    }
+    await queue.finish();
+    const late = queue.jobs.filter(({ attempts }) => attempts[0]!.deliveryCount > 3);
+    expect(late.length, 'jobs that used up most deliveries before their first attempt').toBe(0);
+  }).catch((error: Error) => {
+    error.message += ` ${JSON.stringify({ brokers, partitions, workers, runOptions, usualMs, trouble, hasBadJobs })}`;
+    throw error;
+  });
+}
