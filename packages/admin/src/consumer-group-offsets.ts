@@ -7,6 +7,7 @@ import {
   type OffsetToCommit,
   type TopicPartition,
 } from '@millrace/network-client';
+import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { offsetDeleteApi } from '@millrace/protocol/messages/offset-delete';
 import { retry, sendToCoordinator, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
 
@@ -22,6 +23,12 @@ export function listConsumerGroupOffsets(
 export async function alterConsumerGroupOffsets(context: AdminContext, groupId: string, offsets: readonly OffsetToCommit[]): Promise<void> {
   await retry(context, `OffsetCommit for group '${groupId}'`, () => {
     return commitOffsets(context.client, groupId, { memberId: '', generation: -1, groupInstanceId: null }, offsets);
+  }).catch((error: unknown) => {
+    if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNKNOWN_MEMBER_ID) throw error;
+    const advice = 'Close its consumers first: one that has only stopped or has crashed can stay a member for a while';
+    throw new KafkaError(error.code, `cannot change the offsets of group '${groupId}', because it still has members. ${advice}`, {
+      cause: error,
+    });
   });
 }
 

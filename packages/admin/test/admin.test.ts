@@ -7,6 +7,7 @@ import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs
 import { describeGroupsApi } from '@millrace/protocol/messages/describe-groups';
 import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import { offsetCommitApi } from '@millrace/protocol/messages/offset-commit';
 import { expect, test } from 'vitest';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Admin } from '../src/index.js';
@@ -34,6 +35,16 @@ test('returns an error that names the item and has the reason of the broker', as
   broker.handle(createTopicsApi, () => created('t', ErrorCode.POLICY_VIOLATION, 'no topics on Fridays'));
   const [result] = await tell(() => admin.createTopics([{ topic: 't' }]));
   expect(result?.error).toMatchObject({ name: 'POLICY_VIOLATION', message: "creating topic 't': no topics on Fridays" });
+});
+
+test('says that a group still has members if its offsets cannot be changed', async () => {
+  const { broker, admin, tell } = world(1);
+  const partitions = [{ partitionIndex: 0, errorCode: ErrorCode.UNKNOWN_MEMBER_ID }];
+  broker.handle(offsetCommitApi, () => ({ throttleTimeMs: 0, topics: [{ name: 't', partitions }] }));
+  await expect(tell(() => admin.alterConsumerGroupOffsets('g', [{ topic: 't', partition: 0, offset: 0 }]))).rejects.toMatchObject({
+    name: 'UNKNOWN_MEMBER_ID',
+    message: expect.stringContaining("group 'g', because it still has members"),
+  });
 });
 
 test('retries when another broker has become the controller', async () => {
