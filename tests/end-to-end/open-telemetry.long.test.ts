@@ -81,6 +81,10 @@ test('a consumer continues the trace of the request that sent the record', async
     'messaging.client.consumed.messages': 1,
     'messaging.process.duration': 1,
   });
+  const pointOf = (name) => names.find(({ descriptor }) => descriptor.name === name).dataPoints[0];
+  expect(pointOf('messaging.client.consumed.messages').attributes['messaging.consumer.group.name']).toBe('mails');
+  for (const name of ['messaging.client.operation.duration', 'messaging.process.duration'])
+    expect(pointOf(name).value.buckets.boundaries).toEqual([0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10]);
 });
 
 test.each(['poll', 'for await'])('%s continues the trace, and contextOf gives its span to the body', async (way) => {

@@ -20,6 +20,8 @@ import {
 import type { Instrumentation, ProcessingClient, ReceivedRecord, TracedClient, TracedRecord } from '@millrace/network-client';
 
 const SCOPE = '@millrace/client';
+/** The boundaries of the conventions, in seconds. Those of the SDK are made for milliseconds, and put all below 5 s into one bucket. */
+const advice = { explicitBucketBoundaries: [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10] };
 const utf8 = new TextDecoder();
 
 const headerGetter: TextMapGetter<ReceivedRecord> = {
@@ -61,10 +63,12 @@ export function openTelemetry(): Instrumentation {
   const sendSeconds = meter.createHistogram('messaging.client.operation.duration', {
     unit: 's',
     description: 'Time until a record was acknowledged',
+    advice,
   });
   const processSeconds = meter.createHistogram('messaging.process.duration', {
     unit: 's',
     description: 'Time that processing records took',
+    advice,
   });
 
   const send = (record: Parameters<Instrumentation['send']>[0], { clientId, platform: { clock } }: TracedClient): TracedRecord => {
@@ -127,8 +131,12 @@ export function openTelemetry(): Instrumentation {
     send,
     process,
     resume: (record, run) => context.with(contextOf(record), run),
-    received: (topic, records, clientId) =>
-      consumed.add(records, { ...operation('poll', 'receive', topic), 'messaging.client.id': clientId }),
+    received: (topic, records, clientId, groupId = null) =>
+      consumed.add(records, {
+        ...operation('poll', 'receive', topic),
+        'messaging.client.id': clientId,
+        ...(groupId !== null && { 'messaging.consumer.group.name': groupId }),
+      }),
   };
 }
 

@@ -197,11 +197,11 @@ export class FetchMetrics {
   }
 
   /** A poll returns records of this partition. */
-  consumed(state: PartitionState, records: number): void {
+  consumed(state: PartitionState, records: number, groupId: string | null): void {
     this.#all.records.record(records);
     this.#topic(state.topic).records.record(records);
     const { clientId, instrumentation } = this.#client.settings;
-    instrumentation?.received(state.topic, records, clientId);
+    instrumentation?.received(state.topic, records, clientId, groupId);
     const { lag, lead } = this.#partition(state);
     lag.record(this.#lagOf(state));
     lead.record(leadOf(state));

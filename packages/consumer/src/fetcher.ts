@@ -216,7 +216,7 @@ export class Fetcher {
       this.#failure = { error: failure, state, position: state.position };
       return false;
     } finally {
-      if (records.length > before) this.#metrics.consumed(state, records.length - before);
+      if (records.length > before) this.#metrics.consumed(state, records.length - before, this.#settings.groupId);
     }
   }
 

@@ -31,7 +31,7 @@ export interface Instrumentation {
   /** Called for each record that a producer takes. */
   send(record: { readonly topic: string; readonly key?: unknown; readonly value: unknown }, client: TracedClient): TracedRecord;
   /** Called with the number of records that a poll returned. */
-  received(topic: string, records: number, clientId: string): void;
+  received(topic: string, records: number, clientId: string, groupId?: string | null): void;
   /** Runs the code that processes a record, or all records of a batch. For `poll`, loops and streams, `run` only waits for that code. */
   process<T>(records: readonly ReceivedRecord[], client: ProcessingClient, run: () => Promise<T>): Promise<T>;
   /** Runs later work for a processed record in its trace, such as writing its dead letter. */
