@@ -96,7 +96,7 @@ import { unregisterBroker, unregisterController } from './unregister-nodes.js';
 
 export interface AdminOptions extends ClientOptions, ControllerOptions {
   /** `default.api.timeout.ms`: how long a call keeps trying. Default 60000. */
-  defaultApiTimeoutMs?: number;
+  defaultApiTimeoutMs?: number | undefined;
 }
 
 /** The rows behind the table in the README. */

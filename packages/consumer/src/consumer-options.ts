@@ -15,49 +15,49 @@ export type IsolationLevel = 'read_uncommitted' | 'read_committed';
 
 export interface ConsumerOptions extends ClientOptions {
   /** Required for `subscribe` and for commits. */
-  groupId?: string;
+  groupId?: string | undefined;
   /** Makes this a static member (KIP-345): it may restart within the session without a rebalance. */
-  groupInstanceId?: string;
+  groupInstanceId?: string | undefined;
   /** Default 'classic'. */
-  groupProtocol?: GroupProtocol;
+  groupProtocol?: GroupProtocol | undefined;
   /** With the group protocol 'consumer': the assignor of the coordinator, such as 'uniform' or 'range'. Default: the coordinator's first. */
-  groupRemoteAssignor?: string;
+  groupRemoteAssignor?: string | undefined;
   /** Default 'latest'. */
-  autoOffsetReset?: AutoOffsetReset;
+  autoOffsetReset?: AutoOffsetReset | undefined;
   /** Commits the positions every `autoCommitIntervalMs` and on close. Default true with a group. */
-  enableAutoCommit?: boolean;
+  enableAutoCommit?: boolean | undefined;
   /** Default 5000. */
-  autoCommitIntervalMs?: number;
+  autoCommitIntervalMs?: number | undefined;
   /** Default 45000. Only for the group protocol 'classic'. */
-  sessionTimeoutMs?: number;
+  sessionTimeoutMs?: number | undefined;
   /** Default 3000. Only for the group protocol 'classic'. */
-  heartbeatIntervalMs?: number;
+  heartbeatIntervalMs?: number | undefined;
   /** A consumer that does not poll for this long leaves its group. Default 300000. */
-  maxPollIntervalMs?: number;
+  maxPollIntervalMs?: number | undefined;
   /** The broker responds when it has this many bytes, or after `fetchMaxWaitMs`. Default 1. */
-  fetchMinBytes?: number;
+  fetchMinBytes?: number | undefined;
   /** Default 500. */
-  fetchMaxWaitMs?: number;
+  fetchMaxWaitMs?: number | undefined;
   /** The most bytes that are fetched ahead in all; one batch is always returned. Default 52428800. */
-  fetchMaxBytes?: number;
+  fetchMaxBytes?: number | undefined;
   /** The largest share of one partition in a fetch response. Default 1048576. */
-  maxPartitionFetchBytes?: number;
+  maxPartitionFetchBytes?: number | undefined;
   /** The most records that one `poll` returns. Default 500. */
-  maxPollRecords?: number;
+  maxPollRecords?: number | undefined;
   /** 'read_committed' leaves out records of aborted and open transactions. Default 'read_uncommitted'. */
-  isolationLevel?: IsolationLevel;
+  isolationLevel?: IsolationLevel | undefined;
   /** In order of preference. Default range, cooperative-sticky. Rebalances are cooperative if all of them are. Only for 'classic'. */
   partitionAssignors?: readonly (AssignorName | Assignor)[];
   /** Lets the broker create a topic that is subscribed to and missing. Default true. */
-  allowAutoCreateTopics?: boolean;
+  allowAutoCreateTopics?: boolean | undefined;
   /** A RegExp in `subscribe` matches no internal topic. Default true. */
-  excludeInternalTopics?: boolean;
+  excludeInternalTopics?: boolean | undefined;
   /** The rack of this consumer: it then fetches from a replica there (KIP-392). */
-  clientRack?: string;
+  clientRack?: string | undefined;
   /** Checks the checksum of every batch. Default true. */
-  checkCrcs?: boolean;
+  checkCrcs?: boolean | undefined;
   /** How long calls such as `commit` and `position` retry. Default 60000. */
-  defaultApiTimeoutMs?: number;
+  defaultApiTimeoutMs?: number | undefined;
   rebalanceListener?: RebalanceListener;
   /** For stream processors such as `@millrace/streams`: joins a streams group (KIP-1071), whatever `groupProtocol` is. */
   streamsGroup?: StreamsGroupMember;

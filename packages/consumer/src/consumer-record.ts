@@ -1,6 +1,17 @@
 /** The records that `poll` returns. */
 import type { RecordHeader, RecordRun, RecordView, TimestampType } from '@millrace/protocol';
 
+type Encoding = 'ascii' | 'base64' | 'base64url' | 'binary' | 'hex' | 'latin1' | 'utf-8' | 'utf8' | 'utf16le';
+
+/** With the types of Node.js it has the `toString` of a Buffer. Any Uint8Array fits it, so that tests can make records of their own. */
+type RecordBytes = typeof globalThis extends { Buffer: unknown }
+  ? Uint8Array & { toString(encoding?: Encoding, start?: number, end?: number): string }
+  : Uint8Array;
+
+interface ReceivedHeader extends RecordHeader {
+  readonly value: RecordBytes | null;
+}
+
 /**
  * Key, value and headers are decoded on access, so `{ ...record }` does not have them. They are views of the fetched bytes: copy what you
  * keep for long. Outside of browsers, each view is a Buffer.
@@ -47,15 +58,15 @@ export class ConsumerRecord {
     return this.#run.timestampType;
   }
 
-  get key(): Uint8Array | null {
+  get key(): RecordBytes | null {
     return this.#run.keyAt(this.#at);
   }
 
-  get value(): Uint8Array | null {
+  get value(): RecordBytes | null {
     return this.#run.valueAt(this.#at);
   }
 
-  get headers(): RecordHeader[] {
+  get headers(): ReceivedHeader[] {
     return this.#run.headersAt(this.#at);
   }
 

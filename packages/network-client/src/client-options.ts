@@ -23,46 +23,46 @@ const protocols: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINT
 /** Defaults and meanings are in `clientOptionTable`. */
 export interface ClientOptions {
   /** `host:port`, several separated by commas or as a list. */
-  bootstrapServers?: string | readonly string[];
+  bootstrapServers?: string | readonly string[] | undefined;
   /** Another name for `bootstrapServers`. */
-  brokers?: string | readonly string[];
+  brokers?: string | readonly string[] | undefined;
   /** The URL of a `millrace gateway`, such as `wss://shop.example/kafka`, in place of `bootstrapServers`. Required in a browser. */
-  gateway?: string;
-  clientId?: string;
+  gateway?: string | undefined;
+  clientId?: string | undefined;
   /** 'SSL' encrypts the connections. Default 'PLAINTEXT', and with `sasl` 'SASL_PLAINTEXT'. */
-  securityProtocol?: SecurityProtocol;
+  securityProtocol?: SecurityProtocol | undefined;
   /** The key store and trust store, for `securityProtocol: 'SSL'` and 'SASL_SSL'. */
-  ssl?: SslOptions;
+  ssl?: SslOptions | undefined;
   /** The login, such as `{ mechanism: 'SCRAM-SHA-512', username, password }`. Default: none. */
-  sasl?: SaslOptions;
+  sasl?: SaslOptions | undefined;
   /** How long a response may take. Default 30000. */
-  requestTimeoutMs?: number;
+  requestTimeoutMs?: number | undefined;
   /** How long opening a connection may take. Default 10000. */
-  connectTimeoutMs?: number;
+  connectTimeoutMs?: number | undefined;
   /** `connectTimeoutMs` doubles after each attempt that timed out, up to this. Default: it stays the same. */
-  connectTimeoutMaxMs?: number;
+  connectTimeoutMaxMs?: number | undefined;
   /** Closes a connection after this long without a request. -1: never. Default 540000. */
-  connectionsMaxIdleMs?: number;
+  connectionsMaxIdleMs?: number | undefined;
   /** Without any connection since the first attempt for this long, calls fail instead of trying again. Default 0: no limit. */
-  bootstrapTimeoutMs?: number;
+  bootstrapTimeoutMs?: number | undefined;
   /** The wait before a request is sent again; it doubles up to `retryBackoffMaxMs`. Default 100. */
-  retryBackoffMs?: number;
+  retryBackoffMs?: number | undefined;
   /** Default 1000. */
-  retryBackoffMaxMs?: number;
+  retryBackoffMaxMs?: number | undefined;
   /** The wait before a broker is connected to again; it doubles up to `reconnectBackoffMaxMs`. Default 50. */
-  reconnectBackoffMs?: number;
+  reconnectBackoffMs?: number | undefined;
   /** Default 1000. */
-  reconnectBackoffMaxMs?: number;
+  reconnectBackoffMaxMs?: number | undefined;
   /** The age at which metadata is refreshed without another reason. Default 300000. */
-  metadataMaxAgeMs?: number;
+  metadataMaxAgeMs?: number | undefined;
   /** The largest response accepted. Default 128 MiB. */
-  maxResponseBytes?: number;
+  maxResponseBytes?: number | undefined;
   /** Any object with debug, info, warn and error (message, fields), such as `console`, or a pino logger. Default: lines on standard error. */
   logger?: ClientLogger;
   /** The least severe level that is logged. Default 'warn'. */
-  logLevel?: LogLevel;
+  logLevel?: LogLevel | undefined;
   /** Pushes the metrics of this client to the cluster, if an operator has subscribed to them. Default true. */
-  enableMetricsPush?: boolean;
+  enableMetricsPush?: boolean | undefined;
   /** Traces and measures records: `openTelemetry()` of `@millrace/client/opentelemetry`. */
   instrumentation?: Instrumentation;
   /** Clock, timers, randomness, network, logging. Default: this machine. */

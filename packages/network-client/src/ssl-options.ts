@@ -6,25 +6,25 @@ import { runtime } from '#runtime';
 /** Named as Kafka's settings: `truststoreLocation` is `ssl.truststore.location`. See docs/security.md. */
 export interface SslOptions {
   /** 'JKS', 'PKCS12' or 'PEM'. Default: what the file contains. */
-  keystoreType?: string;
+  keystoreType?: string | undefined;
   /** The file with the private key and certificate of this client, if the brokers want one. */
-  keystoreLocation?: string;
-  keystorePassword?: string;
+  keystoreLocation?: string | undefined;
+  keystorePassword?: string | undefined;
   /** The private key and its certificates as PEM text, instead of a file. */
-  keystoreKey?: string;
-  keystoreCertificateChain?: string;
-  keyPassword?: string;
-  truststoreType?: string;
+  keystoreKey?: string | undefined;
+  keystoreCertificateChain?: string | undefined;
+  keyPassword?: string | undefined;
+  truststoreType?: string | undefined;
   /** The file with the trusted certificates. Default: the authorities that Node.js knows. */
-  truststoreLocation?: string;
-  truststorePassword?: string;
+  truststoreLocation?: string | undefined;
+  truststorePassword?: string | undefined;
   /** The trusted certificates as PEM text, instead of a file. */
-  truststoreCertificates?: string;
+  truststoreCertificates?: string | undefined;
   /** Default: TLSv1.2 and TLSv1.3. */
-  enabledProtocols?: string | readonly string[];
-  cipherSuites?: string | readonly string[];
+  enabledProtocols?: string | readonly string[] | undefined;
+  cipherSuites?: string | readonly string[] | undefined;
   /** '' accepts a certificate for any host name. Default 'https'. */
-  endpointIdentificationAlgorithm?: string;
+  endpointIdentificationAlgorithm?: string | undefined;
 }
 
 const names: { readonly [Name in keyof SslOptions]-?: { readonly kafka: string } } = {

@@ -12,49 +12,49 @@ import type { OnError } from './unawaited-failures.js';
 /** Defaults and meanings of all options are in the README. */
 export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   /** Which brokers must have a record before it counts as written: 'all' in-sync replicas (also -1), 1 for the leader, 0 for none. Default 'all'. */
-  acks?: 'all' | -1 | 0 | 1;
+  acks?: 'all' | -1 | 0 | 1 | undefined;
   /** Writes each record exactly once and in order, also when requests are retried. Requires acks 'all'. Default true. */
-  enableIdempotence?: boolean;
-  /** How long a batch waits for more records. Its request then takes along the younger batches for the same broker. Default 5. */
-  lingerMs?: number;
+  enableIdempotence?: boolean | undefined;
+  /** How long a batch waits for more records. Default 5. */
+  lingerMs?: number | undefined;
   /** The size of a batch before compression, in bytes. A larger record gets a batch of its own. Default 16384. */
-  batchSize?: number;
+  batchSize?: number | undefined;
   /** The largest request, and so the largest record, in bytes. Default 1048576. */
-  maxRequestSize?: number;
+  maxRequestSize?: number | undefined;
   /** Default 'none'. */
-  compression?: CodecName;
+  compression?: CodecName | undefined;
   /** For gzip, lz4 and zstd. Default: the codec's own. */
-  compressionLevel?: number;
+  compressionLevel?: number | undefined;
   /** The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. Default 120000. */
-  deliveryTimeoutMs?: number;
+  deliveryTimeoutMs?: number | undefined;
   /** How often a batch is sent again. Default: until `deliveryTimeoutMs` is over. */
-  retries?: number;
+  retries?: number | undefined;
   /** Default 5, which is also the maximum with idempotence. */
-  maxInFlightRequestsPerConnection?: number;
+  maxInFlightRequestsPerConnection?: number | undefined;
   /** Bytes of records that are not acknowledged yet. Beyond it, `send` waits. Default 33554432. */
-  bufferMemory?: number;
+  bufferMemory?: number | undefined;
   /** How long a record may wait for metadata of its topic or partition, or for `bufferMemory`. Default 60000. */
-  maxBlockMs?: number;
+  maxBlockMs?: number | undefined;
   /** How long after its last record a topic's metadata is still refreshed. Default 300000. */
-  metadataMaxIdleMs?: number;
+  metadataMaxIdleMs?: number | undefined;
   /** Chooses the partition of records that do not name one. Default: murmur2 of the key, as the Java client does; without a key, batches rotate. */
   partitioner?: Partitioner;
   /** Spreads records with keys like those without. Default false. */
-  partitionerIgnoreKeys?: boolean;
+  partitionerIgnoreKeys?: boolean | undefined;
   /** Fewer records without a key go to partitions whose batches pile up. Default true. */
-  partitionerAdaptivePartitioningEnable?: boolean;
+  partitionerAdaptivePartitioningEnable?: boolean | undefined;
   /** With adaptive partitioning, records without a key avoid a partition whose next batch is overdue by this long. Default 0: never. */
-  partitionerAvailabilityTimeoutMs?: number;
+  partitionerAvailabilityTimeoutMs?: number | undefined;
   /** Turns keys into bytes. Default: strings become UTF-8, bytes and null stay. */
   keySerializer?: Serializer<K> | Serde<K>;
   /** Turns values into bytes. Default: strings become UTF-8, bytes and null stay. */
   valueSerializer?: Serializer<V> | Serde<V>;
   /** Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged as errors. */
-  onError?: OnError;
+  onError?: OnError | undefined;
   /** Lets the producer write in transactions. Only one producer at a time may have this ID: a new one ends the transaction of the old one. */
-  transactionalId?: string;
+  transactionalId?: string | undefined;
   /** The broker aborts a transaction that takes longer. Default 60000. */
-  transactionTimeoutMs?: number;
+  transactionTimeoutMs?: number | undefined;
 }
 
 /** The rows behind the table in the README. */
@@ -71,7 +71,11 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     about:
       'Writes each record exactly once and in order, even when requests are retried. Requires `acks: "all"`: with 0 or 1, the default is false.',
   },
-  lingerMs: { type: 'number', default: 5, about: 'How long a batch waits for more records.' },
+  lingerMs: {
+    type: 'number',
+    default: 5,
+    about: 'How long a batch waits for more records. Its request then takes along the younger batches for the same broker.',
+  },
   batchSize: {
     type: 'number',
     default: 16_384,

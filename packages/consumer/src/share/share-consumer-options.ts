@@ -12,26 +12,26 @@ export interface ShareConsumerOptions extends ClientOptions {
   /** The share group. Required. */
   groupId: string;
   /** Default 'implicit'. */
-  shareAcknowledgementMode?: ShareAcknowledgementMode;
+  shareAcknowledgementMode?: ShareAcknowledgementMode | undefined;
   /** Default 'batch_optimized'. Without it, `run` locks only the records that it can begin soon. */
-  shareAcquireMode?: ShareAcquireMode;
+  shareAcquireMode?: ShareAcquireMode | undefined;
   /** Called with the outcome of acknowledgements. */
   acknowledgementCommitCallback?: (results: readonly AcknowledgementResult[]) => void;
   /** Default 500. */
-  maxPollRecords?: number;
+  maxPollRecords?: number | undefined;
   /** A consumer that does not poll for this long leaves its group. Default 300000. */
-  maxPollIntervalMs?: number;
+  maxPollIntervalMs?: number | undefined;
   /** The broker responds when it has this many bytes, or after `fetchMaxWaitMs`. Default 1. */
-  fetchMinBytes?: number;
+  fetchMinBytes?: number | undefined;
   /** Default 500. */
-  fetchMaxWaitMs?: number;
+  fetchMaxWaitMs?: number | undefined;
   /** Default 52428800. */
-  fetchMaxBytes?: number;
+  fetchMaxBytes?: number | undefined;
   /** Default true. */
-  allowAutoCreateTopics?: boolean;
-  clientRack?: string;
+  allowAutoCreateTopics?: boolean | undefined;
+  clientRack?: string | undefined;
   /** Default true. */
-  checkCrcs?: boolean;
+  checkCrcs?: boolean | undefined;
 }
 
 export interface ShareConsumerSettings {
