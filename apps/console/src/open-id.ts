@@ -52,7 +52,7 @@ export class OpenIdProvider {
     const own = rolesClaim === 'email' && String(claims['email_verified']) !== 'true' ? [] : [claimOf(claims, rolesClaim)].flat();
     const role = roles.find((one) => members[one].some((member) => member === '*' || own.includes(member)));
     if (role === undefined)
-      throw new ConsoleError(403, 'NO_ROLE', `User ${name} has no role in the console: no value of the claim ${rolesClaim} gives one.`);
+      throw new ConsoleError(403, 'NO_ROLE', `User ${name} has no role in the console: ${whyNoRole(claims, rolesClaim)}.`);
     return { name, role };
   }
 
@@ -112,6 +112,13 @@ function claimOf(claims: Claims, name: string): unknown {
   let value: unknown = claims;
   for (const step of name.split('.')) value = typeof value === 'object' && value !== null ? (value as Claims)[step] : undefined;
   return value;
+}
+
+function whyNoRole(claims: Claims, rolesClaim: string): string {
+  if (claimOf(claims, rolesClaim) !== undefined) return `no value of the claim ${rolesClaim} gives one`;
+  const missing = `the OpenID provider sent no claim ${rolesClaim}`;
+  if (rolesClaim !== 'groups') return missing;
+  return `${missing}. Microsoft Entra ID omits it above 200 groups: let it send only the application's groups, or use app roles with roles.claim=roles`;
 }
 
 function failure(error: unknown): string {

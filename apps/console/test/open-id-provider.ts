@@ -41,7 +41,7 @@ export async function startProvider(): Promise<RunningProvider> {
       claims: () => ({
         sub: name,
         preferred_username: name,
-        groups: groups[name] ?? [],
+        groups: name === 'in-many-groups' ? undefined : (groups[name] ?? []),
         realm_access: { roles: ['nested'] },
         email: `${name}@shop.example`,
         email_verified: false,

@@ -77,6 +77,7 @@ test('makes everybody a viewer in read-only mode', async () => {
 
 test.each([
   ['nobody', '', 'User nobody has no role in the console'],
+  ['in-many-groups', '', 'sent no claim groups. Microsoft Entra ID omits it above 200 groups'],
   ['ada', 'client.secret=wrong', 'Check client.id and client.secret'],
   ['ada', 'roles.claim=email\nrole.admin=ada@shop.example', 'User ada has no role'],
 ])('does not let %s in (%j), and says why once', async (name, more, problem) => {
