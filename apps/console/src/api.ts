@@ -191,8 +191,12 @@ export interface Overview {
   /** False while the checks wait for a node. `quorum` is null then, and `problems` lacks their findings. */
   readonly isExamined: boolean;
   readonly quorum: { readonly leaderId: number; readonly leaderEpoch: number; readonly replicas: readonly QuorumRow[] } | null;
+  /** Without the internal ones. */
   readonly topics: number;
+  readonly internalTopics: number;
+  /** With the internal ones. */
   readonly partitions: number;
+  readonly internalPartitions: number;
   readonly groups: number | null;
   readonly bytes: number | null;
   readonly rate: number | null;

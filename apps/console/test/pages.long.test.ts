@@ -149,13 +149,35 @@ test('a topic is created, written to, read and deleted', async () => {
   expect(await seriousFindings()).toEqual([]);
   await page.getByRole('dialog').getByRole('button', { name: 'Produce' }).click();
   await page.getByText('Written to partition').waitFor();
-  await page.reload();
+  await page.getByRole('row').getByText('"deep"').waitFor();
+  await press('Produce');
+  await page.getByRole('textbox', { name: 'Value' }).fill('the second one');
+  await submit();
+  await page.getByRole('row').getByText('the second one').waitFor();
   await page.getByRole('row').getByText('"deep"').click();
   await page.locator('.tree').getByText('"world"').waitFor();
   expect(await seriousFindings()).toEqual([]);
   await page.getByRole('button', { name: 'Delete' }).click();
   await page.getByRole('button', { name: 'Delete topic' }).click();
   await page.waitForURL('**/topics');
+});
+
+test('the overview counts internal topics and their partitions apart', async () => {
+  const topics = await (await fetch(`${console.url}/api/topics`)).json();
+  const [own, internal] = [false, true].map((kind) => topics.filter(({ isInternal }) => isInternal === kind));
+  const partitionsOf = (list) => list.reduce((sum, { partitions }) => sum + partitions, 0);
+  await page.goto('/');
+  await see('Busiest topics');
+  expect((await page.locator('.figures dd').allTextContents()).slice(1, 3)).toEqual([
+    `${own.length} + ${internal.length} internal`,
+    `${partitionsOf(own)} + ${partitionsOf(internal)} internal`,
+  ]);
+});
+
+test('the dialog that deletes _schemas warns of the loss of all schemas', async () => {
+  await page.goto('/topics/_schemas');
+  await press('Delete');
+  expect(await page.locator('.dialog').textContent()).toContain('stores all its schemas in _schemas');
 });
 
 test('records are searched and followed', async () => {

@@ -63,6 +63,7 @@ export function addClusterRoutes(
             return null;
           });
     const rows = [...picture.topics.values()].map(({ row }) => row);
+    const internal = rows.filter(({ isInternal }) => isInternal);
     const lagBefore = (groupId: string): number | null => groups.historiesOf(groupId).lagBefore(TREND_MS);
     const ofMasks = masks
       .unmatched([...picture.topics.keys()])
@@ -77,8 +78,10 @@ export function addClusterRoutes(
         problems: findings.filter((finding) => impairs(finding, broker.nodeId)).map(({ detail }) => detail),
       })),
       quorum: quorum === null ? null : quorumOf(quorum),
-      topics: rows.filter(({ isInternal }) => !isInternal).length,
+      topics: rows.length - internal.length,
+      internalTopics: internal.length,
       partitions: rows.reduce((total, { partitions }) => total + partitions, 0),
+      internalPartitions: internal.reduce((total, { partitions }) => total + partitions, 0),
       groups: groups.isComplete ? (allGroups?.size ?? null) : null,
       bytes: sum(rows.map(({ bytes }) => bytes)),
       rate: picture.isComplete ? cluster.appended.rate : null,

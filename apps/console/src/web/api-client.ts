@@ -114,6 +114,20 @@ export function useChange<Input, Result = unknown>(
   return { start: (input, onDone = () => {}) => mutate({ input, page: location.pathname, onDone }), error, isPending };
 }
 
+let changes = 0;
+
+/** A number that grows with each change by this user. It lets a stream read again when the queries do. */
+export function useChangeCount(): number {
+  return useQuery({
+    queryKey: ['changes'],
+    queryFn: () => ++changes,
+    initialData: 0,
+    staleTime: Infinity,
+    gcTime: 0,
+    refetchInterval: false,
+  }).data;
+}
+
 /** While somebody types, a check waits for this long. */
 const PAUSE_MS = 300;
 

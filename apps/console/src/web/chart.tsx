@@ -2,13 +2,11 @@
 import { useEffect, useRef } from 'react';
 import UPlot from 'uplot';
 import type { History } from '../api.js';
+import { timeSteps, valueSteps } from './axis-steps.js';
 
 const HEIGHT = 150;
 /** Distinguishable in both themes, also for people who do not see red and green apart. */
 const colours = ['#3a9ab8', '#d98b2b', '#8b78d6', '#4fa36b', '#d26a8c', '#7f8c96', '#b3a125', '#5b86d6'];
-
-/** So that sizes have round labels. */
-const powersOfTwo = Array.from({ length: 60 }, (_, exponent) => 2 ** exponent);
 
 export function Chart({
   label,
@@ -47,13 +45,19 @@ export function Chart({
           ...size(),
           cursor: { points: { size: 6 }, drag: { x: false, y: false } },
           legend: { show: !fills, live: false },
-          scales: { y: { range: (_, min, max) => [Math.min(0, min), max <= 0 ? 1 : max * 1.15] } },
+          scales: { y: { range: (_, min, max) => [Math.min(0, min), Math.max(1, max * 1.15)] } },
           axes: [
-            { ...axis, size: 24, values: (_, ticks) => ticks.map((tick) => new Date(tick * 1_000).toLocaleTimeString('en-GB')), space: 90 },
+            {
+              ...axis,
+              size: 24,
+              incrs: timeSteps,
+              values: (_, ticks) => ticks.map((tick) => new Date(tick * 1_000).toLocaleTimeString('en-GB')),
+              space: 90,
+            },
             {
               ...axis,
               size: 58,
-              ...(unit === 'bytes' && { incrs: powersOfTwo }),
+              incrs: (_plot, _axis, _min, max) => valueSteps(max, latest.current.format, unit),
               values: (_, ticks) => ticks.map((tick) => latest.current.format(tick)),
               space: 36,
             },

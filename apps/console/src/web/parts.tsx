@@ -162,13 +162,16 @@ export function ErrorDetail({ text }: { text: string | undefined }) {
   );
 }
 
-export function Figures({ items }: { items: readonly (readonly [name: string, value: ReactNode])[] }) {
+export function Figures({ items }: { items: readonly (readonly [name: string, value: ReactNode, note?: string])[] }) {
   return (
     <dl className="figures">
-      {items.map(([name, value]) => (
+      {items.map(([name, value, note = '']) => (
         <div key={name}>
           <dt>{name}</dt>
-          <dd>{value}</dd>
+          <dd>
+            {value}
+            {note !== '' && <small> {note}</small>}
+          </dd>
         </div>
       ))}
     </dl>

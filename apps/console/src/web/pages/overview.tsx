@@ -2,9 +2,10 @@ import { Link } from 'wouter';
 import type { ClusterStatus, Overview } from '../../api.js';
 import { path, useApi, useSettings } from '../api-client.js';
 import { Chart } from '../chart.js';
-import { bytes, count, duration, rate, shortCount } from '../format.js';
+import { bytes, count, duration, rate } from '../format.js';
 import { isUpToDate, useAge, useOutage, useStatus } from '../outage.js';
 import { ErrorDetail, Figures, Loaded, Name, Page, Panel } from '../parts.js';
+import { RecordCount } from '../record-count.js';
 import { BrokerTable } from './brokers.js';
 
 /** An outage must show within five seconds. The server shares its readings, so this adds no requests to the cluster. */
@@ -38,10 +39,10 @@ export function OverviewPage() {
             <Figures
               items={[
                 ['Records/s', rate(overview.rate)],
-                ['Topics', count(overview.topics)],
-                ['Partitions', count(overview.partitions)],
+                ['Topics', count(overview.topics), internalText(overview.internalTopics)],
+                ['Partitions', count(overview.partitions - overview.internalPartitions), internalText(overview.internalPartitions)],
                 ['Groups', count(overview.groups)],
-                ['Size', bytes(overview.bytes)],
+                ['Size', bytes(overview.bytes), 'with replicas and internal topics'],
                 ['Brokers', brokersText(overview, status)],
               ]}
             />
@@ -78,7 +79,9 @@ export function OverviewPage() {
                             </Link>
                           </td>
                           <td className="right">{rate(topic.rate)}</td>
-                          <td className="right">{shortCount(topic.records)}</td>
+                          <td className="right">
+                            <RecordCount records={topic.records} />
+                          </td>
                           <td className="right secondary">{bytes(topic.bytes)}</td>
                         </tr>
                       ))}
@@ -93,6 +96,10 @@ export function OverviewPage() {
       </Loaded>
     </Page>
   );
+}
+
+function internalText(internal: number): string {
+  return internal === 0 ? '' : `+ ${count(internal)} internal`;
 }
 
 function brokersText({ brokers }: Overview, { down }: ClusterStatus): string {

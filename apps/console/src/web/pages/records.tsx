@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { Content, RecordEvents, RecordRow, TopicDetails } from '../../api.js';
 import { useAddressState } from '../address.js';
-import { path } from '../api-client.js';
+import { path, useChangeCount } from '../api-client.js';
 import { DataTable, type Column } from '../data-table.js';
 import { DecoderChoice, useDecoders } from '../decoders.js';
 import { bytes, count, localTime, plural, time } from '../format.js';
@@ -104,7 +104,10 @@ export function Records({ topic }: { topic: TopicDetails }) {
   const cutOff = topic.partitionRows.filter(({ leader }) => down.some(({ nodeId }) => nodeId === leader)).length;
   // A topic that was deleted and created again has other records. So has one whose leaders fail or come back.
   const version = `topicId=${topic.topicId}&missing=${cutOff + topic.withoutLeader}`;
-  const stream = useRecordStream(`/api${path('topics', topic.name, 'records')}?${query}&${version}`, isNewestFirst);
+  const changes = useChangeCount();
+  // A live list gets new records by itself. Another one is read again after this user has written some, and for a topic's first ones.
+  const written = isLive ? '' : `&changes=${changes}&empty=${topic.records === 0}`;
+  const stream = useRecordStream(`/api${path('topics', topic.name, 'records')}?${query}&${version}${written}`, isNewestFirst);
   const apply = (nextKind: FilterKind, text: string): void =>
     setAddress({ text: null, key: null, header: null, expression: null, [nextKind]: text.trim() });
   const open = stream.rows.find((row) => `${row.partition}-${row.offset}` === record);

@@ -7,6 +7,7 @@ import { alterConfig, type Command, deleteTopic } from '../../commands.js';
 import { call, path, RequestError, useChange } from '../api-client.js';
 import { plural } from '../format.js';
 import { Dialog, Field, FormEnd, SameInShell } from '../parts.js';
+import { lossText } from '../record-count.js';
 
 export function TopicSelection({ topics, onClear }: { topics: readonly TopicRow[]; onClear: () => void }) {
   const [dialog, setDialog] = useState<'delete' | 'retention' | null>(null);
@@ -28,8 +29,6 @@ export function TopicSelection({ topics, onClear }: { topics: readonly TopicRow[
   );
   const command: Command = (settings) =>
     topics.map(({ name }) => (isDeleting ? deleteTopic(name) : alterConfig({ topic: name }, config))(settings)).join('\n');
-  const records = topics.reduce((sum, topic) => sum + (topic.records ?? 0), 0);
-  const isCounted = topics.every((topic) => topic.records !== null);
   const close = (): void => setDialog(null);
   return (
     <div className="toolbar selection">
@@ -58,7 +57,7 @@ export function TopicSelection({ topics, onClear }: { topics: readonly TopicRow[
               {topics.map(({ name }) => name).join('\n')}
             </pre>
             {isDeleting ? (
-              <p>Their {isCounted ? plural(records, 'record') : 'records'} will be lost.</p>
+              <p>{lossText(topics)}</p>
             ) : (
               <Field label="Keep records for (days)" hint="Older records are deleted soon. -1 keeps them for ever.">
                 <input type="number" required step="any" min={-1} value={days} onChange={(event) => setDays(event.target.value)} />

@@ -5,9 +5,10 @@ import { addPartitions, deleteTopic } from '../../commands.js';
 import { call, path, useApi, useChange, useSettings } from '../api-client.js';
 import { Chart } from '../chart.js';
 import { DataTable, type Column } from '../data-table.js';
-import { bytes, count, plural, rate, shortCount } from '../format.js';
+import { bytes, count, plural, rate } from '../format.js';
 import { useStatus } from '../outage.js';
 import { Confirm, Dialog, Field, Figures, FormEnd, Loaded, NoneYet, Page, Panel, SameInShell, Tabs } from '../parts.js';
+import { lossText, RecordCount } from '../record-count.js';
 import { Acls } from './acls.js';
 import { ConfigTable } from './configs.js';
 import { groupColumns } from './groups.js';
@@ -63,7 +64,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
           <>
             <Figures
               items={[
-                ['Records', shortCount(topic.records)],
+                ['Records', <RecordCount key="records" records={topic.records} />, 'with transaction markers and gaps'],
                 ['Records/s', rate(topic.rate)],
                 ['Size with replicas', bytes(topic.bytes)],
                 ['Partitions', count(topic.partitions)],
@@ -118,7 +119,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
           onClose={() => setDialog(null)}
           onConfirm={() => remove.start(undefined, () => navigate('/topics'))}
         >
-          Its {typeof query.data?.records === 'number' ? plural(query.data.records, 'record') : 'records'} will be lost.
+          {lossText(query.data === undefined ? [] : [query.data])}
           {(query.data?.groups.length ?? 0) > 0 &&
             ` ${plural(query.data?.groups.length ?? 0, 'group')} read it: ${query.data?.groups.map(({ groupId }) => groupId).join(', ')}.`}
         </Confirm>

@@ -7,9 +7,10 @@ import { useAddressState } from '../address.js';
 import { call, path, useApi, useChange, useSettings } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
-import { bytes, configMeaning, count, plural, rate, shortCount } from '../format.js';
+import { bytes, configMeaning, count, plural, rate } from '../format.js';
 import { Icon } from '../icons.js';
 import { Dialog, Field, FormEnd, Loaded, Name, Page, SameInShell, typed } from '../parts.js';
+import { RecordCount } from '../record-count.js';
 import { TopicSelection } from './topic-selection.js';
 
 const columns: readonly Column<ListedTopic>[] = [
@@ -30,10 +31,10 @@ const columns: readonly Column<ListedTopic>[] = [
   { title: 'Records/s', width: '72px', isNumber: true, isSecondary: true, by: (topic) => topic.rate, show: (topic) => rate(topic.rate) },
   {
     title: 'Records',
-    width: '62px',
+    width: '72px',
     isNumber: true,
     by: ({ records }) => records,
-    show: ({ records }) => shortCount(records),
+    show: ({ records }) => <RecordCount records={records} />,
   },
   { title: 'Size', width: '66px', isNumber: true, isExtra: true, by: (topic) => topic.bytes, show: (topic) => bytes(topic.bytes) },
   {
