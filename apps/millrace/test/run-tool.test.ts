@@ -35,6 +35,13 @@ describe('millrace', () => {
     expect(io.complaints).toEqual([message]);
   });
 
+  test('start names the flag that npm has kept for itself', async () => {
+    const io = fakeIo();
+    const environment = { npm_lifecycle_event: 'start', npm_config_port: 'true' };
+    expect(await runTool(['start', '9192'], { ...io, environment })).toBe(1);
+    expect(io.complaints).toEqual([expect.stringMatching(/^npm did not pass on --port\. Put -- before the flags: .* --port <port>$/)]);
+  });
+
   test('prints the help of a tool for `help <tool>`', async () => {
     const io = fakeIo();
     expect(await runTool(['help', 'topics'], io)).toBe(0);

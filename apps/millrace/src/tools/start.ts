@@ -62,7 +62,7 @@ export const startTool: Tool = {
       signal: stopping.signal,
     }).catch((error: unknown) => {
       if (error instanceof StartCancelledError) return null;
-      throw withPortAdvice(error, flags.port);
+      throw withFlagAdvice(error, flags.port);
     });
     if (broker === null) return 0;
     try {
@@ -76,8 +76,13 @@ export const startTool: Tool = {
 };
 
 /** The broker's own error cannot name the flag, because other programs start brokers too. */
-function withPortAdvice(error: unknown, port: number): unknown {
-  if (!(error instanceof Error) || !error.message.endsWith(`:${port}: address already in use (EADDRINUSE)`)) return error;
+function withFlagAdvice(error: unknown, port: number): unknown {
+  if (!(error instanceof Error)) return error;
+  if (error.message.endsWith('(it holds the lock)'))
+    return new ToolError(
+      `${error.message}. Stop it, or choose another directory and port, such as: ${startWith('--directory data-2 --port 9192')}`,
+    );
+  if (!error.message.endsWith(`:${port}: address already in use (EADDRINUSE)`)) return error;
   return new ToolError(`${error.message}. Choose another port with --port, such as: ${startWith('--port 9192')}`);
 }
 
@@ -131,12 +136,25 @@ async function serveUntilStopped(
   return 0;
 }
 
+/** npm keeps the flags before `--` for itself, as variables, and passes on only their values. Returns null if it has kept none of ours. */
+function npmAdvice({ options }: Command, { environment }: ToolIo): string | null {
+  if (environment['npm_lifecycle_event'] !== 'start' || environment[LOCAL_NODE] !== undefined) return null;
+  const variableOf = (option: Option): string => `npm_config_${option.name().replace(/^no-/, '').replaceAll('-', '_')}`;
+  const kept = options.filter((option) => environment[variableOf(option)] !== undefined);
+  if (kept.length === 0) return null;
+  const names = kept.map(({ long }) => long).join(', ');
+  return `npm did not pass on ${names}. Put -- before the flags: ${startWith(kept.map(({ flags }) => flags).join(' '))}`;
+}
+
 function startCommand(io: ToolIo): Command {
   const command = toolCommand('Start a broker and controller on this machine.', io);
   return command
     .allowExcessArguments()
     .action(() => {
       const [argument] = command.args;
+      const advice = npmAdvice(command, io);
+      if (advice !== null && argument !== undefined) throw new ToolError(advice);
+      if (advice !== null) io.err(advice);
       if (argument === undefined) return;
       throw new ToolError(
         `${io.command} takes only flags, such as --override key=value, not ${argument}. To start a broker with a properties file: millrace-broker ${argument}`,
