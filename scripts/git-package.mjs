@@ -13,6 +13,8 @@ import { publishedForms } from './tarballs.mjs';
 const dist = join(root, 'dist');
 /** npm takes longer to compress and unpack the source maps than the build takes. */
 const isSourceMap = (path) => /\.[cm]?[jt]s\.map$/.test(path);
+/** These directories of libraries have many files, and nothing loads them. `dist-types` is of the AWS SDK, which our declarations do not use. */
+const unusedDirectories = ['benchmark', 'benchmarks', 'dist-types', 'docs', 'example', 'examples', 'test', 'tests'];
 const startedIn = realpathSync(process.env['INIT_CWD'] ?? root);
 // npm also runs `prepare` after each installation within a clone, which needs none of this.
 if (!`${startedIn}${sep}`.startsWith(`${realpathSync(root)}${sep}`) || process.env['npm_command'] === 'pack') {
@@ -48,7 +50,8 @@ function copyLibraries(packages) {
     if (!existsSync(source)) continue;
     const owner = packages.find((one) => path.startsWith(`${one.path}/`));
     const target = owner === undefined ? path : path.replace(owner.path, `node_modules/${owner.manifest.name}`);
-    cpSync(source, join(dist, target), { recursive: true, filter: (file) => file !== join(source, 'node_modules') && !isSourceMap(file) });
+    const skipped = ['node_modules', ...unusedDirectories].map((name) => join(source, name));
+    cpSync(source, join(dist, target), { recursive: true, filter: (file) => !skipped.includes(file) && !isSourceMap(file) });
   }
 }
 
